@@ -27,7 +27,7 @@ export function considerElection(core: RaftCore): void {
   if (core.hasLiveLeader() || core.role !== "follower" || core.timers.isSet("election")) return;
   const rank = core.candidates().indexOf(core.self);
   if (rank === 0) startPreVote(core);
-  else core.timers.set("election", core.now + rank * core.options.rankStepMs);
+  else core.timers.set("election", core.now + rank * core.options.rankStepMs * patience(core));
 }
 
 /** The leader is gone: tell the first in rank, answer who asked too early, stand if it is us. */
@@ -67,7 +67,15 @@ export function onElectionTimer(core: RaftCore): void {
 function armRetry(core: RaftCore): void {
   const rank = Math.max(0, core.candidates().indexOf(core.self));
   const { electionTimeoutMs, rankStepMs } = core.options;
-  core.timers.set("election", core.now + electionTimeoutMs + rank * rankStepMs);
+  core.timers.set("election", core.now + (electionTimeoutMs + rank * rankStepMs) * patience(core));
+}
+
+/** The times of an election are made for so many voters. */
+const FEW_VOTERS = 8;
+
+/** A candidate asks every voter, and so does each further one that does not wait for it. */
+function patience(core: RaftCore): number {
+  return Math.max(1, core.voters.length / FEW_VOTERS);
 }
 
 export function startPreVote(core: RaftCore): void {

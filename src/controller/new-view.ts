@@ -1,5 +1,6 @@
 import type { Note } from "../core/note.ts";
-import type { MembershipOutput, View } from "../membership/membership.ts";
+import type { MembershipOutput } from "../membership/membership.ts";
+import type { View } from "../membership/view.ts";
 import { tellOlder } from "./definition/definition-gossip.ts";
 import { settleDepartures } from "./fencing/departures.ts";
 import { memberCame } from "./fencing/fencing-withdrawal.ts";

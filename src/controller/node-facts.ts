@@ -1,7 +1,7 @@
 import { actingCoordinator } from "../consensus/acting-coordinator.ts";
 import { RAFT_DEFAULTS } from "../consensus/raft-types.ts";
 import type { Instant, WallTime } from "../core/units.ts";
-import type { View } from "../membership/membership.ts";
+import type { View } from "../membership/view.ts";
 import type { Cib } from "../model/cib.ts";
 import type { Definition } from "../model/definition.ts";
 import type { ElectionState } from "./leadership/node-leadership.ts";

@@ -1,7 +1,7 @@
 import type { Machine } from "../core/machine.ts";
 import { earliest } from "../core/timers.ts";
 import type { Instant } from "../core/units.ts";
-import type { View } from "../membership/membership.ts";
+import type { View } from "../membership/view.ts";
 import type { Cib } from "../model/cib.ts";
 import type { StartedResource } from "../model/operation.ts";
 import type { MessagingConfig } from "../model/peer.ts";
@@ -32,6 +32,7 @@ import { settleIssued } from "./standing/issued-orders.ts";
 import { nextStandingDeadline } from "./standing/standing-parts.ts";
 import { takeEvent } from "./take-event.ts";
 import { takeInput } from "./take-input.ts";
+import type { ThisNode } from "./this-node.ts";
 
 export type { NodeOptions };
 
@@ -57,6 +58,8 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
   #started = false;
   /** Events were taken since all was settled. */
   #isUnsettled = false;
+  /** Events of this step. */
+  #taken = 0;
   /** Undefined: it has to be computed anew, since a step was taken. */
   #deadline: Instant | undefined;
 
@@ -129,12 +132,17 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     node.now = now;
     node.out = [];
     this.#deadline = undefined;
+    this.#taken = 0;
     if (!this.#started) this.#start();
     if (input.kind === "tick") this.#tick();
     else takeInput(this.#parts, input);
     this.#takeEvents();
     // A reading of the clock comes before every other input: nothing follows from it alone.
     if (input.kind === "clock") return node.out;
+    if (isHearsay(node, input, this.#taken)) {
+      this.#advertise();
+      return node.out;
+    }
     const { store, force } = parts.definition;
     const { member, coordinator } = parts.planning;
     const { addresses } = parts.host;
@@ -167,6 +175,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     for (let event = events.next(); event !== undefined; event = events.next()) {
       // Every step hands the watchdog what is: that changes nothing for the others.
       this.#isUnsettled ||= event.to !== "selfFence";
+      this.#taken += 1;
       takeEvent(this.#parts, event);
     }
   }
@@ -270,6 +279,13 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
       node.out.push({ kind: "messaging", command: { kind: "advertise", body } });
     }
   }
+}
+
+/** The membership alone has taken an advertisement, and had nothing to say. Each peer sends one for each loss. */
+function isHearsay({ out }: ThisNode, input: NodeInput, events: number): boolean {
+  return (
+    input.kind === "peer" && input.event.kind === "peer-advert" && events === 1 && out.length === 0
+  );
 }
 
 /** To be called after every step. What is due is started before the DC asks to have it dropped. */

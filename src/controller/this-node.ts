@@ -1,5 +1,5 @@
 import type { Instant, WallTime } from "../core/units.ts";
-import type { View } from "../membership/membership.ts";
+import type { View } from "../membership/view.ts";
 import type { Cib } from "../model/cib.ts";
 import type { Definition } from "../model/definition.ts";
 import type { ElectionState } from "./leadership/node-leadership.ts";

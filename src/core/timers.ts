@@ -10,14 +10,18 @@ export function earliest(times: Iterable<Instant | undefined>): Instant | undefi
 /** A table of named timers. The driver keeps one real timer for `next()`. */
 export class Timers<Name extends string = string> {
   readonly #deadlines = new Map<Name, Instant>();
+  /** Asked for after every step, of every table: computed once for each change. */
+  #next: Instant | undefined;
+  #hasChanged = false;
 
   /** Arms the timer, replacing an earlier deadline of the same name. */
   set(name: Name, at: Instant): void {
     this.#deadlines.set(name, at);
+    this.#hasChanged = true;
   }
 
   clear(name: Name): void {
-    this.#deadlines.delete(name);
+    if (this.#deadlines.delete(name)) this.#hasChanged = true;
   }
 
   deadline(name: Name): Instant | undefined {
@@ -30,7 +34,13 @@ export class Timers<Name extends string = string> {
 
   /** The earliest deadline, or undefined if none is armed. */
   next(): Instant | undefined {
-    return earliest(this.#deadlines.values());
+    if (!this.#hasChanged) return this.#next;
+    this.#hasChanged = false;
+    this.#next = undefined;
+    for (const at of this.#deadlines.values()) {
+      if (this.#next === undefined || at < this.#next) this.#next = at;
+    }
+    return this.#next;
   }
 
   /** Removes and returns the timers due at `now`, earliest first, ties by name. */
@@ -39,7 +49,7 @@ export class Timers<Name extends string = string> {
     if (next === undefined || next > now) return [];
     const due = [...this.#deadlines].filter(([, at]) => at <= now);
     due.sort(([nameA, a], [nameB, b]) => a - b || (nameA < nameB ? -1 : 1));
-    for (const [name] of due) this.#deadlines.delete(name);
+    for (const [name] of due) this.clear(name);
     return due.map(([name]) => name);
   }
 }

@@ -320,17 +320,17 @@ function startMessaging(
     config: machine.messagingConfig(),
     incarnation: prepared.incarnation,
     keys: prepared.keys,
-    onEvent: (event) => {
-      if (event.kind === "note") {
-        troubles.overhear(event, Date.now());
-        logNote(log, event);
-        return;
+    onEvents: (events) => {
+      const news = events.filter((event) => event.kind !== "note");
+      for (const told of events.filter((event) => event.kind === "note")) {
+        troubles.overhear(told, Date.now());
+        logNote(log, told);
       }
-      if (event.kind === "peer-up") {
+      if (news.some(({ kind }) => kind === "peer-up")) {
         interim.heard();
         troubles.peerHeard();
       }
-      driver.push({ kind: "peer", event });
+      if (news.length > 0) driver.push(...news.map((event) => ({ kind: "peer", event }) as const));
     },
     onStart: () => endInterim(options.runDir),
     onInterim: (frames) => interim.sealed(frames),

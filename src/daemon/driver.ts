@@ -94,9 +94,9 @@ export class Driver {
     this.#world = world;
   }
 
-  push(input: NodeInput): void {
+  push(...inputs: readonly NodeInput[]): void {
     if (this.#stopped) return;
-    this.#queue.push(input);
+    this.#queue.push(...inputs);
     if (!this.#draining) this.#drain();
   }
 
@@ -133,7 +133,8 @@ export class Driver {
       this.#machine.nextDeadline() ?? Number.POSITIVE_INFINITY,
       this.#beaconAt + BEACON_MS,
     );
-    if (this.#timer !== undefined && at === this.#timerAt) return;
+    // A timer that is overdue stays: the machine may no longer name a deadline that has passed, and needs its tick.
+    if (this.#timer !== undefined && (at === this.#timerAt || this.#timerAt <= now)) return;
     clearTimeout(this.#timer);
     this.#timerAt = at;
     this.#timer = setTimeout(() => this.#tick(), Math.max(0, Math.ceil(at - now)));
@@ -152,8 +153,7 @@ export class Driver {
       });
     }
     // What was answered meanwhile comes first: nobody is late because this process was.
-    if (late > LATE_MS) setImmediate(() => this.push({ kind: "tick" }));
-    else this.push({ kind: "tick" });
+    setImmediate(() => this.push({ kind: "tick" }));
   }
 
   #perform(output: NodeOutput): void {

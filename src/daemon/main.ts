@@ -4,7 +4,7 @@
  * can read it: it has no import statement, so that it is a script as well as a module.
  */
 {
-  // The flags above: COLLECT_ALONE (messaging-worker.ts), and a small young generation, without
+  // The flags above: COLLECT_ALONE (thread-priority.ts), and a small young generation, without
   // which the plan of a large cluster takes 20 MB more and no less time.
   const { node } = process.versions;
   const [major = 0, minor = 0] = node.split(".").map(Number);

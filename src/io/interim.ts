@@ -79,5 +79,5 @@ export function announceStart(runDir: string): void {
 
 /** As printf of a shell reads it. */
 function escaped(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => `\\x${byte.toString(16).padStart(2, "0")}`).join("");
+  return Buffer.from(bytes).toString("hex").replace(/../g, "\\x$&");
 }

@@ -11,14 +11,15 @@ export interface ThreadStart {
   readonly keys: readonly ClusterKey[];
   /** What the main thread says comes here; see `thread-stream.ts`. */
   readonly memory: SharedArrayBuffer;
+  /** The process was started with COLLECT_ALONE; see `thread-priority.ts`. */
+  readonly collectsAlone: boolean;
 }
 
 /** From the main thread to the messaging thread. */
 export type ToThread = CutInput | { readonly kind: "close" } | { readonly kind: "quality" };
 
-/** From the messaging thread to the main thread. `thread` comes first: its id for the kernel. */
+/** From the messaging thread to the main thread. */
 export type FromThread =
-  | { readonly kind: "thread"; readonly id: number }
   | { readonly kind: "events"; readonly events: readonly (PeerEvent | Note)[] }
   | { readonly kind: "started" }
   /** The port of its doorbell. Until then it is woken by an empty message. */

@@ -1,5 +1,3 @@
-import { readlinkSync } from "node:fs";
-import { setPriority } from "node:os";
 import {
   type MessagePort,
   parentPort,
@@ -14,7 +12,7 @@ import { frameRehearsal } from "../messaging/frame-rehearsal.ts";
 import type { Endpoint } from "../messaging/messaging-context.ts";
 import { MessagingMachine } from "../messaging/messaging-machine.ts";
 import { peerQuality } from "../messaging/peer-quality.ts";
-import type { PeerEvent } from "../model/peer.ts";
+import type { MessagingConfig, PeerEvent } from "../model/peer.ts";
 import { randomSeed } from "../wire/seal.ts";
 import { answerDoorbell } from "./doorbell.ts";
 import { inPauses } from "./in-pauses.ts";
@@ -24,16 +22,17 @@ import {
   type ThreadStart,
   type ToThread,
 } from "./messaging-worker-port.ts";
+import { goFirst, goRealTime } from "./thread-priority.ts";
 import { ThreadReader } from "./thread-stream.ts";
 import { TrialAnswerer } from "./trial-answerer.ts";
 import { UdpTransport } from "./udp-transport.ts";
 
-/** The messaging thread goes before others if we are allowed to say so, and real time is refused. */
-const NICE = -15;
-
 /** A slice delays a frame by no more than what the detector takes for everyday. */
 const REHEARSAL = { beginMs: 10_000, sliceMs: 1, pauseMs: 9, totalMs: 1_500 };
 const REHEARSED_INTERVALS = 3_000;
+
+/** With more nodes the real frames of the first minutes do the same. */
+const REHEARSED_NODES_MAX = 7;
 
 /** Drives the messaging machine with the real clock, one timer and real sockets. */
 class MessagingThread {
@@ -47,6 +46,9 @@ class MessagingThread {
   /** When the pending timer fires; undefined: none is pending. */
   #timerAt: Instant | undefined;
   #timer: NodeJS.Timeout | undefined;
+  readonly #untold: (PeerEvent | Note)[] = [];
+  #config: MessagingConfig;
+  #speaks = false;
   #isLeaving = false;
   #isClosing = false;
   #isClosed = false;
@@ -60,13 +62,32 @@ class MessagingThread {
     if (deadline === undefined || deadline > monotonic()) this.#arm();
     else this.#step({ kind: "tick" });
   };
+  #turn: NodeJS.Immediate | undefined;
+  /** Once for all frames of a turn of the event loop: each message wakes the main thread. */
+  readonly #endTurn = (): void => {
+    this.#turn = undefined;
+    if (this.#isClosed) return;
+    this.#tellNow();
+    this.#arm();
+    this.#closeIfDone();
+  };
 
-  constructor(port: MessagePort, { config, incarnation, keys, memory }: ThreadStart) {
+  constructor(
+    port: MessagePort,
+    { config, incarnation, keys, memory, collectsAlone }: ThreadStart,
+  ) {
     this.#port = port;
+    this.#config = config;
     this.#commands = new ThreadReader(memory);
     const random = new SeededRandom(randomSeed());
     this.#machine = new MessagingMachine({ config, incarnation, keys, random, now: monotonic() });
     this.#cut = new CutMessaging(this.#machine);
+    const frames = this.#machine.interimFrames();
+    // Before the first frame: a node that has spoken once is missed when it is late.
+    const refusal = goRealTime(collectsAlone);
+    if (refusal !== undefined) this.#tell([refusal]);
+    this.#post({ kind: "started" });
+    this.#post({ kind: "interim", frames });
     const send = (link: number, to: Endpoint, bytes: Uint8Array): void =>
       this.#transport.send(link, to, bytes);
     this.#trials = new TrialAnswerer({ config, keys, send });
@@ -74,6 +95,8 @@ class MessagingThread {
       config,
       onDatagram: (link, from, bytes, isByGroup) => {
         if (this.#trials.take(link, from, bytes)) return;
+        // Before this node speaks, every peer would look like one that does not hear it.
+        if (!this.#speaks) return;
         this.#step({ kind: "datagram", link, from, bytes, isByGroup });
       },
       onNote: (note) => this.#tell([note]),
@@ -83,7 +106,7 @@ class MessagingThread {
     port.on("message", listen);
     this.#unhang = answerDoorbell(listen, (port) => this.#post({ kind: "doorbell", port }));
     this.#arm();
-    this.#tellInterim();
+    if (config.nodes.length > REHEARSED_NODES_MAX) return;
     inPauses(frameRehearsal(config, REHEARSED_INTERVALS), REHEARSAL, (message) => {
       const words = `the warm-up of messaging hit a bug; real messages are not affected: ${message}`;
       this.#tell([note("warn", "rehearsal-failed", words)]);
@@ -114,44 +137,46 @@ class MessagingThread {
       return;
     }
     if (message.kind === "configure") {
+      // Most definitions change nothing here, and would have up to 2000 frames sealed anew.
+      if (JSON.stringify(message.config) === JSON.stringify(this.#config)) return;
+      this.#config = message.config;
       this.#transport.configure(message.config);
       this.#trials.configure(message.config);
     }
     if (message.kind === "keys") this.#trials.setKeys(message.keys);
+    if (message.kind === "advertise") this.#speaks = true;
     if (message.kind === "leave") this.#isLeaving = true;
     this.#step(message);
     if (message.kind === "configure" || message.kind === "keys") this.#tellInterim();
   }
 
   #step(input: CutInput): void {
-    const events: (PeerEvent | Note)[] = [];
     for (const output of this.#cut.step(monotonic(), input)) {
       if (output.kind === "transmit") this.#transport.send(output.link, output.to, output.bytes);
       else if (output.kind === "join-group") this.#transport.joinAnew();
       else if (output.kind === "hopeless") process.kill(process.pid, "SIGKILL");
-      else events.push(output);
+      else this.#untold.push(output);
     }
-    if (events.length > 0) this.#tell(events);
-    this.#arm();
-    this.#closeIfDone();
+    this.#turn ??= setImmediate(this.#endTurn);
   }
 
-  /**
-   * Every frame moves a deadline, mostly further away. A timer that fires too early costs a wake-up;
-   * one that is set anew for each frame costs more, and as many wake-ups.
-   */
+  /** A timer that fires for nothing costs a wake-up, which is more than to set it anew. */
   #arm(): void {
     const deadline = this.#machine.nextDeadline();
-    if (deadline === undefined) return;
-    if (this.#timerAt !== undefined) {
-      if (this.#timerAt <= deadline) return;
-      clearTimeout(this.#timer);
-    }
+    if (deadline === undefined || deadline === this.#timerAt) return;
+    clearTimeout(this.#timer);
     this.#timerAt = deadline;
     this.#timer = setTimeout(this.#onTimer, Math.max(0, Math.ceil(deadline - monotonic())));
   }
 
   #tell(events: (PeerEvent | Note)[]): void {
+    this.#untold.push(...events);
+    this.#turn ??= setImmediate(this.#endTurn);
+  }
+
+  #tellNow(): void {
+    const events = this.#untold.splice(0);
+    if (events.length === 0) return;
     const transfer: TransferListItem[] = [];
     const detachedEvents = events.map((event) => {
       if (event.kind !== "message") return event;
@@ -175,6 +200,7 @@ class MessagingThread {
     this.#trials.close();
     this.#transport.close();
     this.#unhang();
+    this.#tellNow();
     this.#port.close();
   }
 }
@@ -184,30 +210,7 @@ function monotonic(): Instant {
   return Number(process.hrtime.bigint()) / 1e6;
 }
 
-function goFirst(): void {
-  try {
-    // On Linux a priority belongs to a thread, and 0 means the calling one: only messaging is raised.
-    setPriority(0, NICE);
-  } catch {
-    // Without the right to do so we are as prompt as others; the detector allows for that.
-  }
-}
-
-/** This thread's id as the kernel knows it; undefined where there is no /proc. */
-function kernelThreadId(): number | undefined {
-  try {
-    // Reads "PID/task/TID".
-    const id = Number(readlinkSync("/proc/thread-self").split("/").at(-1));
-    return Number.isInteger(id) ? id : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
 if (parentPort !== null) {
   goFirst();
-  const id = kernelThreadId();
-  if (id !== undefined) parentPort.postMessage({ kind: "thread", id } satisfies FromThread);
-  parentPort.postMessage({ kind: "started" } satisfies FromThread);
   new MessagingThread(parentPort, workerData as ThreadStart);
 }

@@ -1,7 +1,6 @@
-import { execFile } from "node:child_process";
 import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
-import { type Note, note } from "../core/note.ts";
+import type { Note } from "../core/note.ts";
 import type { Millis } from "../core/units.ts";
 import type { CutInput } from "../messaging/cut-messaging.ts";
 import type { InterimFrames } from "../messaging/interim-frames.ts";
@@ -9,6 +8,7 @@ import type { MessagingCommand, MessagingConfig, PeerEvent, PeerQuality } from "
 import type { ClusterKey } from "../wire/cluster-key.ts";
 import { Doorbell } from "./doorbell.ts";
 import type { FromThread, ThreadStart, ToThread } from "./messaging-worker-port.ts";
+import { COLLECT_ALONE } from "./thread-priority.ts";
 import { ThreadWriter, threadMemory } from "./thread-stream.ts";
 
 /** A thread that does not end by itself is ended after this. */
@@ -19,22 +19,6 @@ const CLOSE_TIMEOUT_MS = 1000;
  * generation is kept small because the thread lives long and makes little that lasts.
  */
 const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 96, maxYoungGenerationSizeMb: 4 };
-
-/**
- * The lowest real-time priority: enough to go before every ordinary task, which a nice value alone
- * does not where the kernel groups tasks by session. Only the messaging thread gets it, it needs a
- * hundredth of a processor, and only in a process that was started with COLLECT_ALONE.
- */
-const REAL_TIME_PRIORITY = "1";
-
-/**
- * The flag of Node by which a thread collects its garbage alone. Without it helpers of ordinary
- * priority do a part, and the thread asks without a pause whether they are done (V8's sweeping of C++
- * objects). At real-time priority it keeps them from the processor: seen on two busy processors,
- * three such threads went round for minutes, and every ordinary process stood still. V8 does not
- * bear a change of it in a process that runs.
- */
-export const COLLECT_ALONE = "--single-threaded-gc";
 
 /**
  * V8 reads this flag when it makes a thread: the messaging thread compiles its hot functions itself. Helper threads
@@ -49,7 +33,8 @@ export interface MessagingWorkerOptions {
   /** Must rise with each start of this node. */
   readonly incarnation: number;
   readonly keys: readonly ClusterKey[];
-  readonly onEvent: (event: PeerEvent | Note) => void;
+  /** What happened in one turn of the thread. */
+  readonly onEvents: (events: readonly (PeerEvent | Note)[]) => void;
   /** The thread runs; its first frame is about to be sent. */
   readonly onStart?: () => void;
   /** What may be sent when this daemon is gone, again whenever keys or peers change. */
@@ -75,10 +60,12 @@ export class MessagingWorker {
   constructor(options: MessagingWorkerOptions) {
     const { config, incarnation, keys } = options;
     const memory = threadMemory();
-    const workerData: ThreadStart = { config, incarnation, keys, memory };
+    const collectsAlone = process.execArgv.includes(COLLECT_ALONE);
+    const workerData: ThreadStart = { config, incarnation, keys, memory, collectsAlone };
     this.#commands = new ThreadWriter(memory, () => this.#wake());
     const extension = import.meta.url.endsWith(".ts") ? "ts" : "js";
-    const file = new URL(`./messaging-worker-thread.${extension}`, import.meta.url);
+    // By way of the parent folder: in the daemon this code is part of dist/bundle.
+    const file = new URL(`../io/messaging-worker-thread.${extension}`, import.meta.url);
     setFlagsFromString(COMPILE_ALONE);
     this.#worker = new Worker(options.threadFile ?? file, {
       workerData,
@@ -92,8 +79,7 @@ export class MessagingWorker {
       else if (message.kind === "started") options.onStart?.();
       else if (message.kind === "quality") this.#answerQuality(message.peers);
       else if (message.kind === "doorbell") this.#hangDoorbell(message.port);
-      else if (message.kind === "thread") goRealTime(message.id, options.onEvent);
-      else for (const event of message.events) options.onEvent(event);
+      else options.onEvents(message.events);
     });
     const fail = (error: Error): void => {
       // An error is followed by the end of the thread, which is no second failure.
@@ -160,21 +146,4 @@ export class MessagingWorker {
       this.#wake();
     });
   }
-}
-
-/** Asks the kernel for real-time scheduling of that thread; Node itself has no call for it. */
-function goRealTime(threadId: number, tell: (note: Note) => void): void {
-  const refused = (reason: string): void => {
-    const message =
-      "the messaging thread has no real-time priority: on a busy machine short intervals may cause false alarms";
-    tell(note("info", "no-real-time", message, { reason }));
-  };
-  if (!process.execArgv.includes(COLLECT_ALONE)) {
-    refused(`node was started without ${COLLECT_ALONE}`);
-    return;
-  }
-  const args = ["--rr", "--pid", REAL_TIME_PRIORITY, String(threadId)];
-  execFile("chrt", args, (error, _stdout, stderr) => {
-    if (error !== null) refused(stderr.trim() || error.message);
-  });
 }

@@ -7,8 +7,9 @@ export function heardElsewhere(
   members: readonly HeardPeer[],
   exclusions: Exclusions,
 ): readonly string[] {
+  const inside = new Set(members.map((peer) => peer.name));
   return names
-    .filter((name) => !members.some((peer) => peer.name === name))
+    .filter((name) => !inside.has(name))
     .filter((name) =>
       members.some((peer) => peer.hears.has(name) && areTogether(exclusions, name, peer.name)),
     )

@@ -1,5 +1,5 @@
 import type { HeardPeer } from "./link-matrix.ts";
-import { HOPS_MAX, parseViewId, type ViewWord } from "./view-id.ts";
+import { HOPS_MAX, type ViewWord } from "./view-id.ts";
 
 /** What makes a node the one to decide who is in. */
 export interface HubRank {
@@ -19,7 +19,7 @@ export function chooseWord(own: HubRank, mutual: readonly HeardPeer[]): ViewWord
   let chosen: ViewWord | undefined;
   let best = own;
   for (const peer of mutual) {
-    const word = parseViewId(peer.advert.viewId);
+    const { word } = peer;
     if (word === undefined || word.hops >= HOPS_MAX || word.former === own.name) continue;
     const { former, hops } = word;
     // Who follows a judge that we cannot follow ourselves passes on the word of a better one,

@@ -9,6 +9,7 @@ import { chooseWord } from "./hub-choice.ts";
 import { type HeardPeer, LinkMatrix } from "./link-matrix.ts";
 import { contactWith, type PeerContact } from "./peer-contact.ts";
 import { judgeQuorum, type QuorumVerdict, type TieBreakVerdict } from "./quorum.ts";
+import { type LostNode, peersBeside, type View, type ViewPeer } from "./view.ts";
 import { chooseGroups } from "./view-formation.ts";
 import {
   areTogether,
@@ -34,6 +35,8 @@ import { viewNotes } from "./view-notes.ts";
  *    by the same rule. Its word is its view id; who follows it passes it on, two hops at most.
  *    Every node acts on the word it advertises, and a node that leaves us out by its word is not a member of
  *    ours: so views agree inside as soon as the words have arrived, whichever words these are.
+ *    While no pair is about to count as broken and no word leaves anybody out, there is no hub: each node keeps
+ *    to a word of its own. Otherwise every loss would make all nodes tell all others of one hub after another.
  * 3. Nothing re-forms forever: a pair counts as broken only after a grace time, and a repaired one
  *    is held broken for a time that doubles each time it breaks again (`link-matrix.ts`). A settled
  *    view keeps its members no matter which other nodes turn up.
@@ -68,37 +71,6 @@ export type MembershipInput =
     }
   | { readonly kind: "tie-break"; readonly verdict: TieBreakVerdict };
 
-export interface ViewPeer {
-  readonly name: string;
-  readonly incarnation: number;
-  readonly priority: number;
-}
-
-export interface LostNode {
-  readonly node: string;
-  readonly incarnation: number;
-  /** `cut`: alive, but does not hear us, or was left out of the view. */
-  readonly reason: "silent" | "left" | "restarted" | "stuck" | "cut";
-  /** When its last frame arrived, as far as known. */
-  readonly lastHeard: Instant;
-}
-
-export interface View {
-  readonly viewId: string;
-  /** Names, this node included, sorted. */
-  readonly members: readonly string[];
-  /** The members but this node. */
-  readonly peers: readonly ViewPeer[];
-  /** Since the view before. */
-  readonly joined: readonly string[];
-  readonly lost: readonly LostNode[];
-  /** Alive, but left out because they do not hear all of us. */
-  readonly evicted: readonly string[];
-  /** Not members, but one of them hears them and nobody has left them out: they may act with it. */
-  readonly elsewhere: readonly string[];
-  readonly quorum: QuorumVerdict;
-}
-
 export type MembershipOutput =
   | Note
   /** Members or quorum changed. */
@@ -123,6 +95,10 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   #seenAll = false;
   #follows = false;
   #formed = 0;
+  /** Up to when the reports of messaging have been taken. */
+  #knownAt: Instant = Number.NEGATIVE_INFINITY;
+  /** There was nothing for a hub to decide when the view was last formed. */
+  #isUndisputed = false;
   #ownExclusions: Exclusions = [];
   #view: View | undefined;
   #advertised = "";
@@ -150,6 +126,10 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     return new Map([...this.#heard].map(([name, peer]) => [name, peer.advert.definitionVersion]));
   }
 
+  definitionVersionOf(node: string): number | undefined {
+    return this.#heard.get(node)?.advert.definitionVersion;
+  }
+
   /** The last word of a living node. */
   said(now: Instant, node: string): Extract<PeerEvent, { kind: "peer-advert" }> | undefined {
     const heard = this.#heard.get(node);
@@ -167,11 +147,38 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
 
   step(now: Instant, input: MembershipInput): readonly MembershipOutput[] {
     this.#outputs = [];
-    this.#timers.takeExpired(now);
+    const isMinor = this.#timers.takeExpired(now).length === 0 && this.#isMinor(input);
     this.#take(now, input);
-    this.#matrix.update(now, this.#heard);
-    this.#form(now);
+    this.#knownAt = Math.max(this.#knownAt, knownAt(now, input));
+    this.#matrix.update(this.#knownAt, this.#heard);
+    if (!isMinor || this.#matrix.needsJudge || !this.#areStillHeard()) this.#form(now);
     return this.#outputs;
+  }
+
+  /** It brings nobody in and puts nobody out. So is most of what many peers report of a single loss. */
+  #isMinor(input: MembershipInput): boolean {
+    if (!this.#isUndisputed) return false;
+    if (input.kind !== "peer" || input.event.kind !== "peer-advert") return input.kind === "tick";
+    const { node, incarnation, advert, hears } = input.event;
+    const known = this.#heard.get(node);
+    const { members, elsewhere } = this.#view!;
+    return (
+      known?.incarnation === incarnation &&
+      known.advert.viewId === advert.viewId &&
+      (this.#seenAll || known.advert.quorate === advert.quorate) &&
+      known.hears.has(this.#self) === hears.includes(this.#self) &&
+      hears.every(
+        (name) => known.hears.has(name) || members.includes(name) || elsewhere.includes(name),
+      )
+    );
+  }
+
+  /** Of the nodes that the view has as `elsewhere`. */
+  #areStillHeard(): boolean {
+    const { peers, elsewhere } = this.#view!;
+    return elsewhere.every((name) =>
+      peers.some((peer) => this.#heard.get(peer.name)?.hears.has(name)),
+    );
   }
 
   #take(now: Instant, input: MembershipInput): void {
@@ -219,7 +226,8 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
           : isSame
             ? known.hears
             : new Set<string>();
-      this.#heard.set(name, { name, incarnation, advert, hears });
+      const word = known?.advert.viewId === advert.viewId ? known.word : parseViewId(advert.viewId);
+      this.#heard.set(name, { name, incarnation, advert, word, hears });
       if (!isSame) this.#timers.set("form", now + this.#formDelayMs);
     }
   }
@@ -227,10 +235,12 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   // --- Who is in.
 
   #form(now: Instant): void {
-    const word = this.#hubWord();
-    const exclusions = word === undefined ? this.#decideExclusions() : word.excluded;
     const mutual = this.#mutual();
-    const before = this.#view;
+    this.#isUndisputed =
+      !this.#matrix.needsJudge && mutual.every(({ word }) => (word?.excluded.length ?? 0) === 0);
+    const word = this.#hubWord(mutual);
+    const exclusions = word === undefined ? this.#decideExclusions() : word.excluded;
+    const before = new Map(this.#view?.peers.map((peer) => [peer.name, peer.incarnation]));
     const wanted = mutual.filter((peer) => areTogether(exclusions, peer.name, this.#self));
     const members = wanted.filter((peer) => this.#hasUs(peer) && this.#mayEnter(peer, before));
     const evicted = mutual.filter((peer) => !wanted.includes(peer)).map((peer) => peer.name);
@@ -241,15 +251,13 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
 
   /** A neighbour reports which word it follows: one that leaves us out is not a member of our view. */
   #hasUs(peer: HeardPeer): boolean {
-    const word = parseViewId(peer.advert.viewId);
+    const { word } = peer;
     return word === undefined || areTogether(word.excluded, peer.name, this.#self);
   }
 
   /** A new member waits for the forming delay; who is in stays in. */
-  #mayEnter(peer: HeardPeer, before: View | undefined): boolean {
-    if (!this.#timers.isSet("form")) return true;
-    const known = before?.peers.find((other) => other.name === peer.name);
-    return known?.incarnation === peer.incarnation;
+  #mayEnter(peer: HeardPeer, before: ReadonlyMap<string, number>): boolean {
+    return !this.#timers.isSet("form") || before.get(peer.name) === peer.incarnation;
   }
 
   /** Nodes of the definition that we hear and that hear us, by name. */
@@ -261,9 +269,9 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   }
 
   /** What the neighbour says whose word we follow; undefined: we decide ourselves. */
-  #hubWord(): ViewWord | undefined {
+  #hubWord(mutual: readonly HeardPeer[]): ViewWord | undefined {
     const own = { size: this.#heard.size, decides: !this.#follows, name: this.#self };
-    const word = chooseWord(own, this.#mutual());
+    const word = this.#isUndisputed ? undefined : chooseWord(own, mutual);
     this.#follows = word !== undefined;
     return word;
   }
@@ -306,8 +314,8 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     });
     const names = [this.#self, ...peers.map((peer) => peer.name)].sort();
     const quorum = this.#judge(new Set(names), members);
-    const joined = peers.filter((peer) => !isIn(before, peer)).map((peer) => peer.name);
-    const gone = (before?.peers ?? []).filter((peer) => !peers.some((p) => isSamePeer(p, peer)));
+    const joined = peersBeside(peers, before?.peers ?? []).map((peer) => peer.name);
+    const gone = peersBeside(before?.peers ?? [], peers);
     const lost = gone.map((peer) => this.#lostNode(now, peer));
     const changed =
       before === undefined ||
@@ -356,7 +364,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     if (view === undefined) return;
     // Followers pass their hub's word on, so that it also reaches who does not hear the hub.
     const { counter, former, hops } = word ?? {
-      counter: this.#formed,
+      counter: exclusions.length === 0 ? 0 : this.#formed,
       former: this.#self,
       hops: 0,
     };
@@ -368,10 +376,11 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   }
 }
 
-function isSamePeer(a: ViewPeer, b: ViewPeer): boolean {
-  return a.name === b.name && a.incarnation === b.incarnation;
-}
-
-function isIn(view: View | undefined, peer: ViewPeer): boolean {
-  return view?.peers.some((other) => isSamePeer(other, peer)) ?? false;
+/**
+ * A busy node takes reports late, and the one that mends a pair may wait behind the one that broke it. So pairs age
+ * by the times of the reports, and by ticks, which the driver gives once no report waits.
+ */
+function knownAt(now: Instant, input: MembershipInput): Instant {
+  if (input.kind === "peer") return Math.min(now, input.event.at);
+  return input.kind === "tick" ? now : Number.NEGATIVE_INFINITY;
 }

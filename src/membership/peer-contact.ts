@@ -1,6 +1,6 @@
 import type { Instant, Millis } from "../core/units.ts";
 import type { HeardPeer, LinkMatrix } from "./link-matrix.ts";
-import { areTogether, parseViewId } from "./view-id.ts";
+import { areTogether } from "./view-id.ts";
 
 /** How a living node that is no member is connected, as seen from here. */
 export type PeerContact =
@@ -30,7 +30,7 @@ export function contactWith(name: string, around: Surroundings): PeerContact | u
   }
   if (cut.length > 0) return { code: "CUT", nodes: cut };
   if (peer === undefined) return { code: "CUT", nodes: [self] };
-  const excluded = parseViewId(peer.advert.viewId)?.excluded ?? [];
+  const excluded = peer.word?.excluded ?? [];
   const own = matrix.silentWith(self);
   if (own.length > 0 && !areTogether(excluded, name, self)) {
     return { code: "APART", by: name, nodes: own };

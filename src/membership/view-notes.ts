@@ -1,6 +1,6 @@
 import { type Note, note } from "../core/note.ts";
 import { quorumWords } from "../model/quorum-words.ts";
-import type { LostNode, View } from "./membership.ts";
+import type { LostNode, View } from "./view.ts";
 
 const LOST: Readonly<Record<LostNode["reason"], string>> = {
   silent: "is lost: it is silent",

@@ -1,6 +1,6 @@
 import { note } from "../core/note.ts";
 import type { Instant, Millis } from "../core/units.ts";
-import { type AdvertBody, saysTheSame } from "../model/peer.ts";
+import { type AdvertBody, FEW_PEERS, NEWS_WAITS_MS, saysTheSame } from "../model/peer.ts";
 import { AdvertWriter } from "../wire/advert-memory.ts";
 import type { Heard } from "../wire/message.ts";
 import type { Endpoint, MessagingContext } from "./messaging-context.ts";
@@ -110,7 +110,11 @@ export class Advertiser {
     if (!this.#context.contentChanged || this.#body === undefined) return;
     this.#context.contentChanged = false;
     this.#hasNews = true;
-    const gap = Math.min(MAX_MIN_GAP_MS, this.#context.config.advertIntervalMs * MIN_GAP_SHARE);
+    const { now, config, peers, hasLostPeer } = this.#context;
+    this.#context.hasLostPeer = false;
+    const isSoon = this.#nextAt !== undefined && this.#nextAt <= now + NEWS_WAITS_MS;
+    if (peers.size > FEW_PEERS && isSoon && !hasLostPeer) return;
+    const gap = Math.min(MAX_MIN_GAP_MS, config.advertIntervalMs * MIN_GAP_SHARE);
     // What waits already takes this change along.
     const waits = this.#newsAt > this.#context.now;
     if (!waits) this.#newsAt = Math.max(this.#context.now, this.#newsAt + gap);
@@ -143,7 +147,7 @@ export class Advertiser {
 
   #write(sequence: number): ReturnType<AdvertWriter["write"]> | undefined {
     if (this.#body === undefined) return undefined;
-    this.#listHeard();
+    if (this.#hasNews || this.#context.contentChanged) this.#listHeard();
     return this.#writer.write({
       kind: "advert",
       sequence,

@@ -75,6 +75,8 @@ export class MessagingContext {
   isStuck = false;
   /** Set after a change of something that our advertisement contains. */
   contentChanged = false;
+  /** … and that change is a peer that is down. */
+  hasLostPeer = false;
   #nonce = 0;
   #outputs: MessagingOutput[] = [];
 
@@ -149,13 +151,14 @@ export class MessagingContext {
     what: "regular" | "news" | "last",
   ): void {
     let bytes: Uint8Array | undefined;
-    const unheard = [...this.peers.values()].filter((peer) => !isHeard(peer)).length;
+    let unheard: number | undefined;
     for (const peer of this.peers.values()) {
       const way = peer.links[link];
       if (way?.address === undefined) continue;
       const { address, port } = way;
       if (!toEach && !needsCopies(peer, way, this.now, what === "news")) continue;
       if (!isHeard(peer) && what !== "last") {
+        unheard ??= [...this.peers.values()].filter((other) => !isHeard(other)).length;
         if (this.now - way.soughtAt < unheard * SEEK_GAP_MS) continue;
         way.soughtAt = this.now;
       }

@@ -1,7 +1,7 @@
 import type { Machine, Tick } from "../core/machine.ts";
 import { note } from "../core/note.ts";
 import type { Random } from "../core/random.ts";
-import { Timers } from "../core/timers.ts";
+import { earliest, Timers } from "../core/timers.ts";
 import type { Instant } from "../core/units.ts";
 import type { MessagingCommand, MessagingConfig } from "../model/peer.ts";
 import type { ClusterKey } from "../wire/cluster-key.ts";
@@ -106,6 +106,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
   readonly #group: GroupReach;
   readonly #origins: OriginWatch;
   readonly #timers = new Timers<"stuck" | "hopeless" | "goodbye" | "seek">();
+  /** Computed when it is asked for: frames come in bursts. */
   #deadline: Instant | undefined;
   #lastStep: Instant;
 
@@ -131,7 +132,6 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     this.#timers.set("stuck", now + config.stuckAfterMs);
     this.#timers.set("seek", now + SEEK_EVERY_MS);
     this.#configure(config);
-    this.#deadline = this.#computeDeadline();
   }
 
   step(now: Instant, input: MessagingInput): readonly MessagingOutput[] {
@@ -143,11 +143,12 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
       this.#leaveOnceHeard();
       this.#advertiser.flush();
     }
-    this.#deadline = this.#computeDeadline();
+    this.#deadline = undefined;
     return this.#context.takeOutputs();
   }
 
   nextDeadline(): Instant | undefined {
+    this.#deadline ??= this.#computeDeadline();
     return this.#deadline;
   }
 
@@ -207,6 +208,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
       }
     }
     for (const peer of this.#context.peers.values()) {
+      if ((peer.timers.next() ?? now) > now) continue;
       for (const timer of peer.timers.takeExpired(now)) this.#expire(peer, timer);
     }
   }
@@ -367,8 +369,8 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
   }
 
   #noteLateness(now: Instant): void {
-    if (this.#deadline === undefined) return;
-    const ms = now - Math.max(this.#deadline, this.#lastStep);
+    if (now - this.#lastStep <= LATE_TOLERANCE_MS) return;
+    const ms = now - Math.max(this.nextDeadline() ?? now, this.#lastStep);
     if (ms <= LATE_TOLERANCE_MS) return;
     const { advertIntervalMs } = this.#context.config;
     if (ms <= LATE_TOLERANCE_SHARE * advertIntervalMs) return;
@@ -387,14 +389,11 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
 
   #computeDeadline(): Instant | undefined {
     if (this.#advertiser.isGone) return undefined;
-    let earliest = minimum(this.#timers.next(), this.#advertiser.nextDeadline);
-    for (const peer of this.#context.peers.values())
-      earliest = minimum(earliest, peer.timers.next());
-    return earliest;
+    let first = earliest([this.#timers.next(), this.#advertiser.nextDeadline]);
+    this.#context.peers.forEach(({ timers }) => {
+      const at = timers.next();
+      if (at !== undefined && (first === undefined || at < first)) first = at;
+    });
+    return first;
   }
-}
-
-function minimum(a: Instant | undefined, b: Instant | undefined): Instant | undefined {
-  if (a === undefined) return b;
-  return b === undefined || a < b ? a : b;
 }

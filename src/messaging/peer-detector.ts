@@ -121,7 +121,10 @@ export class PeerDetector {
   }
 
   /** How often it is probed while suspect, and when it is down. */
-  deadlines(now: Instant, surroundings: Surroundings): { deadAt: Instant; timing: DetectorTiming } {
+  deadlines(
+    now: Instant,
+    surroundings: Surroundings,
+  ): { deadAt: Instant; boundAt: Instant; timing: DetectorTiming } {
     const timing = timingOf({
       ...surroundings,
       intervalMs: this.intervalMs,
@@ -137,6 +140,7 @@ export class PeerDetector {
         byOthers,
         this.#pausedUntil + suspectAfter(this.intervalMs),
       ),
+      boundAt: since + timing.boundMs,
       timing,
     };
   }

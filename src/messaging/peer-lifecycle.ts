@@ -75,6 +75,7 @@ export class PeerLifecycle {
       return;
     }
     this.#emitAdvert(peer, advert.body, hears);
+    this.#watch.reported(peer);
   }
 
   /** The same objects as in the last advertisement of a living peer: there is nothing to take up. */

@@ -1,8 +1,9 @@
-import type { Instant } from "../core/units.ts";
+import type { Instant, Millis } from "../core/units.ts";
 import type { PeerEvent } from "../model/peer.ts";
 import type { ProbeAnswer, ProbeRequest } from "../wire/message.ts";
 import { suspectAfter } from "./detector-timing.ts";
 import { NO_NONCE } from "./interim-frames.ts";
+import { isVouchedFor, lookoutsOf } from "./lookouts.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { PeerLink, RemotePeer } from "./remote-peer.ts";
 
@@ -17,6 +18,15 @@ const PROBED_AT_ONCE = 3;
 
 /** Rounds of pings after which others are asked, the first having had a chance to be answered. */
 const ASK_HELPERS_AT = [1, 4];
+
+/** A node that is no lookout of a suspect sends one ping where they send so many … */
+const STANDBY_SPACINGS = 4;
+
+/** … unless more than this share of the suspect's advertisements was lost lately: one within the last thirty. */
+const LOSSY_SHARE = 0.01;
+
+/** More peers than this share the measurements that so many get. */
+const MEASURED_PEERS = 8;
 
 /** The round trip is measured this often while all is well: the prober must know it beforehand. */
 const MEASURE_EVERY_MS = 10_000;
@@ -49,6 +59,7 @@ export class PeerWatch {
     const wasProbing = peer.probeRounds !== undefined;
     peer.detector.heard(now);
     peer.probeRounds = undefined;
+    peer.lookouts = undefined;
     const link = peer.links[linkIndex];
     if (link !== undefined) this.#heardOn(peer, link);
     this.#tellWatchers(peer);
@@ -89,6 +100,7 @@ export class PeerWatch {
     peer.status = reason === "left" ? "left" : reason === "stuck" ? "stuck" : "down";
     if (peer.status === "stuck") this.#armJudge(peer);
     this.#context.contentChanged = true;
+    this.#context.hasLostPeer = true;
     const crash = reason === "silent" && peer.isSpokenFor ? { isCrashed: true as const } : {};
     this.#context.emit({
       kind: "peer-down",
@@ -105,7 +117,15 @@ export class PeerWatch {
   judge(peer: RemotePeer): void {
     const { now } = this.#context;
     const { suspectAt } = peer.detector;
-    const { deadAt, timing } = peer.detector.deadlines(now, this.#context.surroundings(peer));
+    const { deadAt, boundAt, timing } = peer.detector.deadlines(
+      now,
+      this.#context.surroundings(peer),
+    );
+    if (now >= suspectAt) peer.lookouts ??= lookoutsOf(this.#context, peer);
+    if (now < boundAt && isVouchedFor(peer, now)) {
+      this.#standBy(peer, now < deadAt ? deadAt : boundAt, timing.probeSpacingMs);
+      return;
+    }
     if (now >= deadAt) {
       this.#giveUp(peer);
       return;
@@ -115,6 +135,25 @@ export class PeerWatch {
       peer.nextProbeAt = now + timing.probeSpacingMs * this.#probeShare();
     }
     this.#armJudge(peer);
+  }
+
+  /** Its lookouts probe it. This node asks now and then, since it may be the only one that misses it. */
+  #standBy(peer: RemotePeer, until: Instant, probeSpacingMs: Millis): void {
+    const { now } = this.#context;
+    if (now >= peer.nextProbeAt) {
+      const isLossy = peer.detector.regularity(now).lossShare > LOSSY_SHARE;
+      if (isLossy || peer.probeRounds !== undefined) this.#context.ping(peer);
+      peer.probeRounds ??= 0;
+      peer.nextProbeAt = now + probeSpacingMs * (isLossy ? 1 : STANDBY_SPACINGS);
+    }
+    peer.timers.set("judge", Math.min(peer.nextProbeAt, until));
+  }
+
+  /** That peer hears other nodes than before: it may have given up a suspect. */
+  reported(lookout: RemotePeer): void {
+    for (const peer of this.#context.peers.values()) {
+      if (peer.lookouts?.includes(lookout) && !lookout.hears.includes(peer.name)) this.judge(peer);
+    }
   }
 
   /**
@@ -143,7 +182,10 @@ export class PeerWatch {
   measure(peer: RemotePeer): void {
     this.#context.ping(peer);
     const pause = MEASURE_SOON_MS[peer.measurements++] ?? MEASURE_EVERY_MS;
-    peer.timers.set("measure", this.#context.now + pause);
+    const share = peer.links.some(({ up, answers }) => up && !answers)
+      ? 1
+      : Math.max(1, this.#context.peers.size / MEASURED_PEERS);
+    peer.timers.set("measure", this.#context.now + pause * share);
   }
 
   /** A ping was answered on that link. */
@@ -173,7 +215,8 @@ export class PeerWatch {
       for (const link of peer.links) {
         link.silentSince = isPause ? now : Math.min(now, link.silentSince + ms);
       }
-      if (isWatched(peer)) this.#armJudge(peer);
+      if (peer.probeRounds !== undefined) this.#armJudge(peer);
+      else if (isWatched(peer)) peer.timers.set("judge", peer.detector.suspectAt);
     }
   }
 
@@ -265,7 +308,7 @@ export class PeerWatch {
     const probeAt =
       peer.probeRounds === undefined ? suspectAt : Math.max(suspectAt, peer.nextProbeAt);
     peer.nextProbeAt = probeAt;
-    peer.timers.set("judge", Math.min(probeAt, deadAt));
+    peer.timers.set("judge", Math.min(probeAt, Math.max(now, deadAt)));
   }
 
   #armLinks(peer: RemotePeer): void {

@@ -66,6 +66,8 @@ export class RemotePeer {
   /** Rounds of pings sent since it became suspect; undefined if it is not. */
   probeRounds: number | undefined;
   nextProbeAt: Instant = 0;
+  /** While it is suspect: the peers that probe it instead of this node (`lookouts.ts`). */
+  lookouts: readonly RemotePeer[] | undefined;
   /** Peers that asked for it, and until when they want to know. */
   readonly watchers = new Map<string, Instant>();
   sender: ChannelSender | undefined;
@@ -114,6 +116,7 @@ export class RemotePeer {
     this.sender = undefined;
     this.stuckSince = undefined;
     this.probeRounds = undefined;
+    this.lookouts = undefined;
     this.watchers.clear();
     this.#pings.clear();
     for (const timer of ["judge", "links", "stuck", "channel", "acknowledge", "measure"] as const) {

@@ -1,5 +1,12 @@
 import type { Instant, Millis } from "../core/units.ts";
 
+/**
+ * With more peers than this, only a loss is advertised at once. Other news goes with the next regular advertisement
+ * if that is due within NEWS_WAITS_MS: all nodes have news together, each wakes all others, and they fall out of step.
+ */
+export const FEW_PEERS = 8;
+export const NEWS_WAITS_MS: Millis = 100;
+
 /** What every advertisement says about its sender. Small: it travels ten times a second. */
 export interface AdvertBody {
   /** Rank in DC elections; higher goes first. */

@@ -9,34 +9,29 @@ import { advertVariable, decodeMessage, encodeMessage, typeOf } from "./message-
  * What it returns is what `decodeMessage` returns.
  */
 export class AdvertReader {
-  #bytes: Uint8Array | undefined;
+  /** Of the last one: its flags, and all that follows its number. */
+  #flags: number | undefined;
+  #rest: Buffer = Buffer.alloc(0);
   #last: Advert | undefined;
 
   read(type: number, body: Uint8Array): Advert | undefined {
-    const sequence = this.#sequenceOnly(body);
-    if (sequence !== undefined && this.#last !== undefined) {
+    const variable = advertVariable(body);
+    if (variable === undefined) return undefined;
+    const { sequence, end } = variable;
+    if (
+      this.#last !== undefined &&
+      body[0] === this.#flags &&
+      this.#rest.compare(body, end) === 0
+    ) {
       const { kind, intervalMs, leaving, stuck, body: content, heard } = this.#last;
       return { kind, sequence, intervalMs, leaving, stuck, body: content, heard };
     }
     const message = decodeMessage(type, body);
     if (message?.kind !== "advert") return undefined;
-    this.#bytes = body;
+    this.#flags = body[0];
+    this.#rest = Buffer.from(body.buffer, body.byteOffset + end, body.length - end);
     this.#last = message;
     return message;
-  }
-
-  /** The number of an advertisement that is otherwise like the last one. */
-  #sequenceOnly(body: Uint8Array): number | undefined {
-    const last = this.#bytes;
-    if (last === undefined || last[0] !== body[0]) return undefined;
-    const before = advertVariable(last);
-    const now = advertVariable(body);
-    if (before === undefined || now === undefined) return undefined;
-    if (last.length - before.end !== body.length - now.end) return undefined;
-    for (let i = now.end, j = before.end; i < body.length; i++, j++) {
-      if (body[i] !== last[j]) return undefined;
-    }
-    return now.sequence;
   }
 }
 
@@ -69,7 +64,7 @@ function renumbered(bytes: Uint8Array, advert: Advert): Uint8Array {
   for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) digits.push((rest % 0x80) | 0x80);
   digits.push(rest);
   if (before === undefined) return encodeMessage(advert);
-  const result = new Uint8Array(1 + digits.length + bytes.length - before.end);
+  const result = Buffer.allocUnsafe(1 + digits.length + bytes.length - before.end);
   result[0] = bytes[0] ?? 0;
   result.set(digits, 1);
   result.set(bytes.subarray(before.end), 1 + digits.length);

@@ -1,3 +1,5 @@
+const NOT_ASCII = /[\x80-\xff]/;
+
 /**
  * Reads a message body. Never throws: past the end, or at a malformed value, `failed` is set and
  * harmless values are returned, so that a decoder checks once, at its end.
@@ -5,6 +7,8 @@
 export class ByteReader {
   readonly #buffer: Buffer;
   #offset = 0;
+  /** All of it, a character for each byte. */
+  #latin: string | undefined;
   failed = false;
 
   constructor(bytes: Uint8Array) {
@@ -16,6 +20,12 @@ export class ByteReader {
   }
 
   varint(): number {
+    // Most have a single byte.
+    const first = this.#buffer[this.#offset];
+    if (first !== undefined && first < 0x80 && !this.failed) {
+      this.#offset += 1;
+      return first;
+    }
     let value = 0;
     let scale = 1;
     for (let i = 0; i < 8; i++) {
@@ -42,6 +52,17 @@ export class ByteReader {
   text(): string {
     const size = this.varint();
     return this.#take(size) ? this.#buffer.toString("utf8", this.#offset - size, this.#offset) : "";
+  }
+
+  /** As `text`, for many short ones: one call of the decoder serves all that are ASCII. */
+  name(): string {
+    const size = this.varint();
+    if (!this.#take(size)) return "";
+    this.#latin ??= this.#buffer.toString("latin1");
+    const name = this.#latin.slice(this.#offset - size, this.#offset);
+    return NOT_ASCII.test(name)
+      ? this.#buffer.toString("utf8", this.#offset - size, this.#offset)
+      : name;
   }
 
   /** All that is left; a view, not a copy. */

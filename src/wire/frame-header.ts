@@ -71,19 +71,44 @@ export function parseHeader(bytes: Buffer, clusterId: Uint8Array): FrameHeader |
   for (let i = 0; i < CLUSTER_ID_BYTES; i++) {
     if (bytes[OFFSET.cluster + i] !== clusterId[i]) return "foreign-cluster";
   }
-  const senderEnd = OFFSET.sender + bytes[OFFSET.senderLength]!;
+  const senderEnd = headerEnd(bytes);
   if (senderEnd > bytes.length) return "noise";
   return {
     version,
     minVersion: bytes[OFFSET.minVersion]!,
     maxVersion: bytes[OFFSET.maxVersion]!,
     keyId: bytes[OFFSET.keyId]!,
-    salt: bytes.readUIntBE(OFFSET.salt, 6),
-    incarnation: bytes.readUIntBE(OFFSET.incarnation, 6),
-    counter: bytes.readUIntBE(OFFSET.counter, 6),
+    salt: readU48(bytes, OFFSET.salt),
+    incarnation: readU48(bytes, OFFSET.incarnation),
+    counter: readU48(bytes, OFFSET.counter),
     type: bytes[OFFSET.type]!,
     sender: bytes.toString("utf8", OFFSET.sender, senderEnd),
   };
+}
+
+/** As `readUIntBE`, without its checks of arguments, which cost more than the reading. */
+function readU48(bytes: Uint8Array, at: number): number {
+  const high = (bytes[at]! << 16) | (bytes[at + 1]! << 8) | bytes[at + 2]!;
+  return high * 2 ** 24 + ((bytes[at + 3]! << 16) | (bytes[at + 4]! << 8) | bytes[at + 5]!);
+}
+
+const NONCE = new Uint8Array(12);
+
+/**
+ * Salt and counter of a header, each 48 bits: a key is bound to one salt, and a counter is used once. The next call
+ * overwrites it.
+ */
+export function nonceOf(header: Uint8Array): Uint8Array {
+  for (let i = 0; i < 6; i++) {
+    NONCE[i] = header[OFFSET.salt + i]!;
+    NONCE[6 + i] = header[OFFSET.counter + i]!;
+  }
+  return NONCE;
+}
+
+/** Where the header of that frame ends. */
+export function headerEnd(frame: Uint8Array): number {
+  return OFFSET.sender + frame[OFFSET.senderLength]!;
 }
 
 /** Of a frame that we can't read for its version: which versions its sender speaks, and which we do. */

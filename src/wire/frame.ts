@@ -4,10 +4,12 @@ import {
   encodeHeader,
   type FrameHeader,
   type HeaderProblem,
+  headerEnd,
   headerLength,
   MAX_U48,
   MAX_VERSION,
   MIN_VERSION,
+  nonceOf,
   parseHeader,
 } from "./frame-header.ts";
 import { ReplayWindow } from "./replay-window.ts";
@@ -19,8 +21,6 @@ import {
   type Session,
   TAG_BYTES,
 } from "./seal.ts";
-
-const NONCE_BYTES = 12;
 
 /** Counters from here on are for frames that are sent after all others: 2^47 is never counted to. */
 const FIRST_LAST_COUNTER = 2 ** 47;
@@ -107,7 +107,7 @@ export class FrameSealer {
       },
       this.#clusterId,
     );
-    const sealed = this.#key.seal(nonceOf(salt, counter), header, body);
+    const sealed = this.#key.seal(nonceOf(header), header, body);
     const frame = Buffer.allocUnsafe(header.length + sealed.length);
     frame.set(header, 0);
     frame.set(sealed, header.length);
@@ -183,7 +183,9 @@ export class FrameOpener {
     mayBegin: (header: FrameHeader) => boolean = () => true,
   ): OpenedFrame | DropReason {
     if (bytes.length > MAX_FRAME_BYTES) return "too-long";
-    const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    const buffer = Buffer.isBuffer(bytes)
+      ? bytes
+      : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     const header = parseHeader(buffer, this.#clusterId);
     if (typeof header === "string") return header;
     if (this.#isOwn(header)) return "own";
@@ -195,10 +197,11 @@ export class FrameOpener {
     if (sameSession && !known.window.isFresh(header.counter)) return "replayed";
     const key = this.#keyFor(header, sameSession ? known : undefined);
     if (key === undefined) return "unknown-key";
-    const split = headerLength(header.sender);
+    const split = headerEnd(buffer);
     if (buffer.length < split + TAG_BYTES) return "noise";
-    const nonce = nonceOf(header.salt, header.counter);
-    const body = key.open(nonce, buffer.subarray(0, split), buffer.subarray(split));
+    const clear = new Uint8Array(buffer.buffer, buffer.byteOffset, split);
+    const sealed = new Uint8Array(buffer.buffer, buffer.byteOffset + split, buffer.length - split);
+    const body = key.open(nonceOf(clear), clear, sealed);
     if (body === undefined) return "not-authentic";
     if (!sameSession && !mayBegin(header)) return { header, body, isOutOfPlace: true };
     this.#accept(header, key, sameSession ? known : undefined);
@@ -236,7 +239,7 @@ export class FrameOpener {
     sender.keyId = keyId;
     sender.key = key;
     sender.window.accept(header.counter);
-    this.#seen.set(header.sender, sender);
+    if (known === undefined) this.#seen.set(header.sender, sender);
   }
 }
 
@@ -246,9 +249,12 @@ export class FrameOpener {
  */
 export function negotiateVersion(peerMaxVersions: Iterable<number>): number {
   let version = Number.POSITIVE_INFINITY;
-  for (const max of peerMaxVersions) version = Math.min(version, max);
+  for (const max of peerMaxVersions) {
+    if (max <= MIN_VERSION) return MIN_VERSION;
+    version = Math.min(version, max);
+  }
   if (!Number.isFinite(version)) return MIN_VERSION;
-  return Math.max(MIN_VERSION, Math.min(MAX_VERSION, version));
+  return Math.min(MAX_VERSION, version);
 }
 
 /** Size of a frame of this sender without its body, in bytes. */
@@ -266,12 +272,4 @@ function isSession(
   b: { incarnation: number; salt: number },
 ): boolean {
   return a.incarnation === b.incarnation && a.salt === b.salt;
-}
-
-/** Salt and counter, each 48 bits: a key is bound to one salt, and a counter is used once. */
-function nonceOf(salt: number, counter: number): Buffer {
-  const nonce = Buffer.allocUnsafe(NONCE_BYTES);
-  nonce.writeUIntBE(salt, 0, 6);
-  nonce.writeUIntBE(counter, 6, 6);
-  return nonce;
 }

@@ -16,7 +16,7 @@ import type {
 /** Most ranges that an acknowledgement names; what is beyond is acknowledged later. */
 export const MAX_RANGES = 32;
 
-/** Most peers that an advertisement lists; twice the largest cluster we aim at. */
+/** Most peers that an advertisement lists; the largest cluster has so many nodes. */
 const MAX_HEARD = 64;
 
 const FLAG = { leaving: 1, stuck: 2, quorate: 4 } as const;
@@ -157,7 +157,7 @@ function readHeard(reader: ByteReader): Heard[] {
   if (count > MAX_HEARD) reader.failed = true;
   const heard: Heard[] = [];
   for (let i = 0; i < count && !reader.failed; i++) {
-    heard.push({ node: reader.text(), links: reader.varint() });
+    heard.push({ node: reader.name(), links: reader.varint() });
   }
   return heard;
 }

@@ -11,7 +11,7 @@ import {
   recentFencings,
   requesterOf,
 } from "../../src/controller/fencing/fencing-records.ts";
-import type { View } from "../../src/membership/membership.ts";
+import type { View } from "../../src/membership/view.ts";
 import type { FencingRecord } from "../../src/model/cib.ts";
 import type { Definition } from "../../src/model/definition.ts";
 

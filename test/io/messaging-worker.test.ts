@@ -2,7 +2,8 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import type { Note } from "../../src/core/note.ts";
-import { COLLECT_ALONE, MessagingWorker } from "../../src/io/messaging-worker.ts";
+import { MessagingWorker } from "../../src/io/messaging-worker.ts";
+import { COLLECT_ALONE } from "../../src/io/thread-priority.ts";
 import type { MessagingConfig, PeerEvent } from "../../src/model/peer.ts";
 import { nodeFlagsOf } from "../support/node-flags.ts";
 
@@ -61,9 +62,11 @@ function start(self: string, changes: Partial<MessagingConfig> = {}, threadFile 
     config: { ...config(self), ...changes },
     incarnation: 1,
     keys: [{ id: 1, secret: new Uint8Array(32).fill(3) }],
-    onEvent: (event) => {
-      if (event.kind === "note" && event.event === "no-real-time") refusals.push(event);
-      else events.push(event);
+    onEvents: (told) => {
+      for (const event of told) {
+        if (event.kind === "note" && event.event === "no-real-time") refusals.push(event);
+        else events.push(event);
+      }
     },
     onFailure: (error) => failures.push(error),
     threadFile,

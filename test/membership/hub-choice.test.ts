@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { chooseWord } from "../../src/membership/hub-choice.ts";
 import type { HeardPeer } from "../../src/membership/link-matrix.ts";
+import { parseViewId } from "../../src/membership/view-id.ts";
 
 /** `b hears a,c says 3.b!d`. */
 function peer(text: string): HeardPeer {
@@ -15,7 +16,13 @@ function peer(text: string): HeardPeer {
     activeDigest: "",
     load: 0,
   };
-  return { name, incarnation: 1, advert, hears: new Set(hears.split(",")) };
+  return {
+    name,
+    incarnation: 1,
+    advert,
+    word: parseViewId(viewId),
+    hears: new Set(hears.split(",")),
+  };
 }
 
 function follows(own: { size: number; decides: boolean; name: string }, ...peers: string[]) {

@@ -21,9 +21,11 @@ function main(): void {
     config,
     incarnation: Date.now(),
     keys: [{ id: 1, secret: new Uint8Array(32).fill(1) }],
-    onEvent: (event) => {
-      const told = event.kind === "message" ? { ...event, payload: event.payload.length } : event;
-      tell({ ...told, told: now() });
+    onEvents: (events) => {
+      for (const event of events) {
+        const told = event.kind === "message" ? { ...event, payload: event.payload.length } : event;
+        tell({ ...told, told: now() });
+      }
     },
     onFailure: (error) => {
       tell({ kind: "failure", message: error.message });

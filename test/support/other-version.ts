@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "./lab-commands.ts";
 
@@ -18,10 +18,12 @@ export function buildSpeaking(spoken: Spoken, directory: string): string {
   for (const name of ["agents", "node_modules", "package.json"]) {
     symlinkSync(join(ROOT, name), join(directory, name));
   }
-  const file = join(directory, "dist/wire/frame-header.js");
-  const text = readFileSync(file, "utf8")
-    .replace(/MIN_VERSION = \d+/, `MIN_VERSION = ${spoken.min}`)
-    .replace(/MAX_VERSION = \d+/, `MAX_VERSION = ${spoken.max}`);
-  writeFileSync(file, text);
+  for (const name of readdirSync(join(directory, "dist/bundle"))) {
+    const file = join(directory, "dist/bundle", name);
+    const text = readFileSync(file, "utf8")
+      .replace(/\bMIN_VERSION = \d+/, `MIN_VERSION = ${spoken.min}`)
+      .replace(/\bMAX_VERSION = \d+/, `MAX_VERSION = ${spoken.max}`);
+    writeFileSync(file, text);
+  }
   return join(directory, "dist/daemon/main.js");
 }

@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/units.ts";
 import { parseDuration } from "../../core/written-duration.ts";
-import type { View } from "../../membership/membership.ts";
+import type { View } from "../../membership/view.ts";
 import type { Definition } from "../../model/definition.ts";
 import { propertyOf, withProperty } from "../planning/cluster-properties.ts";
 import { primitivesOf } from "../reports/resource-reports.ts";

@@ -1,5 +1,5 @@
 import { note } from "../../core/note.ts";
-import type { View } from "../../membership/membership.ts";
+import type { View } from "../../membership/view.ts";
 import type { CibCommand } from "../../model/cib.ts";
 import { quorumWords } from "../../model/quorum-words.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";

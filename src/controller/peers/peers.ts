@@ -1,7 +1,9 @@
 import { earliest } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
-import { Membership, type View } from "../../membership/membership.ts";
+import { Membership } from "../../membership/membership.ts";
 import { SplitArbitration } from "../../membership/split-arbitration.ts";
+import type { View } from "../../membership/view.ts";
+import { FEW_PEERS, NEWS_WAITS_MS } from "../../model/peer.ts";
 import { AdvertWriter } from "../advert-writer.ts";
 import type { NodeFacts } from "../node-facts.ts";
 import type { NodeOptions } from "../node-start.ts";
@@ -50,9 +52,11 @@ export class Peers {
   constructor({ self, incarnation, definition, stored, now, ...options }: NodeOptions) {
     const { nodes, quorum, messaging } = definition;
     const { advertIntervalMs } = messaging;
+    // Two nodes have met once each has said that it hears the other.
+    const newsMs = nodes.length - 1 > FEW_PEERS ? Math.min(NEWS_WAITS_MS, advertIntervalMs) : 0;
     this.membership = new Membership({
       ...{ self, incarnation, nodes, quorum },
-      formDelayMs: FORM_DELAY_MS,
+      formDelayMs: FORM_DELAY_MS + 2 * newsMs,
       graceMs: 5 * advertIntervalMs,
     });
     this.heardLast = new HeardLast(now);

@@ -1,5 +1,5 @@
 import type { Instant, Millis } from "../../core/units.ts";
-import type { View } from "../../membership/membership.ts";
+import type { View } from "../../membership/view.ts";
 import { isQuorate, type NodeFacts } from "../node-facts.ts";
 import type { CollectedStatus } from "../planning/collected-status.ts";
 import { UNFENCED_INTERVALS } from "./lost-quorum.ts";

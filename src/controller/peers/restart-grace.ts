@@ -1,7 +1,7 @@
 import { note } from "../../core/note.ts";
 import { earliest } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
-import type { View } from "../../membership/membership.ts";
+import type { View } from "../../membership/view.ts";
 import type { LeaveSequence } from "../leadership/leave-sequence.ts";
 import type { NodeFacts } from "../node-facts.ts";
 import type { ThisNode } from "../this-node.ts";

@@ -1,6 +1,6 @@
 import { note } from "../../core/note.ts";
 import type { Instant, Millis } from "../../core/units.ts";
-import type { View } from "../../membership/membership.ts";
+import type { View } from "../../membership/view.ts";
 import { isQuorate, type NodeFacts } from "../node-facts.ts";
 import type { CollectedStatus } from "../planning/collected-status.ts";
 import { leftActiveOn } from "../planning/left-active.ts";

@@ -54,12 +54,26 @@ export function peerEvent(
   if (event.kind === "self-paused") notePause(node, fencing);
   if (isOfFencedIncarnation(node, fencing, event)) return;
   if (event.kind === "peer-up") peers.incarnations.set(event.node, event.incarnation);
+  if (event.kind === "peer-advert" && isOfOwnDefinition(node, peers.membership, event)) {
+    node.events.add("membership", { kind: "peer", event });
+    return;
+  }
   const wasOutdated = newerElsewhere(node, peers.membership, definition.force).length > 0;
   node.events.add("membership", { kind: "peer", event });
   node.events.later(() => {
     if (event.kind !== "peer-down") tellOlder(node, peers.membership, definition.news);
     compareDefinitions(node, peers.membership, definition.force, fencing, wasOutdated);
   });
+}
+
+/** That peer has worked by the same definition as this node, and still does. */
+function isOfOwnDefinition(
+  node: ThisNode,
+  membership: Membership,
+  { node: name, advert }: Extract<PeerEvent, { kind: "peer-advert" }>,
+): boolean {
+  const own = node.cib.definition?.version ?? 0;
+  return advert.definitionVersion === own && membership.definitionVersionOf(name) === own;
 }
 
 /** Somebody was heard, or not any more: who works by an older definition, and who by a newer one? */

@@ -1,4 +1,4 @@
-import type { View } from "../../membership/membership.ts";
+import type { View } from "../../membership/view.ts";
 import type { Definition } from "../../model/definition.ts";
 import { withProperty } from "./cluster-properties.ts";
 

@@ -1,5 +1,5 @@
 import type { Instant, WallTime } from "../../core/units.ts";
-import type { View } from "../../membership/membership.ts";
+import type { View } from "../../membership/view.ts";
 import { changesWords, firstChanges } from "../../model/change-words.ts";
 import type { TimelineEntry } from "../../model/control.ts";
 import type { DrillResult } from "../../model/drill-result.ts";

@@ -1,7 +1,7 @@
 import { note } from "../../core/note.ts";
 import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
-import type { View } from "../../membership/membership.ts";
+import type { View } from "../../membership/view.ts";
 import { EXECUTION, OCF } from "../../model/exit-code.ts";
 import type { OperationRequest, OperationResult } from "../../model/operation.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { HeldOrders } from "../../../src/controller/standing/held-orders.ts";
-import type { View } from "../../../src/membership/membership.ts";
+import type { View } from "../../../src/membership/view.ts";
 import type { OperationRequest } from "../../../src/model/operation.ts";
 
 const START = { resource: "r1", key: "k" } as OperationRequest;

@@ -1,0 +1,56 @@
+import type { Instant } from "../core/units.ts";
+import type { MessagingContext } from "./messaging-context.ts";
+import type { RemotePeer } from "./remote-peer.ts";
+
+/*
+ * Who asks for a silent peer in a large cluster.
+ *
+ * If all did, each with its helpers, one late advertisement would cause hundreds of frames, and these more late ones.
+ * 1. The lookouts of a suspect are the next nodes after it by name, in a ring, that are heard and say that they hear it.
+ *    They probe it as every node of a small cluster does.
+ * 2. The others ping it late and rarely, and do not give it up while its lookouts vouch for it, up to the bound.
+ *    That costs no frame: every advertisement says whom its sender hears.
+ * 3. Lookouts that are silent themselves vouch for nobody. So a node that is cut off misses the others as soon as
+ *    they miss it.
+ * 4. A node relies only on nodes before it in the ring, so no two wait for each other.
+ */
+
+/** Up to five nodes, each is a lookout of all others. */
+const LOOKOUTS = 4;
+
+/** A single one may have a bad cable of its own. */
+const VERDICTS = 2;
+
+/** Rule 1. None: this node is one of them. */
+export function lookoutsOf(
+  { peers, self, now }: MessagingContext,
+  suspect: RemotePeer,
+): RemotePeer[] {
+  if (peers.size <= LOOKOUTS) return [];
+  const ring = [...peers.values()];
+  const start = ring.indexOf(suspect);
+  const found: RemotePeer[] = [];
+  for (let i = 1; i < ring.length; i++) {
+    const peer = ring[(start + i) % ring.length]!;
+    if (isBetween(suspect.name, self, peer.name)) break;
+    if (vouches(peer, suspect, now)) found.push(peer);
+    if (found.length === LOOKOUTS) return found;
+  }
+  return [];
+}
+
+/** Rules 2 and 3. */
+export function isVouchedFor(suspect: RemotePeer, now: Instant): boolean {
+  const { lookouts = [], name } = suspect;
+  const verdicts = lookouts.filter(({ hears }) => !hears.includes(name));
+  return verdicts.length < VERDICTS && lookouts.some((peer) => vouches(peer, suspect, now));
+}
+
+function vouches(peer: RemotePeer, suspect: RemotePeer, now: Instant): boolean {
+  return peer.status === "up" && now < peer.detector.suspectAt && peer.hears.includes(suspect.name);
+}
+
+/** In the ring of names. */
+function isBetween(from: string, name: string, to: string): boolean {
+  return from < to ? from < name && name < to : from < name || name < to;
+}
