@@ -19,8 +19,8 @@ const BEGIN: Instant = 86_400_000.25;
 const BEGIN_WALL = 1_800_000_000_123;
 const INCARNATION = 1_800_000_000_000;
 
-/** A scene takes at least so long: a view takes time to form. One without rest is left as it is. */
-const SCENE_MIN_MS = 300;
+/** A scene takes at least so long: a view takes time to form, and standing orders to be given. One without rest is left as it is. */
+const SCENE_MIN_MS = 500;
 const SCENE_MS = 30_000;
 const SCENE_STEPS = 3_000;
 

@@ -17,12 +17,8 @@ import type { Coordinator } from "./planning/coordinator.ts";
 import type { FailbackMemory } from "./planning/failback-memory.ts";
 import type { OrderExecutor } from "./planning/order-executor.ts";
 import type { TimelineSync } from "./reports/timeline-sync.ts";
-import {
-  answeredAlready,
-  standingOrdered,
-  tellDueStarts,
-  tellStandingResults,
-} from "./standing/held-orders.ts";
+import { answeredAlready, tellStandingResults } from "./standing/begun-starts.ts";
+import { standingOrdered, tellDueStarts } from "./standing/held-orders.ts";
 import { ordersHeld } from "./standing/issued-orders.ts";
 import type { ThisNode } from "./this-node.ts";
 
@@ -31,7 +27,7 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
   const { node, peers, fencing } = parts;
   const { coordinator, member } = parts.planning;
   const { leave } = parts.leadership;
-  const { held } = parts.standing;
+  const { held, begun } = parts.standing;
   const { force } = parts.definition;
   switch (message.t) {
     case "raft": {
@@ -47,7 +43,7 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
       if (isTooLate(leave, message.order)) refuseLate(node, from, message);
       else if (isStart(message.order) && !mayStart(node, fencing)) {
         fencing.heldStarts.push({ from, message });
-      } else if (!answeredAlready(node, member, held, from, message)) {
+      } else if (!answeredAlready(node, member, begun, from, message)) {
         node.events.add("member", { kind: "order", from, by: message.by, order: message.order });
       }
       break;
@@ -101,14 +97,14 @@ function receiveQuestion(parts: NodeParts, from: string, by: Coordination): void
   const { node, peers, fencing } = parts;
   const { leave, attachment } = parts.leadership;
   const { member } = parts.planning;
-  const { held } = parts.standing;
+  const { held, begun } = parts.standing;
   tellAwaited(node, peers.restarts, from);
   tellDueStarts(node, held, from, by);
   collected(node, attachment, fencing, from, by);
   // Who has just become DC knows no clock but its own.
   peers.trust.clockDue = node.now;
   node.events.later(() => {
-    tellStandingResults(node, member, held, by);
+    tellStandingResults(node, member, begun, by);
     tellMore(node, leave, parts.definition.force, member, parts.host.load);
   });
 }
@@ -237,7 +233,9 @@ function receiveReport(
         node.events.add("failing", { kind: "result", result: message.result });
         break;
       }
-      if (!parts.retries.routine.isRoutine(message.result)) {
+      if (message.standing !== undefined) {
+        node.incidents.startedAlone(message.result, message.standing, node.wall());
+      } else if (!parts.retries.routine.isRoutine(message.result)) {
         node.incidents.result(message.result, node.wall());
       }
       node.events.add("retries", { kind: "result", result: message.result });

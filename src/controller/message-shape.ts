@@ -62,6 +62,7 @@ const SHAPES: Readonly<Record<string, Check>> = {
   result: has({
     by: isCoordination,
     result: has({ key: isText, node: isText, resource: isText, term: isInteger, record: isRecord }),
+    standing: optional(has({ lost: isText, agoMs: isInteger, tookMs: isInteger })),
   }),
   standing: has({
     by: isCoordination,

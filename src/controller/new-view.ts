@@ -67,7 +67,7 @@ function newView(parts: NodeParts, view: View): void {
   settleRestarts(node, peers.restarts, view);
   settleDepartures(node, status, fencing);
   tellOlder(node, peers.membership, parts.definition.news);
-  const mayAct = mayActAlone(node, parts.leadership.leave, parts.definition.force);
+  const mayAct = mayActAlone(node, peers, parts.leadership.leave, parts.definition.force);
   viewedByOrders(node, member, parts.standing.held, mayAct, view);
   const lost = [...peers.viewNews.lost, ...view.lost.map((each) => each.node)];
   peers.viewNews = { hasChanged: true, lost };

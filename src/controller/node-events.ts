@@ -10,7 +10,7 @@ import type { MembershipInput } from "../membership/membership.ts";
 import type { ArbitrationInput } from "../membership/split-arbitration.ts";
 import type { CibCommand, CibResult } from "../model/cib.ts";
 import { Proposals } from "./definition/proposals.ts";
-import type { DcChoiceInput } from "./leadership/dc-choice.ts";
+import type { CalmInput } from "./leadership/dc-choice.ts";
 import type { LeaveInput } from "./leadership/leave-sequence.ts";
 import type { DcRoleInput } from "./planning/coordinator-inputs.ts";
 import type { CoordinatorInput } from "./planning/coordinator-ports.ts";
@@ -43,7 +43,7 @@ export interface MachineInputs {
   readonly questions: QuestionInput;
   readonly retries: RetryInput;
   readonly leave: LeaveInput;
-  readonly dcChoice: DcChoiceInput;
+  readonly calm: CalmInput;
   /** `hurry`: the others are to have all at once. */
   readonly sharing: Tick | { readonly kind: "hurry" };
   readonly restarts: RestartInput;

@@ -6,7 +6,7 @@ import { hasMessageShape } from "./message-shape.ts";
 import type { ToldFailback } from "./planning/failback-memory.ts";
 import type { KeptResource } from "./planning/kept-resources.ts";
 import type { StatusDelta } from "./planning/status-delta.ts";
-import type { StandingMessage } from "./standing/standing-order.ts";
+import type { StandingCause, StandingMessage } from "./standing/standing-order.ts";
 
 /** Who speaks for the cluster: the DC of a term, or the acting coordinator of a minority. */
 export interface Coordination {
@@ -32,7 +32,13 @@ export type NodeMessage =
       readonly ok: boolean;
       readonly detail?: string;
     }
-  | { readonly t: "result"; readonly by: Coordination; readonly result: OperationResult }
+  | {
+      readonly t: "result";
+      readonly by: Coordination;
+      readonly result: OperationResult;
+      /** Earlier releases neither send nor read it. */
+      readonly standing?: StandingCause;
+    }
   /** A control request that only the coordinator can answer, and its reply. */
   | { readonly t: "ask"; readonly id: number; readonly request: ControlRequest }
   | { readonly t: "answer"; readonly id: number; readonly reply: ControlReply }

@@ -18,7 +18,6 @@ import { requestPorts, routerPorts } from "./request-ports.ts";
 import { Requests } from "./requests/node-requests.ts";
 import { FailureRetries } from "./retries/failure-retries.ts";
 import { retryPorts } from "./retries/retry-ports.ts";
-import { awaitsStandingOrders } from "./standing/issued-orders.ts";
 import { StandingParts } from "./standing/standing-parts.ts";
 import { ThisNode } from "./this-node.ts";
 
@@ -81,7 +80,7 @@ export class NodeParts {
       ...{ self, incarnation, planner: options.planner, slicedPlanner: options.slicedPlanner },
       policy: (wall) =>
         mustWait(node, peers, force, status(), fencing) ||
-        awaitsStandingOrders(node, this.planning.coordinator, standing.issued)
+        standing.delaysPlans(node, this.planning.coordinator)
           ? undefined
           : policyNow(node, peers, force, wall),
       cib: () => node.cib,

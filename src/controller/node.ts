@@ -27,9 +27,9 @@ import { settleArbitration } from "./peers/tie-breaker-input.ts";
 import { tickDrills } from "./planning/drill-schedule.ts";
 import { awaitsLost } from "./planning/planning-gate.ts";
 import { keepTimelineAtExit } from "./reports/timeline-rules.ts";
-import { askForLease, carryOut, mayActAlone } from "./standing/held-orders.ts";
+import { carryOut } from "./standing/begun-starts.ts";
+import { askForLease, mayActAlone } from "./standing/held-orders.ts";
 import { settleIssued } from "./standing/issued-orders.ts";
-import { nextStandingDeadline } from "./standing/standing-parts.ts";
 import { takeEvent } from "./take-event.ts";
 import { takeInput } from "./take-input.ts";
 import type { ThisNode } from "./this-node.ts";
@@ -110,12 +110,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
       parts.definition.nextDeadline(parts.peers.listening),
       parts.planning.nextDeadline(node),
       parts.fencing.nextDeadline(),
-      nextStandingDeadline(
-        node,
-        parts.planning.coordinator,
-        parts.standing.held,
-        parts.standing.issued,
-      ),
+      parts.standing.nextDeadline(node, parts.planning.coordinator),
       nextWatchdogDeadline(node, parts.fencing),
       parts.retries.nextDeadline(),
       parts.requests.nextDeadline(),
@@ -159,7 +154,8 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     this.#takeEvents();
     settleTrust(node, trust, coordinator.status);
     this.#takeEvents();
-    settleStanding(parts);
+    askForLease(node, member, parts.standing.held);
+    settleIssued(node, parts.peers, coordinator, parts.standing.issued);
     this.#takeEvents();
     const isReleased = releaseStarts(parts);
     if (isReleased || this.#isUnsettled || node.toSelf.length > 0) this.#settle();
@@ -205,6 +201,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     this.#tell("lrm", { kind: "tick" });
     this.#tell("checks", { kind: "tick" });
     this.#tell("balancer", { kind: "tick" });
+    parts.standing.begun.justAt = undefined;
     parts.peers.takeovers.expire(node.now);
     endCutOff(node, parts.peers.cutOff);
     tickDrills(node, parts.planning.drills);
@@ -217,7 +214,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     tickTrust(node, parts.peers.trust, parts.planning.member);
     this.#tell("selfFence", { kind: "tick" });
     this.#tell("restarts", { kind: "tick" });
-    this.#tell("dcChoice", { kind: "tick" });
+    this.#tell("calm", { kind: "tick" });
     this.#tell("arbitration", { kind: "tick" });
     this.#tell("requests", { kind: "tick" });
     this.#tell("router", { kind: "tick" });
@@ -250,6 +247,8 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     const { store, force } = parts.definition;
     const { coordinator, member } = parts.planning;
     settleArbitration(node, peers.arbitration, peers.followed, store);
+    this.#takeEvents();
+    obeyStandingOrders(parts);
     this.#takeEvents();
     const { hasChanged, lost } = peers.viewNews;
     peers.viewNews = { hasChanged: false, lost: [] };
@@ -288,19 +287,20 @@ function isHearsay({ out }: ThisNode, input: NodeInput, events: number): boolean
   );
 }
 
-/** To be called after every step. What is due is started before the DC asks to have it dropped. */
-export function settleStanding(parts: NodeParts): void {
-  const { node } = parts;
-  const { held } = parts.standing;
-  if (held.due !== undefined && node.view !== undefined) {
-    if (
-      !held.isAllowed(node.now) ||
-      !mayActAlone(node, parts.leadership.leave, parts.definition.force)
-    )
-      held.drop();
-    else if (!awaitsLost(node, parts.peers, parts.planning.coordinator.status))
-      carryOut(node, parts.planning.member, parts.standing.held, held.take()!);
+/** Starts what is due by standing orders: before the DC asks to have it dropped, and before this node coordinates. */
+function obeyStandingOrders({
+  node,
+  peers,
+  planning,
+  standing,
+  leadership,
+  definition,
+}: NodeParts): void {
+  const { held, begun } = standing;
+  if (held.due === undefined) return;
+  if (!held.isAllowed(node.now) || !mayActAlone(node, peers, leadership.leave, definition.force)) {
+    held.drop();
+  } else if (!awaitsLost(node, peers, planning.coordinator.status)) {
+    carryOut(node, planning.member, begun, held.take()!, peers.heardLast);
   }
-  askForLease(node, parts.planning.member, parts.standing.held);
-  settleIssued(node, parts.peers, parts.planning.coordinator, parts.standing.issued);
 }

@@ -27,6 +27,7 @@ import type { MemberOutput } from "./planning/order-executor.ts";
 import { keepCertain } from "./reports/timeline-rules.ts";
 import type { TimelineSync } from "./reports/timeline-sync.ts";
 import { fromFailing } from "./requests/fail-requests.ts";
+import { withCause } from "./standing/begun-starts.ts";
 import type { ThisNode } from "./this-node.ts";
 
 /** Steps the machine that an event is for, and carries its outputs out. No other place does. */
@@ -34,7 +35,7 @@ export function takeEvent(parts: NodeParts, event: NodeEvent): void {
   const { node, peers, requests, fencing } = parts;
   const { takeovers, cutOff, arbitration } = peers;
   const { coordinator, member, questions } = parts.planning;
-  const { leave, dcChoice } = parts.leadership;
+  const { leave } = parts.leadership;
   const { now } = node;
   switch (event.to) {
     case "cib":
@@ -89,8 +90,8 @@ export function takeEvent(parts: NodeParts, event: NodeEvent): void {
     case "leave":
       leaveSteps(node, leave, parts.definition.force, member, leave.step(now, event.input));
       break;
-    case "dcChoice":
-      if (dcChoice.step(node, event.input)) chooseDc(parts);
+    case "calm":
+      stepCalm(parts, event.input);
       break;
     case "sharing":
       shareTimeline(node, parts.reports.sharing, event.input);
@@ -149,7 +150,10 @@ export function fromMember(parts: NodeParts, outputs: readonly MemberOutput[]): 
   for (const output of outputs) {
     switch (output.kind) {
       case "tell":
-        node.tell(output.node, output.message);
+        node.tell(
+          output.node,
+          withCause(node, parts.planning.member, parts.standing.begun, output.message),
+        );
         break;
       case "run":
         node.out.push({ kind: "run", command: asTraced(node, output.command) });
@@ -169,12 +173,20 @@ export function fromMember(parts: NodeParts, outputs: readonly MemberOutput[]): 
   }
 }
 
-export function chooseDc(parts: NodeParts): void {
+function chooseDc(parts: NodeParts): void {
   const { node } = parts;
   // What comes of a fencing only who began it can say; and it may be of the very node that is idle.
-  if (parts.fencing.isBusy) node.events.add("dcChoice", { kind: "settled" });
+  if (parts.fencing.isBusy) node.events.add("calm", { kind: "settled" });
   else if (isDc(node) && parts.planning.coordinator.settled) {
     handToIdle(node, parts.peers.trust, parts.leadership.leave, parts.planning.coordinator);
-    foreseeLosses(node, parts.definition.store, parts.planning.coordinator, parts.standing.issued);
+  }
+}
+
+/** What a DC does once nothing has happened for a while. */
+function stepCalm(parts: NodeParts, input: MachineInputs["calm"]): void {
+  const { node, definition, planning, standing } = parts;
+  if (parts.leadership.dcChoice.step(node, input)) chooseDc(parts);
+  if (planning.foresight.step(node.now, input)) {
+    foreseeLosses(node, definition.store, planning.coordinator, standing.issued);
   }
 }

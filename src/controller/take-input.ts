@@ -26,7 +26,7 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
     case "peer":
       if (input.event.kind === "message") readMessage(parts, input.event);
       else {
-        if (input.event.kind === "self-paused") parts.standing.held.drop();
+        if (input.event.kind === "self-paused") parts.standing.held.paused();
         peerEvent(node, parts.peers, parts.definition, parts.fencing, input.event);
       }
       break;

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Logger } from "pino";
+import { primitivesIn } from "../config/imported-devices.ts";
 import { NodeMachine } from "../controller/node.ts";
 import type { NodeOptions } from "../controller/node-parts.ts";
 import { AGENT_CHANGED } from "../controller/retries/retry-surroundings.ts";
@@ -13,9 +14,8 @@ import { ControlDoors } from "../io/control-doors.ts";
 import { describeGuardianReport, Guardian } from "../io/guardian.ts";
 import { HelperPipe } from "../io/helper-pipe.ts";
 import { HostLoad } from "../io/host-load.ts";
-import { endInterim, Interim, removeInterim } from "../io/interim.ts";
+import { removeInterim } from "../io/interim.ts";
 import { createLog, type LogOptions, logNote } from "../io/log.ts";
-import { MessagingWorker } from "../io/messaging-worker.ts";
 import { NetworkWatch } from "../io/network-watch.ts";
 import { RecentLog } from "../io/recent-log.ts";
 import { ReturnPromise } from "../io/return-promise.ts";
@@ -44,6 +44,7 @@ import { describeDiagnostic, type Preparation, prepare, StartFailure } from "./p
 import { guardianGraceMs, monotonic, RealWorld } from "./real-world.ts";
 import { rehearseSoon } from "./rehearsing.ts";
 import { remembered } from "./remembered.ts";
+import { startMessaging } from "./start-messaging.ts";
 import { TieBreakers } from "./tie-breakers.ts";
 import { VERSION } from "./version.ts";
 
@@ -129,7 +130,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
   });
   const { watched, scripts } = overheard(machine, options, prepared.definition, log);
   const driver = new Driver(watched, world);
-  world.executor = makeExecutor(options, world);
+  world.executor = makeExecutor(options, prepared.definition, world);
   world.load = new HostLoad((perCore) => driver.push({ kind: "host-load", perCore }));
   world.watchdogDevice = makeWatchdog(options, driver);
   const troubles = new LocalTroubles(options.node, prepared.definition.messaging.keyFile);
@@ -280,9 +281,13 @@ function tellDamage({ damage }: Preparation, log: Logger): void {
   }
 }
 
-function makeExecutor(options: DaemonOptions, world: RealWorld): AgentExecutor {
+function makeExecutor(
+  options: DaemonOptions,
+  { policy }: Definition,
+  world: RealWorld,
+): AgentExecutor {
   const { agentDirs, runDir, stateDir } = options;
-  return new AgentExecutor({
+  const executor = new AgentExecutor({
     agentDirs: [...agentDirs, OWN_AGENTS],
     ocfRoot: OCF_ROOT,
     helperDir: HELPERS,
@@ -290,6 +295,10 @@ function makeExecutor(options: DaemonOptions, world: RealWorld): AgentExecutor {
     traceDir: traceDirectory(stateDir),
     onDone: (runId, outcome) => world.agentDone(runId, outcome),
   });
+  executor.prepare(
+    policy.resources.flatMap(primitivesIn).some(({ agent }) => agent?.type === "vip"),
+  );
+  return executor;
 }
 
 function makeWatchdog(options: DaemonOptions, driver: Driver): WatchdogDevice {
@@ -299,48 +308,6 @@ function makeWatchdog(options: DaemonOptions, driver: Driver): WatchdogDevice {
     runDir,
     ...(sysrqFile === undefined ? {} : { sysrqFile }),
     onState: (state) => driver.push({ kind: "watchdog-state", state }),
-  });
-}
-
-/** What the messaging thread starts with, and who hears from it. */
-interface MessagingUsers {
-  readonly machine: NodeMachine;
-  readonly driver: Driver;
-  readonly log: Logger;
-  readonly troubles: LocalTroubles;
-}
-
-function startMessaging(
-  options: DaemonOptions,
-  prepared: Preparation,
-  { machine, driver, log, troubles }: MessagingUsers,
-): MessagingWorker {
-  const interim = new Interim(options.runDir);
-  return new MessagingWorker({
-    config: machine.messagingConfig(),
-    incarnation: prepared.incarnation,
-    keys: prepared.keys,
-    onEvents: (events) => {
-      const news = events.filter((event) => event.kind !== "note");
-      for (const told of events.filter((event) => event.kind === "note")) {
-        troubles.overhear(told, Date.now());
-        logNote(log, told);
-      }
-      if (news.some(({ kind }) => kind === "peer-up")) {
-        interim.heard();
-        troubles.peerHeard();
-      }
-      if (news.length > 0) driver.push(...news.map((event) => ({ kind: "peer", event }) as const));
-    },
-    onStart: () => endInterim(options.runDir),
-    onInterim: (frames) => interim.sealed(frames),
-    onFailure: (error) => {
-      log.error(
-        { event: "messaging-failed" },
-        `the messaging thread ended unexpectedly: ${error.message}`,
-      );
-      process.exit(DAEMON_EXIT.failed);
-    },
   });
 }
 

@@ -1,3 +1,4 @@
+import { loadDefinition } from "../config/load-definition.ts";
 import { type RehearsalOptions, rehearsal } from "../controller/jit-warmup.ts";
 import { type Note, note } from "../core/note.ts";
 import { inPauses } from "../io/in-pauses.ts";
@@ -9,10 +10,18 @@ const PAUSES = { beginMs: 10_000, sliceMs: 3, pauseMs: 3, totalMs: 1_500 };
 /** By then the code that a takeover runs has been compiled. */
 const ROUNDS = 60;
 
-/** A larger cluster has its code compiled by the first plan that it makes, which takes as long. */
+/** A larger cluster is too dear to be played through. */
 const NODES_MAX = 9;
 const RESOURCES_MAX = 50;
 const TEXT_MAX = 30_000;
+
+/** Played instead, a few times: then what a successor does has run before, though it is not optimized. */
+const STAND_IN_ROUNDS = 2;
+const STAND_IN = `cluster: rehearsal
+nodes: { a: 192.0.2.1, b: 192.0.2.2, c: 192.0.2.3 }
+resources:
+  vip: { agent: vip, params: { ip: 192.0.2.100/24 } }
+`;
 
 /**
  * Plays the loss of a node through, in the pauses of the main loop, soon after the start: the first
@@ -22,11 +31,18 @@ export function rehearseSoon(
   options: Omit<RehearsalOptions, "rounds">,
   tell: (note: Note) => void,
 ): void {
-  if (!isSmall(options.definition)) return;
-  inPauses(rehearsal({ ...options, rounds: ROUNDS }), PAUSES, (what) => {
+  inPauses(rehearsalFor(options), PAUSES, (what) => {
     const message = `the warm-up, which simulates the loss of a node in memory, hit a bug; the cluster is not affected; please report it: ${what}`;
     tell(note("warn", "rehearsal-failed", message));
   });
+}
+
+function* rehearsalFor(options: Omit<RehearsalOptions, "rounds">): Generator<undefined, void> {
+  if (isSmall(options.definition)) yield* rehearsal({ ...options, rounds: ROUNDS });
+  else {
+    const definition = loadDefinition(STAND_IN).definition!;
+    yield* rehearsal({ ...options, definition, rounds: STAND_IN_ROUNDS });
+  }
 }
 
 function isSmall({ nodes, policy, text }: Definition): boolean {

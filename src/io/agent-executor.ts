@@ -87,6 +87,16 @@ export class AgentExecutor {
     return this.#runners?.readyCount ?? 0;
   }
 
+  /**
+   * Starts the helper processes, which is best done before the first heartbeat. A fork holds the locks of all malloc
+   * arenas (glibc, malloc/arena.c, __malloc_fork_lock_parent) and of the memory map: where the main thread loses its
+   * processor meanwhile, the messaging thread is silent until it has one again.
+   */
+  prepare(hasAddresses: boolean): void {
+    this.#runners?.prepare();
+    if (hasAddresses) this.#quick?.prepare();
+  }
+
   run(command: AgentCommand): void {
     this.#missing.find(
       command,

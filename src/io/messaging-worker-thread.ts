@@ -8,7 +8,7 @@ import { type Note, note } from "../core/note.ts";
 import { SeededRandom } from "../core/random.ts";
 import type { Instant } from "../core/units.ts";
 import { type CutInput, CutMessaging } from "../messaging/cut-messaging.ts";
-import { frameRehearsal } from "../messaging/frame-rehearsal.ts";
+import { frameRehearsal, LOSS_EVERY } from "../messaging/frame-rehearsal.ts";
 import type { Endpoint } from "../messaging/messaging-context.ts";
 import { MessagingMachine } from "../messaging/messaging-machine.ts";
 import { peerQuality } from "../messaging/peer-quality.ts";
@@ -31,7 +31,7 @@ import { UdpTransport } from "./udp-transport.ts";
 const REHEARSAL = { beginMs: 10_000, sliceMs: 1, pauseMs: 9, totalMs: 1_500 };
 const REHEARSED_INTERVALS = 3_000;
 
-/** With more nodes the real frames of the first minutes do the same. */
+/** With more nodes the real frames of the first minutes do the same, but for a loss. */
 const REHEARSED_NODES_MAX = 7;
 
 /** Drives the messaging machine with the real clock, one timer and real sockets. */
@@ -106,8 +106,8 @@ class MessagingThread {
     port.on("message", listen);
     this.#unhang = answerDoorbell(listen, (port) => this.#post({ kind: "doorbell", port }));
     this.#arm();
-    if (config.nodes.length > REHEARSED_NODES_MAX) return;
-    inPauses(frameRehearsal(config, REHEARSED_INTERVALS), REHEARSAL, (message) => {
+    const intervals = config.nodes.length > REHEARSED_NODES_MAX ? LOSS_EVERY : REHEARSED_INTERVALS;
+    inPauses(frameRehearsal(config, intervals), REHEARSAL, (message) => {
       const words = `the warm-up of messaging hit a bug; real messages are not affected: ${message}`;
       this.#tell([note("warn", "rehearsal-failed", words)]);
     });

@@ -43,6 +43,11 @@ export class RunnerPool {
     this.#refillSoon();
   }
 
+  /** Makes the first shell now. */
+  prepare(): void {
+    if (this.#all.size === 0) this.#add();
+  }
+
   /** Those that can take a run now. */
   get readyCount(): number {
     return this.#ready().length;

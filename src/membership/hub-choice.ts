@@ -40,3 +40,15 @@ function isBetterHub(a: HubRank, b: HubRank): boolean {
   if (a.decides !== b.decides) return a.decides;
   return a.name < b.name;
 }
+
+/**
+ * The DC of the latest term that anybody with quorum follows. Who acts for a side without quorum, one
+ * that was left out say, names itself in its advertisements, and is no DC.
+ */
+export function dcOfMost(heard: Iterable<HeardPeer>): string {
+  let latest = { dc: "", term: -1 };
+  for (const { advert } of heard) {
+    if (advert.quorate && advert.dc !== "" && advert.term > latest.term) latest = advert;
+  }
+  return latest.dc;
+}

@@ -5,10 +5,15 @@ import type { Instant, Millis } from "../core/units.ts";
 import type { QuorumSettings } from "../model/definition.ts";
 import type { PeerEvent } from "../model/peer.ts";
 import { heardElsewhere } from "./heard-elsewhere.ts";
-import { chooseWord } from "./hub-choice.ts";
+import { chooseWord, dcOfMost } from "./hub-choice.ts";
 import { type HeardPeer, LinkMatrix } from "./link-matrix.ts";
 import { contactWith, type PeerContact } from "./peer-contact.ts";
-import { judgeQuorum, type QuorumVerdict, type TieBreakVerdict } from "./quorum.ts";
+import {
+  hasPlainMajority,
+  judgeQuorum,
+  type QuorumVerdict,
+  type TieBreakVerdict,
+} from "./quorum.ts";
 import { type LostNode, peersBeside, type View, type ViewPeer } from "./view.ts";
 import { chooseGroups } from "./view-formation.ts";
 import {
@@ -176,9 +181,22 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   /** Of the nodes that the view has as `elsewhere`. */
   #areStillHeard(): boolean {
     const { peers, elsewhere } = this.#view!;
-    return elsewhere.every((name) =>
-      peers.some((peer) => this.#heard.get(peer.name)?.hears.has(name)),
-    );
+    if (elsewhere.length === 0) return true;
+    const members = peers.map(({ name }) => this.#heard.get(name)!);
+    return this.#elsewhere(elsewhere, members, []).length === elsewhere.length;
+  }
+
+  #elsewhere(
+    names: readonly string[],
+    members: readonly HeardPeer[],
+    exclusions: Exclusions,
+  ): readonly string[] {
+    return heardElsewhere(names, members, exclusions, (name, others) => {
+      const deaf = new Set(others.map((peer) => peer.name));
+      if (!this.#heard.has(name)) deaf.add(this.#self);
+      for (const excused of this.#excused) deaf.delete(excused);
+      return hasPlainMajority(this.#nodes, this.#settings, deaf);
+    });
   }
 
   #take(now: Instant, input: MembershipInput): void {
@@ -245,7 +263,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     const members = wanted.filter((peer) => this.#hasUs(peer) && this.#mayEnter(peer, before));
     const evicted = mutual.filter((peer) => !wanted.includes(peer)).map((peer) => peer.name);
     const names = this.#nodes.map((node) => node.name).filter((name) => name !== this.#self);
-    this.#emitView(now, members, evicted, heardElsewhere(names, members, exclusions));
+    this.#emitView(now, members, evicted, this.#elsewhere(names, members, exclusions));
     this.#advertise(word, exclusions);
   }
 
@@ -280,24 +298,12 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     const votes = new Map(this.#nodes.map((node) => [node.name, node.votes]));
     const members = new Set(this.#view?.members ?? [this.#self]);
     const out = new Set(this.#ownExclusions.flat());
-    const dc = this.#dcOfMost();
+    const dc = dcOfMost(this.#heard.values());
     this.#ownExclusions = chooseGroups(this.#matrix.broken(), (name) => {
       const isMember = members.has(name) && !out.has(name);
       return { isDc: name === dc, isMember, votes: votes.get(name) ?? 0 };
     });
     return this.#ownExclusions;
-  }
-
-  /**
-   * The DC of the latest term that anybody with quorum follows. Who acts for a side without quorum, one
-   * that was left out say, names itself in its advertisements, and is no DC.
-   */
-  #dcOfMost(): string {
-    let latest = { dc: "", term: -1 };
-    for (const { advert } of this.#heard.values()) {
-      if (advert.quorate && advert.dc !== "" && advert.term > latest.term) latest = advert;
-    }
-    return latest.dc;
   }
 
   // --- What follows from it.

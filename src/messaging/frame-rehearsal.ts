@@ -18,6 +18,10 @@ const INCARNATION = 1_800_000_000_000;
 /** A message to every other node, once in so many intervals. */
 const MESSAGE_EVERY = 10;
 
+/** The last node is silent for some of so many intervals: code that has never seen a loss is compiled anew at the first. */
+export const LOSS_EVERY = 40;
+const SILENT = { from: 30, to: 35 };
+
 /** A secret for nothing: what is sealed with it never leaves the thread. */
 const KEY: ClusterKey = { id: 1, secret: new Uint8Array(32).fill(1) };
 
@@ -45,6 +49,7 @@ export function* frameRehearsal(
 ): Generator<undefined, void> {
   const stage = new FrameStage(config);
   for (let interval = 0; interval < intervals; interval++) {
+    stage.isCut = interval % LOSS_EVERY >= SILENT.from && interval % LOSS_EVERY < SILENT.to;
     yield* stage.play(config.advertIntervalMs);
     if (interval % MESSAGE_EVERY === 0) stage.talk();
   }
@@ -62,6 +67,8 @@ class FrameStage {
   readonly #port: number;
   readonly #frames: Frame[] = [];
   #now: Instant = BEGIN;
+  /** Nothing arrives of the last node. */
+  isCut = false;
 
   constructor(config: MessagingConfig) {
     const others = config.nodes.filter(({ name }) => name !== config.self);
@@ -125,6 +132,7 @@ class FrameStage {
 
   /** All frames take as long, so they arrive in the order in which they were sent. */
   #carry(sender: string, { link, to, bytes }: Transmit): void {
+    if (this.isCut && sender === this.#nodes.at(-1)?.name) return;
     const address = this.#nodes.find(({ name }) => name === sender)?.addresses[link] ?? "";
     const from = { address, port: this.#port + link };
     const at = this.#now + HOP_MS;

@@ -21,7 +21,7 @@ import { PromotedOnce } from "./checkers/promoted-once.ts";
 import { UnknownIsNotStopped } from "./checkers/unknown-is-not-stopped.ts";
 import { ComposedDaemon, type NodeLayer } from "./composed-daemon.ts";
 import { type ClusterKind, type DrawnCluster, drawCluster } from "./drawn-cluster.ts";
-import { type FaultKind, heal, unleash } from "./fault-schedule.ts";
+import { type FaultKind, heal, strike, unleash } from "./fault-schedule.ts";
 import { MemberLines } from "./member-lines.ts";
 import { Operator, type OperatorHabits } from "./operator.ts";
 import { AddressRepair, withAddresses } from "./renumbering.ts";
@@ -41,6 +41,8 @@ export interface Profile extends ClusterKind {
   readonly isFierce?: boolean;
   /** One fault at a time, and time to settle after each. */
   readonly isPatient?: boolean;
+  /** This fault meets a cluster that has settled, before all others. */
+  readonly opensWith?: FaultKind;
   readonly operator?: OperatorHabits;
   /** While it runs, cloned machines start on the same network: all the same but for their addresses. */
   readonly isCopied?: boolean;
@@ -176,6 +178,14 @@ export function simulateCluster(run: ClusterRun): ClusterResult {
   cluster.startAll();
   operator.work(faultyMs);
   cluster.runFor(500 + random.next() * (run.isShort ? STARTS_MAX_SHORT_MS : STARTS_MAX_MS));
+  if (profile.opensWith !== undefined) {
+    cluster.runUntil(
+      () => whatIsMissing(cluster, built.expected) === undefined,
+      profile.recoveryMaxMs,
+    );
+    cluster.runFor(CALM_MS);
+    strike(cluster, random, profile.opensWith);
+  }
   const plan = {
     kinds: profile.kinds,
     ...(profile.isFierce
@@ -199,6 +209,9 @@ export function simulateCluster(run: ClusterRun): ClusterResult {
   for (const each of all) each.cluster.checkEnd();
   return { cluster, acknowledged: writes.count, recoveryMs: Math.max(...recoveries) };
 }
+
+/** Standing orders are being given then, or have been. */
+const CALM_MS: Millis = 100;
 
 /** By when the copy has started, as a share of the time of faults. */
 const COPIED_WITHIN = 0.6;

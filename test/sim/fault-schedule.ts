@@ -47,6 +47,11 @@ export function unleash(cluster: SimulatedCluster, random: Random, plan: FaultPl
   cluster.queue.after(-plan.everyMs * Math.log(1 - random.next()), next);
 }
 
+/** A single fault, which lasts until all are healed. */
+export function strike(cluster: SimulatedCluster, random: Random, kind: FaultKind): void {
+  FAULTS[kind](cluster, random, 0);
+}
+
 /** Ends all faults: from here on the cluster must find back. */
 export function heal(cluster: SimulatedCluster): void {
   tell(cluster, "all faults end");

@@ -15,6 +15,35 @@ export const HOST_FAULTS = {
     cluster.power.pressButton(host.name, between(random, 1, 500));
     return nothing;
   },
+  /** A node that runs something dies, mostly just before or after something that makes standing orders stale. */
+  "holder-lost"(cluster, random) {
+    const busy = cluster.hosts.filter(({ world }) => world.active().size > 0);
+    if (busy.length === 0) return nothing;
+    const holder = pick(random, busy);
+    const target = pick(random, [...holder.world.active().keys()]);
+    const other = pick(
+      random,
+      cluster.hosts.filter((host) => host !== holder),
+    );
+    const move = {
+      id: `migrate:${target}`,
+      kind: "migrate",
+      target,
+      node: other.name,
+      author: "ann",
+    } as const;
+    const upset = pick(random, [
+      nothing,
+      () => other.request({ method: "override-set", override: move }, nothing),
+      () => other.blockMain(between(random, 1, 3_000)),
+      () => other.powerOff(),
+      () => other.deliver({ kind: "shutdown", mode: "leave" }),
+      () => cluster.power.pressButton(holder.name, between(random, 1, 300)),
+    ]);
+    cluster.queue.after(between(random, 0, 1_000), upset);
+    cluster.queue.after(300, () => holder.powerOff());
+    return nothing;
+  },
   "disk-lost"(cluster, random) {
     // Only one at a time: a majority without memory is no majority.
     const host = cluster.hosts[0]!;

@@ -84,6 +84,9 @@ export class SimulatedHost {
   exitReason: string | undefined;
   readonly #file = new HostFile();
 
+  /** What its daemons have started by standing orders. */
+  standingStarts = 0;
+
   constructor(parts: HostParts) {
     this.name = parts.name;
     this.clock = parts.clock;
@@ -340,6 +343,7 @@ export class SimulatedHost {
         this.#exit(output.code, output.reason, output.guardMs);
         break;
       case "note":
+        if (output.event === "standing-order") this.standingStarts++;
         if (output.level !== "debug") this.#tell(() => describeNote(output));
         if (isDefect(output)) {
           throw new InvariantViolation("defect", this.#parts.queue.now, describeNote(output));

@@ -38,7 +38,7 @@ vrrp_instance VI_1 {
   state BACKUP
   interface eth0
   virtual_router_id 51
-  priority ${200 - 50 * node.index}
+  priority ${Math.max(200 - 50 * node.index, 1)}
   advert_int ${intervalMs / 1000}
   virtual_ipaddress {
     ${VIP}/24 dev eth0

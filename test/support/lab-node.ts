@@ -147,7 +147,8 @@ export class LabNode {
         ...(agentDir === undefined ? [] : ["--agent-dir", agentDir]),
         ...daemonArgs.map((each) => each.replace("NODEDIR", this.directory)),
       ],
-      { log: this.logFile },
+      // A service does not inherit it, and Node would read all those certificates at its start.
+      { log: this.logFile, env: { NODE_EXTRA_CA_CERTS: undefined } },
     );
   }
 

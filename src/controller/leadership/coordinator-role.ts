@@ -179,7 +179,7 @@ export function settled(
   dropExpired(node);
   tellFailbacks(node, failbacks);
   noteSettled(node, coordinator);
-  node.events.add("dcChoice", { kind: "settled" });
+  node.events.add("calm", { kind: "settled" });
 }
 
 /** Performs what trying again takes. */

@@ -16,7 +16,7 @@ const CALM_INTERVALS = 10;
 const CALM_FLOOR_MS: Millis = 100;
 
 /** `settled`: the cluster has nothing left to do. */
-export interface DcChoiceInput {
+export interface CalmInput {
   readonly kind: "tick" | "settled";
 }
 
@@ -33,7 +33,7 @@ export class DcChoice {
   }
 
   /** True: all has been calm for long enough to choose. */
-  step({ now, definition }: NodeFacts, { kind }: DcChoiceInput): boolean {
+  step({ now, definition }: NodeFacts, { kind }: CalmInput): boolean {
     if (kind === "settled") {
       const { advertIntervalMs } = definition.messaging;
       this.#dueAt = now + Math.max(CALM_FLOOR_MS, CALM_INTERVALS * advertIntervalMs);

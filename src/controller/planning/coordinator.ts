@@ -58,7 +58,7 @@ export class Coordinator {
   readonly #pacer = new PlanPacer();
   readonly #making = new PlanRun();
   readonly #log = new PlanLog();
-  readonly #limits = new WorkLimits();
+  readonly limits = new WorkLimits();
   #by: Coordination | undefined;
   #quorate = false;
   #stale = false;
@@ -240,8 +240,8 @@ export class Coordinator {
 
   /** A node says which part of the usual work it can take. */
   loadTold(now: Instant, node: string, part: number): CoordinatorOutput[] {
-    this.#limits.told(node, part);
-    return this.#run(now, { kind: "limits", limits: this.#limits.current() });
+    this.limits.told(node, part);
+    return this.#run(now, { kind: "limits", limits: this.limits.current() });
   }
 
   /** Plans if a plan is wanted and may be made; hands the plan to the runner. */
@@ -316,7 +316,7 @@ export class Coordinator {
         plan,
         transitionId: this.#transitionId,
         term: by.term,
-        limits: this.#limits.follow(inForce.policy),
+        limits: this.limits.follow(inForce.policy),
         startFailureIsFatal: propertyOf(inForce.policy, "start-failure-is-fatal") !== "false",
       }),
       ...unwanted,
@@ -390,7 +390,7 @@ export class Coordinator {
     const by = this.#by;
     if (by === undefined) return [];
     this.status.asked(node, this.runner.inFlight());
-    this.#limits.told(node, 1);
+    this.limits.told(node, 1);
     return [toMember(node, { t: "collect", by })];
   }
 }

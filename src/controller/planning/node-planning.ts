@@ -6,6 +6,7 @@ import { Coordinator } from "./coordinator.ts";
 import type { CoordinatorContext } from "./coordinator-ports.ts";
 import { DrillSchedule, nextDrillLook } from "./drill-schedule.ts";
 import { FailbackMemory } from "./failback-memory.ts";
+import { Foresight } from "./loss-foresight.ts";
 import type { OrderExecutor } from "./order-executor.ts";
 import { WhatIfPlans } from "./what-if-plans.ts";
 
@@ -16,6 +17,7 @@ export class Planning {
   readonly member: OrderExecutor;
   readonly drills: DrillSchedule;
   readonly failbacks = new FailbackMemory();
+  readonly foresight = new Foresight();
   readonly announcing = new Announcing();
 
   constructor(context: CoordinatorContext, member: OrderExecutor, timeZone: string | undefined) {
@@ -36,6 +38,7 @@ export class Planning {
     return earliest([
       this.coordinator.nextDeadline(),
       this.questions.nextDeadline(),
+      this.foresight.nextDeadline(),
       this.member.nextDeadline(),
       nextDrillLook(node, this.drills),
     ]);

@@ -89,6 +89,11 @@ export class OrderExecutor {
     return this.#lrm.status();
   }
 
+  /** Of the status that was last reported: the present one, as long as there is a coordinator. */
+  get revision(): number | undefined {
+    return this.#serves === undefined ? undefined : this.#reported?.revision;
+  }
+
   /** Transient attributes of this node. */
   attributes(): Readonly<Record<string, string>> {
     return this.#lrm.status().attributes;

@@ -7,6 +7,7 @@ import type { OperationResult } from "../../model/operation.ts";
 import { isChange } from "../../model/operation-words.ts";
 import type { Plan } from "../../model/plan.ts";
 import type { HandFact, ServiceFact, TimelineFact, Undone } from "../../model/timeline-fact.ts";
+import type { StandingCause } from "../standing/standing-order.ts";
 import { OperationTimes } from "./operation-times.ts";
 import { Timeline } from "./timeline.ts";
 
@@ -21,6 +22,9 @@ export class IncidentRecorder {
   #startedAt: WallTime | undefined;
   /** The last decision, until something follows from it: the same decision again is not recorded. */
   #decided: string | undefined;
+  #detectedAt: WallTime = 0;
+  /** Keys of starts by standing orders. The same record answers a plan that has asked for the start as well. */
+  readonly #startedAlone = new Set<string>();
 
   constructor(origin: string, publish: (entry: TimelineEntry) => void) {
     this.timeline = new Timeline(origin);
@@ -48,6 +52,7 @@ export class IncidentRecorder {
       this.#publish(own ?? this.timeline.seen(wall, "note", fact, { node }));
       return;
     }
+    this.#detectedAt = wall;
     const heard = Math.round(wall - Math.max(0, now - lost.lastHeard));
     this.#publish(this.timeline.seen(heard, "fault", { code: "LAST_HEARTBEAT", node }, { node }));
     const fact = { code: "NODE_LOST", node, reason } as const;
@@ -100,8 +105,23 @@ export class IncidentRecorder {
     this.#publish(this.timeline.step(wall, "decision", fact));
   }
 
+  /** The result of a start by a standing order. It may have ended before this node was DC. */
+  startedAlone(
+    result: OperationResult,
+    { lost, agoMs, tookMs }: StandingCause,
+    wall: WallTime,
+  ): void {
+    const { resource, node, key } = result;
+    const at = Math.min(wall, Math.max(this.#detectedAt, wall - agoMs));
+    const fact = { code: "STANDING_ORDER", resource, node, lost } as const;
+    this.#publish(this.timeline.step(at, "decision", fact, { node, resource }));
+    this.result(result, Math.min(wall, at + tookMs));
+    this.#startedAlone.add(key);
+  }
+
   result(result: OperationResult, wall: WallTime): void {
     const { record, resource, node, refused } = result;
+    if (this.#startedAlone.has(record.transitionKey ?? "")) return;
     // Nothing was run, for somebody decides anew: that says nothing of the resource.
     if (refused !== undefined && refused !== "queue-full") return;
     if (record.status === STATUS_CANCELLED) return;
@@ -128,6 +148,7 @@ export class IncidentRecorder {
   /** `left`: what should run and does not, or is blocked, though nothing more can be done. */
   settled(wall: WallTime, left: readonly Undone[]): void {
     this.#decided = undefined;
+    this.#startedAlone.clear();
     for (const entry of this.timeline.stable(wall, left)) this.#publish(entry);
   }
 }

@@ -1,4 +1,9 @@
 import type { Plan, PlanAction } from "../../model/plan.ts";
+import { isLight, LIGHT_PER_HEAVY } from "../../transition/light-action.ts";
+import type { TransitionLimits } from "../../transition/transition-events.ts";
+
+/** Starts that one member holds for one loss, whatever the limits allow. */
+const STARTS_MAX = 200;
 
 /**
  * What the plan for the loss of a node starts first, by node: of what ran there and nowhere else, the starts
@@ -24,6 +29,24 @@ export function firstStarts(
     if (isFirst(action)) found.set(node, [...(found.get(node) ?? []), action]);
   }
   return found;
+}
+
+/** No more of them than a transition would begin at once. Those beyond wait for the DC. */
+export function withinLimits(
+  starts: ReadonlyMap<string, readonly PlanAction[]>,
+  { batchLimit, nodeLimit, nodeLimits }: TransitionLimits,
+): ReadonlyMap<string, readonly PlanAction[]> {
+  const allowed = new Map<string, readonly PlanAction[]>();
+  let room = batchLimit > 0 ? batchLimit : Number.POSITIVE_INFINITY;
+  for (const [node, actions] of starts) {
+    const limit = nodeLimits?.get(node) ?? nodeLimit;
+    const light = actions.filter(isLight).slice(0, limit * LIGHT_PER_HEAVY);
+    const heavy = actions.filter((action) => !isLight(action)).slice(0, limit);
+    const taken = [...light, ...heavy].slice(0, Math.min(room, STARTS_MAX));
+    room -= taken.length;
+    if (taken.length > 0) allowed.set(node, taken);
+  }
+  return allowed;
 }
 
 /** Whether no agent must have run before an action, neither directly nor through marks in the graph. */

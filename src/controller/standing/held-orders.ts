@@ -2,16 +2,18 @@ import { note } from "../../core/note.ts";
 import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
-import { EXECUTION, OCF } from "../../model/exit-code.ts";
-import type { OperationRequest, OperationResult } from "../../model/operation.ts";
+import type { OperationRequest } from "../../model/operation.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
 import type { LeaveSequence } from "../leadership/leave-sequence.ts";
 import type { NodeFacts } from "../node-facts.ts";
-import type { Coordination, NodeMessage } from "../node-message.ts";
+import type { Coordination } from "../node-message.ts";
+import type { Peers } from "../peers/peers.ts";
 import type { OrderExecutor } from "../planning/order-executor.ts";
+import { noQuorumPolicyOf } from "../planning/planning-gate.ts";
 import type { ThisNode } from "../this-node.ts";
 import {
   ASK_MS,
+  goesOnAlone,
   isPlainMajority,
   leaseMs,
   type StandingMessage,
@@ -36,10 +38,6 @@ export class HeldOrders {
   #leaseUntil: Instant = Number.NEGATIVE_INFINITY;
   #askAt: Instant | undefined;
   #due: DueStarts | undefined;
-  /** What was started by the last orders, and with which key. */
-  readonly begun = new Map<string, string>();
-  /** Of these nobody has heard the result: the DC was what was lost. */
-  readonly untold = new Set<string>();
 
   get due(): DueStarts | undefined {
     return this.#due;
@@ -53,13 +51,17 @@ export class HeldOrders {
   hold(held: Held): void {
     this.#clear();
     this.#held = held;
-    this.begun.clear();
-    this.untold.clear();
   }
 
   /** What is held is void. */
   drop(): void {
     this.#clear();
+  }
+
+  /** This node did not run for a while: it acts only once the DC has confirmed its orders again. */
+  paused(): void {
+    this.#due = undefined;
+    this.#leaseUntil = Number.NEGATIVE_INFINITY;
   }
 
   #clear(): void {
@@ -196,7 +198,7 @@ export function viewedByOrders(
     return (
       held.isAllowed(node.now) &&
       cibIndex === node.cib.index &&
-      revision === member.status().revision &&
+      revision === member.revision &&
       mayAct
     );
   });
@@ -205,13 +207,18 @@ export function viewedByOrders(
 /** As the member that it is now; what it holds is another matter. */
 export function mayActAlone(
   node: NodeFacts,
+  { membership, links, cutOff }: Peers,
   leave: LeaveSequence,
   force: ActiveDefinition,
 ): boolean {
   const { view } = node;
   if (view === undefined || leave.active || force.leftOutBy !== undefined || !force.committed)
     return false;
-  return view.quorum.quorate && isPlainMajority(node, view.members);
+  if (view.quorum.quorate) return isPlainMajority(node, view.members);
+  return (
+    goesOnAlone(node, view.members) &&
+    noQuorumPolicyOf(node, membership, links, cutOff, force) === "ignore"
+  );
 }
 
 /** To be called after every step: asks whether what is held still holds. */
@@ -223,78 +230,4 @@ export function askForLease(node: ThisNode, member: OrderExecutor, held: HeldOrd
   if (id === undefined || dc === undefined) return;
   const by = { term: member.term, acting: false };
   node.tell(dc, { t: "standing-held", by, id, at: now });
-}
-
-/** Starts what is due. */
-export function carryOut(
-  node: ThisNode,
-  member: OrderExecutor,
-  held: HeldOrders,
-  { lost, starts }: DueStarts,
-): void {
-  const { self } = node;
-  const isActive = new Set(member.activeResources());
-  for (const request of starts) {
-    const { resource, key } = request;
-    if (isActive.has(resource)) continue;
-    held.begun.set(resource, key);
-    if (member.coordinator === undefined) held.untold.add(key);
-    const fact = { code: "STANDING_ORDER", resource, node: self, lost } as const;
-    node.incidents.witnessed(fact, node.wall(), { node: self, resource });
-    const message = `${resource} is started here by a standing order: ${lost} is lost`;
-    node.out.push(note("info", "standing-order", message, { resource, lost }));
-    node.events.add("lrm", { kind: "execute", request: { ...request, term: member.term } });
-  }
-}
-
-/** The DC orders a start that this node has carried out by itself: it gets the result of that one. */
-export function answeredAlready(
-  node: ThisNode,
-  member: OrderExecutor,
-  held: HeldOrders,
-  from: string,
-  { by, order }: Extract<NodeMessage, { t: "order" }>,
-): boolean {
-  if (order.kind !== "execute" || order.request.operation !== "start") return false;
-  const { resource, key, term, digest } = order.request;
-  const begun = held.begun.get(resource);
-  if (begun === undefined || member.coordinator !== from) return false;
-  const result = resultOf(node, member, resource, begun);
-  const { rc, status, digest: started } = result?.record ?? {};
-  const isStarted = rc === OCF.success && status === EXECUTION.done && started === digest;
-  if (result === undefined || !isStarted || !member.activeResources().includes(resource)) {
-    return false;
-  }
-  node.tell(from, { t: "result", by, result: { ...result, key, term } });
-  return true;
-}
-
-/** What came of a start; undefined: it has not ended, or something else was done since. */
-function resultOf(
-  node: NodeFacts,
-  member: OrderExecutor,
-  resource: string,
-  key: string,
-): OperationResult | undefined {
-  const { history } = member.status();
-  const operations = history.find((each) => each.resource === resource)?.operations;
-  const record = operations?.find(({ transitionKey }) => transitionKey === key);
-  if (record === undefined || record.status === EXECUTION.pending) return undefined;
-  return { key, term: member.term, node: node.self, resource, record };
-}
-
-/** The new DC learns what was started before it was there. */
-export function tellStandingResults(
-  node: ThisNode,
-  member: OrderExecutor,
-  held: HeldOrders,
-  by: Coordination,
-): void {
-  const { coordinator } = member;
-  if (coordinator === undefined || held.untold.size === 0) return;
-  for (const [resource, key] of held.begun) {
-    const result = held.untold.has(key) ? resultOf(node, member, resource, key) : undefined;
-    if (result !== undefined) node.tell(coordinator, { t: "result", by, result });
-  }
-  held.untold.clear();
 }

@@ -6,25 +6,25 @@ import { buildCommand } from "../../transition/requests.ts";
 import { isDc, type NodeFacts } from "../node-facts.ts";
 import type { Peers } from "../peers/peers.ts";
 import { propertyOf } from "../planning/cluster-properties.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
 import { awaitsLost } from "../planning/planning-gate.ts";
 import type { ThisNode } from "../this-node.ts";
-import { firstStarts } from "./first-starts.ts";
+import { firstStarts, withinLimits } from "./first-starts.ts";
 import {
+  goesOnAlone,
   isPlainMajority,
   STANDING,
   type StandingMessage,
+  type StandingOrders,
   UNKNOWN_ID,
   waitMs,
   wantsStandingOrders,
 } from "./standing-order.ts";
 
-/** Starts that one member holds for one loss. Those beyond wait for the DC. */
-const STARTS_MAX = 200;
-
 interface Issued {
   readonly id: number;
+  /** What it was given, and in which state of the foreseen plans. */
+  readonly given?: { readonly orders: StandingOrders; readonly state: number };
   /** Until then the member may act by what it holds; absent: it has never been allowed to. */
   readonly until?: Instant;
   /** It was last told then that its orders are void. */
@@ -68,8 +68,9 @@ export class IssuedOrders {
 
   /** Until when somebody may act by itself; undefined: nobody may. */
   until(now: Instant): Instant | undefined {
-    const open = [...this.#issued.values()].flatMap(({ until }) => until ?? []);
-    return open.filter((until) => until > now).sort((a, b) => b - a)[0];
+    let last = now;
+    for (const { until = now } of this.#issued.values()) last = Math.max(last, until);
+    return last > now ? last : undefined;
   }
 }
 
@@ -85,23 +86,19 @@ export function issueOrders(
   const members = status.memberNames();
   // An older daemon that becomes DC would not ask who is about to act by itself.
   if (!members.every((name) => status.get(name)?.features?.includes(STANDING))) return;
+  const limits = coordinator.limits.follow(node.definition.policy);
   const starts = new Map<string, Record<string, readonly OperationRequest[]>>();
   for (const [lost, then] of plans) {
-    if (
-      !isPlainMajority(
-        node,
-        members.filter((name) => name !== lost),
-      )
-    )
-      continue;
-    for (const [name, actions] of firstStarts(lost, plan, then)) {
-      const requests = actions.slice(0, STARTS_MAX).flatMap((action) => {
+    const others = members.filter((name) => name !== lost);
+    if (!isPlainMajority(node, others) && !goesOnAlone(node, others)) continue;
+    for (const [name, actions] of withinLimits(firstStarts(lost, plan, then), limits)) {
+      const requests = actions.flatMap((action) => {
         return requestOf(node, coordinator, lost, action) ?? [];
       });
       starts.set(name, { ...starts.get(name), [lost]: requests });
     }
   }
-  for (const [name, each] of starts) issue(node, coordinator.status, issued, name, each);
+  for (const [name, each] of starts) issue(node, coordinator, issued, name, each);
   for (const name of issued.holders()) {
     if (!starts.has(name)) withdraw(node, issued, name);
   }
@@ -126,7 +123,7 @@ function requestOf(
 
 function issue(
   node: ThisNode,
-  status: CollectedStatus,
+  { status, foreseen }: Coordinator,
   issued: IssuedOrders,
   name: string,
   starts: Readonly<Record<string, readonly OperationRequest[]>>,
@@ -137,8 +134,9 @@ function issue(
   const id = issued.nextId();
   const members = Object.fromEntries(node.members());
   const { until } = issued.get(name) ?? {};
-  issued.set(name, { id, ...(until === undefined ? {} : { until }) });
   const orders = { members, cibIndex: node.cib.index, revision, starts };
+  const given = { orders, state: foreseen.state };
+  issued.set(name, { id, given, ...(until === undefined ? {} : { until }) });
   node.tell(name, { t: "standing", by, id, orders });
 }
 
@@ -171,8 +169,14 @@ export function ordersHeld(
   else if (known.withdrawnAt !== undefined) {
     issued.delete(from);
     node.events.add("coordinator", { kind: "tick" });
-  } else if (coordinator.settled) {
-    issued.set(from, { id, until: now + waitMs(node) });
+  } else if (coordinator.settled && known.given?.state === coordinator.foreseen.state) {
+    const { cibIndex, revision, starts } = known.given.orders;
+    if (cibIndex !== node.cib.index || revision !== coordinator.status.get(from)?.revision) {
+      // Rule 6.
+      issue(node, coordinator, issued, from, starts);
+      return;
+    }
+    issued.set(from, { ...known, until: now + waitMs(node) });
     node.tell(from, { t: "standing-lease", by, id, at });
   }
 }

@@ -1,9 +1,11 @@
 import type { Instant, Millis } from "../../core/units.ts";
 import { parseBoolean } from "../../core/written-boolean.ts";
+import { hasPlainMajority } from "../../membership/quorum.ts";
 import type { Feature } from "../../model/feature.ts";
 import type { OperationRequest } from "../../model/operation.ts";
 import type { NodeFacts } from "../node-facts.ts";
 import type { Coordination } from "../node-message.ts";
+import { arbitrationSettings } from "../peers/tie-breaker-input.ts";
 import { propertyOf } from "../planning/cluster-properties.ts";
 
 /*
@@ -24,12 +26,14 @@ import { propertyOf } from "../planning/cluster-properties.ts";
  * 1. An order says what the plan for that loss starts first on that member (`first-starts.ts`). It holds for one
  *    view, one CIB, one term and one revision of the member's own status; any other makes it void.
  * 2. A member acts by it only in a view that is that of the order without the lost node, with a majority of all
- *    votes, and once the lost node has had its time to let go, by the rules that hold for the DC.
+ *    votes or as the last one of a cluster that ignores quorum, and once the lost node
+ *    has had its time to let go, by the rules that hold for the DC.
  * 3. The DC plans nothing as long as a member may act by itself. So it never starts elsewhere what a member
  *    is about to start, and what a member has started is in the status that the next plan is made from.
  * 4. A member that does not answer is waited for until its lease is over. The member counts it from before
  *    it asked, the DC from when it answered, so the DC's end is the later one.
  * 5. A member tells a DC that has just been elected of orders that it is about to carry out, before it tells its status.
+ * 6. Orders that became void by a change that needed no plan are given anew when their holder asks.
  */
 
 /** What one member holds. */
@@ -67,6 +71,13 @@ export type StandingMessage =
       readonly at: Instant;
     };
 
+/** A start was begun by a standing order, so long ago. */
+export interface StandingCause {
+  readonly lost: string;
+  readonly agoMs: Millis;
+  readonly tookMs: Millis;
+}
+
 export const STANDING: Feature = "standing";
 
 /** The id of orders that another DC gave. */
@@ -98,15 +109,18 @@ export function waitMs(node: NodeFacts): Millis {
 export function wantsStandingOrders(node: NodeFacts): boolean {
   const { policy, choices } = node.definition;
   const text = propertyOf(policy, "standing-orders");
-  return !choices.fencingEnabled && parseBoolean(text) === true;
+  return !choices.fencingEnabled && parseBoolean(text) !== false;
 }
 
-/** Whether these have more than half of all votes, with no help of any option of quorum. */
-export function isPlainMajority(node: NodeFacts, members: readonly string[]): boolean {
-  const { nodes, quorum } = node.definition;
-  const sum = (names?: readonly string[]) =>
-    nodes
-      .filter(({ name }) => names === undefined || names.includes(name))
-      .reduce((votes, each) => votes + each.votes, 0);
-  return 2 * sum(members) > Math.max(sum(), quorum.expectedVotes ?? 0);
+export function isPlainMajority({ definition }: NodeFacts, members: readonly string[]): boolean {
+  return hasPlainMajority(definition.nodes, definition.quorum, new Set(members));
+}
+
+/**
+ * Whether the one node that is left continues without quorum and without asking a tie-breaker. It coordinates itself
+ * then, so nobody plans beside its orders.
+ */
+export function goesOnAlone({ definition }: NodeFacts, members: readonly string[]): boolean {
+  const isIgnored = definition.choices.noQuorumPolicy === "ignore";
+  return members.length === 1 && isIgnored && arbitrationSettings(definition).means === undefined;
 }

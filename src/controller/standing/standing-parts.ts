@@ -2,20 +2,26 @@ import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
 import type { NodeFacts } from "../node-facts.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
+import { BegunStarts } from "./begun-starts.ts";
 import { HeldOrders } from "./held-orders.ts";
-import { IssuedOrders, nextIssuedDeadline } from "./issued-orders.ts";
+import { awaitsStandingOrders, IssuedOrders, nextIssuedDeadline } from "./issued-orders.ts";
 
-/** The standing orders of a node: those that it holds, and, while it is DC, those that it gave. */
+/** The standing orders of a node: those that it holds, what it did by them, and, while it is DC, those that it gave. */
 export class StandingParts {
   readonly held = new HeldOrders();
+  readonly begun = new BegunStarts();
   readonly issued = new IssuedOrders();
-}
 
-export function nextStandingDeadline(
-  node: NodeFacts,
-  coordinator: Coordinator,
-  held: HeldOrders,
-  issued: IssuedOrders,
-): Instant | undefined {
-  return earliest([held.nextDeadline(node.now), nextIssuedDeadline(node, coordinator, issued)]);
+  /** Nothing may be planned now. */
+  delaysPlans(node: NodeFacts, coordinator: Coordinator): boolean {
+    return this.begun.justAt !== undefined || awaitsStandingOrders(node, coordinator, this.issued);
+  }
+
+  nextDeadline(node: NodeFacts, coordinator: Coordinator): Instant | undefined {
+    return earliest([
+      this.begun.justAt,
+      this.held.nextDeadline(node.now),
+      nextIssuedDeadline(node, coordinator, this.issued),
+    ]);
+  }
 }

@@ -13,6 +13,12 @@ export class QuickRuns {
     return this.#running.size;
   }
 
+  /** Starts the helper now. */
+  prepare(): QuickVip {
+    this.#vip ??= new QuickVip();
+    return this.#vip;
+  }
+
   /**
    * False: it is not one of these. `onDone` gets its outcome, or what the agent itself has to do after all.
    */
@@ -27,17 +33,18 @@ export class QuickRuns {
     const startedAt = performance.now();
     const run = { isCancelled: false };
     this.#running.set(runId, run);
-    this.#vip ??= new QuickVip();
-    void this.#vip.run(action, env).then((rc) => {
-      this.#running.delete(runId);
-      const durationMs = performance.now() - startedAt;
-      const said = { stdout: "", stderr: "", durationMs };
-      const rest = { ...command, timeoutMs: Math.max(1, timeoutMs - durationMs) };
-      if (run.isCancelled) onDone({ ...said, rc: undefined, reason: "cancelled" }, rest);
-      else if (rc === undefined) onDone(undefined, rest);
-      else if (rc === "routes") onDone(undefined, { ...rest, env: { ...env, ...ROUTES_ONLY } });
-      else onDone({ ...said, rc, reason: "exited" }, rest);
-    });
+    void this.prepare()
+      .run(action, env)
+      .then((rc) => {
+        this.#running.delete(runId);
+        const durationMs = performance.now() - startedAt;
+        const said = { stdout: "", stderr: "", durationMs };
+        const rest = { ...command, timeoutMs: Math.max(1, timeoutMs - durationMs) };
+        if (run.isCancelled) onDone({ ...said, rc: undefined, reason: "cancelled" }, rest);
+        else if (rc === undefined) onDone(undefined, rest);
+        else if (rc === "routes") onDone(undefined, { ...rest, env: { ...env, ...ROUTES_ONLY } });
+        else onDone({ ...said, rc, reason: "exited" }, rest);
+      });
     return true;
   }
 

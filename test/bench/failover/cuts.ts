@@ -8,9 +8,14 @@ export interface Case {
   readonly runs: number;
   /** They move together with the one that the client asks for. */
   readonly further?: readonly string[];
+  /** Ours only: the node that is cut off is the DC as well. */
+  readonly losesDc?: boolean;
   /** How long a cluster has run when the first cut comes. */
   readonly settleMs: number;
 }
+
+/** Between the return of a node and the next cut: what the return sets off is no part of the outage. */
+const CALM_MS = 2_000;
 
 /**
  * Cuts the link of the node that has the address, again and again; each outage as the client saw
@@ -26,21 +31,26 @@ export async function outagesByCut(
   while (outages.length < runs) {
     const node = await owner();
     // Vary the phase of the cut against the advertisements.
-    await pause(300 + Math.random() * Math.max(interval, 100));
+    await pause(CALM_MS + Math.random() * Math.max(interval, 100));
     // At 10 ms a busy machine may make a node look dead for a moment, ours and the peer's.
     if (prober.current !== node.name) {
       process.stderr.write("the address had moved by itself before a cut: that cut is left out\n");
       continue;
     }
     const seen = prober.answers.length;
-    lab.setCable(node, false);
-    outages.push((await prober.awaitChange(seen, 30_000)).gapMs);
+    lab.setCable(node, false, 0);
+    await prober.awaitChange(seen, 30_000);
+    outages.push(prober.answers[seen]!.gapMs);
     await pause(300);
-    lab.setCable(node, true);
+    lab.setCable(node, true, 0);
   }
   return outages;
 }
 
 async function pause(ms: number): Promise<void> {
   await new Promise((done) => setTimeout(done, ms));
+}
+
+export function nodeNames(count: number): string[] {
+  return Array.from({ length: count }, (_, i) => `node${i + 1}`);
 }

@@ -3,6 +3,7 @@ import { startHogs } from "../../support/hogs.ts";
 import { Lab } from "../../support/lab.ts";
 import type { LabNode } from "../../support/lab-node.ts";
 import { Prober, startEchoes } from "../../support/prober.ts";
+import { nodeNames } from "./cuts.ts";
 import { definitionFor, settledOwner } from "./paceline.ts";
 
 export interface FalseFailovers {
@@ -23,7 +24,7 @@ export async function falseFailovers(options: {
   readonly minutes: number;
   readonly hogs: number;
 }): Promise<FalseFailovers> {
-  const names = Array.from({ length: options.nodes }, (_, i) => `node${i + 1}`);
+  const names = nodeNames(options.nodes);
   const definition = definitionFor(names, options.interval);
   const lab = new Lab({ nodes: names, definition, logLevel: "info" });
   let stopHogs = (): void => undefined;

@@ -4,7 +4,7 @@ import { Lab } from "../../support/lab.ts";
 import { until } from "../../support/lab-commands.ts";
 import type { LabNode } from "../../support/lab-node.ts";
 import { Prober, startEchoes } from "../../support/prober.ts";
-import { type Case, outagesByCut } from "./cuts.ts";
+import { type Case, nodeNames, outagesByCut } from "./cuts.ts";
 import { definitionFor } from "./paceline.ts";
 
 const VIP = "10.77.0.100";
@@ -38,7 +38,7 @@ async function withKeepalived(
   { nodes, interval, settleMs, further }: Case,
   body: (lab: Lab, prober: Prober, daemons: Map<LabNode, number>) => Promise<number[]>,
 ): Promise<number[]> {
-  const names = Array.from({ length: nodes }, (_, i) => `node${i + 1}`);
+  const names = nodeNames(nodes);
   const lab = new Lab({ nodes: names, definition: definitionFor(names, interval) });
   try {
     await startEchoes(lab, VIP, PORT);

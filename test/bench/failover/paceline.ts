@@ -2,10 +2,10 @@ import { Lab } from "../../support/lab.ts";
 import { until } from "../../support/lab-commands.ts";
 import type { LabNode } from "../../support/lab-node.ts";
 import { Prober, startEchoes } from "../../support/prober.ts";
-import { type Case, outagesByCut } from "./cuts.ts";
+import { type Case, nodeNames, outagesByCut } from "./cuts.ts";
 
-const VIP = "10.77.0.100";
-const PORT = 5005;
+export const VIP = "10.77.0.100";
+export const PORT = 5005;
 
 export function definitionFor(
   names: readonly string[],
@@ -25,10 +25,24 @@ resources:
 `;
 }
 
+/** Every node runs something, so the DC does not transfer its role to one that runs nothing. */
+const ALL_BUSY = `  work: { agent: dummy }
+  everywhere: { clone: work }
+`;
+
 /** Outages of ours. */
 export async function pacelineOutages(options: Case): Promise<number[]> {
   return await withCluster(options, async (lab, prober) => {
-    const owner = async () => lab.node(await settledOwner(lab, prober));
+    const owner = async (): Promise<LabNode> => {
+      const node = lab.node(await settledOwner(lab, prober));
+      const dc = (await node.report())?.dc ?? "";
+      if (options.losesDc !== true || dc === node.name) return node;
+      await node.paceline("resource", "migrate", "vip", dc, "--reason", "bench");
+      // A node whose cable was pulled several times is given an address only after a while.
+      await prober.awaitNode(dc, 120_000);
+      await node.paceline("resource", "clear", "vip");
+      return await owner();
+    };
     return await outagesByCut(options, lab, prober, owner);
   });
 }
@@ -56,10 +70,11 @@ async function withCluster(
   options: Case,
   body: (lab: Lab, prober: Prober) => Promise<number[]>,
 ): Promise<number[]> {
-  const names = Array.from({ length: options.nodes }, (_, i) => `node${i + 1}`);
+  const names = nodeNames(options.nodes);
   const lab = new Lab({
     nodes: names,
-    definition: definitionFor(names, options.interval, options.further),
+    definition:
+      definitionFor(names, options.interval, options.further) + (options.losesDc ? ALL_BUSY : ""),
     logLevel: "warn",
   });
   try {
@@ -83,10 +98,15 @@ export async function settledOwner(lab: Lab, prober: Prober): Promise<string> {
       const transition = report?.["transition"] as { state: string } | undefined;
       if (nodes.length === 0 || nodes.some((node) => node.state !== "online")) return undefined;
       if (transition?.state !== "idle") return undefined;
-      const holders: string[] = [];
-      for (const node of lab.nodes) if (await node.hasAddress(VIP)) holders.push(node.name);
-      return holders.length === 1 && prober.current === holders[0] ? holders[0] : undefined;
+      return await onlyHolder(lab, prober);
     },
     60_000,
   );
+}
+
+/** The node that has the address, if no other has it and the client reaches it there. */
+export async function onlyHolder(lab: Lab, prober: Prober): Promise<string | undefined> {
+  const holders: string[] = [];
+  for (const node of lab.nodes) if (await node.hasAddress(VIP)) holders.push(node.name);
+  return holders.length === 1 && prober.current === holders[0] ? holders[0] : undefined;
 }

@@ -1,8 +1,11 @@
 import { availableParallelism, loadavg } from "node:os";
 import { parseArgs } from "node:util";
+import { startHogs } from "../../support/hogs.ts";
 import { canMakeNamespaces } from "../../support/lab-commands.ts";
+import { havePacemaker } from "../../support/pacemaker-lab.ts";
 import { summarize, table } from "../bench-table.ts";
 import type { Case } from "./cuts.ts";
+import { pacemakerOutages } from "./failover-pacemaker.ts";
 import { falseFailovers } from "./false-failover.ts";
 import { keepalivedOutages, keepalivedStops } from "./keepalived.ts";
 import { migrateOutages, pacelineOutages } from "./paceline.ts";
@@ -14,12 +17,18 @@ import { migrateOutages, pacelineOutages } from "./paceline.ts";
  */
 const { values } = parseArgs({
   options: {
-    runs: { type: "string", default: "6" },
-    intervals: { type: "string", default: "1000,100,50,10" },
+    runs: { type: "string", default: "15" },
+    intervals: { type: "string", default: "1000,100,10" },
     nodes: { type: "string", default: "2,3" },
     /** Seconds that each cluster, ours and the peer's, has run before its first cut. */
     settle: { type: "string", default: "15" },
     peer: { type: "boolean", default: true },
+    /** Corosync and pacemaker too, once for each number of nodes: minutes each. */
+    pacemaker: { type: "boolean", default: false },
+    /** The node that is cut off is the DC as well. */
+    "lose-dc": { type: "boolean", default: false },
+    /** So many processes do nothing but compute meanwhile. */
+    busy: { type: "string", default: "0" },
     migrate: { type: "boolean", default: true },
     /** How many addresses move at once in a planned migration. */
     addresses: { type: "string", default: "1" },
@@ -39,6 +48,7 @@ if (values["false-failover-minutes"] !== undefined) {
   await watchForFalseFailovers(Number(values["false-failover-minutes"]));
   process.exit();
 }
+const stopHogs = startHogs(Number(values.busy));
 const runs = Number(values.runs);
 const settleMs = Number(values.settle) * 1000;
 const rows: string[][] = [
@@ -53,7 +63,7 @@ const rows: string[][] = [
 ];
 for (const interval of values.intervals.split(",").filter(Boolean).map(Number)) {
   for (const nodes of values.nodes.split(",").map(Number)) {
-    const wanted = { interval, nodes, runs, settleMs };
+    const wanted = { interval, nodes, runs, settleMs, losesDc: values["lose-dc"] };
     await compare(`${interval} ms`, wanted, pacelineOutages, keepalivedOutages);
   }
 }
@@ -68,6 +78,13 @@ if (values.migrate) {
   await compare(name, wanted, migrateOutages, keepalivedStops);
 }
 process.stdout.write(`\n${table(rows)}\n`);
+for (const nodes of values.pacemaker ? values.nodes.split(",").map(Number) : []) {
+  const outages =
+    havePacemaker() && (await pacemakerOutages({ interval: 1000, nodes, runs, settleMs }));
+  const text = outages ? `${summarize(outages).text} ms` : "not installed";
+  process.stdout.write(`corosync + pacemaker, ${nodes} nodes, default times: ${text}\n`);
+}
+stopHogs();
 
 type Outages = (wanted: Case) => Promise<number[]>;
 

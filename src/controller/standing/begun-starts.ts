@@ -1,0 +1,124 @@
+import { note } from "../../core/note.ts";
+import type { Instant } from "../../core/units.ts";
+import { EXECUTION, OCF } from "../../model/exit-code.ts";
+import type { OperationResult } from "../../model/operation.ts";
+import type { NodeFacts } from "../node-facts.ts";
+import type { Coordination, NodeMessage } from "../node-message.ts";
+import type { HeardLast } from "../peers/node-contact.ts";
+import type { OrderExecutor } from "../planning/order-executor.ts";
+import type { ThisNode } from "../this-node.ts";
+import type { DueStarts } from "./held-orders.ts";
+
+interface BegunStart {
+  readonly key: string;
+  readonly lost: string;
+  readonly at: Instant;
+  /** A coordinator was told its result. */
+  isTold: boolean;
+}
+
+/** What this node has started by standing orders. */
+export class BegunStarts {
+  /** By resource, for the last loss. */
+  readonly starts = new Map<string, BegunStart>();
+  /**
+   * Set from the step in which they begin to the next tick. A step's outputs are carried out at its end, so
+   * the agents would wait for a plan that is made in the same step.
+   */
+  justAt: Instant | undefined;
+}
+
+/** Starts what is due. */
+export function carryOut(
+  node: ThisNode,
+  member: OrderExecutor,
+  begun: BegunStarts,
+  { lost, starts }: DueStarts,
+  heardLast: HeardLast,
+): void {
+  const missedAt = node.clock.wall(heardLast.down(lost)?.at ?? node.now);
+  const isActive = new Set(member.activeResources());
+  begun.starts.clear();
+  begun.justAt = node.now;
+  for (const request of starts) {
+    const { resource, key } = request;
+    if (isActive.has(resource)) continue;
+    begun.starts.set(resource, { key, lost, at: node.now, isTold: false });
+    node.events.add("lrm", { kind: "execute", request: { ...request, term: member.term } });
+    const message = `${resource} is started here by a standing order: ${lost} is lost`;
+    node.events.later(() =>
+      node.out.push(note("info", "standing-order", message, { resource, lost, missedAt })),
+    );
+  }
+}
+
+/** The result of a start by a standing order says so, for the timeline; other messages stay as they are. */
+export function withCause(
+  node: NodeFacts,
+  member: OrderExecutor,
+  begun: BegunStarts,
+  message: NodeMessage,
+): NodeMessage {
+  if (message.t !== "result") return message;
+  const { resource, key } = message.result;
+  const start = begun.starts.get(resource);
+  if (start?.key !== key) return message;
+  start.isTold = true;
+  const agoMs = Math.round(node.now - start.at);
+  const { runs } = member.status().history.find((each) => each.resource === resource) ?? {};
+  const tookMs = runs?.find(({ standingFor }) => standingFor !== undefined)?.tookMs ?? agoMs;
+  return { ...message, standing: { lost: start.lost, agoMs, tookMs } };
+}
+
+/** The DC orders a start that this node has carried out by itself: it gets the result of that one. */
+export function answeredAlready(
+  node: ThisNode,
+  member: OrderExecutor,
+  begun: BegunStarts,
+  from: string,
+  { by, order }: Extract<NodeMessage, { t: "order" }>,
+): boolean {
+  if (order.kind !== "execute" || order.request.operation !== "start") return false;
+  const { resource, key, term, digest } = order.request;
+  const start = begun.starts.get(resource);
+  if (start === undefined || member.coordinator !== from) return false;
+  const result = resultOf(node, member, resource, start.key);
+  const { rc, status, digest: started } = result?.record ?? {};
+  const isStarted = rc === OCF.success && status === EXECUTION.done && started === digest;
+  if (result === undefined || !isStarted || !member.activeResources().includes(resource)) {
+    return false;
+  }
+  begun.starts.delete(resource);
+  node.tell(from, { t: "result", by, result: { ...result, key, term } });
+  return true;
+}
+
+/** What came of a start; undefined: it has not ended, or something else was done since. */
+function resultOf(
+  node: NodeFacts,
+  member: OrderExecutor,
+  resource: string,
+  key: string,
+): OperationResult | undefined {
+  const { history } = member.status();
+  const operations = history.find((each) => each.resource === resource)?.operations;
+  const record = operations?.find(({ transitionKey }) => transitionKey === key);
+  if (record === undefined || record.status === EXECUTION.pending) return undefined;
+  return { key, term: member.term, node: node.self, resource, record };
+}
+
+/** The new DC learns what was started before it was there. */
+export function tellStandingResults(
+  node: ThisNode,
+  member: OrderExecutor,
+  begun: BegunStarts,
+  by: Coordination,
+): void {
+  const { coordinator } = member;
+  if (coordinator === undefined) return;
+  for (const [resource, { key, isTold }] of begun.starts) {
+    const result = isTold ? undefined : resultOf(node, member, resource, key);
+    if (result === undefined) continue;
+    node.tell(coordinator, withCause(node, member, begun, { t: "result", by, result }));
+  }
+}

@@ -1,0 +1,51 @@
+import type { Logger } from "pino";
+import type { NodeMachine } from "../controller/node.ts";
+import { endInterim, Interim } from "../io/interim.ts";
+import { logNote } from "../io/log.ts";
+import { MessagingWorker } from "../io/messaging-worker.ts";
+import type { Driver } from "./driver.ts";
+import { DAEMON_EXIT } from "./exit-codes.ts";
+import type { LocalTroubles } from "./local-troubles.ts";
+import type { Preparation } from "./preparation.ts";
+
+/** What the messaging thread starts with, and who hears from it. */
+interface MessagingUsers {
+  readonly machine: NodeMachine;
+  readonly driver: Driver;
+  readonly log: Logger;
+  readonly troubles: LocalTroubles;
+}
+
+export function startMessaging(
+  options: { readonly runDir: string },
+  prepared: Preparation,
+  { machine, driver, log, troubles }: MessagingUsers,
+): MessagingWorker {
+  const interim = new Interim(options.runDir);
+  return new MessagingWorker({
+    config: machine.messagingConfig(),
+    incarnation: prepared.incarnation,
+    keys: prepared.keys,
+    onEvents: (events) => {
+      const news = events.filter((event) => event.kind !== "note");
+      for (const told of events.filter((event) => event.kind === "note")) {
+        troubles.overhear(told, Date.now());
+        logNote(log, told);
+      }
+      if (news.some(({ kind }) => kind === "peer-up")) {
+        interim.heard();
+        troubles.peerHeard();
+      }
+      if (news.length > 0) driver.push(...news.map((event) => ({ kind: "peer", event }) as const));
+    },
+    onStart: () => endInterim(options.runDir),
+    onInterim: (frames) => interim.sealed(frames),
+    onFailure: (error) => {
+      log.error(
+        { event: "messaging-failed" },
+        `the messaging thread ended unexpectedly: ${error.message}`,
+      );
+      process.exit(DAEMON_EXIT.failed);
+    },
+  });
+}

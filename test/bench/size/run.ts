@@ -1,0 +1,137 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { parseArgs } from "node:util";
+import { Lab } from "../../support/lab.ts";
+import { canMakeNamespaces, until } from "../../support/lab-commands.ts";
+import type { LabLogEntry } from "../../support/lab-node.ts";
+import { summarize, table } from "../bench-table.ts";
+import { nodeNames } from "../failover/cuts.ts";
+import { definitionFor } from "../failover/paceline.ts";
+import { costOf } from "../idle/process-cost.ts";
+
+/**
+ * Many real daemons on one machine, all started at once: how long until all are online and all resources run, what
+ * each costs when idle, and how long from the detection of a loss to the first start.
+ */
+const { values } = parseArgs({
+  options: {
+    nodes: { type: "string", default: "3,8,16,32" },
+    interval: { type: "string", default: "100" },
+    /** Addresses, each a resource. */
+    resources: { type: "string", default: "1" },
+    runs: { type: "string", default: "5" },
+    /** Seconds between forming and measuring: daemons warm up in that time. */
+    settle: { type: "string", default: "30" },
+    /** Seconds of calm before each cut, in which the DC plans for the loss of each node. */
+    calm: { type: "string", default: "3" },
+    /** Seconds after which a cluster counts as one that does not settle. */
+    timeout: { type: "string", default: "180" },
+  },
+});
+
+const IDLE_MS = 10_000;
+
+if (!canMakeNamespaces()) {
+  process.stdout.write("needs root: network namespaces cannot be made here\n");
+  process.exit(1);
+}
+const rows = [
+  [
+    "nodes",
+    "formed s",
+    "idle % of a core each",
+    "nodes falsely lost",
+    "detection to first start ms",
+  ],
+];
+for (const count of values.nodes.split(",").map(Number)) {
+  const nodes = nodeNames(count);
+  const lab = new Lab({
+    nodes,
+    definition: definitionFor(nodes, Number(values.interval)) + addresses(),
+  });
+  const row = [String(count)];
+  try {
+    for await (const cell of measure(lab)) row.push(cell);
+  } catch (error) {
+    row.push(error instanceof Error ? error.message : String(error));
+    process.exitCode = 1;
+  } finally {
+    // Else those that are left take over from each one that is removed.
+    for (const node of lab.nodes) node.signal("SIGSTOP");
+    lab.close();
+  }
+  rows.push(row);
+  process.stdout.write(`${row.join("  |  ")}\n`);
+}
+process.stdout.write(`\n${table(rows)}\n`);
+
+function addresses(): string {
+  return Array.from({ length: Number(values.resources) - 1 }, (_, i) => {
+    const ip = `10.77.${1 + Math.floor(i / 250)}.${(i % 250) + 1}/32`;
+    return `  r${i}: { agent: vip, params: { ip: ${ip}, nic: eth0 } }\n`;
+  }).join("");
+}
+
+async function* measure(lab: Lab): AsyncGenerator<string> {
+  const begin = performance.now();
+  for (const node of lab.nodes) node.start();
+  await settledHolders(lab);
+  yield ((performance.now() - begin) / 1000).toFixed(1);
+  await sleep(Number(values.settle) * 1000);
+  const pids = lab.nodes.map((node) => node.pid ?? 0);
+  const idleFrom = performance.now();
+  const before = costOf(pids).cpuMs;
+  await sleep(IDLE_MS);
+  const idleMs = performance.now() - idleFrom;
+  yield ((100 * (costOf(pids).cpuMs - before)) / idleMs / pids.length).toFixed(1);
+  yield String(
+    new Set(
+      logged(lab, "member-lost", 0)
+        .filter(isSilence)
+        .map(({ message }) => message),
+    ).size,
+  );
+  const times: number[] = [];
+  while (times.length < Number(values.runs)) times.push(await firstStartMs(lab));
+  if (times.length > 0) yield summarize(times).text;
+}
+
+function isSilence(entry: LabLogEntry): boolean {
+  return entry["reason"] === "silent";
+}
+
+/** Cuts a node off that runs something. From when the first successor missed it to the first start; Infinity: no standing order. */
+async function firstStartMs(lab: Lab): Promise<number> {
+  const victim = lab.node((await settledHolders(lab)).at(-1) ?? "");
+  await sleep(Number(values.calm) * 1000);
+  const cutAt = Date.now();
+  lab.setCable(victim, false, 0);
+  // Reading the logs would take a core from the takeover.
+  await sleep(2_000 + 4 * Number(values.interval));
+  lab.setCable(victim, true, 0);
+  const starts = logged(lab, "standing-order", cutAt);
+  if (starts.length === 0) return Number.POSITIVE_INFINITY;
+  const missedAt = Math.min(...starts.map((entry) => Number(entry["missedAt"])));
+  return Math.min(...starts.map(({ time }) => Date.parse(time))) - missedAt;
+}
+
+function logged(lab: Lab, event: string, from: number): LabLogEntry[] {
+  const entries = lab.nodes.flatMap((node) => node.logEntries());
+  return entries.filter((entry) => entry.event === event && Date.parse(entry.time) >= from);
+}
+
+/** Where each resource runs, once all nodes are online and nothing is left to do. */
+async function settledHolders(lab: Lab): Promise<string[]> {
+  const holders = async () => {
+    // The status of many resources is work for the DC.
+    await sleep(200 + 3 * Number(values.resources));
+    const report = await lab.nodes[0]?.report();
+    if (report?.transition.state !== "idle") return undefined;
+    if (report.nodes.some(({ state }) => state !== "online")) return undefined;
+    const { resources } = report;
+    return (
+      resources.every(({ nodes }) => nodes.length === 1) && resources.flatMap(({ nodes }) => nodes)
+    );
+  };
+  return await until("the cluster has settled", holders, Number(values.timeout) * 1000);
+}
