@@ -10,7 +10,6 @@ import { noteTakeovers } from "./peers/release-time.ts";
 import { awaitReturn, settleRestarts } from "./peers/restart-grace.ts";
 import { noteReunions } from "./peers/short-reunions.ts";
 import { leftActiveOn } from "./planning/left-active.ts";
-import { mayActAlone, viewedByOrders } from "./standing/held-orders.ts";
 
 /** Does what the membership asks for. */
 export function fromMembership(parts: NodeParts, outputs: readonly MembershipOutput[]): void {
@@ -67,8 +66,7 @@ function newView(parts: NodeParts, view: View): void {
   settleRestarts(node, peers.restarts, view);
   settleDepartures(node, status, fencing);
   tellOlder(node, peers.membership, parts.definition.news);
-  const mayAct = mayActAlone(node, peers, parts.leadership.leave, parts.definition.force);
-  viewedByOrders(node, member, parts.standing.held, mayAct, view);
+  parts.standing.held.viewed(view);
   const lost = [...peers.viewNews.lost, ...view.lost.map((each) => each.node)];
   peers.viewNews = { hasChanged: true, lost };
   node.out.push({ kind: "changed" });

@@ -298,9 +298,11 @@ function obeyStandingOrders({
 }: NodeParts): void {
   const { held, begun } = standing;
   if (held.due === undefined) return;
-  if (!held.isAllowed(node.now) || !mayActAlone(node, peers, leadership.leave, definition.force)) {
-    held.drop();
-  } else if (!awaitsLost(node, peers, planning.coordinator.status)) {
+  const isCurrent = held.isCurrent(node.now, node.cib.index, planning.member.revision);
+  // Whatever the no-quorum-policy: a node that only this one misses has not been given up.
+  const isHeard = node.view?.elsewhere.includes(held.due.lost) === true;
+  if (!isCurrent || !mayActAlone(node, peers, leadership.leave, definition.force)) held.drop();
+  else if (!isHeard && !awaitsLost(node, peers, planning.coordinator.status)) {
     carryOut(node, planning.member, begun, held.take()!, peers.heardLast);
   }
 }

@@ -8,12 +8,7 @@ import { heardElsewhere } from "./heard-elsewhere.ts";
 import { chooseWord, dcOfMost } from "./hub-choice.ts";
 import { type HeardPeer, LinkMatrix } from "./link-matrix.ts";
 import { contactWith, type PeerContact } from "./peer-contact.ts";
-import {
-  hasPlainMajority,
-  judgeQuorum,
-  type QuorumVerdict,
-  type TieBreakVerdict,
-} from "./quorum.ts";
+import { judgeQuorum, type QuorumVerdict, type TieBreakVerdict } from "./quorum.ts";
 import { type LostNode, peersBeside, type View, type ViewPeer } from "./view.ts";
 import { chooseGroups } from "./view-formation.ts";
 import {
@@ -181,22 +176,9 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   /** Of the nodes that the view has as `elsewhere`. */
   #areStillHeard(): boolean {
     const { peers, elsewhere } = this.#view!;
-    if (elsewhere.length === 0) return true;
-    const members = peers.map(({ name }) => this.#heard.get(name)!);
-    return this.#elsewhere(elsewhere, members, []).length === elsewhere.length;
-  }
-
-  #elsewhere(
-    names: readonly string[],
-    members: readonly HeardPeer[],
-    exclusions: Exclusions,
-  ): readonly string[] {
-    return heardElsewhere(names, members, exclusions, (name, others) => {
-      const deaf = new Set(others.map((peer) => peer.name));
-      if (!this.#heard.has(name)) deaf.add(this.#self);
-      for (const excused of this.#excused) deaf.delete(excused);
-      return hasPlainMajority(this.#nodes, this.#settings, deaf);
-    });
+    return elsewhere.every((name) =>
+      peers.some((peer) => this.#heard.get(peer.name)?.hears.has(name)),
+    );
   }
 
   #take(now: Instant, input: MembershipInput): void {
@@ -263,7 +245,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     const members = wanted.filter((peer) => this.#hasUs(peer) && this.#mayEnter(peer, before));
     const evicted = mutual.filter((peer) => !wanted.includes(peer)).map((peer) => peer.name);
     const names = this.#nodes.map((node) => node.name).filter((name) => name !== this.#self);
-    this.#emitView(now, members, evicted, this.#elsewhere(names, members, exclusions));
+    this.#emitView(now, members, evicted, heardElsewhere(names, members, exclusions));
     this.#advertise(word, exclusions);
   }
 

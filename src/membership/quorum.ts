@@ -59,21 +59,6 @@ export function judgeQuorum(question: QuorumQuestion): QuorumVerdict {
   };
 }
 
-/** Whether these have more than half of all votes, with no help of any option of quorum. */
-export function hasPlainMajority(
-  nodes: QuorumQuestion["nodes"],
-  { expectedVotes = 0 }: QuorumQuestion["settings"],
-  names: ReadonlySet<string>,
-): boolean {
-  let all = 0;
-  let theirs = 0;
-  for (const { name, votes } of nodes) {
-    all += votes;
-    if (names.has(name)) theirs += votes;
-  }
-  return 2 * theirs > Math.max(all, expectedVotes);
-}
-
 function count(question: QuorumQuestion): Tally {
   const { nodes, excused, members, settings } = question;
   const counting = nodes.filter((node) => !excused.has(node.name) && node.votes > 0);

@@ -27,7 +27,7 @@ export interface View {
   readonly lost: readonly LostNode[];
   /** Alive, but left out because they do not hear all of us. */
   readonly evicted: readonly string[];
-  /** Not members, but they may have quorum with members that hear them: nobody has left them out. */
+  /** Not members, but one of them hears them and nobody has left them out: they may act with it. */
   readonly elsewhere: readonly string[];
   readonly quorum: QuorumVerdict;
 }

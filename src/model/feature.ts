@@ -7,6 +7,7 @@
  * `drill`: be cut off from the others for a while, keep the results of drills, and read a definition with
  * drills. `requires`: read a definition with `requires` or `notify` of a resource. `service-weight`: read one with
  * a service whose quorum is a weight. `standing`: hold standing orders, and ask who holds some.
+ * `standing-checked`: check them again before acting, and not act while a member hears the lost node.
  */
 export type Feature = (typeof FEATURES)[number];
 
@@ -22,6 +23,7 @@ export const FEATURES = [
   "requires",
   "service-weight",
   "standing",
+  "standing-checked",
 ] as const;
 
 /** Of a status report. */

@@ -40,7 +40,8 @@ resources:
 describe("a rehearsal", () => {
   it("loses the node that is busy, again and again, and is taken over from each time", () => {
     const starts = played(THREE, 3).starts.filter((start, i, all) => start !== all[i - 1]);
-    expect(starts).toEqual(["vip on node1", "vip on node2", "vip on node1", "vip on node2"]);
+    // The last one is foreseen for a loss that does not come.
+    expect(starts).toEqual([1, 2, 1, 2, 1].map((node) => `vip on node${node}`));
   });
 
   it("is the same each time", () => {

@@ -182,7 +182,8 @@ function expectTakeover(text: string, lost: string): string {
   const said = /^(node\d) answers; the client saw an outage of (\d+) ms/m.exec(text);
   const [, next = "", outage] = said ?? [];
   expect(next).not.toBe(lost);
-  expect(row("decision")?.message).toContain(`start web-server ${next}`);
+  const decisions = rows.filter(({ phase }) => phase === "decision");
+  expect(decisions.map(({ message }) => message).join("\n")).toContain(`start web-server ${next}`);
   expect(row("recovery")?.message).toBe(`web-ip started on ${next}`);
   const answer = row("answer");
   expect(answer?.message).toBe(`the client hears from ${next}, after an outage of ${outage} ms`);

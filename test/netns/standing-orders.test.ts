@@ -11,7 +11,6 @@ if (!usable) console.warn("skipped: standing orders of real daemons (need namesp
 const DEFINITION = `cluster: orders
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
 messaging: { key-file: KEYFILE, advert-interval: 200ms }
-properties: { standing-orders: true }
 resources:
   vip1: { agent: vip, params: { ip: 10.77.0.101/24 }, prefer: [node1] }
   vip2: { agent: vip, params: { ip: 10.77.0.102/24 }, prefer: [node2] }

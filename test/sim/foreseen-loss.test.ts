@@ -29,7 +29,12 @@ function recoveryFrom(standby?: string): Recovery {
   const { cluster } = smallCluster(
     3,
     profileOf("calm", 3),
-    (names) => smallDefinition(names, { resources: "  r1: { agent: dummy }\n", fencing: "" }),
+    (names) =>
+      smallDefinition(names, {
+        properties: "standing-orders: false",
+        resources: "  r1: { agent: dummy }\n",
+        fencing: "",
+      }),
     { planner, moreCheckers: [watch] },
   );
   cluster.startAll();

@@ -31,6 +31,7 @@ export const HOST_FAULTS = {
       target,
       node: other.name,
       author: "ann",
+      expires: Math.max(...cluster.hosts.map((host) => host.wall())) + 2_000,
     } as const;
     const upset = pick(random, [
       nothing,

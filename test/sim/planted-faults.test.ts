@@ -328,26 +328,32 @@ describe("standing orders", () => {
   };
 
   test("an order that is obeyed though it is void is caught", { timeout: TIMEOUT_MS }, () => {
-    const { viewed, allowed } = HeldOrders.prototype;
     const planted = [
       vi.spyOn(HeldOrders.prototype, "drop").mockReturnValue(undefined),
-      vi.spyOn(HeldOrders.prototype, "allowed").mockImplementation(function (
-        this: HeldOrders,
-        id,
-        until,
-      ) {
-        allowed.call(this, id, until + 60_000);
-      }),
-      vi.spyOn(HeldOrders.prototype, "viewed").mockImplementation(function (
-        this: HeldOrders,
-        view,
-      ) {
-        viewed.call(this, view, () => true);
-      }),
+      vi.spyOn(HeldOrders.prototype, "isCurrent").mockReturnValue(true),
     ];
     const caught = caughtBy(run, 6, 1);
     for (const each of planted) each.mockRestore();
     expect(caught).toEqual(["active-once"]);
     expect(caughtBy(run, 6, 1)).toEqual([]);
+  });
+
+  test("an order to start what runs elsewhere is caught", { timeout: TIMEOUT_MS }, () => {
+    const profile = profileOf("takeover", 3);
+    const takeover = (seed: number) => void simulateCluster({ seed, profile, isShort: true });
+    const { hold } = HeldOrders.prototype;
+    // Whoever is lost, it starts what it holds for any of them.
+    const planted = vi.spyOn(HeldOrders.prototype, "hold").mockImplementation(function (
+      this: HeldOrders,
+      { id, orders },
+    ) {
+      const all = Object.values(orders.starts).flat();
+      const starts = Object.fromEntries(Object.keys(orders.members).map((name) => [name, all]));
+      hold.call(this, { id, orders: { ...orders, starts } });
+    });
+    const caught = caughtBy(takeover, 10, 1);
+    planted.mockRestore();
+    expect(caught).toEqual(["active-once"]);
+    expect(caughtBy(takeover, 10, 1)).toEqual([]);
   });
 });

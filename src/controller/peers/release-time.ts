@@ -21,7 +21,7 @@ const DECIDED_WITHIN_INTERVALS = 20;
  *    Where a tie-breaker chose this side it waits longer by what the other one gives it to answer.
  * 2. Two that do not hear each other may both be in a view with a third. Who is left out is decided
  *    after a grace time (`membership.ts`); until then the lost node may run what it does with every
- *    right. So its time begins when a majority or all members no longer hear it, or it was left out. The same holds
+ *    right. So its time begins when no member hears it any more, or it was left out. The same holds
  *    of one that a member hears again, or that only this node has never met.
  * 3. From there both do the same: they plan, and run agents; the one stops, the other starts.
  * 4. That makes two at once the exception, for what stops as fast as it starts. It is no proof: a

@@ -10,6 +10,7 @@ import { unwantedFencings, withPending } from "../../transition/pending.ts";
 import { TransitionRunner } from "../../transition/runner.ts";
 import type { RunnerInput, RunnerOutput } from "../../transition/transition-events.ts";
 import type { Coordination } from "../node-message.ts";
+import { STANDING_KEY } from "../standing/standing-order.ts";
 import { WorkLimits } from "../work-limits.ts";
 import { propertyOf } from "./cluster-properties.ts";
 import { CollectedStatus, isNews, newNodes, ticketsOf } from "./collected-status.ts";
@@ -187,6 +188,7 @@ export class Coordinator {
 
   acceptResult(now: Instant, result: OperationResult): CoordinatorOutput[] {
     if (this.#by === undefined) return [];
+    if (result.key.startsWith(STANDING_KEY)) this.#log.unplanned();
     if (!this.runner.awaits(result.key) || this.#making.underWay)
       this.#want(`${result.record.operation} of ${result.resource} on ${result.node}`);
     return [...this.#run(now, { kind: "result", result }), ...this.#proceed(now)];

@@ -52,6 +52,7 @@ export class OrderExecutor {
   #serves: { readonly node: string; readonly by: Coordination } | undefined;
   #reported: LocalStatus | undefined;
   #term = 0;
+  #revision = 0;
   #lastChangeAt: Instant | undefined;
 
   constructor(lrm: LocalManager) {
@@ -89,9 +90,9 @@ export class OrderExecutor {
     return this.#lrm.status();
   }
 
-  /** Of the status that was last reported: the present one, as long as there is a coordinator. */
-  get revision(): number | undefined {
-    return this.#serves === undefined ? undefined : this.#reported?.revision;
+  /** Of the status, which is dear to make with many resources. */
+  get revision(): number {
+    return this.#revision;
   }
 
   /** Transient attributes of this node. */
@@ -243,6 +244,7 @@ export class OrderExecutor {
               },
             ];
       case "status-changed":
+        this.#revision = output.status.revision;
         return this.#report(output.status);
       default:
         return [output];

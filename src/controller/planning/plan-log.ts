@@ -21,6 +21,11 @@ export class PlanLog {
     this.#isOpen = false;
   }
 
+  /** A member has started something that no plan of this DC has asked for. */
+  unplanned(): void {
+    this.#isOpen = true;
+  }
+
   /** Nothing is left to do; the same again is another matter. */
   settled(transition: number): Note[] {
     const isNews = this.#isOpen;

@@ -27,7 +27,7 @@ interface Held {
 }
 
 /** Exactly what the orders foresee has happened. */
-export interface DueStarts {
+export interface DueStarts extends Pick<StandingOrders, "cibIndex" | "revision"> {
   readonly lost: string;
   readonly starts: readonly OperationRequest[];
 }
@@ -103,17 +103,27 @@ export class HeldOrders {
    * The view has changed. Any change but the one that the orders foresee makes them void; so does the next one
    * before they are carried out.
    */
-  viewed(view: View, isGood: (orders: StandingOrders) => boolean): void {
+  viewed(view: View): void {
     const held = this.#held;
     const { joined, lost } = view;
     const isSameView = joined.length === 0 && lost.length === 0;
     if (isSameView && view.quorum.quorate) return;
     const isDue = this.#due === undefined && held !== undefined && isForeseen(held.orders, view);
     const name = lost[0]?.node ?? "";
-    const starts = isDue && isGood(held.orders) ? (held.orders.starts[name] ?? []) : [];
+    const starts = isDue ? (held.orders.starts[name] ?? []) : [];
     this.#held = undefined;
     this.#askAt = undefined;
-    this.#due = starts.length === 0 ? undefined : { lost: name, starts };
+    this.#due = undefined;
+    if (held === undefined || starts.length === 0) return;
+    const { cibIndex, revision } = held.orders;
+    this.#due = { lost: name, starts, cibIndex, revision };
+  }
+
+  /** Whether what is due may still be done, with the CIB and this node's status as they are now. */
+  isCurrent(now: Instant, cibIndex: number, revision: number): boolean {
+    return (
+      this.isAllowed(now) && this.#due?.cibIndex === cibIndex && this.#due.revision === revision
+    );
   }
 
   /** What is to be started now; once. */
@@ -184,24 +194,6 @@ export function tellDueStarts(
   held.collected(by);
   if (held.due === undefined || by.acting) return;
   node.tell(from, { t: "standing-held", by, id: UNKNOWN_ID, at: node.now });
-}
-
-/** The view has changed: is it what the orders foresee? */
-export function viewedByOrders(
-  node: NodeFacts,
-  member: OrderExecutor,
-  held: HeldOrders,
-  mayAct: boolean,
-  view: View,
-): void {
-  held.viewed(view, ({ cibIndex, revision }) => {
-    return (
-      held.isAllowed(node.now) &&
-      cibIndex === node.cib.index &&
-      revision === member.revision &&
-      mayAct
-    );
-  });
 }
 
 /** As the member that it is now; what it holds is another matter. */

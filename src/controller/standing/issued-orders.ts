@@ -14,6 +14,7 @@ import {
   goesOnAlone,
   isPlainMajority,
   STANDING,
+  STANDING_KEY,
   type StandingMessage,
   type StandingOrders,
   UNKNOWN_ID,
@@ -84,7 +85,7 @@ export function issueOrders(
   const { status, plan } = coordinator;
   if (plan === undefined || !coordinator.settled || !wantsStandingOrders(node)) return;
   const members = status.memberNames();
-  // An older daemon that becomes DC would not ask who is about to act by itself.
+  // An older daemon would act on less evidence, or, as DC, not ask who is about to act by itself.
   if (!members.every((name) => status.get(name)?.features?.includes(STANDING))) return;
   const limits = coordinator.limits.follow(node.definition.policy);
   const starts = new Map<string, Record<string, readonly OperationRequest[]>>();
@@ -116,7 +117,7 @@ function requestOf(
   const action = coordinator.status.timed(planned);
   const fatal = propertyOf(node.definition.policy, "start-failure-is-fatal") !== "false";
   const id = `${self}-${node.members().get(self)}/${by.term}.${coordinator.foreseen.state}`;
-  const key = `standing/${id}/${lost}:${action.id}`;
+  const key = `${STANDING_KEY}${id}/${lost}:${action.id}`;
   const command = buildCommand(action, { key, term: by.term, startFailureIsFatal: fatal });
   return command?.kind === "execute" ? { ...command.request, standingFor: lost } : undefined;
 }
@@ -208,11 +209,13 @@ export function settleIssued(
     // Like all that it runs, its orders are void once it has had its time to let go.
     if (!coordinator.status.isMember(name)) issued.delete(name);
   }
-  // Until then they may do what the DC may not do yet either.
-  if (coordinator.settled || awaitsLost(node, peers, coordinator.status)) return;
+  if (coordinator.settled) return;
+  const waits = awaitsLost(node, peers, coordinator.status);
   const { advertIntervalMs } = node.definition.messaging;
   for (const name of issued.holders()) {
-    const { withdrawnAt } = issued.get(name)!;
+    const { withdrawnAt, given } = issued.get(name)!;
+    // They wait for the lost node as the DC does, and stand unless the DC knows that more has happened.
+    if (waits && (given === undefined || coordinator.foreseen.next !== undefined)) continue;
     if (withdrawnAt === undefined || now >= withdrawnAt + advertIntervalMs)
       withdraw(node, issued, name);
   }

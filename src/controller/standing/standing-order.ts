@@ -1,6 +1,5 @@
 import type { Instant, Millis } from "../../core/units.ts";
 import { parseBoolean } from "../../core/written-boolean.ts";
-import { hasPlainMajority } from "../../membership/quorum.ts";
 import type { Feature } from "../../model/feature.ts";
 import type { OperationRequest } from "../../model/operation.ts";
 import type { NodeFacts } from "../node-facts.ts";
@@ -26,8 +25,8 @@ import { propertyOf } from "../planning/cluster-properties.ts";
  * 1. An order says what the plan for that loss starts first on that member (`first-starts.ts`). It holds for one
  *    view, one CIB, one term and one revision of the member's own status; any other makes it void.
  * 2. A member acts by it only in a view that is that of the order without the lost node, with a majority of all
- *    votes or as the last one of a cluster that ignores quorum, and once the lost node
- *    has had its time to let go, by the rules that hold for the DC.
+ *    votes or as the last one of a cluster that ignores quorum. It waits until no member hears the lost node, and
+ *    until that has had its time to let go, by the rules that hold for the DC. Rule 1 holds during that wait too.
  * 3. The DC plans nothing as long as a member may act by itself. So it never starts elsewhere what a member
  *    is about to start, and what a member has started is in the status that the next plan is made from.
  * 4. A member that does not answer is waited for until its lease is over. The member counts it from before
@@ -78,7 +77,10 @@ export interface StandingCause {
   readonly tookMs: Millis;
 }
 
-export const STANDING: Feature = "standing";
+export const STANDING: Feature = "standing-checked";
+
+/** How the keys of their requests begin. */
+export const STANDING_KEY = "standing/";
 
 /** The id of orders that another DC gave. */
 export const UNKNOWN_ID = 0;
@@ -112,8 +114,14 @@ export function wantsStandingOrders(node: NodeFacts): boolean {
   return !choices.fencingEnabled && parseBoolean(text) !== false;
 }
 
-export function isPlainMajority({ definition }: NodeFacts, members: readonly string[]): boolean {
-  return hasPlainMajority(definition.nodes, definition.quorum, new Set(members));
+/** Whether these have more than half of all votes, with no help of any option of quorum. */
+export function isPlainMajority(node: NodeFacts, members: readonly string[]): boolean {
+  const { nodes, quorum } = node.definition;
+  const sum = (names?: readonly string[]) =>
+    nodes
+      .filter(({ name }) => names === undefined || names.includes(name))
+      .reduce((votes, each) => votes + each.votes, 0);
+  return 2 * sum(members) > Math.max(sum(), quorum.expectedVotes ?? 0);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { firstStarts } from "../../../src/controller/standing/first-starts.ts";
+import { firstStarts, withinLimits } from "../../../src/controller/standing/first-starts.ts";
 import type { Placement, PlanAction } from "../../../src/model/plan.ts";
 
 function action(id: number, parts: Partial<PlanAction>): PlanAction {
@@ -77,4 +77,24 @@ test.each<[string, PlanAction[], Record<string, string[]>]>([
   const found = firstStarts("node1", { placements }, { actions });
   const names = [...found].map(([node, starts]) => [node, starts.map(({ resource }) => resource)]);
   expect(Object.fromEntries(names)).toEqual(expected);
+});
+
+test.each([
+  ["node-action-limit", { nodeLimit: 2 }, [2, 2]],
+  ["that of a loaded node", { nodeLimits: new Map([["node3", 1]]) }, [3, 1]],
+  ["batch-limit", { batchLimit: 4 }, [3, 1]],
+  ["batch-limit, with nothing left for a node", { batchLimit: 1 }, [1]],
+])("no more is started at once than a transition would: %s", (_, limits, counts) => {
+  const three = [0, 1, 2].map((id) => action(id, {}));
+  const starts = new Map([
+    ["node2", three],
+    ["node3", three],
+  ]);
+  const allowed = withinLimits(starts, {
+    batchLimit: 0,
+    nodeLimit: 16,
+    migrationLimit: 0,
+    ...limits,
+  });
+  expect([...allowed.values()].map(({ length }) => length)).toEqual(counts);
 });

@@ -31,12 +31,10 @@ function view(parts: Partial<View> = {}): View {
   } as View;
 }
 
-const good = () => true;
-
 test("exactly what the orders foresee makes the starts due, once", () => {
   const held = holding();
-  held.viewed(view(), good);
-  expect(held.take()).toEqual({ lost: "node1", starts: [START] });
+  held.viewed(view());
+  expect(held.take()).toEqual({ lost: "node1", starts: [START], cibIndex: 5, revision: 7 });
   expect(held.take()).toBeUndefined();
 });
 
@@ -56,10 +54,10 @@ test.each<[string, View]>([
   ["it has left", view({ lost: [lost("node1", 11, "left")] })],
 ])("nothing is due: %s", (_, seen) => {
   const held = holding();
-  held.viewed(seen, good);
+  held.viewed(seen);
   expect(held.due).toBeUndefined();
   // Nor is it later: the orders were for the view before.
-  held.viewed(view(), good);
+  held.viewed(view());
   expect(held.due).toBeUndefined();
 });
 
@@ -69,17 +67,17 @@ test.each<[string, (held: HeldOrders) => void]>([
 ])("orders are void once %s", (_, happens) => {
   const held = holding();
   happens(held);
-  held.viewed(view(), good);
+  held.viewed(view());
   expect(held.due).toBeUndefined();
 });
 
 test("what is due is void once the view changes again, and not for a new DC alone", () => {
   const held = holding();
-  held.viewed(view(), good);
+  held.viewed(view());
   held.collected({ term: 2, acting: false });
-  held.viewed(view({ lost: [] }), good);
+  held.viewed(view({ lost: [] }));
   expect(held.due).toBeDefined();
-  held.viewed(view({ members: ["node2"], peers: [], lost: [lost("node3", 13)] }), good);
+  held.viewed(view({ members: ["node2"], peers: [], lost: [lost("node3", 13)] }));
   expect(held.due).toBeUndefined();
 });
 
@@ -87,4 +85,15 @@ test("a DC's leave to act counts for the orders that it is about", () => {
   const held = holding();
   held.allowed(2, 5_000);
   expect([held.isAllowed(999), held.isAllowed(1_000)]).toEqual([true, false]);
+});
+
+test.each([
+  ["all is as it was", 999, 5, 7, true],
+  ["the lease is over", 1_000, 5, 7, false],
+  ["the CIB has changed", 999, 6, 7, false],
+  ["the status of this node has changed", 999, 5, 8, false],
+])("whether what is due may be done: %s", (_, now, cibIndex, revision, expected) => {
+  const held = holding();
+  held.viewed(view());
+  expect(held.isCurrent(now, cibIndex, revision)).toBe(expected);
 });

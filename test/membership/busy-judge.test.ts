@@ -1,0 +1,43 @@
+import { expect, test } from "vitest";
+import { ViewLab } from "./view-lab.ts";
+
+function formed(): ViewLab {
+  const lab = new ViewLab([..."abcde"].map((name) => ({ name, votes: 1 })));
+  for (const { name } of lab.nodes) lab.up(name);
+  lab.run(2_000);
+  lab.log.length = 0;
+  return lab;
+}
+
+test.each([
+  [10, []],
+  [600, ["c"]],
+])("a node that reads its reports late judges a cut by how long it was: %i ms", (ms, evicted) => {
+  const lab = formed();
+  const begin = lab.now;
+  const tell = (node: string, hears: string, at: number) => {
+    const { incarnation, advert } = lab.node(node);
+    lab.now += 1_000;
+    lab.input("a", {
+      kind: "peer",
+      event: { kind: "peer-advert", node, incarnation, advert, hears: [...hears], at },
+    });
+  };
+  tell("b", "ade", begin);
+  tell("d", "abce", begin + ms);
+  tell("b", "acde", begin + ms);
+  expect(lab.node("a").machine?.view?.evicted).toEqual(evicted);
+});
+
+test("the loss of a node gives the others no new word to advertise", () => {
+  const lab = formed();
+  const words = () => lab.nodes.map(({ advert }) => advert.viewId).join();
+  const said = new Set([words()]);
+  lab.down("a");
+  for (let i = 0; i < 200; i++) {
+    lab.run(10);
+    said.add(words());
+  }
+  expect(lab.log).toContain("e: lost a (silent)");
+  expect(said.size).toBe(1);
+});
