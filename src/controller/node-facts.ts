@@ -23,7 +23,7 @@ export interface NodeFacts {
   readonly cib: Cib;
   wall(): WallTime;
   /** The members of the view with their incarnations, this node included. */
-  members(): Map<string, number>;
+  members(): ReadonlyMap<string, number>;
 }
 
 /*

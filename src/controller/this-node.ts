@@ -31,6 +31,10 @@ export class ThisNode implements NodeFacts {
   now: Instant;
   out: NodeOutput[] = [];
   readonly #known: Known;
+  /** Asked for many times in each step. */
+  #inView:
+    | { readonly view: View | undefined; readonly members: ReadonlyMap<string, number> }
+    | undefined;
 
   constructor(options: NodeOptions, known: Known) {
     const { self, incarnation, now } = options;
@@ -75,9 +79,11 @@ export class ThisNode implements NodeFacts {
     return this.clock.wall(this.now);
   }
 
-  members(): Map<string, number> {
+  members(): ReadonlyMap<string, number> {
+    if (this.#inView !== undefined && this.#inView.view === this.view) return this.#inView.members;
     const members = new Map([[this.self, this.incarnation]]);
     for (const peer of this.view?.peers ?? []) members.set(peer.name, peer.incarnation);
+    this.#inView = { view: this.view, members };
     return members;
   }
 

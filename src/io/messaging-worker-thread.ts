@@ -16,6 +16,7 @@ import type { MessagingConfig, PeerEvent } from "../model/peer.ts";
 import { randomSeed } from "../wire/seal.ts";
 import { answerDoorbell } from "./doorbell.ts";
 import { inPauses } from "./in-pauses.ts";
+import { InterimSealer } from "./interim-sealer.ts";
 import {
   detached,
   type FromThread,
@@ -42,6 +43,7 @@ class MessagingThread {
   readonly #transport: UdpTransport;
   readonly #trials: TrialAnswerer;
   readonly #commands: ThreadReader;
+  readonly #interim = new InterimSealer((frames) => this.#post({ kind: "interim", frames }));
   readonly #unhang: () => void;
   /** When the pending timer fires; undefined: none is pending. */
   #timerAt: Instant | undefined;
@@ -82,12 +84,11 @@ class MessagingThread {
     const random = new SeededRandom(randomSeed());
     this.#machine = new MessagingMachine({ config, incarnation, keys, random, now: monotonic() });
     this.#cut = new CutMessaging(this.#machine);
-    const frames = this.#machine.interimFrames();
+    this.#tellInterim();
     // Before the first frame: a node that has spoken once is missed when it is late.
     const refusal = goRealTime(collectsAlone);
     if (refusal !== undefined) this.#tell([refusal]);
     this.#post({ kind: "started" });
-    this.#post({ kind: "interim", frames });
     const send = (link: number, to: Endpoint, bytes: Uint8Array): void =>
       this.#transport.send(link, to, bytes);
     this.#trials = new TrialAnswerer({ config, keys, send });
@@ -114,7 +115,7 @@ class MessagingThread {
   }
 
   #tellInterim(): void {
-    this.#post({ kind: "interim", frames: this.#machine.interimFrames() });
+    this.#interim.seal(this.#machine.interimFrames());
   }
 
   #listen(): void {
@@ -197,6 +198,7 @@ class MessagingThread {
     if (this.#isLeaving && this.#machine.nextDeadline() !== undefined) return;
     this.#isClosed = true;
     clearTimeout(this.#timer);
+    this.#interim.close();
     this.#trials.close();
     this.#transport.close();
     this.#unhang();

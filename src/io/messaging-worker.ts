@@ -62,7 +62,8 @@ export class MessagingWorker {
     const memory = threadMemory();
     const collectsAlone = process.execArgv.includes(COLLECT_ALONE);
     const workerData: ThreadStart = { config, incarnation, keys, memory, collectsAlone };
-    this.#commands = new ThreadWriter(memory, () => this.#wake());
+    // Once for all commands of a step, and after its agents were started: the thread takes the processor at once.
+    this.#commands = new ThreadWriter(memory, () => queueMicrotask(() => this.#wake()));
     const extension = import.meta.url.endsWith(".ts") ? "ts" : "js";
     // By way of the parent folder: in the daemon this code is part of dist/bundle.
     const file = new URL(`../io/messaging-worker-thread.${extension}`, import.meta.url);
@@ -91,6 +92,7 @@ export class MessagingWorker {
       this.#worker.on("exit", (code) => {
         this.#commands.close();
         this.#doorbell?.close();
+        this.#doorbell = undefined;
         resolve();
         fail(new Error(`the messaging thread ended (${code})`));
       });

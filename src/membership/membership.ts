@@ -49,6 +49,8 @@ export interface MembershipOptions {
   readonly quorum: QuorumSettings;
   /** How long a joining node waits for others to join in the same view. */
   readonly formDelayMs: Millis;
+  /** … and the first of them at least so long, where nodes take that long to meet. Default 0. */
+  readonly meetingMs?: Millis;
   /** How long two living nodes may not hear each other before one is left out. Default 500. */
   readonly graceMs?: Millis;
 }
@@ -83,6 +85,7 @@ type Departure = Pick<LostNode, "reason" | "lastHeard">;
 export class Membership implements Machine<MembershipInput, MembershipOutput> {
   readonly #self: string;
   readonly #formDelayMs: Millis;
+  readonly #meetingMs: Millis;
   readonly #matrix: LinkMatrix;
   readonly #timers = new Timers<"form">();
   readonly #heard = new Map<string, HeardPeer>();
@@ -109,6 +112,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     this.#nodes = options.nodes;
     this.#settings = options.quorum;
     this.#formDelayMs = options.formDelayMs;
+    this.#meetingMs = options.meetingMs ?? 0;
     this.#matrix = new LinkMatrix(options.self, options.graceMs ?? 500);
   }
 
@@ -228,7 +232,9 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
             : new Set<string>();
       const word = known?.advert.viewId === advert.viewId ? known.word : parseViewId(advert.viewId);
       this.#heard.set(name, { name, incarnation, advert, word, hears });
-      if (!isSame) this.#timers.set("form", now + this.#formDelayMs);
+      if (isSame) return;
+      const metAt = this.#timers.deadline("form") ?? now + this.#meetingMs;
+      this.#timers.set("form", Math.max(metAt, now + this.#formDelayMs));
     }
   }
 

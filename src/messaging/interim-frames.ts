@@ -39,23 +39,31 @@ export const NO_NONCE = Number.MAX_SAFE_INTEGER;
  * that nobody asked for, sealed now with counters that are sent last. They say nothing but that this
  * incarnation is not to be given up yet. Once one of them was received, nothing else of this
  * incarnation is: they are for the guardian, who knows that this process is gone.
+ *
+ * Yields all that is sealed so far, after each round.
  */
-export function interimFrames(context: MessagingContext): InterimFrames {
+export function* interimFrames(context: MessagingContext): Generator<InterimFrames, void> {
   const { advertIntervalMs } = context.config;
   const everyMs = advertIntervalMs / ROUNDS_PER_INTERVAL;
-  if (advertIntervalMs < SHORTEST_INTERVAL_MS) return { everyMs, rounds: [] };
+  if (advertIntervalMs < SHORTEST_INTERVAL_MS) {
+    yield { everyMs, rounds: [] };
+    return;
+  }
   const ways = [...context.peers.values()].flatMap((peer) =>
     peer.links.flatMap(({ address, port }) =>
       address === undefined ? [] : [{ to: peer.name, address, port }],
     ),
   );
   const count = Math.min(SPAN_MS / everyMs, MAX_FRAMES / Math.max(1, ways.length));
-  const rounds = Array.from({ length: Math.max(LEAST_ROUNDS, Math.floor(count)) }, () =>
-    ways.map(({ to, address, port }) => ({
-      address,
-      port,
-      bytes: context.sealLast({ kind: "pong", to, nonce: NO_NONCE }),
-    })),
-  );
-  return { everyMs, rounds };
+  const rounds: InterimFrame[][] = [];
+  while (rounds.length < Math.max(LEAST_ROUNDS, Math.floor(count))) {
+    rounds.push(
+      ways.map(({ to, address, port }) => ({
+        address,
+        port,
+        bytes: context.sealLast({ kind: "pong", to, nonce: NO_NONCE }),
+      })),
+    );
+    yield { everyMs, rounds: [...rounds] };
+  }
 }

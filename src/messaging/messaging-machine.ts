@@ -158,7 +158,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
   }
 
   /** For the daemon that follows this one, as things are now: keys, peers and their addresses. */
-  interimFrames(): InterimFrames {
+  interimFrames(): Generator<InterimFrames, void> {
     return interimFrames(this.#context);
   }
 

@@ -5,7 +5,7 @@ import type { Instant, Millis } from "../core/units.ts";
  * if that is due within NEWS_WAITS_MS: all nodes have news together, each wakes all others, and they fall out of step.
  */
 export const FEW_PEERS = 8;
-export const NEWS_WAITS_MS: Millis = 100;
+export const NEWS_WAITS_MS: Millis = 1_000;
 
 /** What every advertisement says about its sender. Small: it travels ten times a second. */
 export interface AdvertBody {

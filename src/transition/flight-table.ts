@@ -1,6 +1,6 @@
-import type { Instant, Millis } from "../core/units.ts";
+import type { Instant } from "../core/units.ts";
 import type { PlanAction } from "../model/plan.ts";
-import { isLight, LIGHT_PER_HEAVY } from "./light-action.ts";
+import { isLight, LIGHT_PER_HEAVY, laneOf } from "./light-action.ts";
 import type { InFlightAction, TransitionLimits } from "./transition-events.ts";
 
 /** One action that was handed out: what the table keeps of it. */
@@ -24,21 +24,31 @@ export const UNLIMITED: TransitionLimits = { batchLimit: 0, nodeLimit: 0, migrat
  */
 export class FlightTable {
   readonly #flights = new Map<string, Flight>();
+  /** But for fencing. */
+  readonly #byLane = new Groups();
+  readonly #bySubject = new Groups();
 
   get(key: string): Flight | undefined {
     return this.#flights.get(key);
   }
 
   add(flight: Flight): void {
+    this.remove(flight.key);
     this.#flights.set(flight.key, flight);
+    if (flight.action.kind !== "fence") this.#byLane.add(laneOf(flight.action), flight);
+    this.#bySubject.add(subjectOf(flight.action), flight);
   }
 
   remove(key: string): void {
+    const flight = this.#flights.get(key);
+    if (flight === undefined) return;
     this.#flights.delete(key);
+    this.#byLane.delete(laneOf(flight.action), flight);
+    this.#bySubject.delete(subjectOf(flight.action), flight);
   }
 
   clear(): void {
-    this.#flights.clear();
+    for (const key of this.#flights.keys()) this.remove(key);
   }
 
   get isEmpty(): boolean {
@@ -70,15 +80,9 @@ export class FlightTable {
     return false;
   }
 
-  /** Whether something of a superseded transition is out. */
-  #hasLeftOvers(): boolean {
-    for (const flight of this.#flights.values()) if (flight.graphId === undefined) return true;
-    return false;
-  }
-
   /** A left-over that does just what this action wants, so that it need not be done twice. */
   adoptable(action: PlanAction): Flight | undefined {
-    for (const flight of this.#flights.values()) {
+    for (const flight of this.#bySubject.of(subjectOf(action))) {
       if (flight.graphId === undefined && isSameWork(flight.action, action)) return flight;
     }
     return undefined;
@@ -90,7 +94,9 @@ export class FlightTable {
    * go, any on that node, for a node that leaves counts as one where nothing runs.
    */
   isHeld(action: PlanAction): boolean {
-    return this.all().some(
+    const near =
+      action.operation === "do_shutdown" ? this.all() : this.#bySubject.of(subjectOf(action));
+    return near.some(
       (flight) =>
         flight.graphId === undefined &&
         (isSameInstance(flight.action, action) || isInTheWayOfLeaving(flight.action, action)),
@@ -100,7 +106,7 @@ export class FlightTable {
   /** Fencing is never held back: what waits for it is what the cluster is here for. */
   hasRoom(action: PlanAction, limits: TransitionLimits): boolean {
     if (action.kind === "fence") return true;
-    if (this.#isFull(action, limits)) return false;
+    if (this.#room(action, limits) <= 0) return false;
     if (!isMigration(action)) return true;
     const running = this.all().filter((flight) => flight.action.kind !== "fence");
     return migrationNodes(action).every((node) => {
@@ -110,39 +116,67 @@ export class FlightTable {
   }
 
   /**
-   * Tells early what cannot start in one pass over a graph of thousands: no node gets room meanwhile, and
-   * nothing can be taken over where nothing is left over.
+   * Of the ready actions of a lane, the first ones that are enough to fill it; all of them if one might take over
+   * a left-over, which needs no room. `isFree`: nothing outside this table holds it back.
    */
-  fullNodes(limits: TransitionLimits): (action: PlanAction) => boolean {
-    const full = new Set<string>();
-    if (this.#hasLeftOvers()) return () => false;
-    return (action) => {
-      const { kind, node } = action;
-      if (kind !== "resource") return false;
-      const place = `${isLight(action)} ${node}`;
-      if (!full.has(place) && this.#isFull(action, limits)) full.add(place);
-      return full.has(place);
-    };
+  worthTrying(
+    lane: readonly PlanAction[],
+    limits: TransitionLimits,
+    isFree: (action: PlanAction) => boolean,
+  ): readonly PlanAction[] {
+    const [first] = lane;
+    if (first?.kind !== "resource") return lane;
+    if (this.#byLane.of(laneOf(first)).some(({ graphId }) => graphId === undefined)) return lane;
+    let end = 0;
+    for (let room = this.#room(first, limits); room > 0 && end < lane.length; end++) {
+      const action = lane[end]!;
+      if (isFree(action) && !isMigration(action) && !this.isHeld(action)) room--;
+    }
+    return lane.slice(0, end);
   }
 
-  /** Whether the node, or the cluster as a whole, has as much to do as the limits allow. */
-  #isFull(wanted: PlanAction, limits: TransitionLimits): boolean {
-    const { node } = wanted;
-    const isLightOne = isLight(wanted);
-    let running = 0;
-    let alike = 0;
-    for (const { action } of this.#flights.values()) {
-      if (action.kind === "fence") continue;
-      running++;
-      if (action.node === node && isLight(action) === isLightOne) alike++;
-    }
-    const nodeLimit = limits.nodeLimits?.get(node ?? "") ?? limits.nodeLimit;
-    const ownLimit = isLightOne ? nodeLimit * LIGHT_PER_HEAVY : nodeLimit;
-    return isFull(running, limits.batchLimit) || isFull(alike, ownLimit);
+  /** How many more of its lane the limits allow, that of the node and that of the cluster as a whole. */
+  #room(wanted: PlanAction, limits: TransitionLimits): number {
+    const nodeLimit = limits.nodeLimits?.get(wanted.node ?? "") ?? limits.nodeLimit;
+    const ownLimit = isLight(wanted) ? nodeLimit * LIGHT_PER_HEAVY : nodeLimit;
+    const left = (limit: number, used: number) =>
+      limit > 0 ? limit - used : Number.POSITIVE_INFINITY;
+    return Math.min(
+      left(limits.batchLimit, this.#byLane.size),
+      left(ownLimit, this.#byLane.of(laneOf(wanted)).length),
+    );
   }
 }
 
-function isFull(count: Millis, limit: number): boolean {
+/** Flights by what they have in common, in the order in which they were handed out. */
+class Groups {
+  readonly #groups = new Map<string, Flight[]>();
+  /** Of all groups together. */
+  size = 0;
+
+  of(name: string): readonly Flight[] {
+    return this.#groups.get(name) ?? [];
+  }
+
+  add(name: string, flight: Flight): void {
+    this.#groups.set(name, [...this.of(name), flight]);
+    this.size += 1;
+  }
+
+  delete(name: string, flight: Flight): void {
+    const rest = this.of(name).filter((other) => other !== flight);
+    this.size -= this.of(name).length - rest.length;
+    if (rest.length === 0) this.#groups.delete(name);
+    else this.#groups.set(name, rest);
+  }
+}
+
+/** Actions that are the same work, or of the same instance, have the same subject. */
+function subjectOf({ kind, resource = "" }: PlanAction): string {
+  return kind === "fence" ? "" : cloneOf(resource);
+}
+
+function isFull(count: number, limit: number): boolean {
   return limit > 0 && count >= limit;
 }
 

@@ -1,5 +1,6 @@
 import { assert } from "../core/assert.ts";
 import type { PlanAction } from "../model/plan.ts";
+import { laneOf } from "./light-action.ts";
 
 type ActionState = "waiting" | "ready" | "running" | "done" | "failed";
 
@@ -12,8 +13,8 @@ export class GraphWalk {
   readonly #states = new Map<number, ActionState>();
   readonly #dependents = new Map<number, number[]>();
   readonly #missing = new Map<number, number>();
-  /** Ready actions, most important first, ties by id. */
-  #ready: PlanAction[] = [];
+  /** Ready actions by lane, each in the order of `byUrgency`. */
+  readonly #ready = new Map<string, PlanAction[]>();
   #open = 0;
 
   constructor(actions: readonly PlanAction[]) {
@@ -40,14 +41,29 @@ export class GraphWalk {
 
   #makeReady(action: PlanAction): void {
     this.#states.set(action.id, "ready");
-    const at = this.#ready.findIndex((other) => comesBefore(action, other));
-    if (at < 0) this.#ready.push(action);
-    else this.#ready.splice(at, 0, action);
+    const lane = this.#laneOf(action);
+    lane.splice(lane.findLastIndex((other) => byUrgency(other, action) < 0) + 1, 0, action);
   }
 
-  /** What may start now, as far as the order goes. A copy: safe to walk while actions change. */
-  ready(): readonly PlanAction[] {
-    return [...this.#ready];
+  #takeReady(id: number): void {
+    const action = this.#actions.get(id)!;
+    const lane = this.#laneOf(action);
+    lane.splice(lane.indexOf(action), 1);
+  }
+
+  #laneOf(action: PlanAction): PlanAction[] {
+    const name = action.kind === "resource" ? laneOf(action) : "";
+    const lane = this.#ready.get(name) ?? [];
+    this.#ready.set(name, lane);
+    return lane;
+  }
+
+  /**
+   * What may start now, as far as the order goes, most important first. A copy: safe to walk while actions change.
+   * `choose` picks from each lane: of tens of thousands of probes few have room at a time.
+   */
+  ready(choose = (lane: readonly PlanAction[]) => lane): readonly PlanAction[] {
+    return [...this.#ready.values()].flatMap((lane) => choose(lane)).sort(byUrgency);
   }
 
   action(id: number): PlanAction | undefined {
@@ -62,7 +78,7 @@ export class GraphWalk {
   start(id: number): void {
     assert(this.#states.get(id) === "ready", `action ${id} started before it was ready`);
     this.#states.set(id, "running");
-    this.#ready = this.#ready.filter((action) => action.id !== id);
+    this.#takeReady(id);
   }
 
   complete(id: number): void {
@@ -84,7 +100,7 @@ export class GraphWalk {
     assert(before !== "done" && before !== "failed", `action ${id} ended twice`);
     this.#states.set(id, state);
     this.#open--;
-    if (before === "ready") this.#ready = this.#ready.filter((action) => action.id !== id);
+    if (before === "ready") this.#takeReady(id);
   }
 
   /** All that waits for this action, through whatever lies between. */
@@ -111,6 +127,6 @@ export class GraphWalk {
   }
 }
 
-function comesBefore(a: PlanAction, b: PlanAction): boolean {
-  return a.priority !== b.priority ? a.priority > b.priority : a.id < b.id;
+function byUrgency(a: PlanAction, b: PlanAction): number {
+  return b.priority - a.priority || a.id - b.id;
 }

@@ -20,3 +20,8 @@ export function isLight({ kind, agent, operation, params = {} }: PlanAction): bo
   const looksBefore = check.toLowerCase() !== "after" && parseBoolean(check) === undefined;
   return !looksBefore && `${routes}${rules}`.trim() === "";
 }
+
+/** Actions of one lane share a limit: the light ones of a node, or its others. */
+export function laneOf(action: PlanAction): string {
+  return `${isLight(action)} ${action.node}`;
+}

@@ -286,12 +286,17 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
     for (const owed of this.#owed.splice(0)) this.#handOutOwed(now, owed);
     const transition = this.#transition;
     if (transition === undefined) return;
+    const isFree = (action: PlanAction) =>
+      mayStart(transition, action) && !this.#superseded.isToWait(action);
+    const choose = (lane: readonly PlanAction[]) =>
+      this.#flights
+        .worthTrying(lane, transition.limits, isFree)
+        .filter((action) => mayStart(transition, action));
     let progress = true;
     while (progress) {
       progress = false;
-      const isFull = this.#flights.fullNodes(transition.limits);
-      for (const action of transition.walk.ready()) {
-        if (!mayStart(transition, action) || isFull(action)) continue;
+      for (const action of transition.walk.ready(choose)) {
+        if (!mayStart(transition, action)) continue;
         progress = this.#tryStart(now, transition, action) || progress;
       }
     }

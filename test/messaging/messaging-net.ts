@@ -217,7 +217,7 @@ export class MessagingNet {
 
   /** What a node leaves for when it is dead. */
   interimFrames(name: string): InterimFrames {
-    return this.#nodes.get(name)!.machine.interimFrames();
+    return [...this.#nodes.get(name)!.machine.interimFrames()].at(-1)!;
   }
 
   counters(name: string): Readonly<Record<string, number>> {

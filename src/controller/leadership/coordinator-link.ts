@@ -115,6 +115,8 @@ function tellLeader(node: ThisNode, attachment: CoordinatorLink, leader: string 
 /** A member was away without this coordinator noticing: what is known of it may be wrong. */
 export function askMember(node: ThisNode, status: CollectedStatus, name: string): void {
   if (node.by === undefined || !status.isMember(name)) return;
+  // It is being asked already: on a busy machine the question may take longer than its patience.
+  if (status.missing().includes(name)) return;
   const message = `${name} was on its own for a moment: its status is collected again`;
   node.out.push(note("info", "member-strayed", message, { node: name }));
   node.events.add("coordinator", { kind: "collect-anew", node: name });

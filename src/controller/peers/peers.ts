@@ -56,7 +56,8 @@ export class Peers {
     const newsMs = nodes.length - 1 > FEW_PEERS ? Math.min(NEWS_WAITS_MS, advertIntervalMs) : 0;
     this.membership = new Membership({
       ...{ self, incarnation, nodes, quorum },
-      formDelayMs: FORM_DELAY_MS + 2 * newsMs,
+      formDelayMs: FORM_DELAY_MS,
+      meetingMs: 2 * newsMs,
       graceMs: 5 * advertIntervalMs,
     });
     this.heardLast = new HeardLast(now);

@@ -43,6 +43,10 @@ export function statusDelta(from: LocalStatus, to: LocalStatus): StatusDelta {
   // Both are in the order of their names.
   let at = 0;
   for (const entry of to.history) {
+    if (before[at] === entry) {
+      at++;
+      continue;
+    }
     for (; at < before.length && before[at]!.resource < entry.resource; at++) {
       forgotten.push(before[at]!.resource);
     }
@@ -128,19 +132,28 @@ function changedAttributes(
   return Object.fromEntries(Object.entries(attributes).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Sorts only when a resource is new: of hundreds, one has changed as a rule. */
+/** In the order of their names. Of hundreds, one has changed as a rule. */
 function changedHistory(
   from: readonly ResourceHistory[],
   delta: StatusDelta,
 ): readonly ResourceHistory[] {
-  const changed = new Map(delta.history.map((entry) => [entry.resource, entry]));
   const gone = new Set(delta.forgotten);
-  const history: ResourceHistory[] = [];
-  for (const entry of from) {
-    if (gone.has(entry.resource)) continue;
-    history.push(changed.get(entry.resource) ?? entry);
-    changed.delete(entry.resource);
+  const history = gone.size === 0 ? [...from] : from.filter(({ resource }) => !gone.has(resource));
+  for (const entry of delta.history) {
+    const at = placeOf(entry.resource, history);
+    history.splice(at, history[at]?.resource === entry.resource ? 1 : 0, entry);
   }
-  if (changed.size === 0) return history;
-  return [...history, ...changed.values()].sort((a, b) => (a.resource < b.resource ? -1 : 1));
+  return history;
+}
+
+/** Where that resource is, or belongs. */
+function placeOf(resource: string, history: readonly ResourceHistory[]): number {
+  let low = 0;
+  let high = history.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (history[middle]!.resource < resource) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

@@ -1,3 +1,4 @@
+import { setPriority } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { Lab } from "../../support/lab.ts";
@@ -34,6 +35,8 @@ if (!canMakeNamespaces()) {
   process.stdout.write("needs root: network namespaces cannot be made here\n");
   process.exit(1);
 }
+// As the unit starts them: else the last daemons load beside the first ones at a tenth of their speed.
+setPriority(-10);
 const rows = [
   [
     "nodes",
