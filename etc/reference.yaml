@@ -69,7 +69,7 @@ properties:
   stop-orphan-resources: true
   stop-orphan-actions: true
   placement-strategy: default         # utilization, minimal, balanced
-  batch-limit: 0
+  batch-limit: 0                      # actions at once in the whole cluster; 0: as many as the DC can follow (512)
   migration-limit: -1
   node-action-limit: 0                # agents at work at once on a node; 0: 16
   load-threshold: 80%                 # of its cores busy: a node is given less to do at once; 0%: no matter

@@ -1,4 +1,5 @@
 import type { CheckResult, CheckRun } from "../balancing/balancer-events.ts";
+import type { Tick } from "../core/machine.ts";
 import type { Note } from "../core/note.ts";
 import type { Millis, WallTime } from "../core/units.ts";
 import type { DeviceCommand, DeviceOutcome, FenceAgentFacts } from "../fencing/fence-types.ts";
@@ -22,7 +23,7 @@ import type { WatchdogState } from "../model/watchdog.ts";
 
 /** Everything that can happen to a node. The driver feeds these, one at a time, in order. */
 export type NodeInput =
-  | { readonly kind: "tick" }
+  | Tick
   /** A reading of the wall clock; given before other inputs, whenever it may have moved. */
   | { readonly kind: "clock"; readonly wall: WallTime }
   | { readonly kind: "peer"; readonly event: PeerEvent }

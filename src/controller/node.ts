@@ -1,4 +1,4 @@
-import type { Machine } from "../core/machine.ts";
+import type { Machine, Tick } from "../core/machine.ts";
 import { earliest } from "../core/timers.ts";
 import type { Instant } from "../core/units.ts";
 import type { View } from "../membership/view.ts";
@@ -129,7 +129,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     this.#deadline = undefined;
     this.#taken = 0;
     if (!this.#started) this.#start();
-    if (input.kind === "tick") this.#tick();
+    if (input.kind === "tick") this.#tick(input);
     else takeInput(this.#parts, input);
     this.#takeEvents();
     // A reading of the clock comes before every other input: nothing follows from it alone.
@@ -193,10 +193,10 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     node.events.add("lrm", { kind: "remembered", resources });
   }
 
-  #tick(): void {
+  #tick(tick: Tick): void {
     const parts = this.#parts;
     const { node } = parts;
-    this.#tell("membership", { kind: "tick" });
+    this.#tell("membership", tick);
     this.#tell("cib", { kind: "tick" });
     this.#tell("lrm", { kind: "tick" });
     this.#tell("checks", { kind: "tick" });

@@ -5,6 +5,9 @@ import { propertyOf } from "./planning/cluster-properties.ts";
 /** Agents wait more than they compute: this is more than Pacemaker's default, twice the cores. */
 const NODE_LIMIT = 16;
 
+/** More than three nodes are given by default. The DC reads the answers to so many in less than a second. */
+const BATCH_LIMIT = 512;
+
 /** Pacemaker's default of load-threshold. */
 const LOAD_THRESHOLD = 0.8;
 
@@ -40,7 +43,7 @@ export class WorkLimits {
   /** batch-limit, node-action-limit and migration-limit of the definition, from now on. */
   follow(policy: PolicyDefinition): TransitionLimits {
     this.#limits = {
-      batchLimit: limit(policy, "batch-limit", 0),
+      batchLimit: limit(policy, "batch-limit", BATCH_LIMIT),
       nodeLimit: limit(policy, "node-action-limit", NODE_LIMIT),
       migrationLimit: limit(policy, "migration-limit", 0),
     };

@@ -14,4 +14,6 @@ export interface Machine<Input, Output> {
 /** The input by which time passes: expired timers are handled, nothing else. */
 export interface Tick {
   readonly kind: "tick";
+  /** What peers said until then has been handed over; default: until now. */
+  readonly heardUntil?: Instant;
 }

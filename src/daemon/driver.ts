@@ -94,10 +94,20 @@ export class Driver {
     this.#world = world;
   }
 
-  push(...inputs: readonly NodeInput[]): void {
+  push(input: NodeInput): void {
     if (this.#stopped) return;
-    this.#queue.push(...inputs);
+    this.#queue.push(input);
     if (!this.#draining) this.#drain();
+  }
+
+  /**
+   * Takes them at the end of this turn of the event loop. Node hands over up to a thousand messages of a thread in a
+   * row (src/node_messaging.cc, MessagePort::OnMessage): if each were taken at once, answers that cause further
+   * answers would keep timers and agents waiting for minutes.
+   */
+  pushSoon(inputs: readonly NodeInput[]): void {
+    if (this.#queue.length === 0) setImmediate(() => this.#drain());
+    for (const input of inputs) this.#queue.push(input);
   }
 
   stop(): void {
@@ -106,6 +116,7 @@ export class Driver {
   }
 
   #drain(): void {
+    if (this.#stopped || this.#queue.length === 0) return;
     this.#draining = true;
     try {
       this.#step({ kind: "clock", wall: this.#world.wall() });
@@ -153,7 +164,8 @@ export class Driver {
       });
     }
     // What was answered meanwhile comes first: nobody is late because this process was.
-    setImmediate(() => this.push({ kind: "tick" }));
+    const heardUntil = this.#world.now();
+    setImmediate(() => this.push({ kind: "tick", heardUntil }));
   }
 
   #perform(output: NodeOutput): void {

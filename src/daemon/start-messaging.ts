@@ -36,7 +36,7 @@ export function startMessaging(
         interim.heard();
         troubles.peerHeard();
       }
-      if (news.length > 0) driver.push(...news.map((event) => ({ kind: "peer", event }) as const));
+      driver.pushSoon(news.map((event) => ({ kind: "peer", event })));
     },
     onStart: () => endInterim(options.runDir),
     onInterim: (frames) => interim.sealed(frames),

@@ -372,9 +372,9 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
 
 /**
  * A busy node takes reports late, and the one that mends a pair may wait behind the one that broke it. So pairs age
- * by the times of the reports, and by ticks, which the driver gives once no report waits.
+ * by the times of the reports, and by ticks only as far as no report waits.
  */
 function knownAt(now: Instant, input: MembershipInput): Instant {
   if (input.kind === "peer") return Math.min(now, input.event.at);
-  return input.kind === "tick" ? now : Number.NEGATIVE_INFINITY;
+  return input.kind === "tick" ? (input.heardUntil ?? now) : Number.NEGATIVE_INFINITY;
 }

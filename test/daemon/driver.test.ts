@@ -1,0 +1,42 @@
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import type { NodeInput } from "../../src/controller/node-io.ts";
+import { Driver, type World } from "../../src/daemon/driver.ts";
+
+beforeEach(() => vi.useFakeTimers());
+afterEach(() => vi.useRealTimers());
+
+const REPORT: NodeInput = { kind: "peer", event: { kind: "self-paused", ms: 1, at: 0 } };
+
+/** A machine that names its deadline at 100 ms only until that has passed, and needs 30 ms for a report. */
+function driven() {
+  const clock = { now: 0 };
+  const taken: NodeInput[] = [];
+  const machine = {
+    step: (_: number, input: NodeInput) => {
+      if (input.kind !== "clock") taken.push(input);
+      if (input.kind === "peer") clock.now += 30;
+      return [];
+    },
+    nextDeadline: () => (clock.now < 100 ? 100 : undefined),
+  };
+  const world = { now: () => clock.now, wall: () => 0, messaging: () => {} };
+  return { clock, taken, driver: new Driver(machine, world as unknown as World) };
+}
+
+test("a deadline that passes during another input gets its tick", () => {
+  const { taken, driver } = driven();
+  for (let i = 0; i < 4; i++) driver.push(REPORT);
+  vi.advanceTimersByTime(200);
+  expect(taken.at(-1)?.kind).toBe("tick");
+});
+
+test("reports wait for the end of the turn, and a tick behind them says how far peers were heard", () => {
+  const { clock, taken, driver } = driven();
+  driver.push(REPORT);
+  clock.now = 100;
+  vi.advanceTimersToNextTimer();
+  driver.pushSoon([REPORT]);
+  expect(taken).toHaveLength(1);
+  vi.advanceTimersByTime(10);
+  expect(taken).toEqual([REPORT, REPORT, { kind: "tick", heardUntil: 100 }]);
+});
