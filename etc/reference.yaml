@@ -63,7 +63,7 @@ properties:
   symmetric-cluster: true
   maintenance-mode: false
   start-failure-is-fatal: true
-  standing-orders: false              # without fencing: who takes over starts at once, not asked by the DC
+  standing-orders: true               # without fencing: who takes over starts at once, not asked by the DC
   enable-startup-probes: true
   stop-all-resources: false
   stop-orphan-resources: true

@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "./lab-commands.ts";
 
@@ -18,12 +18,11 @@ export function buildSpeaking(spoken: Spoken, directory: string): string {
   for (const name of ["agents", "node_modules", "package.json"]) {
     symlinkSync(join(ROOT, name), join(directory, name));
   }
-  for (const name of readdirSync(join(directory, "dist/bundle"))) {
-    const file = join(directory, "dist/bundle", name);
-    const text = readFileSync(file, "utf8")
-      .replace(/\bMIN_VERSION = \d+/, `MIN_VERSION = ${spoken.min}`)
-      .replace(/\bMAX_VERSION = \d+/, `MAX_VERSION = ${spoken.max}`);
-    writeFileSync(file, text);
-  }
+  // The bundle of the messaging thread holds wire/frame-header.ts.
+  const file = join(directory, "dist/io/messaging-worker-thread.js");
+  const text = readFileSync(file, "utf8")
+    .replace(/MIN_VERSION = \d+/, `MIN_VERSION = ${spoken.min}`)
+    .replace(/MAX_VERSION = \d+/, `MAX_VERSION = ${spoken.max}`);
+  writeFileSync(file, text);
   return join(directory, "dist/daemon/main.js");
 }
