@@ -17,6 +17,9 @@ export interface Case {
 /** Between the return of a node and the next cut: what the return sets off is no part of the outage. */
 const CALM_MS = 2_000;
 
+/** … and a peer counts as regular after ten advertisements in a row. */
+const CALM_INTERVALS = 11;
+
 /**
  * Cuts the link of the node that has the address, again and again; each outage as the client saw
  * it. `owner`: that node, once all is settled.
@@ -31,7 +34,9 @@ export async function outagesByCut(
   while (outages.length < runs) {
     const node = await owner();
     // Vary the phase of the cut against the advertisements.
-    await pause(CALM_MS + Math.random() * Math.max(interval, 100));
+    await pause(
+      Math.max(CALM_MS, CALM_INTERVALS * interval) + Math.random() * Math.max(interval, 100),
+    );
     // At 10 ms a busy machine may make a node look dead for a moment, ours and the peer's.
     if (prober.current !== node.name) {
       process.stderr.write("the address had moved by itself before a cut: that cut is left out\n");
