@@ -15,7 +15,7 @@ import { costOf } from "../idle/process-cost.ts";
  */
 const { values } = parseArgs({
   options: {
-    nodes: { type: "string", default: "3,8,16,32" },
+    nodes: { type: "string", default: "3,8,16" },
     interval: { type: "string", default: "100" },
     /** Addresses, each a resource. */
     resources: { type: "string", default: "1" },
