@@ -5,7 +5,7 @@ import { propertyOf } from "./planning/cluster-properties.ts";
 /** Agents wait more than they compute: this is more than Pacemaker's default, twice the cores. */
 const NODE_LIMIT = 16;
 
-/** More than three nodes are given by default. The DC reads the answers to so many in less than a second. */
+/** Bounds the answers that wait for the DC. Three nodes with the default node-action-limit never reach it. */
 const BATCH_LIMIT = 512;
 
 /** Pacemaker's default of load-threshold. */

@@ -173,7 +173,7 @@ export function ordersHeld(
   } else if (coordinator.settled && known.given?.state === coordinator.foreseen.state) {
     const { cibIndex, revision, starts } = known.given.orders;
     if (cibIndex !== node.cib.index || revision !== coordinator.status.get(from)?.revision) {
-      // Rule 6.
+      // Rule 6: a change that needed no plan has made them void.
       issue(node, coordinator, issued, from, starts);
       return;
     }
