@@ -171,13 +171,22 @@ export function onPreVote(core: RaftCore, from: string, m: PreVote): void {
     // It may be about to die for us as well.
     if (m.term > core.term && upToDate) core.deferredPreVote = { from, term: m.term };
     refusePreVote(core, from);
-  } else if (m.term > core.term && upToDate) grantPreVote(core, from, m.term);
-  else {
+  } else if (m.term > core.term && upToDate) {
+    grantPreVote(core, from, m.term);
+    giveWay(core, m.term);
+  } else {
     refusePreVote(core, from);
     // The asker cannot win our vote, but we may have its.
     const free = core.role === "follower" && core.canStand && !core.leaving;
     if (!upToDate && free && core.hasLiveQuorum()) startPreVote(core);
   }
+}
+
+/** Among many voters, who has asked first has its chance. Once in a term: it may be unable to win. */
+function giveWay(core: RaftCore, term: number): void {
+  if (patience(core) === 1 || core.role !== "follower" || core.gaveWayIn === term) return;
+  core.gaveWayIn = term;
+  armRetry(core);
 }
 
 function refusePreVote(core: RaftCore, to: string): void {

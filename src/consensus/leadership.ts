@@ -1,6 +1,6 @@
 import { assert } from "../core/assert.ts";
 import type { RaftCore } from "./raft-core.ts";
-import { advanceCommit, broadcast, isReplicated, progressOf, rewind } from "./replication.ts";
+import { advanceCommit, broadcast, isReplicated, progressOf } from "./replication.ts";
 import { wantedVoters } from "./voter-changes.ts";
 import { ABSENT_VOTES, findVoter, isSafeStep, nextVoterStep, type VoterSet } from "./voters.ts";
 
@@ -66,7 +66,6 @@ export function stepDown(core: RaftCore, why: string): void {
 
 export function onHeartbeatTimer(core: RaftCore): void {
   if (core.role !== "leader") return;
-  rewind(core);
   broadcast(core);
   armHeartbeat(core);
 }

@@ -106,6 +106,8 @@ export class RaftCore {
 
   durableIndex: number;
   snapshotAsked = false;
+  /** The term for which it has put off standing itself. */
+  gaveWayIn = 0;
 
   readonly #outbox = new Outbox();
   readonly #noted = new Set<string>();

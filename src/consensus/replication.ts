@@ -73,7 +73,10 @@ export function replicateTo(core: RaftCore, name: string): void {
   });
 }
 
-/** What is on its way now is sent again at the next heartbeat where it is not acknowledged. */
+/**
+ * A replica that did not get what is on its way now refuses the next heartbeat, and is sent it again then. One that is
+ * only slow must not get it twice: it would be slower still.
+ */
 function hasten(core: RaftCore): void {
   const at = core.now + core.options.heartbeatMs;
   if ((core.timers.deadline("heartbeat") ?? at) > at) core.timers.set("heartbeat", at);
@@ -87,13 +90,6 @@ function sendSnapshot(core: RaftCore, name: string, progress: Progress): void {
   if (progress.snapshotAt !== undefined && core.now < progress.snapshotAt + patience) return;
   progress.snapshotAt = core.now;
   core.send(name, { kind: "snapshot", term: core.term, snapshot, sentAt: core.now });
-}
-
-/** Forgets what was sent and not acknowledged, so that it is sent again. */
-export function rewind(core: RaftCore): void {
-  for (const progress of core.progress.values()) {
-    if (progress.match > 0) progress.next = Math.min(progress.next, progress.match + 1);
-  }
 }
 
 /** Leader: an answer to an append or a snapshot. */

@@ -9,6 +9,7 @@ export interface AdvertFacts {
   /** Names of the active resources. */
   readonly active: readonly string[];
   readonly load: number;
+  readonly isBystander?: boolean;
 }
 
 /** Writes the node's advertisement, and only when it differs from the last one in more than its load. */
@@ -34,6 +35,7 @@ export class AdvertWriter {
       definitionVersion: facts.definitionVersion,
       activeDigest: this.#digestOf(facts.active),
       load: facts.load,
+      ...(facts.isBystander && { isBystander: true }),
     };
     if (this.#last !== undefined && isSame(this.#last, body)) return undefined;
     this.#last = body;
@@ -48,7 +50,7 @@ export class AdvertWriter {
 }
 
 function isSame(a: AdvertBody, b: AdvertBody): boolean {
-  return saysTheSame(a, b) && a.activeDigest === b.activeDigest;
+  return saysTheSame(a, b) && a.activeDigest === b.activeDigest && a.isBystander === b.isBystander;
 }
 
 function digestOf(active: readonly string[]): string {

@@ -26,7 +26,7 @@ export interface NodeOptions {
   /** Messaging tells when this node can speak, or that it cannot: only then it begins to listen. */
   readonly awaitsLinks?: boolean;
   /** The zone (IANA name) of the schedules in the definition; UTC where absent. */
-  readonly timeZone?: string;
+  readonly timeZone?: () => string;
   readonly version: string;
   /** Which boot of the machine this is; default: every start of the daemon counts as one. */
   readonly boot?: string;

@@ -13,15 +13,22 @@ export class Timers<Name extends string = string> {
   /** Asked for after every step, of every table: computed once for each change. */
   #next: Instant | undefined;
   #hasChanged = false;
+  /** Called at the first change since `next()` was asked. */
+  onChange: (() => void) | undefined;
 
   /** Arms the timer, replacing an earlier deadline of the same name. */
   set(name: Name, at: Instant): void {
     this.#deadlines.set(name, at);
-    this.#hasChanged = true;
+    this.#change();
   }
 
   clear(name: Name): void {
-    if (this.#deadlines.delete(name)) this.#hasChanged = true;
+    if (this.#deadlines.delete(name)) this.#change();
+  }
+
+  #change(): void {
+    if (!this.#hasChanged) this.onChange?.();
+    this.#hasChanged = true;
   }
 
   deadline(name: Name): Instant | undefined {

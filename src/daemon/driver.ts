@@ -123,6 +123,8 @@ export class Driver {
       for (let input = this.#queue.shift(); input !== undefined; input = this.#queue.shift()) {
         this.#step(input);
         if (this.#stopped) return;
+        // A loop that works through a long queue does not hang.
+        if (this.#queue.length > 0) this.#beacon(this.#world.now());
       }
     } finally {
       this.#draining = false;
@@ -134,12 +136,15 @@ export class Driver {
     for (const output of this.#machine.step(this.#world.now(), input)) this.#perform(output);
   }
 
+  #beacon(now: Instant): void {
+    if (now - this.#beaconAt < BEACON_MS) return;
+    this.#beaconAt = now;
+    this.#world.messaging({ kind: "main-alive" });
+  }
+
   #arm(): void {
     const now = this.#world.now();
-    if (now - this.#beaconAt >= BEACON_MS) {
-      this.#beaconAt = now;
-      this.#world.messaging({ kind: "main-alive" });
-    }
+    this.#beacon(now);
     const at = Math.min(
       this.#machine.nextDeadline() ?? Number.POSITIVE_INFINITY,
       this.#beaconAt + BEACON_MS,

@@ -1,9 +1,13 @@
 import type { Planner, SlicedPlanner } from "../controller/planning/coordinator-ports.ts";
+import type { ClusterStatus } from "../model/cluster-status.ts";
 import { plan, planning } from "../policy/make-plan.ts";
 
-/** By its IANA name. */
+let zone: string | undefined;
+
+/** By its IANA name. The first answer takes 15 ms, and most nodes of a large cluster never need one. */
 export function localTimeZone(): string {
-  return Intl.DateTimeFormat().resolvedOptions().timeZone;
+  zone ??= Intl.DateTimeFormat().resolvedOptions().timeZone;
+  return zone;
 }
 
 /**
@@ -11,10 +15,9 @@ export function localTimeZone(): string {
  * local time there, as in Pacemaker.
  */
 export function localPlanners(): { planner: Planner; slicedPlanner: SlicedPlanner } {
-  const timeZone = localTimeZone();
+  const here = (status: ClusterStatus): ClusterStatus => ({ ...status, timeZone: localTimeZone() });
   return {
-    planner: (definition, status, ...more) => plan(definition, { ...status, timeZone }, ...more),
-    slicedPlanner: (definition, status, ...more) =>
-      planning(definition, { ...status, timeZone }, ...more),
+    planner: (definition, status, ...more) => plan(definition, here(status), ...more),
+    slicedPlanner: (definition, status, ...more) => planning(definition, here(status), ...more),
   };
 }

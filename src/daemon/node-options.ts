@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { NodeOptions } from "../controller/node-parts.ts";
 import type { Instant } from "../core/units.ts";
+import { FEW_PEERS } from "../model/peer.ts";
 import { localPlanners, localTimeZone } from "./local-planner.ts";
 import type { Preparation } from "./preparation.ts";
 import { VERSION } from "./version.ts";
@@ -10,13 +11,15 @@ export function nodeOptions(
   { node, incarnation, definition, raft }: Preparation,
   now: Instant,
 ): Omit<NodeOptions, "environment"> {
+  // Of few nodes any may have to plan in its first takeover.
+  if (definition.nodes.length <= FEW_PEERS) localTimeZone();
   return {
     self: node,
     incarnation,
     definition,
     stored: raft,
     ...localPlanners(),
-    timeZone: localTimeZone(),
+    timeZone: localTimeZone,
     awaitsLinks: true,
     version: VERSION,
     ...bootOf(),

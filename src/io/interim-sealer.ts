@@ -19,15 +19,18 @@ export class InterimSealer {
   /** What was being sealed before is given up. */
   seal(work: Generator<InterimFrames, void>): void {
     this.close();
+    let count = 0;
     let frames: InterimFrames | undefined;
     const sealRound = (): boolean => {
       const next = work.next();
-      if (next.done !== true) frames = next.value;
-      return next.done !== true;
+      if (next.done === true) return false;
+      frames = next.value;
+      count += new Set(frames.rounds.at(-1)?.map(({ bytes }) => bytes)).size;
+      return true;
     };
     const tell = (): void => frames && this.#tell(frames);
     let hasMore = sealRound();
-    while (hasMore && countOf(frames) < FRAMES_AT_ONCE) hasMore = sealRound();
+    while (hasMore && count < FRAMES_AT_ONCE) hasMore = sealRound();
     tell();
     if (!hasMore) return;
     this.#timer = setInterval(() => {
@@ -40,8 +43,4 @@ export class InterimSealer {
   close(): void {
     clearInterval(this.#timer);
   }
-}
-
-function countOf(frames: InterimFrames | undefined): number {
-  return frames?.rounds.reduce((count, round) => count + round.length, 0) ?? 0;
 }

@@ -46,8 +46,11 @@ export class Interim {
 
 /** Leaves frames for the guardian. Without them this node is missed when it crashes, and no more. */
 export function leaveInterim(runDir: string, { everyMs, rounds }: InterimFrames): void {
+  // Many peers may get the same frame.
+  const frames = new Set(rounds.flat().map(({ bytes }) => bytes));
+  const texts = new Map([...frames].map((bytes) => [bytes, escaped(bytes)]));
   const lines = rounds.flatMap((round) => [
-    ...round.map(({ address, port, bytes }) => `${address} ${port} ${escaped(bytes)}`),
+    ...round.map(({ address, port, bytes }) => `${address} ${port} ${texts.get(bytes)}`),
     "-",
   ]);
   const text = [(everyMs / 1000).toFixed(3), ...lines, ""].join("\n");

@@ -50,6 +50,7 @@ class MessagingThread {
   #timer: NodeJS.Timeout | undefined;
   readonly #untold: (PeerEvent | Note)[] = [];
   #config: MessagingConfig;
+  #isInterimShared = false;
   #speaks = false;
   #isLeaving = false;
   #isClosing = false;
@@ -70,6 +71,7 @@ class MessagingThread {
     this.#turn = undefined;
     if (this.#isClosed) return;
     this.#tellNow();
+    if (this.#isInterimShared !== this.#machine.sharesInterimFrames) this.#tellInterim();
     this.#arm();
     this.#closeIfDone();
   };
@@ -115,6 +117,7 @@ class MessagingThread {
   }
 
   #tellInterim(): void {
+    this.#isInterimShared = this.#machine.sharesInterimFrames;
     this.#interim.seal(this.#machine.interimFrames());
   }
 

@@ -1,5 +1,8 @@
 /** Whom each peer hears by its last word, by the name of the peer. */
-type Peers = ReadonlyMap<string, { readonly hears: ReadonlySet<string> }>;
+type Peers = ReadonlyMap<
+  string,
+  { readonly hears: ReadonlySet<string>; readonly isQuiet?: boolean }
+>;
 
 const NOBODY: ReadonlySet<string> = new Set();
 
@@ -10,6 +13,8 @@ const NOBODY: ReadonlySet<string> = new Set();
 export class Hearing {
   readonly #self: string;
   readonly #hears = new Map<string, ReadonlySet<string>>();
+  /** Peers that miss no living node, unless it is this one. */
+  readonly #quiet = new Set<string>();
   /** The living nodes, each with the number of nodes that hear it; this one counts as hearing itself. */
   readonly #living: Map<string, number>;
 
@@ -35,8 +40,11 @@ export class Hearing {
         if (other !== name && !turned.has(name)) pairs.push([name, other]);
       }
     };
-    peers.forEach(({ hears }, name) => {
-      if (this.#hears.get(name) !== hears) change(name, hears);
+    peers.forEach(({ hears, isQuiet = false }, name) => {
+      if (this.#hears.get(name) === hears) return;
+      if (this.#quiet.delete(name) !== isQuiet) turned.add(name);
+      if (isQuiet) this.#quiet.add(name);
+      change(name, hears);
     });
     if (this.#hears.size > peers.size) {
       for (const name of this.#hears.keys()) if (!peers.has(name)) change(name, undefined);
@@ -61,6 +69,7 @@ export class Hearing {
   }
 
   #misses(name: string, other: string): boolean {
+    if (other !== this.#self && this.#quiet.has(name)) return false;
     return (name === this.#self ? this.#hears : this.#hears.get(name))?.has(other) === false;
   }
 

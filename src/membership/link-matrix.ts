@@ -13,6 +13,8 @@ export interface HeardPeer {
   readonly word: ViewWord | undefined;
   /** Whom it hears, by its last word. */
   readonly hears: ReadonlySet<string>;
+  /** It hears whom the others hear: `hears` has this node at most. */
+  readonly isQuiet?: boolean;
 }
 
 interface BrokenPair {
@@ -38,6 +40,8 @@ const DOUBT_SHARE = 0.5;
  * node dies, the others notice it one after the other, and until the last has, it looks like a cut.
  */
 export class LinkMatrix {
+  /** The grace time is so many times as long at present. */
+  stretch = 1;
   readonly #graceMs: Millis;
   readonly #hearing: Hearing;
   readonly #pairs = new Map<string, { readonly pair: Pair; readonly state: BrokenPair }>();
@@ -83,9 +87,10 @@ export class LinkMatrix {
 
   #age(now: Instant, key: string, state: BrokenPair): void {
     if (state.since !== undefined) {
-      if (state.counted || !this.#hasCome(now, state.since + DOUBT_SHARE * this.#graceMs)) return;
+      const graceMs = this.stretch * this.#graceMs;
+      if (state.counted || !this.#hasCome(now, state.since + DOUBT_SHARE * graceMs)) return;
       this.#doubted.add(key);
-      if (!this.#hasCome(now, state.since + this.#graceMs)) return;
+      if (!this.#hasCome(now, state.since + graceMs)) return;
       state.counted = true;
       state.breaks += 1;
     } else if (this.#hasCome(now, state.heldUntil)) {

@@ -3,7 +3,7 @@ import type { Note } from "../core/note.ts";
 import { earliest, Timers } from "../core/timers.ts";
 import type { Instant, Millis } from "../core/units.ts";
 import type { QuorumSettings } from "../model/definition.ts";
-import type { PeerEvent } from "../model/peer.ts";
+import { OVERLOAD_STRETCH, type PeerEvent } from "../model/peer.ts";
 import { heardElsewhere } from "./heard-elsewhere.ts";
 import { chooseWord, dcOfMost } from "./hub-choice.ts";
 import { type HeardPeer, LinkMatrix } from "./link-matrix.ts";
@@ -138,8 +138,9 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   said(now: Instant, node: string): Extract<PeerEvent, { kind: "peer-advert" }> | undefined {
     const heard = this.#heard.get(node);
     if (heard === undefined) return undefined;
-    const { incarnation, advert, hears } = heard;
-    return { kind: "peer-advert", node, incarnation, advert, hears: [...hears], at: now };
+    const { incarnation, advert, hears, isQuiet } = heard;
+    const hearing = { hears: [...hears], ...(isQuiet && { isQuiet }) };
+    return { kind: "peer-advert", node, incarnation, advert, ...hearing, at: now };
   }
 
   /** What keeps a living node out; undefined: nobody here hears it. */
@@ -208,7 +209,8 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   }
 
   #onPeer(now: Instant, event: PeerEvent): void {
-    if (event.kind === "peer-down") {
+    if (event.kind === "pace") this.#matrix.stretch = event.isSlow ? OVERLOAD_STRETCH : 1;
+    else if (event.kind === "peer-down") {
       const known = this.#heard.get(event.node);
       if (known === undefined || known.incarnation !== event.incarnation) return;
       this.#heard.delete(event.node);
@@ -224,16 +226,12 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
       else if (!isSame) this.#departures.set(name, { reason: "restarted", lastHeard: event.at });
       // Seen (again): nothing said of it before holds any more.
       if (!isSame) this.#dismissed.delete(name);
-      const hears =
-        event.kind === "peer-advert"
-          ? new Set(event.hears)
-          : isSame
-            ? known.hears
-            : new Set<string>();
+      const said = event.kind === "peer-advert" ? event : isSame ? known : undefined;
+      const [hears, isQuiet] = [new Set(said?.hears), said?.isQuiet === true];
       const word = known?.advert.viewId === advert.viewId ? known.word : parseViewId(advert.viewId);
-      this.#heard.set(name, { name, incarnation, advert, word, hears });
+      this.#heard.set(name, { name, incarnation, advert, word, hears, isQuiet });
       if (isSame) return;
-      const metAt = this.#timers.deadline("form") ?? now + this.#meetingMs;
+      const metAt = this.#timers.deadline("form") ?? now + this.#matrix.stretch * this.#meetingMs;
       this.#timers.set("form", Math.max(metAt, now + this.#formDelayMs));
     }
   }

@@ -1,9 +1,17 @@
 import { note } from "../core/note.ts";
 import type { Instant, Millis } from "../core/units.ts";
-import { type AdvertBody, FEW_PEERS, NEWS_WAITS_MS, saysTheSame } from "../model/peer.ts";
+import {
+  type AdvertBody,
+  FEW_PEERS,
+  leavesOut,
+  NEWS_WAITS_MS,
+  saysTheSame,
+} from "../model/peer.ts";
 import { AdvertWriter } from "../wire/advert-memory.ts";
 import type { Heard } from "../wire/message.ts";
 import type { Endpoint, MessagingContext } from "./messaging-context.ts";
+import type { RemotePeer } from "./remote-peer.ts";
+import { actorsOf, leads, listenersOf, roundMs } from "./sentries.ts";
 
 /** Changed content goes out at once, but no closer to the last such news than this share … */
 const MIN_GAP_SHARE = 0.25;
@@ -30,12 +38,20 @@ const STEP_FLOOR_MS = 50;
  */
 const STEP_PULL_SHARE = 0.1;
 
+/** The timer of a quiet node is so late: mostly the first node has woken it by then, and it speaks in that turn. */
+const QUIET_LAG_MS = 3;
+
 /** Decides when this node advertises, and what. */
 export class Advertiser {
   readonly #context: MessagingContext;
   #body: AdvertBody | undefined;
   #sequence = 0;
+  /** Until the next advertisement, as the last one said. */
+  #intervalMs: Millis;
+  #round: number | undefined;
   #hasNews = false;
+  /** The next advertisement goes to all, even if this node is quiet. */
+  #isForAll = false;
   /** When changed content last went out, or is to go out. */
   #newsAt = Number.NEGATIVE_INFINITY;
   #nextAt: Instant | undefined;
@@ -48,21 +64,26 @@ export class Advertiser {
 
   constructor(context: MessagingContext) {
     this.#context = context;
+    this.#intervalMs = context.intervalMs;
   }
 
   /** This is what to say from now on; at once, unless only its hints have changed. */
   say(body: AdvertBody): void {
     const isNews = this.#body === undefined || !saysTheSame(this.#body, body);
+    const before = this.#body ?? body;
+    if (before.viewId !== body.viewId && [before, body].some(leavesOut)) this.#isForAll = true;
     this.#body = body;
     this.#context.priority = body.priority;
+    this.#context.isDc = leads(this.#context.self, body);
+    this.#context.hearingChanged ||= this.#context.isDc;
     if (isNews) this.#context.contentChanged = true;
   }
 
   /** An advertisement of that peer has just been taken up, which says it comes each `intervalMs`. */
   keepStep(peer: string, intervalMs: Millis): void {
-    const { now, config } = this.#context;
+    const { now } = this.#context;
     if (this.#nextAt === undefined || this.#goodbyesLeft !== undefined) return;
-    if (intervalMs < STEP_FLOOR_MS || intervalMs !== config.advertIntervalMs) return;
+    if (intervalMs < STEP_FLOOR_MS || intervalMs !== this.#context.intervalMs) return;
     if (this.#context.firstUp() !== peer) return;
     const pull = STEP_PULL_SHARE * intervalMs;
     const ahead = this.#nextAt - now;
@@ -70,7 +91,24 @@ export class Advertiser {
     this.#nextAt =
       ahead < intervalMs - pull
         ? Math.max(now, Math.min(this.#nextAt, Math.max(this.#notBefore, this.#nextAt - pull)))
-        : now + intervalMs;
+        : now + intervalMs + (this.#context.isQuiet ? QUIET_LAG_MS : 0);
+  }
+
+  /** This node has changed its duty, or its main loop hangs: all are told now. */
+  tellAll(): void {
+    this.#isForAll = true;
+    this.#hasNews = true;
+    if (this.#nextAt !== undefined) this.#nextAt = Math.min(this.#nextAt, this.#context.now);
+  }
+
+  /** Says to these now what the next advertisement will; numbered as the last, so that none seems lost. */
+  tell(peers: readonly RemotePeer[]): void {
+    const advert = this.#write(Math.max(0, this.#sequence - 1));
+    if (advert !== undefined) this.#context.sendToEach(peers, advert.type, advert.bytes);
+  }
+
+  get isDue(): boolean {
+    return this.#nextAt !== undefined && this.#nextAt <= this.#context.now;
   }
 
   /** Says goodbye a few times, then nothing any more. */
@@ -91,7 +129,7 @@ export class Advertiser {
 
   /** Called at the end of each step: sends what is due. */
   flush(): void {
-    const { now, config } = this.#context;
+    const { now, intervalMs } = this.#context;
     if (this.#goodbyesLeft === undefined) this.#noteChange();
     if (this.#nextAt === undefined || now < this.#nextAt) return;
     if (this.#goodbyesLeft !== undefined) {
@@ -99,26 +137,41 @@ export class Advertiser {
       return;
     }
     // Counted from the deadline, not from now, so that small delays do not add up.
-    const wasLate = now - this.#nextAt > config.advertIntervalMs / 2;
+    const wasLate = now - this.#nextAt > intervalMs / 2;
     const base = wasLate ? now : this.#nextAt;
     this.#send();
-    this.#nextAt = base + config.advertIntervalMs;
-    this.#notBefore = this.#nextAt - STEP_PULL_SHARE * config.advertIntervalMs;
+    this.#nextAt = base + intervalMs;
+    this.#notBefore = this.#nextAt - STEP_PULL_SHARE * intervalMs;
+    if (this.#context.isQuiet) this.#nextAt += QUIET_LAG_MS;
   }
 
   #noteChange(): void {
     if (!this.#context.contentChanged || this.#body === undefined) return;
     this.#context.contentChanged = false;
     this.#hasNews = true;
-    const { now, config, peers, hasLostPeer } = this.#context;
-    this.#context.hasLostPeer = false;
+    const { now, config, peers, lostPeer } = this.#context;
+    this.#context.lostPeer = undefined;
     const isSoon = this.#nextAt !== undefined && this.#nextAt <= now + NEWS_WAITS_MS;
-    if (peers.size > FEW_PEERS && isSoon && !hasLostPeer) return;
+    if (peers.size > FEW_PEERS && isSoon && (lostPeer === undefined || this.#tellFew(lostPeer)))
+      return;
     const gap = Math.min(MAX_MIN_GAP_MS, config.advertIntervalMs * MIN_GAP_SHARE);
     // What waits already takes this change along.
     const waits = this.#newsAt > this.#context.now;
     if (!waits) this.#newsAt = Math.max(this.#context.now, this.#newsAt + gap);
     this.#nextAt = Math.min(this.#nextAt ?? this.#newsAt, this.#newsAt);
+  }
+
+  /** Tells of a loss those that must know at once, the lost node among them. False: all must. */
+  #tellFew(lost: RemotePeer): boolean {
+    const { config, isQuiet, peers, now } = this.#context;
+    if (!config.hasSentries) return false;
+    const actors = isQuiet ? [] : actorsOf(this.#context);
+    const losses = [...peers.values()].filter(
+      (peer) => peer.status !== "up" && now < peer.toldUntil,
+    );
+    if (!isQuiet && (losses.length > 1 || actors.length > FEW_PEERS)) return false;
+    this.tell([...actors, lost]);
+    return true;
   }
 
   #sayGoodbye(): void {
@@ -136,24 +189,47 @@ export class Advertiser {
   }
 
   #send(): void {
+    this.#intervalMs = this.#context.intervalMs;
     const advert = this.#write(this.#sequence++);
     const news = this.#hasNews ? "news" : "regular";
     this.#hasNews = false;
     if (advert === undefined) return;
     // A goodbye that is missed counts as a crash.
     const what = this.#goodbyesLeft === undefined ? news : "last";
-    this.#context.broadcast(advert.type, advert.bytes, what);
+    const isForAll = this.#isRound() || !this.#context.isQuiet || this.#isForAll || what === "last";
+    this.#isForAll = false;
+    if (isForAll) this.#context.broadcast(advert.type, advert.bytes, what);
+    else this.#sendToListeners(advert.type, advert.bytes);
+  }
+
+  #sendToListeners(type: number, bytes: Uint8Array): void {
+    const listeners = listenersOf(this.#context);
+    this.#context.sendToEach(listeners, type, bytes);
+    // Its word that it hears this node may be lost, and its round is far. A ping has it say so again.
+    for (const peer of listeners) {
+      if (peer.duty === "quiet" && this.#context.now >= peer.toldUntil) this.#context.ping(peer);
+    }
+  }
+
+  /** Nodes that started together take turns. */
+  #isRound(): boolean {
+    const { now, rank, config } = this.#context;
+    const before = this.#round;
+    this.#round = Math.floor(now / roundMs(this.#context) + rank / config.nodes.length);
+    return this.#round !== before;
   }
 
   #write(sequence: number): ReturnType<AdvertWriter["write"]> | undefined {
     if (this.#body === undefined) return undefined;
     if (this.#hasNews || this.#context.contentChanged) this.#listHeard();
+    const { config, isQuiet } = this.#context;
     return this.#writer.write({
       kind: "advert",
       sequence,
-      intervalMs: this.#context.config.advertIntervalMs,
+      intervalMs: this.#intervalMs,
       leaving: this.#goodbyesLeft !== undefined,
       stuck: this.#context.isStuck,
+      ...(config.hasSentries && { duty: isQuiet ? "quiet" : "sentry" }),
       body: this.#body,
       heard: this.#heard,
     });

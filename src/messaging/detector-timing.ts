@@ -66,6 +66,8 @@ export interface Conditions {
 
 /** Spans of silence, counted from the last frame. */
 export interface DetectorTiming {
+  /** What was added for how late either node has lately been. */
+  readonly latenessMs: Millis;
   /** Between two pings. */
   readonly probeSpacingMs: Millis;
   /** Down, unless another peer has heard it meanwhile. */
@@ -107,5 +109,6 @@ export function timingOf(conditions: Conditions): DetectorTiming {
     probeSpacingMs: Math.max(MIN_PROBE_SPACING_MS, (probingMs + latenessMs) / PROBES_PER_BUDGET),
     deadAfterMs: Math.min(boundMs, suspectAfterMs + widenedMs),
     boundMs,
+    latenessMs,
   };
 }

@@ -4,6 +4,7 @@ import { groupMissed } from "../model/group-words.ts";
 import { suspectAfter } from "./detector-timing.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { PeerLink, RemotePeer } from "./remote-peer.ts";
+import { roundMs } from "./sentries.ts";
 
 /**
  * Multicast that some do not get.
@@ -110,6 +111,8 @@ export class GroupReach {
     const { now, config } = this.#context;
     const { group, detector } = peer;
     if (isByGroup && link !== undefined) link.groupless = NONE;
+    // A peer that is pinged late: having reached our address, it has shown the kernel its own (RFC 826).
+    if (!isByGroup && link !== undefined && !peer.isMeasured) link.answers = true;
     if (isAdvert) group.advertAt = now;
     if (config.transport !== "multicast" || peer.status !== "up") return;
     if (now < group.advertAt + suspectAfter(detector.intervalMs)) return;
@@ -121,9 +124,9 @@ export class GroupReach {
   pinged(peer: RemotePeer, link: number, number: number): boolean {
     const { now, config } = this.#context;
     if (config.transport !== "multicast") return false;
-    const { group, detector } = peer;
-    const isInTime = isInRow(group.pings.at, now, detector.intervalMs);
-    group.pings = oneMore(isInTime ? group.pings : NONE, now, detector.intervalMs);
+    const { group, intervalMs } = peer;
+    const isInTime = isInRow(group.pings.at, now, intervalMs);
+    group.pings = oneMore(isInTime ? group.pings : NONE, now, intervalMs);
     const isOlder = number < NOT_MISSING;
     if (isOlder ? group.pings.length >= PINGS : number >= MISSING) this.#copy(peer, link);
     return group.pings.length > 1 || peer.links.every(({ hearsUs }) => !hearsUs);
@@ -143,15 +146,19 @@ export class GroupReach {
   answered(peer: RemotePeer, link: PeerLink | undefined): void {
     const { now, config } = this.#context;
     if (config.transport !== "multicast" || peer.status !== "up" || link === undefined) return;
-    link.groupless = oneMore(link.groupless, now, peer.detector.intervalMs);
+    const everyMs = peer.duty === "quiet" ? roundMs(this.#context) : peer.intervalMs;
+    link.groupless = oneMore(link.groupless, now, everyMs);
     if (link.groupless.length < PINGS || now - this.#joinedAt < JOIN_EVERY_MS) return;
     this.#joinedAt = now;
     this.#context.emit({ kind: "join-group" });
   }
 
-  /** Looks for those that are not heard. */
+  /**
+   * Looks for those that are not heard. A quiet node does not: its kernel would be between two tries to resolve the
+   * address when they return, and hold back what it sends them.
+   */
   seek(): void {
-    if (this.#context.config.transport !== "multicast") return;
+    if (this.#context.config.transport !== "multicast" || this.#context.isQuiet) return;
     for (const peer of this.#context.peers.values()) {
       if (peer.status === "unknown" || peer.status === "down") this.#context.ping(peer);
     }

@@ -34,6 +34,14 @@ const SHORTEST_INTERVAL_MS: Millis = 50;
 /** No nonce of a ping: nobody takes the answer for one to his own. Only the guardian of a dead daemon sends it. */
 export const NO_NONCE = Number.MAX_SAFE_INTEGER;
 
+/** No node's name: such a pong is for whoever gets it. */
+export const ANYBODY = "";
+
+/** Whether one frame does for all peers in a round. Releases without sentries take only what bears their name. */
+export function sharesFrames({ config, hasMetDutiless }: MessagingContext): boolean {
+  return config.hasSentries === true && !hasMetDutiless;
+}
+
 /**
  * Heartbeats for the time between the death of this daemon and the first frame of the next: pongs
  * that nobody asked for, sealed now with counters that are sent last. They say nothing but that this
@@ -50,18 +58,22 @@ export function* interimFrames(context: MessagingContext): Generator<InterimFram
     return;
   }
   const ways = [...context.peers.values()].flatMap((peer) =>
-    peer.links.flatMap(({ address, port }) =>
-      address === undefined ? [] : [{ to: peer.name, address, port }],
+    peer.links.flatMap(({ index, address, port }) =>
+      address === undefined ? [] : [{ to: peer.name, index, address, port }],
     ),
   );
   const count = Math.min(SPAN_MS / everyMs, MAX_FRAMES / Math.max(1, ways.length));
+  const seal = (to: string): Uint8Array => context.sealLast({ kind: "pong", to, nonce: NO_NONCE });
   const rounds: InterimFrame[][] = [];
   while (rounds.length < Math.max(LEAST_ROUNDS, Math.floor(count))) {
+    const shared = Array.from({ length: sharesFrames(context) ? context.ownLinks : 0 }, () =>
+      seal(ANYBODY),
+    );
     rounds.push(
-      ways.map(({ to, address, port }) => ({
+      ways.map(({ to, index, address, port }) => ({
         address,
         port,
-        bytes: context.sealLast({ kind: "pong", to, nonce: NO_NONCE }),
+        bytes: shared[index] ?? seal(to),
       })),
     );
     yield { everyMs, rounds: [...rounds] };

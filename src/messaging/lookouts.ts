@@ -13,6 +13,7 @@ import type { RemotePeer } from "./remote-peer.ts";
  * 3. Lookouts that are silent themselves vouch for nobody. So a node that is cut off misses the others as soon as
  *    they miss it.
  * 4. A node relies only on nodes before it in the ring, so no two wait for each other.
+ * 5. A quiet node (`sentries.ts`) is no lookout. Its own are the sentries.
  */
 
 /** Up to five nodes, each is a lookout of all others. */
@@ -23,11 +24,12 @@ const VERDICTS = 2;
 
 /** Rule 1. None: this node is one of them. */
 export function lookoutsOf(
-  { peers, self, now }: MessagingContext,
+  { peers, self, now, isQuiet }: MessagingContext,
   suspect: RemotePeer,
 ): RemotePeer[] {
-  if (peers.size <= LOOKOUTS) return [];
   const ring = [...peers.values()];
+  if (isQuiet) return ring.filter((peer) => !suspect.isCovered && vouches(peer, suspect, now));
+  if (peers.size <= LOOKOUTS) return [];
   const start = ring.indexOf(suspect);
   const found: RemotePeer[] = [];
   for (let i = 1; i < ring.length; i++) {
@@ -41,13 +43,18 @@ export function lookoutsOf(
 
 /** Rules 2 and 3. */
 export function isVouchedFor(suspect: RemotePeer, now: Instant): boolean {
-  const { lookouts = [], name } = suspect;
-  const verdicts = lookouts.filter(({ hears }) => !hears.includes(name));
-  return verdicts.length < VERDICTS && lookouts.some((peer) => vouches(peer, suspect, now));
+  const { lookouts = [] } = suspect;
+  return !isGivenUp(suspect) && lookouts.some((peer) => vouches(peer, suspect, now));
+}
+
+/** By its lookouts. */
+export function isGivenUp({ lookouts = [], name }: RemotePeer): boolean {
+  const verdicts = lookouts.filter(({ duty, hears }) => duty !== "quiet" && !hears.has(name));
+  return verdicts.length > 0 && verdicts.length >= Math.min(VERDICTS, lookouts.length);
 }
 
 function vouches(peer: RemotePeer, suspect: RemotePeer, now: Instant): boolean {
-  return peer.status === "up" && now < peer.detector.suspectAt && peer.hears.includes(suspect.name);
+  return peer.status === "up" && now < peer.detector.suspectAt && peer.hears.has(suspect.name);
 }
 
 /** In the ring of names. */

@@ -13,13 +13,13 @@ import {
   type SeenFrames,
   saltFrom,
 } from "../wire/frame.ts";
-import type { WireMessage } from "../wire/message.ts";
+import type { Advert, WireMessage } from "../wire/message.ts";
 import { ADVERT_TYPE, decodeMessage } from "../wire/message-codec.ts";
 import type { FrameCipher } from "../wire/seal.ts";
 import { Advertiser } from "./advertiser.ts";
 import { DropCounters } from "./drop-counters.ts";
 import { GroupReach } from "./group-reach.ts";
-import { type InterimFrames, interimFrames } from "./interim-frames.ts";
+import { ANYBODY, type InterimFrames, interimFrames, sharesFrames } from "./interim-frames.ts";
 import {
   type Datagram,
   type Endpoint,
@@ -28,11 +28,15 @@ import {
 } from "./messaging-context.ts";
 import { NamesakeWatch } from "./namesake-watch.ts";
 import { OriginWatch } from "./origin-watch.ts";
+import { OverloadPace } from "./overload-pace.ts";
+import { LATE_TOLERANCE_MS, noteLateness } from "./own-lateness.ts";
 import { isOutlivedMessage, PastIncarnations } from "./past-incarnations.ts";
 import { PeerChannels } from "./peer-channels.ts";
 import { PeerLifecycle } from "./peer-lifecycle.ts";
 import { PeerWatch } from "./peer-watch.ts";
+import { helpProbing } from "./probe-helpers.ts";
 import type { PeerLink, PeerTimer, RemotePeer } from "./remote-peer.ts";
+import { SentryDuty } from "./sentry-duty.ts";
 import { StrangerWatch } from "./stranger-watch.ts";
 
 /** What the machine is fed. `keys` replaces the accepted keys; the first of them seals. */
@@ -54,12 +58,6 @@ export interface MessagingOptions {
   readonly cipher?: FrameCipher;
 }
 
-/** A tick as late as this is everyday on a busy machine, and timers have a grain of one millisecond … */
-const LATE_TOLERANCE_MS = 2;
-
-/** … and so is one that is late by this share of the interval: to excuse it costs more than it is worth. */
-const LATE_TOLERANCE_SHARE = 0.04;
-
 /**
  * Peers give a stuck node as long again before they take over what it runs. Sooner than that its process
  * ends: the next one finds all of it running.
@@ -68,12 +66,6 @@ const HOPELESS_SHARE = 0.5;
 
 /** Peers that are not heard are looked for this often at their own addresses. */
 const SEEK_EVERY_MS = 2_000;
-
-/** Pauses from this share of the interval on are reported: peers may already have probed for us … */
-const PAUSE_SHARE = 0.75;
-
-/** … but not below this, which is less than the detector's least patience. */
-const PAUSE_FLOOR_MS = 15;
 
 /**
  * A node that hears a goodbye accepts nothing more from this one. So what was sent before has this long to
@@ -100,6 +92,8 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
   readonly #channels: PeerChannels;
   readonly #lifecycle: PeerLifecycle;
   readonly #advertiser: Advertiser;
+  readonly #pace: OverloadPace;
+  readonly #duty: SentryDuty;
   readonly #namesakes: NamesakeWatch;
   readonly #strangers: StrangerWatch;
   readonly #pastOnes: PastIncarnations;
@@ -123,6 +117,8 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     this.#channels = new PeerChannels(this.#context);
     this.#lifecycle = new PeerLifecycle(this.#context, this.#watch, this.#channels);
     this.#advertiser = new Advertiser(this.#context);
+    this.#pace = new OverloadPace(this.#context);
+    this.#duty = new SentryDuty(this.#context, this.#watch, this.#advertiser);
     this.#namesakes = new NamesakeWatch(this.#context);
     this.#strangers = new StrangerWatch({ ...shared, seen });
     this.#pastOnes = new PastIncarnations(this.#context, this.#opener, shared);
@@ -136,11 +132,17 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
 
   step(now: Instant, input: MessagingInput): readonly MessagingOutput[] {
     this.#context.now = now;
-    this.#noteLateness(now);
+    if (now - this.#lastStep > LATE_TOLERANCE_MS) {
+      const ms = now - Math.max(this.nextDeadline() ?? now, this.#lastStep);
+      noteLateness(this.#context, this.#watch, ms);
+      this.#pace.late(ms);
+    }
     this.#lastStep = now;
     if (!this.#advertiser.isGone) {
       this.#take(input);
       this.#leaveOnceHeard();
+      this.#pace.settle();
+      this.#duty.settle();
       this.#advertiser.flush();
     }
     this.#deadline = undefined;
@@ -160,6 +162,11 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
   /** For the daemon that follows this one, as things are now: keys, peers and their addresses. */
   interimFrames(): Generator<InterimFrames, void> {
     return interimFrames(this.#context);
+  }
+
+  /** When this changes, they are to be sealed anew. */
+  get sharesInterimFrames(): boolean {
+    return sharesFrames(this.#context);
   }
 
   #take(input: MessagingInput): void {
@@ -207,8 +214,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
         this.#timers.set("seek", now + SEEK_EVERY_MS);
       }
     }
-    for (const peer of this.#context.peers.values()) {
-      if ((peer.timers.next() ?? now) > now) continue;
+    for (const peer of this.#context.deadlines.due(now)) {
       for (const timer of peer.timers.takeExpired(now)) this.#expire(peer, timer);
     }
   }
@@ -293,8 +299,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     this.#watch.heard(peer, link, message.kind === "advert");
     switch (message.kind) {
       case "advert":
-        this.#lifecycle.advert(peer, message);
-        this.#advertiser.keepStep(peer.name, message.intervalMs);
+        this.#advert(peer, message);
         return;
       case "ping": {
         const reply = peer.links[link] ?? this.#context.pickLink(peer, 0);
@@ -308,7 +313,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
         this.#group.answered(peer, peer.links[link]);
         return;
       case "probe-request":
-        this.#watch.helpProbing(peer, message);
+        helpProbing(this.#context, peer, message);
         return;
       case "probe-answer":
         this.#watch.helped(message);
@@ -322,13 +327,24 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     }
   }
 
+  #advert(peer: RemotePeer, advert: Advert): void {
+    const wasWatching = peer.status === "up" && peer.duty === "sentry";
+    if (peer.status === "unknown" && advert.heard.length === 0) this.#pace.peerStarted();
+    this.#lifecycle.advert(peer, advert);
+    this.#advertiser.keepStep(peer.name, advert.intervalMs);
+    if (this.#context.isQuiet && !wasWatching && advert.duty === "sentry")
+      this.#advertiser.tell([peer]);
+  }
+
   #pinged(peer: RemotePeer, { index, address, port }: PeerLink, nonce: number): void {
-    const isMissed = this.#group.pinged(peer, index, nonce);
+    const areQuiet = this.#context.isQuiet && peer.duty === "quiet";
+    const isMissed = this.#group.pinged(peer, index, nonce) || areQuiet;
     if (isMissed && address !== undefined) this.#advertiser.answer(index, { address, port });
   }
 
   #isForUs(message: WireMessage): boolean {
     if (message.kind === "advert") return true;
+    if (message.kind === "pong" && message.to === ANYBODY) return true;
     if (message.to !== this.#context.self) return false;
     if (message.kind !== "segment" && message.kind !== "acknowledgement") return true;
     return message.toIncarnation === this.#context.incarnation;
@@ -341,6 +357,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
 
   #setStuck(isStuck: boolean): void {
     this.#context.isStuck = isStuck;
+    if (this.#context.isQuiet) this.#advertiser.tellAll();
     this.#context.contentChanged = true;
     if (isStuck) {
       const message = "the main loop of this node does not respond; its peers are informed";
@@ -368,18 +385,6 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     this.#origins.unreadable(reason, from);
   }
 
-  #noteLateness(now: Instant): void {
-    if (now - this.#lastStep <= LATE_TOLERANCE_MS) return;
-    const ms = now - Math.max(this.nextDeadline() ?? now, this.#lastStep);
-    if (ms <= LATE_TOLERANCE_MS) return;
-    const { advertIntervalMs } = this.#context.config;
-    if (ms <= LATE_TOLERANCE_SHARE * advertIntervalMs) return;
-    const isPause = ms > Math.max(PAUSE_FLOOR_MS, PAUSE_SHARE * advertIntervalMs);
-    this.#context.ownLateness.note(now, Math.min(ms, advertIntervalMs));
-    this.#watch.excuse(ms, isPause);
-    if (isPause) this.#context.emit({ kind: "self-paused", ms, at: now });
-  }
-
   #configure(config: MessagingConfig): void {
     this.#context.config = config;
     this.#lifecycle.configure();
@@ -389,11 +394,11 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
 
   #computeDeadline(): Instant | undefined {
     if (this.#advertiser.isGone) return undefined;
-    let first = earliest([this.#timers.next(), this.#advertiser.nextDeadline]);
-    this.#context.peers.forEach(({ timers }) => {
-      const at = timers.next();
-      if (at !== undefined && (first === undefined || at < first)) first = at;
-    });
-    return first;
+    return earliest([
+      this.#timers.next(),
+      this.#advertiser.nextDeadline,
+      this.#duty.nextDeadline,
+      this.#context.deadlines.next(),
+    ]);
   }
 }

@@ -31,7 +31,7 @@ export interface Surroundings {
 export class PeerDetector {
   /** When its last frame arrived. */
   lastHeard: Instant;
-  /** The longer of its interval and ours. */
+  /** How often it is to be heard. */
   intervalMs: Millis;
   #silentSince: Instant;
   #pausedUntil = Number.NEGATIVE_INFINITY;
@@ -63,6 +63,27 @@ export class PeerDetector {
   heard(now: Instant): void {
     this.lastHeard = now;
     this.#silentSince = now;
+  }
+
+  /** It was alive then, by the word of nodes that watched it for this one. */
+  heardAtLeast(at: Instant): void {
+    this.lastHeard = Math.max(this.lastHeard, at);
+    this.#silentSince = Math.max(this.#silentSince, at);
+  }
+
+  /** It is to be heard so often from now on; how regular it was says nothing of that. */
+  pace(intervalMs: Millis): void {
+    this.intervalMs = intervalMs;
+    this.#usualMs = undefined;
+    this.resume();
+  }
+
+  /** As `advert`, of a peer that sends this node only some of them: the gaps say nothing. */
+  sample(sequence: number): boolean {
+    if (sequence < this.#sequence) return false;
+    this.#sequence = sequence;
+    this.#advertAt = undefined;
+    return true;
   }
 
   /** Learns from an advertisement how regularly they come. False if it is an old one, overtaken. */

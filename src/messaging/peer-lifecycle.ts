@@ -6,6 +6,7 @@ import type { PeerChannels } from "./peer-channels.ts";
 import { PeerDetector } from "./peer-detector.ts";
 import type { PeerWatch } from "./peer-watch.ts";
 import { RemotePeer } from "./remote-peer.ts";
+import { roundMs } from "./sentries.ts";
 
 /** How peers come, change and go by what they say of themselves and by the definition. */
 export class PeerLifecycle {
@@ -24,8 +25,10 @@ export class PeerLifecycle {
   /** Adds, removes and readdresses peers as the configuration in the context says. */
   configure(): void {
     const { config, peers, self } = this.#context;
-    this.#context.ownLinks = config.nodes.find(({ name }) => name === self)?.addresses.length ?? 0;
+    this.#context.rank = config.nodes.findIndex(({ name }) => name === self);
+    this.#context.ownLinks = config.nodes[this.#context.rank]?.addresses.length ?? 0;
     this.#context.contentChanged = true;
+    this.#context.hearingChanged = true;
     this.#removePeers(new Set(config.nodes.map(({ name }) => name)));
     const before = new Map(peers);
     peers.clear();
@@ -35,6 +38,7 @@ export class PeerLifecycle {
       peers.set(node.name, peer);
       this.#setAddresses(peer, node.addresses);
     }
+    this.#context.deadlines.watch([...peers.values()]);
   }
 
   /** A frame of that incarnation arrived: if it is a new one, the old one is over. */
@@ -53,13 +57,23 @@ export class PeerLifecycle {
 
   /** Takes up an advertisement of the peer's present incarnation. */
   advert(peer: RemotePeer, advert: Advert): void {
-    const { now, self, config } = this.#context;
-    peer.detector.intervalMs = Math.max(config.advertIntervalMs, advert.intervalMs);
-    if (!peer.detector.advert(now, advert.sequence)) return;
+    const { now, self, intervalMs } = this.#context;
+    const { detector } = peer;
+    const dueAfterMs = peer.intervalMs;
+    peer.intervalMs = Math.max(intervalMs, advert.intervalMs);
+    detector.intervalMs = peer.isCovered ? roundMs(this.#context) : peer.intervalMs;
+    if (peer.intervalMs !== dueAfterMs) detector.sample(advert.sequence);
+    const isSample = peer.isCovered || (this.#context.isQuiet && advert.duty === "quiet");
+    if (!(isSample ? detector.sample(advert.sequence) : detector.advert(now, advert.sequence)))
+      return;
+    if (peer.intervalMs < dueAfterMs) this.#watch.rearm(peer);
     if (advert.leaving) {
       this.#goodbye(peer);
       return;
     }
+    if (advert.duty === "sentry" && advert.intervalMs !== peer.saidIntervalMs)
+      this.#context.hearingChanged = true;
+    peer.saidIntervalMs = advert.intervalMs;
     if (this.#isAsBefore(peer, advert)) return;
     peer.heardList = advert.heard;
     const mask = advert.heard.find(({ node }) => node === self)?.links ?? 0;
@@ -69,12 +83,14 @@ export class PeerLifecycle {
       if (peer.status !== "stuck" || !advert.stuck) this.#up(peer, advert);
       return;
     }
-    const hears = advert.heard.map(({ node }) => node).sort();
-    if (saysTheSame(peer.advert!, advert.body) && isSameList(peer.hears, hears)) {
+    const hears = hearsOf(advert, self);
+    const isSame = peer.duty === advert.duty && isSameSet(peer.hears, hears);
+    if (!isSame) this.#context.hearingChanged = true;
+    if (isSame && !isNews(peer.advert!, advert)) {
       peer.advert = advert.body;
       return;
     }
-    this.#emitAdvert(peer, advert.body, hears);
+    this.#emitAdvert(peer, advert, hears);
     this.#watch.reported(peer);
   }
 
@@ -88,23 +104,29 @@ export class PeerLifecycle {
     );
   }
 
-  #up(peer: RemotePeer, { body, heard }: Advert): void {
-    const { now: at } = this.#context;
+  #up(peer: RemotePeer, advert: Advert): void {
+    const { now: at, self } = this.#context;
+    const { body, duty, heard } = advert;
+    // Many nodes that start together would ping each other all at once.
+    const mayWait = duty === "quiet" || (duty === "sentry" && heard.length === 0);
+    peer.isMeasured = peer.status !== "unknown" || !mayWait;
     const { name: node, incarnation } = peer;
     peer.status = "up";
     peer.advert = body;
-    peer.hears = [];
+    peer.duty = duty;
+    peer.hears = new Set();
+    if (duty === undefined) this.#context.hasMetDutiless = true;
     this.#context.contentChanged = true;
     this.#context.emit({ kind: "peer-up", node, incarnation, advert: body, at });
     this.#watch.begin(peer);
     this.#channels.begin(peer);
-    const hears = heard.map((other) => other.node).sort();
-    if (hears.length > 0) this.#emitAdvert(peer, body, hears);
+    if (heard.length > 0) this.#emitAdvert(peer, advert, hearsOf(advert, self));
   }
 
-  #emitAdvert(peer: RemotePeer, advert: AdvertBody, hears: readonly string[]): void {
+  #emitAdvert(peer: RemotePeer, { body: advert, duty }: Advert, hears: readonly string[]): void {
     peer.advert = advert;
-    peer.hears = hears;
+    peer.duty = duty;
+    peer.hears = new Set(hears);
     const { name: node, incarnation } = peer;
     this.#context.emit({
       kind: "peer-advert",
@@ -112,6 +134,7 @@ export class PeerLifecycle {
       incarnation,
       advert,
       hears,
+      ...(duty === "quiet" && { isQuiet: true }),
       at: this.#context.now,
     });
   }
@@ -167,6 +190,19 @@ export class PeerLifecycle {
   }
 }
 
-function isSameList(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((item, i) => item === b[i]);
+function hearsOf({ duty, heard }: Advert, self: string): string[] {
+  if (duty !== "quiet") return heard.map(({ node }) => node).sort();
+  return heard.some(({ node }) => node === self) ? [self] : [];
+}
+
+/** Who the DC is, the sentries tell. */
+function isNews(before: AdvertBody, { duty, body }: Advert): boolean {
+  return !saysTheSame(
+    before,
+    duty === "quiet" ? { ...body, dc: before.dc, term: before.term } : body,
+  );
+}
+
+function isSameSet(a: ReadonlySet<string>, b: readonly string[]): boolean {
+  return a.size === b.length && b.every((item) => a.has(item));
 }

@@ -1,23 +1,19 @@
 import type { Instant, Millis } from "../core/units.ts";
 import type { PeerEvent } from "../model/peer.ts";
-import type { ProbeAnswer, ProbeRequest } from "../wire/message.ts";
+import type { ProbeAnswer } from "../wire/message.ts";
 import { suspectAfter } from "./detector-timing.ts";
 import { NO_NONCE } from "./interim-frames.ts";
-import { isVouchedFor, lookoutsOf } from "./lookouts.ts";
+import { isGivenUp, isVouchedFor, lookoutsOf } from "./lookouts.ts";
 import type { MessagingContext } from "./messaging-context.ts";
+import { askHelpers, tellWatchers } from "./probe-helpers.ts";
 import type { PeerLink, RemotePeer } from "./remote-peer.ts";
-
-/** Peers asked for a suspect: enough that one broken path does not decide (SWIM §4.1 uses 3). */
-const HELPERS = 3;
+import { NEWS_INTERVALS, roundMs } from "./sentries.ts";
 
 /**
  * More suspects than this share the pings that so many get: where most peers are silent at once, either nothing
  * reaches them, or the machines can hardly follow, and pings would keep them from it.
  */
 const PROBED_AT_ONCE = 3;
-
-/** Rounds of pings after which others are asked, the first having had a chance to be answered. */
-const ASK_HELPERS_AT = [1, 4];
 
 /** A node that is no lookout of a suspect sends one ping where they send so many … */
 const STANDBY_SPACINGS = 4;
@@ -62,7 +58,8 @@ export class PeerWatch {
     peer.lookouts = undefined;
     const link = peer.links[linkIndex];
     if (link !== undefined) this.#heardOn(peer, link);
-    this.#tellWatchers(peer);
+    tellWatchers(this.#context, peer);
+    if (wasProbing) this.#context.hearingChanged = true;
     if (isWatched(peer) && (isRegular || wasProbing)) {
       peer.nextProbeAt = peer.detector.suspectAt;
       peer.timers.set("judge", peer.nextProbeAt);
@@ -71,8 +68,17 @@ export class PeerWatch {
     if (isRegular) this.#armLinks(peer);
   }
 
+  /** Its interval has become shorter. */
+  rearm(peer: RemotePeer): void {
+    if (isWatched(peer)) this.#armJudge(peer);
+  }
+
   /** The peer is up: watches it from now on. */
   begin(peer: RemotePeer): void {
+    const { now, peers } = this.#context;
+    peer.upAt = now;
+    this.#context.hearingChanged = true;
+    if (this.#context.isQuiet && peer.duty === "quiet") this.#tellForAWhile(peer);
     for (const link of peer.links) {
       link.answers = false;
       if (link.up) this.#emitLink(peer, link);
@@ -81,7 +87,33 @@ export class PeerWatch {
     this.#armLinks(peer);
     peer.measurements = 0;
     peer.repetitions = 0;
-    this.measure(peer);
+    if (peer.isMeasured) this.measure(peer);
+    else {
+      const rank = [...peers.values()].indexOf(peer);
+      peer.timers.set("measure", now + MEASURE_EVERY_MS * (1 + rank / MEASURED_PEERS));
+      peer.measurements = MEASURE_SOON_MS.length;
+    }
+  }
+
+  /** The peer is covered from now on, or no more, and was alive at `since`. */
+  cover(peer: RemotePeer, isCovered: boolean, since: Instant): void {
+    const { now, intervalMs } = this.#context;
+    peer.isCovered = isCovered;
+    peer.intervalMs = intervalMs;
+    peer.detector.pace(isCovered ? roundMs(this.#context) : intervalMs);
+    if (!isCovered) peer.detector.heardAtLeast(since);
+    peer.probeRounds = undefined;
+    peer.lookouts = undefined;
+    peer.group.advertAt = now;
+    for (const link of peer.links) link.silentSince = Math.max(link.silentSince, since);
+    peer.nextProbeAt = Math.max(now, peer.detector.suspectAt);
+    peer.timers.set("judge", peer.nextProbeAt);
+    this.#armLinks(peer);
+  }
+
+  #tellForAWhile(peer: RemotePeer): void {
+    const { now, intervalMs } = this.#context;
+    peer.toldUntil = now + (NEWS_INTERVALS - 1) * intervalMs;
   }
 
   /** The peer is not alive any more, for that reason. */
@@ -100,7 +132,11 @@ export class PeerWatch {
     peer.status = reason === "left" ? "left" : reason === "stuck" ? "stuck" : "down";
     if (peer.status === "stuck") this.#armJudge(peer);
     this.#context.contentChanged = true;
-    this.#context.hasLostPeer = true;
+    // A sentry that has become deaf must not tell of its first loss as if that were the only one.
+    if (!this.#context.config.hasSentries || this.#probeShare() === 1)
+      this.#context.lostPeer = peer;
+    this.#context.hearingChanged = true;
+    this.#tellForAWhile(peer);
     const crash = reason === "silent" && peer.isSpokenFor ? { isCrashed: true as const } : {};
     this.#context.emit({
       kind: "peer-down",
@@ -121,13 +157,27 @@ export class PeerWatch {
       now,
       this.#context.surroundings(peer),
     );
-    if (now >= suspectAt) peer.lookouts ??= lookoutsOf(this.#context, peer);
+    const { isQuiet } = this.#context;
+    if (now >= suspectAt && peer.lookouts === undefined) {
+      peer.lookouts = lookoutsOf(this.#context, peer);
+      if (peer.lookouts.length === 0) this.#context.hearingChanged = true;
+    }
     if (now < boundAt && isVouchedFor(peer, now)) {
       this.#standBy(peer, now < deadAt ? deadAt : boundAt, timing.probeSpacingMs);
       return;
     }
-    if (now >= deadAt) {
+    if (now >= deadAt || (isQuiet && isGivenUp(peer))) {
       this.#giveUp(peer);
+      return;
+    }
+    if (isQuiet && peer.duty === "sentry" && now >= suspectAt) {
+      this.#standBy(peer, deadAt, timing.probeSpacingMs);
+      return;
+    }
+    // Where many are late every time, pings would make them later. The time for probing is the longer by that.
+    const usualAt = Math.min(suspectAt + timing.latenessMs, (suspectAt + deadAt) / 2);
+    if (this.#context.config.hasSentries && now < usualAt) {
+      peer.timers.set("judge", usualAt);
       return;
     }
     if (now >= suspectAt && now >= peer.nextProbeAt) {
@@ -152,7 +202,7 @@ export class PeerWatch {
   /** That peer hears other nodes than before: it may have given up a suspect. */
   reported(lookout: RemotePeer): void {
     for (const peer of this.#context.peers.values()) {
-      if (peer.lookouts?.includes(lookout) && !lookout.hears.includes(peer.name)) this.judge(peer);
+      if (peer.lookouts?.includes(lookout) && !lookout.hears.has(peer.name)) this.judge(peer);
     }
   }
 
@@ -203,6 +253,7 @@ export class PeerWatch {
   #spokenFor(peer: RemotePeer): void {
     if (peer.isSpokenFor) return;
     peer.isSpokenFor = true;
+    this.#context.hearingChanged = true;
     if (peer.status === "down") this.down(peer, "silent");
   }
 
@@ -210,6 +261,7 @@ export class PeerWatch {
   excuse(ms: number, isPause: boolean): void {
     const { now } = this.#context;
     for (const peer of this.#context.peers.values()) {
+      if (peer.isCovered && !isPause) continue;
       if (isPause) peer.detector.relisten(now, ms);
       else peer.detector.excuse(now, ms);
       for (const link of peer.links) {
@@ -218,17 +270,6 @@ export class PeerWatch {
       if (peer.probeRounds !== undefined) this.#armJudge(peer);
       else if (isWatched(peer)) peer.timers.set("judge", peer.detector.suspectAt);
     }
-  }
-
-  /** Somebody does not hear `target`: says when we did, and asks it ourselves. */
-  helpProbing(requester: RemotePeer, request: ProbeRequest): void {
-    const { now } = this.#context;
-    const target = this.#context.peers.get(request.target);
-    if (target?.status !== "up" || target === requester) return;
-    const ageMs = now - target.detector.lastHeard;
-    if (ageMs < target.detector.intervalMs) this.#answer(requester, target.name, ageMs);
-    target.watchers.set(requester.name, now + this.#context.boundMs(target.detector.intervalMs));
-    this.#context.ping(target);
   }
 
   /** A helper has heard `target`. */
@@ -240,6 +281,7 @@ export class PeerWatch {
   }
 
   #giveUp(peer: RemotePeer): void {
+    if (peer.isCovered) this.#context.mustSpeak = true;
     // Of a stuck one the links were told to be down, and that it hangs is true no more.
     if (peer.status === "stuck") for (const link of peer.links) link.up = false;
     this.down(peer, "silent");
@@ -258,31 +300,7 @@ export class PeerWatch {
     const round = peer.probeRounds ?? 0;
     peer.probeRounds = round + 1;
     this.#context.ping(peer);
-    if (!ASK_HELPERS_AT.includes(round)) return;
-    const helpers = [...this.#context.peers.values()].filter(
-      (other) => other !== peer && other.status === "up" && other.probeRounds === undefined,
-    );
-    for (const helper of helpers.slice(0, HELPERS)) {
-      const link = this.#context.pickLink(helper, round);
-      if (link === undefined) continue;
-      this.#context.transmit(link, { kind: "probe-request", to: helper.name, target: peer.name });
-    }
-  }
-
-  #tellWatchers(peer: RemotePeer): void {
-    if (peer.watchers.size === 0) return;
-    for (const [name, until] of peer.watchers) {
-      const requester = this.#context.peers.get(name);
-      if (requester !== undefined && this.#context.now <= until)
-        this.#answer(requester, peer.name, 0);
-    }
-    peer.watchers.clear();
-  }
-
-  #answer(requester: RemotePeer, target: string, ageMs: number): void {
-    const link = this.#context.pickLink(requester, 0);
-    if (link === undefined) return;
-    this.#context.transmit(link, { kind: "probe-answer", to: requester.name, target, ageMs });
+    askHelpers(this.#context, peer, round);
   }
 
   #heardOn(peer: RemotePeer, link: PeerLink): void {

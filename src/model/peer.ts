@@ -7,6 +7,9 @@ import type { Instant, Millis } from "../core/units.ts";
 export const FEW_PEERS = 8;
 export const NEWS_WAITS_MS: Millis = 1_000;
 
+/** In a cluster with sentries the interval is so many times as long while the machines cannot follow. */
+export const OVERLOAD_STRETCH = 4;
+
 /** What every advertisement says about its sender. Small: it travels ten times a second. */
 export interface AdvertBody {
   /** Rank in DC elections; higher goes first. */
@@ -23,6 +26,8 @@ export interface AdvertBody {
   readonly activeDigest: string;
   /** Running operations, when anything else in here last changed: a hint. */
   readonly load: number;
+  /** This node does nothing at once when a single other one is lost: a hint. */
+  readonly isBystander?: true;
 }
 
 /**
@@ -38,6 +43,11 @@ export function saysTheSame(a: AdvertBody, b: AdvertBody): boolean {
     a.quorate === b.quorate &&
     a.definitionVersion === b.definitionVersion
   );
+}
+
+/** Whether its view id names nodes that are left out (`membership/view-id.ts`). */
+export function leavesOut({ viewId }: AdvertBody): boolean {
+  return viewId.includes("!");
 }
 
 /** What the messaging layer tells the rest of the node. All times are this node's monotonic time. */
@@ -58,6 +68,8 @@ export type PeerEvent =
       readonly advert: AdvertBody;
       /** Other nodes that this peer hears directly. */
       readonly hears: readonly string[];
+      /** It hears whom the peers hear that are not quiet: `hears` has this node at most. */
+      readonly isQuiet?: true;
       readonly at: Instant;
     }
   | {
@@ -91,6 +103,12 @@ export type PeerEvent =
       /** This node did not run for so long: do not judge others by that time. */
       readonly kind: "self-paused";
       readonly ms: Millis;
+      readonly at: Instant;
+    }
+  | {
+      /** Whether the interval is OVERLOAD_STRETCH times as long from now on. */
+      readonly kind: "pace";
+      readonly isSlow: boolean;
       readonly at: Instant;
     }
   | {
@@ -169,6 +187,8 @@ export interface MessagingConfig {
   readonly stuckAfterMs: Millis;
   /** All nodes of the definition, this one included, each with one address per link. */
   readonly nodes: readonly { readonly name: string; readonly addresses: readonly string[] }[];
+  /** A few nodes watch all others for the rest (`messaging/sentries.ts`). */
+  readonly hasSentries?: true;
   /** The hosts have moved: what is sent from the addresses that nodes had before is not from them. */
   readonly haveMoved?: true;
 }

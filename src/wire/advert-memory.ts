@@ -23,8 +23,7 @@ export class AdvertReader {
       body[0] === this.#flags &&
       this.#rest.compare(body, end) === 0
     ) {
-      const { kind, intervalMs, leaving, stuck, body: content, heard } = this.#last;
-      return { kind, sequence, intervalMs, leaving, stuck, body: content, heard };
+      return { ...this.#last, sequence };
     }
     const message = decodeMessage(type, body);
     if (message?.kind !== "advert") return undefined;
@@ -49,6 +48,7 @@ export class AdvertWriter {
       last.heard === advert.heard &&
       last.intervalMs === advert.intervalMs &&
       last.leaving === advert.leaving &&
+      last.duty === advert.duty &&
       last.stuck === advert.stuck;
     this.#bytes = isLike ? renumbered(this.#bytes, advert) : encodeMessage(advert);
     this.#advert = advert;

@@ -19,7 +19,8 @@ export const MAX_RANGES = 32;
 /** Most peers that an advertisement lists; the largest cluster has so many nodes. */
 const MAX_HEARD = 64;
 
-const FLAG = { leaving: 1, stuck: 2, quorate: 4 } as const;
+/** Every release passes over the flags that it does not know. */
+const FLAG = { leaving: 1, stuck: 2, quorate: 4, sentry: 8, quiet: 16, bystander: 32 } as const;
 
 /** Times travel in hundredths of a millisecond, as integers. */
 const TICKS_PER_MS = 100;
@@ -108,6 +109,8 @@ function writeAdvert(writer: ByteWriter, { body, ...advert }: Advert): void {
   writer.u8(
     (advert.leaving ? FLAG.leaving : 0) |
       (advert.stuck ? FLAG.stuck : 0) |
+      (advert.duty === undefined ? 0 : FLAG[advert.duty]) |
+      (body.isBystander ? FLAG.bystander : 0) |
       (body.quorate ? FLAG.quorate : 0),
   );
   writer.varint(advert.sequence);
@@ -129,6 +132,7 @@ function writeAdvert(writer: ByteWriter, { body, ...advert }: Advert): void {
 
 function readAdvert(reader: ByteReader): Advert {
   const flags = reader.u8();
+  const duty = (["sentry", "quiet"] as const).find((name) => (flags & FLAG[name]) !== 0);
   const sequence = reader.varint();
   const intervalMs = fromTicks(reader.varint());
   const body = {
@@ -140,6 +144,7 @@ function readAdvert(reader: ByteReader): Advert {
     definitionVersion: reader.varint(),
     activeDigest: reader.text(),
     load: reader.f64(),
+    ...((flags & FLAG.bystander) !== 0 && { isBystander: true as const }),
   };
   return {
     kind: "advert",
@@ -147,6 +152,7 @@ function readAdvert(reader: ByteReader): Advert {
     intervalMs,
     leaving: (flags & FLAG.leaving) !== 0,
     stuck: (flags & FLAG.stuck) !== 0,
+    ...(duty && { duty }),
     body,
     heard: readHeard(reader),
   };

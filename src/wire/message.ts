@@ -8,6 +8,9 @@ export interface Heard {
   readonly links: number;
 }
 
+/** Whether a node of a large cluster watches all others itself (`messaging/sentries.ts`). */
+export type Duty = "sentry" | "quiet";
+
 /** "I am here, and this is my state": sent to everybody at each interval. */
 export interface Advert {
   readonly kind: "advert";
@@ -18,6 +21,8 @@ export interface Advert {
   readonly leaving: boolean;
   /** The sender's messaging thread lives, but its main loop has not spoken for long. */
   readonly stuck: boolean;
+  /** Absent: the sender expects every advertisement of every node. */
+  readonly duty?: Duty;
   readonly body: AdvertBody;
   readonly heard: readonly Heard[];
 }

@@ -44,6 +44,7 @@ export interface NetOptions {
   readonly site?: number;
   /** Receivers see frames come from other addresses than the nodes have. */
   readonly isTranslated?: boolean;
+  readonly hasSentries?: boolean;
 }
 
 /** The same again is what a virtual machine does that is put back to a snapshot. */
@@ -107,6 +108,7 @@ export class MessagingNet {
       firstIncarnation: 1001,
       site: 0,
       isTranslated: false,
+      hasSentries: false,
       ...options,
     };
     this.#incarnations = this.#options.firstIncarnation;
@@ -133,6 +135,7 @@ export class MessagingNet {
       advertIntervalMs: intervalMs,
       maxDatagram: 1400,
       stuckAfterMs: 3000,
+      ...(this.#options.hasSentries && { hasSentries: true }),
       nodes: nodes.map((name, i) => ({
         name,
         addresses: Array.from({ length: links }, (_, link) => this.addressOf(i, link)),

@@ -7,6 +7,7 @@ const LISTEN_MS: Millis = 1_000;
 export class Listening {
   readonly #leastMs: Millis;
   readonly #awaitedUntil: Instant | undefined;
+  #hasEnded = false;
   #until: Instant = Number.POSITIVE_INFINITY;
 
   /** `awaitedUntil`: the others wait for this node until then at least. */
@@ -30,8 +31,15 @@ export class Listening {
     this.#until = Math.max(now + this.#leastMs, this.#awaitedUntil ?? now);
   }
 
+  /** Nodes that are heard for the first time are members only some intervals later. `at`: when one was. */
+  met(at: Instant, now: Instant): void {
+    if (at < this.#until && !this.#hasEnded)
+      this.#until = Math.max(this.#until, now + this.#leastMs);
+  }
+
   /** In a view with quorum: who has been with the others, and may run something, must let go as soon as they are lost. */
   end(now: Instant): void {
+    this.#hasEnded = true;
     this.#until = Math.min(this.#until, now);
   }
 }

@@ -1,9 +1,11 @@
 import type { Instant, Millis } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
+import { OVERLOAD_STRETCH } from "../../model/peer.ts";
 import { isQuorate, type NodeFacts } from "../node-facts.ts";
 import type { CollectedStatus } from "../planning/collected-status.ts";
 import { UNFENCED_INTERVALS } from "./lost-quorum.ts";
 import { GUARDED_MS } from "./restart-grace.ts";
+import { hasSentries, SENTRY_DELAY_INTERVALS } from "./sentry-choice.ts";
 
 /** Who is left out is decided sooner than that, or never. */
 const DECIDED_WITHIN_INTERVALS = 20;
@@ -49,7 +51,7 @@ export class Takeovers {
 
   lost(node: string, now: Instant, noticesWithinMs: Millis): void {
     const until = now + noticesWithinMs;
-    this.#lost.set(node, { ...JUST_LOST, at: now, until });
+    this.#lost.set(node, { ...JUST_LOST, at: now, until, noticesWithinMs });
   }
 
   /** Never heard in this incarnation: it may restart its daemon, and run on meanwhile. */
@@ -79,14 +81,21 @@ export class Takeovers {
       const at = known === undefined || known.isOver ? now : known.at;
       const isRefused = known?.isRefused ?? false;
       const until = at + decidedInMs;
-      this.#lost.set(name, { ...JUST_LOST, at, until, isHeard: true, isRefused });
+      this.#lost.set(name, {
+        ...JUST_LOST,
+        at,
+        until,
+        isHeard: true,
+        isRefused,
+        noticesWithinMs: known?.noticesWithinMs ?? 0,
+      });
     }
     for (const [name, known] of this.#lost) {
       if (!known.isHeard || nodes.includes(name)) continue;
       this.#lost.set(name, {
         ...known,
         isHeard: false,
-        until: now + noticesWithinMs,
+        until: now + Math.max(noticesWithinMs, known.noticesWithinMs),
         isOver: false,
       });
     }
@@ -126,6 +135,8 @@ export class Takeovers {
 interface LostOwner {
   readonly at: Instant;
   readonly until: Instant;
+  /** As it was when this node lost it. */
+  readonly noticesWithinMs: Millis;
   /** A member still hears it, and so may be in a view with it. */
   readonly isHeard: boolean;
   readonly isRefused: boolean;
@@ -134,18 +145,27 @@ interface LostOwner {
   readonly isOver: boolean;
 }
 
-const JUST_LOST = { isHeard: false, isRefused: false, mayRestart: false, isOver: false };
+const JUST_LOST = {
+  noticesWithinMs: 0,
+  isHeard: false,
+  isRefused: false,
+  mayRestart: false,
+  isOver: false,
+};
 
 /** The view has changed: gives those who fell out of it, or were never in one, their time. */
 export function noteTakeovers(node: NodeFacts, takeovers: Takeovers, view: View): void {
   const { now } = node;
   for (const name of view.members) takeovers.over(name);
-  const { nodes, messaging } = node.definition;
-  const noticesWithinMs = (1 + UNFENCED_INTERVALS) * messaging.advertIntervalMs;
+  const { nodes } = node.definition;
+  const noticesWithinMs = noticeMs(node);
   const witnesses = nodes.filter(({ role }) => role === "witness").map(({ name }) => name);
-  for (const { node: name, reason } of view.lost) {
+  for (const { node: name, reason, lastHeard } of view.lost) {
+    // Sentries that cannot follow lengthen the interval, and so the time by which two sides may differ.
+    const silentMs = hasSentries(node.definition) ? now - lastHeard : 0;
+    const slowMs = Math.min(silentMs, OVERLOAD_STRETCH * noticesWithinMs);
     if (reason === "left" || witnesses.includes(name)) takeovers.over(name);
-    else takeovers.lost(name, now, noticesWithinMs);
+    else takeovers.lost(name, now, Math.max(noticesWithinMs, slowMs));
   }
   const owners = view.elsewhere.filter((name) => !witnesses.includes(name));
   if (view.quorum.quorate && !takeovers.hasMetQuorum) {
@@ -181,9 +201,15 @@ export function nodesStillReleasing(
 
 /** Rule 1, told beforehand: how long nothing would be planned if a node were lost now. */
 export function releaseMs(node: NodeFacts): Millis {
-  const { choices, messaging } = node.definition;
+  const { choices } = node.definition;
   const isAwaited = !choices.harmlessTwice && choices.noQuorumPolicy !== "ignore";
-  return isAwaited && givesTime(node) ? (1 + UNFENCED_INTERVALS) * messaging.advertIntervalMs : 0;
+  return isAwaited && givesTime(node) ? noticeMs(node) : 0;
+}
+
+/** So much later than this node misses another, that one has begun to let go. */
+function noticeMs({ definition }: NodeFacts): Millis {
+  const intervals = 1 + UNFENCED_INTERVALS + (hasSentries(definition) ? SENTRY_DELAY_INTERVALS : 0);
+  return intervals * definition.messaging.advertIntervalMs;
 }
 
 function mayRun(status: CollectedStatus, name: string): boolean {

@@ -19,9 +19,9 @@ export class DrillSchedule {
   #lookAt: Instant = Number.NEGATIVE_INFINITY;
   #for: Definition | undefined;
   /** The zone (IANA name) of the schedules. */
-  readonly timeZone: string;
+  readonly timeZone: () => string;
 
-  constructor(timeZone = UTC) {
+  constructor(timeZone = (): string => UTC) {
     this.timeZone = timeZone;
   }
 
@@ -52,7 +52,7 @@ export function tickDrills(node: ThisNode, drills: DrillSchedule): void {
   if (lookAt === undefined) drills.forget();
   if (lookAt === undefined || lookAt > node.now) return;
   const { definition } = node;
-  const { timeZone } = drills;
+  const timeZone = drills.timeZone();
   const seconds = Math.floor(node.wall() / 1_000);
   let next = seconds + LOOK_EVERY_MS / 1_000;
   for (const drill of definition.drills ?? []) {

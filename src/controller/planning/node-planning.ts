@@ -20,7 +20,7 @@ export class Planning {
   readonly foresight = new Foresight();
   readonly announcing = new Announcing();
 
-  constructor(context: CoordinatorContext, member: OrderExecutor, timeZone: string | undefined) {
+  constructor(context: CoordinatorContext, member: OrderExecutor, timeZone?: () => string) {
     const coordinator = new Coordinator({ ...context, failbacks: this.failbacks });
     this.coordinator = coordinator;
     this.questions = new WhatIfPlans({

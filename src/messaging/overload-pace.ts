@@ -1,0 +1,85 @@
+import { note } from "../core/note.ts";
+import type { Instant, Millis } from "../core/units.ts";
+import { OVERLOAD_STRETCH } from "../model/peer.ts";
+import type { MessagingContext } from "./messaging-context.ts";
+import { sentriesOf } from "./sentries.ts";
+
+/** A sentry cannot follow if its delays within 30 intervals add up to 8. Small ones and a single pause do not. */
+const LATE_INTERVALS = { within: 30, sum: 8, least: 0.4, most: 3 };
+
+/** It may not if more nodes start within a span than a few cores can take. */
+const STARTS = 16;
+
+/** The span is so long for each node. It takes a span without such signs to go back. */
+const SPAN_PER_NODE_MS: Millis = 150;
+
+/**
+ * Slows a large cluster down whose nodes share too few cores, as when all start together. Else late advertisements
+ * cause pings and further sentries, and the messaging threads leave no time to the main loops.
+ *
+ * A sentry decides it; others follow the sentries before them by name, so no two keep each other slow. It is no
+ * matter who follows when: two nodes judge each other by the longer of their intervals.
+ */
+export class OverloadPace {
+  readonly #context: MessagingContext;
+  #delays: { readonly at: Instant; readonly intervals: number }[] = [];
+  #startedAt: Instant[] = [];
+  #isSlow = false;
+  #until: Instant | undefined;
+  #isFollowing = false;
+
+  constructor(context: MessagingContext) {
+    this.#context = context;
+  }
+
+  /** This node ran so much too late. */
+  late(ms: Millis): void {
+    const { now, config, isQuiet } = this.#context;
+    const { within, sum, least, most } = LATE_INTERVALS;
+    const intervals = Math.min(most, ms / config.advertIntervalMs);
+    if (!config.hasSentries || isQuiet || intervals < least) return;
+    this.#delays = this.#delays.filter(
+      ({ at }) => now - ms < at + within * config.advertIntervalMs,
+    );
+    this.#delays.push({ at: now, intervals });
+    if (this.#delays.reduce((all, each) => all + each.intervals, 0) < sum) return;
+    this.#slow("warn", "this machine is too busy to watch all nodes");
+  }
+
+  peerStarted(): void {
+    const { now, config, isQuiet } = this.#context;
+    if (!config.hasSentries || isQuiet) return;
+    this.#startedAt = [...this.#startedAt.filter((at) => now < at + this.#spanMs), now];
+    if (this.#isSlow || this.#startedAt.length >= STARTS)
+      this.#slow("info", "many nodes are starting");
+  }
+
+  get #spanMs(): Millis {
+    return SPAN_PER_NODE_MS * this.#context.config.nodes.length;
+  }
+
+  #slow(level: "warn" | "info", cause: string): void {
+    const message = `${cause}: for some seconds a loss is noticed ${OVERLOAD_STRETCH} times as late`;
+    if (!this.#isSlow) this.#context.emit(note(level, "pace-slowed", message));
+    this.#until = this.#context.now + this.#spanMs;
+  }
+
+  /** Called at the end of each step. */
+  settle(): void {
+    const { now, config, self, isQuiet, hearingChanged } = this.#context;
+    if (now >= (this.#until ?? now)) this.#until = undefined;
+    const slowMs = OVERLOAD_STRETCH * config.advertIntervalMs;
+    if (hearingChanged) {
+      this.#isFollowing = sentriesOf(this.#context).some(
+        ({ name, saidIntervalMs }) => (isQuiet || name < self) && saidIntervalMs === slowMs,
+      );
+    }
+    const isSlow = config.hasSentries === true && (this.#isFollowing || this.#until !== undefined);
+    this.#context.intervalMs = isSlow ? slowMs : config.advertIntervalMs;
+    if (isSlow !== this.#isSlow) this.#context.emit({ kind: "pace", isSlow, at: now });
+    if (this.#isSlow && !isSlow && !isQuiet) {
+      this.#context.emit(note("info", "pace-restored", "a loss is noticed as soon as usual again"));
+    }
+    this.#isSlow = isSlow;
+  }
+}

@@ -1,0 +1,74 @@
+import type { Millis } from "../core/units.ts";
+import type { AdvertBody } from "../model/peer.ts";
+import type { MessagingContext } from "./messaging-context.ts";
+import type { RemotePeer } from "./remote-peer.ts";
+
+/*
+ * Who listens to whom in a large cluster.
+ *
+ * If each of 64 nodes read every advertisement, they would read 4000 in an interval, and wake their main loops as
+ * often for every loss. So most are quiet:
+ *
+ *     quiet ──every interval──► sentry ──every interval: whom it hears──► all
+ *     quiet ──once in a round of several intervals──────────────────────► all
+ *
+ * 1. A sentry does what every node of a small cluster does. A node starts as one. It becomes quiet while two
+ *    sentries before it hear it and answer it, and it has nothing to add to what they say. The DC is before all
+ *    others, so it fences and plans by what it hears itself. The others follow by name.
+ * 2. To be quiet says: "I hear whom the sentries hear." So the membership need not wait for its word of a loss.
+ * 3. Between quiet nodes, one is covered while a sentry hears both. Then only its rounds are waited for. If the
+ *    sentries give it up, and no other node, it is down at once. If it loses its cover in any other way, it is
+ *    probed first: it may be the sentries that are lost, or deaf (`sentry-cover.ts`).
+ * 4. A node becomes a sentry again when rule 2 is no longer true of it, or sentries are lacking. Those first by
+ *    name go first, which mostly spares the others the need (`sentry-duty.ts`).
+ * 5. So a cut between two living nodes has both speak for themselves, and a third that hears both.
+ * 6. All are sentries while a node is heard that takes no part, such as one of an earlier release.
+ * 7. A sentry tells of a single loss at once only those that act on it. The others learn it within the interval.
+ */
+
+/** One watches the other. If both fail together, others step in before anybody is missed. */
+export const SENTRIES = 2;
+
+/** A round has so many intervals for each node, within these limits. A cut between two quiet nodes shows after two. */
+const ROUND_INTERVALS_PER_NODE = 2;
+const ROUND_MAX_MS: Millis = 10_000;
+const ROUND_MIN_INTERVALS = 8;
+
+/** Within so many intervals all have heard of a node that came or went, though a frame was lost. */
+export const NEWS_INTERVALS = 3;
+
+/** A quiet node speaks to all once in this time. */
+export function roundMs({ config: { nodes, advertIntervalMs } }: MessagingContext): Millis {
+  const wantedMs = ROUND_INTERVALS_PER_NODE * nodes.length * advertIntervalMs;
+  return Math.max(ROUND_MIN_INTERVALS * advertIntervalMs, Math.min(wantedMs, ROUND_MAX_MS));
+}
+
+/** The sentries that this node can rely on, by name. */
+export function sentriesOf({ peers, self }: MessagingContext): RemotePeer[] {
+  return [...peers.values()].filter(
+    ({ status, duty, isSpokenFor, hears }) =>
+      status === "up" && duty === "sentry" && !isSpokenFor && hears.has(self),
+  );
+}
+
+/** Who gets the advertisements of a quiet node between its rounds: the sentries, and those that it has news for. */
+export function listenersOf(context: MessagingContext): readonly RemotePeer[] {
+  const { peers, self, now, listeners = [...peers.values()] } = context;
+  context.listeners = listeners.filter(
+    ({ status, duty, hears, toldUntil }) =>
+      now < toldUntil || (status === "up" && (duty !== "quiet" || !hears.has(self))),
+  );
+  return context.listeners;
+}
+
+/** Rule 7. */
+export function actorsOf({ peers }: MessagingContext): RemotePeer[] {
+  return [...peers.values()].filter(
+    ({ status, duty, advert }) => status === "up" && (duty !== "quiet" || !advert?.isBystander),
+  );
+}
+
+/** By its own word. */
+export function leads(name: string, advert: AdvertBody | undefined): boolean {
+  return advert?.dc === name && advert.quorate;
+}
