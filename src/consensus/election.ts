@@ -1,7 +1,7 @@
 import { becomeLeader } from "./leadership.ts";
 import type { RaftCore } from "./raft-core.ts";
 import type { RaftMessage } from "./raft-types.ts";
-import { votersDigest } from "./voters.ts";
+import { FEW_VOTERS, votersDigest } from "./voters.ts";
 
 /**
  * Elections (Raft §5.2, pre-vote: thesis §9.6). The failure detector starts them, not a random
@@ -69,9 +69,6 @@ function armRetry(core: RaftCore): void {
   const { electionTimeoutMs, rankStepMs } = core.options;
   core.timers.set("election", core.now + (electionTimeoutMs + rank * rankStepMs) * patience(core));
 }
-
-/** The times of an election are made for so many voters. */
-const FEW_VOTERS = 8;
 
 /** A candidate asks every voter, and so does each further one that does not wait for it. */
 function patience(core: RaftCore): number {

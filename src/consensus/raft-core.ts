@@ -20,7 +20,14 @@ import type {
   RaftRole,
   Write,
 } from "./raft-types.ts";
-import { ABSENT_VOTES, findVoter, isQuorum, type VoterSet, votersOf } from "./voters.ts";
+import {
+  ABSENT_VOTES,
+  FEW_VOTERS,
+  findVoter,
+  isQuorum,
+  type VoterSet,
+  votersOf,
+} from "./voters.ts";
 
 interface Dismissal {
   readonly why: DismissReason;
@@ -374,7 +381,9 @@ export class RaftCore {
     if (leader !== undefined) {
       this.earlyGrants.clear();
       this.resigned = undefined;
-      this.timers.set("silence", this.now + this.options.leaderSilenceMs);
+      // The leader of many has more to do, and so would the next one.
+      const times = this.voters.length > FEW_VOTERS ? 2 : 1;
+      this.timers.set("silence", this.now + times * this.options.leaderSilenceMs);
     } else this.timers.clear("silence");
     if (`follower ${term} ${leader}` !== before) this.emitRole();
   }

@@ -40,6 +40,9 @@ export type VoterSet = readonly Voter[];
  */
 export const ABSENT_VOTES = "*";
 
+/** The times of an election are made for so many voters. */
+export const FEW_VOTERS = 8;
+
 /** Half votes per vote. */
 export const HALVES = 2;
 

@@ -36,6 +36,9 @@ import type { ThisNode } from "./this-node.ts";
 
 export type { NodeOptions };
 
+/** No tick is so late unless inputs wait before it. */
+const OVERDUE_MS = 250;
+
 export interface NodeBelief {
   readonly term: number;
   /** Elected in this term, and ready to act. */
@@ -134,11 +137,15 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     this.#takeEvents();
     // A reading of the clock comes before every other input: nothing follows from it alone.
     if (input.kind === "clock") return node.out;
+    const { store, force } = parts.definition;
+    // A tick may wait for seconds behind answers, and followers replace a leader that is silent.
+    if (node.election.leads && (store.nextDeadline() ?? now) < now - OVERDUE_MS) {
+      this.#tell("cib", { kind: "tick" });
+    }
     if (isHearsay(node, input, this.#taken)) {
       this.#advertise();
       return node.out;
     }
-    const { store, force } = parts.definition;
     const { member, coordinator } = parts.planning;
     const { addresses } = parts.host;
     const { listening, trust } = parts.peers;

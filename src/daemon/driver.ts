@@ -72,6 +72,9 @@ export interface World {
  */
 const BEACON_MS: Millis = 2_500;
 
+/** A long queue is taken for so long at a time: agents and sockets get on only between two turns. */
+const TURN_MS: Millis = 20;
+
 /** A tick this late says that the main loop did not run: worth telling, it explains a lot. */
 const LATE_MS: Millis = 1_000;
 
@@ -86,6 +89,8 @@ export class Driver {
   #timer: NodeJS.Timeout | undefined;
   #timerAt: Instant = Number.POSITIVE_INFINITY;
   #beaconAt: Instant = Number.NEGATIVE_INFINITY;
+  #soon: NodeJS.Immediate | undefined;
+  #isTickQueued = false;
   #draining = false;
   #stopped = false;
 
@@ -97,7 +102,7 @@ export class Driver {
   push(input: NodeInput): void {
     if (this.#stopped) return;
     this.#queue.push(input);
-    if (!this.#draining) this.#drain();
+    if (!this.#draining && this.#soon === undefined) this.#drain();
   }
 
   /**
@@ -106,7 +111,7 @@ export class Driver {
    * answers would keep timers and agents waiting for minutes.
    */
   pushSoon(inputs: readonly NodeInput[]): void {
-    if (this.#queue.length === 0) setImmediate(() => this.#drain());
+    this.#drainSoon();
     for (const input of inputs) this.#queue.push(input);
   }
 
@@ -118,33 +123,40 @@ export class Driver {
   #drain(): void {
     if (this.#stopped || this.#queue.length === 0) return;
     this.#draining = true;
+    const end = this.#world.now() + TURN_MS;
     try {
       this.#step({ kind: "clock", wall: this.#world.wall() });
-      for (let input = this.#queue.shift(); input !== undefined; input = this.#queue.shift()) {
+      do {
+        const input = this.#queue.shift()!;
+        if (input.kind === "tick") this.#isTickQueued = false;
         this.#step(input);
         if (this.#stopped) return;
-        // A loop that works through a long queue does not hang.
-        if (this.#queue.length > 0) this.#beacon(this.#world.now());
-      }
+      } while (this.#queue.length > 0 && this.#world.now() < end);
     } finally {
       this.#draining = false;
     }
+    if (this.#queue.length > 0) this.#drainSoon();
     this.#arm();
+  }
+
+  #drainSoon(): void {
+    this.#soon ??= setImmediate(() => {
+      this.#soon = undefined;
+      this.#drain();
+    });
   }
 
   #step(input: NodeInput): void {
     for (const output of this.#machine.step(this.#world.now(), input)) this.#perform(output);
   }
 
-  #beacon(now: Instant): void {
-    if (now - this.#beaconAt < BEACON_MS) return;
-    this.#beaconAt = now;
-    this.#world.messaging({ kind: "main-alive" });
-  }
-
   #arm(): void {
     const now = this.#world.now();
-    this.#beacon(now);
+    if (now - this.#beaconAt >= BEACON_MS) {
+      this.#beaconAt = now;
+      this.#world.messaging({ kind: "main-alive" });
+    }
+    if (this.#isTickQueued) return;
     const at = Math.min(
       this.#machine.nextDeadline() ?? Number.POSITIVE_INFINITY,
       this.#beaconAt + BEACON_MS,
@@ -169,6 +181,7 @@ export class Driver {
       });
     }
     // What was answered meanwhile comes first: nobody is late because this process was.
+    this.#isTickQueued = true;
     const heardUntil = this.#world.now();
     setImmediate(() => this.push({ kind: "tick", heardUntil }));
   }

@@ -48,7 +48,7 @@ export class ChannelReceiver {
     this.#unacknowledged++;
     return {
       messages,
-      acknowledgeNow: !isInOrder || messages.length > 0 || this.#unacknowledged >= ACK_EVERY,
+      acknowledgeNow: !isInOrder || this.#unacknowledged >= ACK_EVERY,
     };
   }
 

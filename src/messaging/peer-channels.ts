@@ -112,7 +112,9 @@ export class PeerChannels {
       const { name: node, incarnation } = peer;
       this.#context.emit({ kind: "message", node, incarnation, payload, at });
     }
-    if (acknowledgeNow) this.acknowledge(peer);
+    // Of a burst of short messages the first is acknowledged at once, the others together.
+    const isFirst = messages.length > 0 && at >= peer.acknowledgedAt + ACK_DELAY_MS;
+    if (acknowledgeNow || isFirst) this.acknowledge(peer);
     else if (!peer.timers.isSet("acknowledge")) peer.timers.set("acknowledge", at + ACK_DELAY_MS);
   }
 
@@ -127,6 +129,7 @@ export class PeerChannels {
   /** Tells the peer what has arrived of its stream. */
   acknowledge(peer: RemotePeer): void {
     peer.timers.clear("acknowledge");
+    peer.acknowledgedAt = this.#context.now;
     if (peer.receiver === undefined || peer.status !== "up") return;
     const { name: to, incarnation: toIncarnation } = peer;
     const preferred = peer.links[peer.segmentLink];

@@ -90,6 +90,7 @@ export class RemotePeer {
   dropsLarge = false;
   /** The link on which the last segment came: its acknowledgement goes back there. */
   segmentLink = 0;
+  acknowledgedAt: Instant = Number.NEGATIVE_INFINITY;
   group: GroupState;
   /** It was pinged as soon as it came up. */
   isMeasured = true;

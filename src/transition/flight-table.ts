@@ -15,6 +15,10 @@ export interface Flight {
   readonly migrationTarget?: string | undefined;
 }
 
+/** Of so many light actions a node gets a batch at a time: to wake it for each costs more than the action. */
+const MANY = 128;
+const BATCH = 12;
+
 /** No bounds at all. */
 export const UNLIMITED: TransitionLimits = { batchLimit: 0, nodeLimit: 0, migrationLimit: 0 };
 
@@ -126,9 +130,13 @@ export class FlightTable {
   ): readonly PlanAction[] {
     const [first] = lane;
     if (first?.kind !== "resource") return lane;
-    if (this.#byLane.of(laneOf(first)).some(({ graphId }) => graphId === undefined)) return lane;
+    const flights = this.#byLane.of(laneOf(first));
+    if (flights.some(({ graphId }) => graphId === undefined)) return lane;
+    let room = this.#room(first, limits);
+    if (lane.length > MANY && room < Math.min(BATCH, 4 * flights.length) && isLight(first))
+      return [];
     let end = 0;
-    for (let room = this.#room(first, limits); room > 0 && end < lane.length; end++) {
+    for (; room > 0 && end < lane.length; end++) {
       const action = lane[end]!;
       if (isFree(action) && !isMigration(action) && !this.isHeld(action)) room--;
     }

@@ -50,11 +50,12 @@ export class SupersededWork {
   /** Whether that operation is one which was to follow what is still in flight. */
   isToWait(action: PlanAction): boolean {
     if (action.kind !== "resource") return false;
+    const work = workOf(action);
     for (const [key, owner] of this.#owners) {
       // Where the newer plan does not wait for a fencing, the node is not to be fenced.
       const { kind, operation } = owner.action;
       if (kind === "fence" || CHANGES_NOTHING.has(operation)) continue;
-      if (this.#waitingFor(key, owner).has(workOf(action))) return true;
+      if (this.#waitingFor(key, owner).has(work)) return true;
     }
     return false;
   }

@@ -21,6 +21,8 @@ export class HostAddresses {
   /** The policy that `resources` were read from. */
   policy: PolicyDefinition | undefined;
   resources: readonly AddressResource[] = [];
+  /** The active addresses at the last look. */
+  activeText = "";
 
   readonly strays = new StrayAddresses();
 
@@ -28,9 +30,6 @@ export class HostAddresses {
     return earliest([this.watch.nextDeadline(), this.strays.nextDeadline()]);
   }
 }
-
-/** The inputs after which an address may have come or gone. */
-const CONCERNING: ReadonlySet<NodeInput["kind"]> = new Set(["network", "agent-done"]);
 
 /** Compares addresses and interfaces, if either may have changed with this input. */
 export function settleAddresses(
@@ -45,8 +44,13 @@ export function settleAddresses(
   const { state } = addresses;
   if (state === undefined) return;
   const isDue = (addresses.nextDeadline() ?? Number.POSITIVE_INFINITY) <= now;
-  if (!readPolicy(node, force, addresses) && !isDue && !CONCERNING.has(input.kind)) return;
+  const hasChanged = readPolicy(node, force, addresses) || isDue || input.kind === "network";
+  if (!hasChanged && input.kind !== "agent-done") return;
   const active = member.activeAddresses();
+  // Most runs are probes and monitors, and a thousand addresses may be defined.
+  const activeText = JSON.stringify(active);
+  if (!hasChanged && activeText === addresses.activeText) return;
+  addresses.activeText = activeText;
   const { resources } = addresses;
   const facts = { state, resources, active };
   for (const output of [

@@ -20,6 +20,7 @@ export function judgeClocks(
   limit: Millis,
 ): ClockVerdict {
   if (limit <= 0 || offsets.size < 2) return NOBODY;
+  if (Math.max(...offsets.values()) - Math.min(...offsets.values()) <= limit / 10) return NOBODY;
   const sorted = [...offsets.values()].sort((a, b) => a - b);
   const median = sorted[Math.floor(sorted.length / 2)] as Millis;
   const apart = [...offsets].map(([name, offset]) => [name, offset - median] as const);

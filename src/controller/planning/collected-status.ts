@@ -1,3 +1,4 @@
+import type { Instant } from "../../core/units.ts";
 import { timeoutOf } from "../../lrm/advertised-timeouts.ts";
 import type { TicketRecord } from "../../model/cib.ts";
 import type {
@@ -48,7 +49,7 @@ export class CollectedStatus {
   readonly #stays = new Map<string, readonly LeftActive[]>();
   readonly #released = new Set<string>();
   /** Keys of what each node had been ordered and not answered when it was asked for its status. */
-  readonly #asked = new Map<string, readonly string[]>();
+  readonly #asked = new Map<string, { readonly keys: readonly string[]; readonly at: Instant }>();
 
   /**
    * The view: node to incarnation. What was known of a node that comes (back) is forgotten: while
@@ -138,8 +139,13 @@ export class CollectedStatus {
   }
 
   /** The node is asked for its status. Of several questions without an answer the first counts. */
-  asked(node: string, inFlight: readonly InFlightAction[]): void {
-    if (!this.#asked.has(node)) this.#asked.set(node, keysOn(node, inFlight));
+  asked(now: Instant, node: string, inFlight: readonly InFlightAction[]): void {
+    this.#asked.set(node, { keys: this.#asked.get(node)?.keys ?? keysOn(node, inFlight), at: now });
+  }
+
+  /** … and has not answered yet. */
+  isAskedSince(node: string, since: Instant): boolean {
+    return (this.#asked.get(node)?.at ?? since) > since;
   }
 
   /**
@@ -148,7 +154,7 @@ export class CollectedStatus {
    */
   lostAnswers(status: LocalStatus, inFlight: readonly InFlightAction[]): Failure[] {
     const { node } = status;
-    const asked = this.#asked.get(node) ?? [];
+    const asked = this.#asked.get(node)?.keys ?? [];
     this.#asked.delete(node);
     const open = keysOn(node, inFlight).filter((key) => !status.inFlight.includes(key));
     const lost = asked.filter((key) => open.includes(key));

@@ -172,7 +172,7 @@ export class Coordinator {
 
   acceptDelta(now: Instant, delta: StatusDelta): CoordinatorOutput[] {
     if (this.#by === undefined || !this.status.isMember(delta.node)) return [];
-    if (!this.status.acceptDelta(delta)) return this.#ask(delta.node);
+    if (!this.status.acceptDelta(delta)) return this.#askOnce(now, delta.node);
     const attributes = Object.entries(delta.attributes);
     if (attributes[0] !== undefined) {
       const [name, value] = attributes[0];
@@ -203,7 +203,7 @@ export class Coordinator {
     if (this.#making.underWay) this.#want("an answer came while planning");
     const outputs = this.#run(now, input);
     // A member that refuses an order serves somebody else, or did: it is asked again.
-    if (input.kind === "done" && !input.ok) outputs.push(...this.#ask(input.node));
+    if (input.kind === "done" && !input.ok) outputs.push(...this.#askOnce(now, input.node));
     return [...outputs, ...this.#proceed(now)];
   }
 
@@ -256,6 +256,8 @@ export class Coordinator {
       this.#making.drop();
       return [];
     }
+    // All that waits is taken first: else each of hundreds of answers would begin the plan anew.
+    if (this.#making.underWay && this.#timers.isSet("slice")) return [];
     const before = this.#making.problem;
     const foreseen = this.foreseen.take();
     if (foreseen !== undefined) this.#stale = false;
@@ -349,13 +351,13 @@ export class Coordinator {
 
   #run(now: Instant, input: RunnerInput): CoordinatorOutput[] {
     const wasBusy = !this.runner.isIdle;
-    const outputs = this.runner.step(now, input).flatMap((output) => this.#fromRunner(output));
+    const outputs = this.runner.step(now, input).flatMap((output) => this.#fromRunner(now, output));
     if (wasBusy && this.runner.isIdle && !this.#settled)
       this.#want("nothing is in flight any more");
     return outputs;
   }
 
-  #fromRunner(output: RunnerOutput): CoordinatorOutput[] {
+  #fromRunner(now: Instant, output: RunnerOutput): CoordinatorOutput[] {
     const by = this.#by;
     if (by === undefined) return [];
     switch (output.kind) {
@@ -366,7 +368,7 @@ export class Coordinator {
         return [output];
       case "unanswered":
         this.#want(`${output.node} did not answer`);
-        return [silentNote(output), ...this.#ask(output.node)];
+        return [silentNote(output), ...this.#askOnce(now, output.node)];
       case "aborted":
         this.#want(output.reason);
         return [];
@@ -385,13 +387,18 @@ export class Coordinator {
       return [];
     }
     this.#timers.set("collect", now + COLLECT_RETRY_MS);
-    return missing.flatMap((node) => this.#ask(node));
+    return missing.flatMap((node) => this.#ask(now, node));
   }
 
-  #ask(node: string): CoordinatorOutput[] {
+  /** One status answers for hundreds of refused orders, and may be a megabyte. */
+  #askOnce(now: Instant, node: string): CoordinatorOutput[] {
+    return this.status.isAskedSince(node, now - COLLECT_RETRY_MS) ? [] : this.#ask(now, node);
+  }
+
+  #ask(now: Instant, node: string): CoordinatorOutput[] {
     const by = this.#by;
     if (by === undefined) return [];
-    this.status.asked(node, this.runner.inFlight());
+    this.status.asked(now, node, this.runner.inFlight());
     this.limits.told(node, 1);
     return [toMember(node, { t: "collect", by })];
   }

@@ -146,6 +146,15 @@ function changedHistory(
   return history;
 }
 
+/** Of the histories of a status, which are in the order of their names. */
+export function historyOf(
+  resource: string,
+  history: readonly ResourceHistory[],
+): ResourceHistory | undefined {
+  const found = history[placeOf(resource, history)];
+  return found?.resource === resource ? found : undefined;
+}
+
 /** Where that resource is, or belongs. */
 function placeOf(resource: string, history: readonly ResourceHistory[]): number {
   let low = 0;

@@ -24,9 +24,9 @@ export function failuresOf(source: FailureSource): FailureReport[] {
   const failures: FailureReport[] = [];
   for (const node of source.collected?.memberNames() ?? []) {
     for (const history of source.collected?.get(node)?.history ?? []) {
-      const timeout = failureTimeoutMs(source.definition.policy, history.resource);
       for (const record of history.operations) {
         if (record.id.includes("_last_failure_") && !foundRunning(record, record.rc)) {
+          const timeout = failureTimeoutMs(source.definition.policy, history.resource);
           failures.push(failureReport(node, history.resource, record, timeout));
         }
       }

@@ -6,7 +6,7 @@ import type { PrimitiveDefinition, ResourceDefinition } from "../../model/policy
 import type { BlockedReason, StoppedReason } from "../../model/status-codes.ts";
 import type { BlockedReport, ResourceReport, TransitionReport } from "../../model/status-report.ts";
 import { stoppedWords } from "../../model/status-words.ts";
-
+import { historyOf } from "../planning/status-delta.ts";
 import { chainTo, failcountsOf, metaValue } from "./failure-reports.ts";
 import { troubleOf } from "./resource-troubles.ts";
 import type { ReportSource } from "./status-report-builder.ts";
@@ -182,7 +182,7 @@ function sinceOf(
   for (const name of role === "Stopped" ? (source.collected?.memberNames() ?? []) : nodes) {
     const names = recordedAs(name);
     const known = source.collected?.get(name)?.history ?? [];
-    const history = known.filter((entry) => names.includes(entry.resource));
+    const history = names.flatMap((resource) => historyOf(resource, known) ?? []);
     const operations = history.flatMap((entry) => entry.operations);
     for (const { operation, rc, status, lastRcChange = 0 } of operations) {
       if (rc !== 0 || status !== 0 || !ENTERED_BY[role].includes(operation)) continue;
