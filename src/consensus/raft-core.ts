@@ -8,6 +8,7 @@ import { entryWrite, hardWrite } from "./raft-codec.ts";
 import { RaftLog } from "./raft-log.ts";
 import type {
   DismissReason,
+  EarlyGrant,
   Entry,
   EntryBody,
   LoadedRaft,
@@ -18,6 +19,7 @@ import type {
   RaftOptions,
   RaftOutput,
   RaftRole,
+  RaftTimer,
   Write,
 } from "./raft-types.ts";
 import {
@@ -32,23 +34,6 @@ import {
 interface Dismissal {
   readonly why: DismissReason;
 }
-
-/** A node's word that it has lost the leader too, and how its log ends. */
-export interface EarlyGrant {
-  readonly term: number;
-  readonly lastIndex: number;
-  readonly lastTerm: number;
-}
-
-export type RaftTimer =
-  | "election"
-  | "heartbeat"
-  | "lease"
-  | "silence"
-  | "commit-flush"
-  | "window"
-  | "transfer"
-  | "leave";
 
 /**
  * The state of one replica and what all parts of the machine do with it. Outputs and writes are

@@ -262,3 +262,20 @@ export const RAFT_DEFAULTS = {
   foundingNeedsAll: false,
   maxProposals: 1024,
 } as const;
+
+/** A node's word that it has lost the leader too, and how its log ends. */
+export interface EarlyGrant {
+  readonly term: number;
+  readonly lastIndex: number;
+  readonly lastTerm: number;
+}
+
+export type RaftTimer =
+  | "election"
+  | "heartbeat"
+  | "lease"
+  | "silence"
+  | "commit-flush"
+  | "window"
+  | "transfer"
+  | "leave";

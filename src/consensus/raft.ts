@@ -23,7 +23,7 @@ import {
   stepDown,
 } from "./leadership.ts";
 import { checkLeft, haveLeft, startLeaving } from "./leaving.ts";
-import { RaftCore, type RaftTimer } from "./raft-core.ts";
+import { RaftCore } from "./raft-core.ts";
 import type {
   Command,
   LoadedRaft,
@@ -33,6 +33,7 @@ import type {
   RaftOptions,
   RaftOutput,
   RaftRole,
+  RaftTimer,
 } from "./raft-types.ts";
 import {
   advanceCommit,

@@ -1,5 +1,4 @@
 import type { Machine, Tick } from "../core/machine.ts";
-import { note } from "../core/note.ts";
 import type { Random } from "../core/random.ts";
 import { earliest, Timers } from "../core/timers.ts";
 import type { Instant } from "../core/units.ts";
@@ -20,6 +19,7 @@ import { Advertiser } from "./advertiser.ts";
 import { DropCounters } from "./drop-counters.ts";
 import { GroupReach } from "./group-reach.ts";
 import { ANYBODY, type InterimFrames, interimFrames, sharesFrames } from "./interim-frames.ts";
+import { MainLoopWatch } from "./main-loop-watch.ts";
 import {
   type Datagram,
   type Endpoint,
@@ -58,12 +58,6 @@ export interface MessagingOptions {
   readonly cipher?: FrameCipher;
 }
 
-/**
- * Peers give a stuck node as long again before they take over what it runs. Sooner than that its process
- * ends: the next one finds all of it running.
- */
-const HOPELESS_SHARE = 0.5;
-
 /** Peers that are not heard are looked for this often at their own addresses. */
 const SEEK_EVERY_MS = 2_000;
 
@@ -92,6 +86,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
   readonly #channels: PeerChannels;
   readonly #lifecycle: PeerLifecycle;
   readonly #advertiser: Advertiser;
+  readonly #mainLoop: MainLoopWatch;
   readonly #pace: OverloadPace;
   readonly #duty: SentryDuty;
   readonly #namesakes: NamesakeWatch;
@@ -99,7 +94,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
   readonly #pastOnes: PastIncarnations;
   readonly #group: GroupReach;
   readonly #origins: OriginWatch;
-  readonly #timers = new Timers<"stuck" | "hopeless" | "goodbye" | "seek">();
+  readonly #timers = new Timers<"goodbye" | "seek">();
   /** Computed when it is asked for: frames come in bursts. */
   #deadline: Instant | undefined;
   #lastStep: Instant;
@@ -117,6 +112,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     this.#channels = new PeerChannels(this.#context);
     this.#lifecycle = new PeerLifecycle(this.#context, this.#watch, this.#channels);
     this.#advertiser = new Advertiser(this.#context);
+    this.#mainLoop = new MainLoopWatch(this.#context, this.#advertiser, this.#channels);
     this.#pace = new OverloadPace(this.#context);
     this.#duty = new SentryDuty(this.#context, this.#watch, this.#advertiser);
     this.#namesakes = new NamesakeWatch(this.#context);
@@ -125,7 +121,6 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     this.#lastStep = now;
     this.#group = new GroupReach(this.#context);
     this.#origins = new OriginWatch(this.#context);
-    this.#timers.set("stuck", now + config.stuckAfterMs);
     this.#timers.set("seek", now + SEEK_EVERY_MS);
     this.#configure(config);
   }
@@ -198,17 +193,16 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
         }
         return;
       case "main-alive":
-        this.#mainAlive();
+        this.#mainLoop.alive();
         return;
     }
   }
 
   #tick(): void {
     const { now } = this.#context;
+    this.#mainLoop.tick();
     for (const timer of this.#timers.takeExpired(now)) {
-      if (timer === "stuck") this.#setStuck(true);
-      else if (timer === "hopeless") this.#context.emit({ kind: "hopeless" });
-      else if (timer === "goodbye") this.#advertiser.leave();
+      if (timer === "goodbye") this.#advertiser.leave();
       else {
         this.#group.seek();
         this.#timers.set("seek", now + SEEK_EVERY_MS);
@@ -350,27 +344,6 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     return message.toIncarnation === this.#context.incarnation;
   }
 
-  #mainAlive(): void {
-    this.#timers.set("stuck", this.#context.now + this.#context.config.stuckAfterMs);
-    if (this.#context.isStuck) this.#setStuck(false);
-  }
-
-  #setStuck(isStuck: boolean): void {
-    this.#context.isStuck = isStuck;
-    if (this.#context.isQuiet) this.#advertiser.tellAll();
-    this.#context.contentChanged = true;
-    if (isStuck) {
-      const message = "the main loop of this node does not respond; its peers are informed";
-      this.#context.emit(note("error", "main-stuck", message));
-      const { now, config } = this.#context;
-      this.#timers.set("hopeless", now + HOPELESS_SHARE * config.stuckAfterMs);
-      return;
-    }
-    this.#timers.clear("hopeless");
-    // Peers stopped sending to us: tell them that there is room again.
-    for (const peer of this.#context.peers.values()) this.#channels.acknowledge(peer);
-  }
-
   /** What goes to the group is for all to hear: nobody need be answered. */
   #stranger(link: number, from: Endpoint, bytes: Uint8Array): void {
     const { now, config } = this.#context;
@@ -396,6 +369,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     if (this.#advertiser.isGone) return undefined;
     return earliest([
       this.#timers.next(),
+      this.#mainLoop.nextDeadline,
       this.#advertiser.nextDeadline,
       this.#duty.nextDeadline,
       this.#context.deadlines.next(),

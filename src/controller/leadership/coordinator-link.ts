@@ -25,7 +25,7 @@ export class CoordinatorLink {
   sayAt: Instant | undefined;
   /** Whom the log named last. */
   told: string | undefined;
-  /** Asked for this node's status before this node had it in its view. */
+  /** Asked for this node's status before this node had it in its view, or had lost its quorum too. */
   early: { readonly from: string; readonly by: Coordination } | undefined;
 
   nextDeadline(): Instant | undefined {
@@ -45,10 +45,10 @@ export function collected(
   by: Coordination,
 ): void {
   const isTogether = from === node.self || node.view?.members.includes(from) === true;
-  attachment.early = isTogether ? undefined : { from, by };
-  if (isTogether && !isBeneath(node, from, by)) {
-    node.events.add("member", { kind: "collect", from, by, held: heldKeys(fencing) });
-  } else node.events.add("member", { kind: "show", from, by });
+  const obeys = isTogether && !isBeneath(node, from, by);
+  attachment.early = obeys ? undefined : { from, by };
+  if (obeys) node.events.add("member", { kind: "collect", from, by, held: heldKeys(fencing) });
+  else node.events.add("member", { kind: "show", from, by });
 }
 
 /**
@@ -76,7 +76,7 @@ export function settleAttachment(
   const leader = coordinatorOf(node);
   tellLeader(node, attachment, leader);
   const { early } = attachment;
-  if (early !== undefined && early.from === leader) {
+  if (early !== undefined && early.from === leader && !isBeneath(node, leader, early.by)) {
     collected(node, attachment, fencing, early.from, early.by);
     node.events.later(() => awaitCollection(node, attachment, member, leader));
   } else awaitCollection(node, attachment, member, leader);

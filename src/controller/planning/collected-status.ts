@@ -143,8 +143,8 @@ export class CollectedStatus {
     this.#asked.set(node, { keys: this.#asked.get(node)?.keys ?? keysOn(node, inFlight), at: now });
   }
 
-  /** … and has not answered yet. */
-  isAskedSince(node: string, since: Instant): boolean {
+  /** Whether a question, later than `since`, has no answer yet. */
+  isAsked(node: string, since: Instant = Number.NEGATIVE_INFINITY): boolean {
     return (this.#asked.get(node)?.at ?? since) > since;
   }
 

@@ -1,19 +1,17 @@
 import { note } from "../../core/note.ts";
 import { earliest, Timers } from "../../core/timers.ts";
 import type { Instant, WallTime } from "../../core/units.ts";
-import type { Cib } from "../../model/cib.ts";
-import type { ClusterStatus } from "../../model/cluster-status.ts";
 import type { LocalStatus, OperationResult } from "../../model/operation.ts";
 import type { Plan } from "../../model/plan.ts";
 import type { PolicyDefinition } from "../../model/policy-definition.ts";
-import { unwantedFencings, withPending } from "../../transition/pending.ts";
+import { unwantedFencings } from "../../transition/pending.ts";
 import { TransitionRunner } from "../../transition/runner.ts";
 import type { RunnerInput, RunnerOutput } from "../../transition/transition-events.ts";
 import type { Coordination } from "../node-message.ts";
 import { STANDING_KEY } from "../standing/standing-order.ts";
 import { WorkLimits } from "../work-limits.ts";
 import { propertyOf } from "./cluster-properties.ts";
-import { CollectedStatus, isNews, newNodes, ticketsOf } from "./collected-status.ts";
+import { CollectedStatus, isNews } from "./collected-status.ts";
 import {
   type CoordinatorContext,
   type CoordinatorOutput,
@@ -23,6 +21,7 @@ import {
   toMember,
 } from "./coordinator-ports.ts";
 import { ForeseenPlans } from "./foreseen-plans.ts";
+import { planInput } from "./plan-input.ts";
 import { PlanLog } from "./plan-log.ts";
 import {
   COLLECT_RETRY_MS,
@@ -32,7 +31,7 @@ import {
   untilRecheck,
 } from "./plan-pacer.ts";
 import { type PlanProblem, PlanRun } from "./plan-run.ts";
-import { finishedNote, planFailure, promotedBy, silentNote, unlessOwn } from "./plan-text.ts";
+import { finishedNote, planFailure, silentNote, unlessOwn } from "./plan-text.ts";
 import { attributeReason, viewReason } from "./replan-reasons.ts";
 import { concernsPlan, type StatusDelta } from "./status-delta.ts";
 
@@ -166,6 +165,8 @@ export class Coordinator {
   acceptStatus(now: Instant, status: LocalStatus): CoordinatorOutput[] {
     if (this.#by === undefined || !this.status.accept(status)) return [];
     this.#want(`status of ${status.node}`);
+    // Unasked: the member obeys from now on. The plans that it has refused must not delay its stops.
+    if (!this.status.isAsked(status.node)) this.#pacer.forget();
     const lost = this.status.lostAnswers(status, this.runner.inFlight());
     return [...lost.flatMap((answer) => this.#run(now, answer)), ...this.#proceed(now)];
   }
@@ -217,15 +218,16 @@ export class Coordinator {
   }
 
   /** What a plan would be made from; undefined while not all that it needs is known. */
-  inputFor({ policy, explain = false, tickets }: Question): Parameters<Planner> | undefined {
-    const inForce = this.#context.policy(this.#wall)?.policy;
-    const asked = policy ?? inForce;
-    if (this.#by === undefined || asked === undefined) return undefined;
-    if (this.status.missing().length > 0) return undefined;
-    const now = this.#clusterStatus(asked, newNodes(asked, inForce ?? asked), tickets);
-    const status = withPending(this.#context.prepared?.(now) ?? now, this.runner.inFlight());
-    const last = { promoting: promotedBy(this.#plan), failbacks: this.#context.failbacks?.known };
-    return [asked, status, this.#wall, { explain, ...last, wary: this.#by.acting }];
+  inputFor(question: Question): Parameters<Planner> | undefined {
+    if (this.#by === undefined) return undefined;
+    return planInput(this.#context, question, {
+      status: this.status,
+      inFlight: this.runner.inFlight(),
+      wall: this.#wall,
+      quorate: this.#quorate,
+      isActing: this.#by.acting,
+      last: this.#plan,
+    });
   }
 
   setWall(wall: WallTime): void {
@@ -334,21 +336,6 @@ export class Coordinator {
     return [...this.#log.settled(this.#transitionId), { kind: "settled" }, { kind: "changed" }];
   }
 
-  #clusterStatus(
-    policy: PolicyDefinition,
-    newcomers: readonly string[] = [],
-    tickets: Cib["tickets"] = this.#context.cib().tickets,
-  ): ClusterStatus {
-    return this.status.toClusterStatus({
-      newcomers,
-      nodes: policy.nodes.map((node) => node.name),
-      quorate: this.#quorate,
-      coordinator: this.#context.self,
-      tickets: ticketsOf(tickets),
-      beside: this.#context,
-    });
-  }
-
   #run(now: Instant, input: RunnerInput): CoordinatorOutput[] {
     const wasBusy = !this.runner.isIdle;
     const outputs = this.runner.step(now, input).flatMap((output) => this.#fromRunner(now, output));
@@ -392,7 +379,7 @@ export class Coordinator {
 
   /** One status answers for hundreds of refused orders, and may be a megabyte. */
   #askOnce(now: Instant, node: string): CoordinatorOutput[] {
-    return this.status.isAskedSince(node, now - COLLECT_RETRY_MS) ? [] : this.#ask(now, node);
+    return this.status.isAsked(node, now - COLLECT_RETRY_MS) ? [] : this.#ask(now, node);
   }
 
   #ask(now: Instant, node: string): CoordinatorOutput[] {

@@ -1,0 +1,63 @@
+import { note } from "../core/note.ts";
+import { Timers } from "../core/timers.ts";
+import type { Instant } from "../core/units.ts";
+import type { Advertiser } from "./advertiser.ts";
+import type { MessagingContext } from "./messaging-context.ts";
+import type { PeerChannels } from "./peer-channels.ts";
+
+/**
+ * Peers give a stuck node as long again before they take over what it runs. Sooner than that its process
+ * ends: the next one finds all of it running.
+ */
+const HOPELESS_SHARE = 0.5;
+
+/** Tells the peers when the main loop of this node does not respond, and when it does again. */
+export class MainLoopWatch {
+  readonly #context: MessagingContext;
+  readonly #advertiser: Advertiser;
+  readonly #channels: PeerChannels;
+  readonly #timers = new Timers<"stuck" | "hopeless">();
+
+  constructor(context: MessagingContext, advertiser: Advertiser, channels: PeerChannels) {
+    this.#context = context;
+    this.#advertiser = advertiser;
+    this.#channels = channels;
+    this.alive();
+  }
+
+  get nextDeadline(): Instant | undefined {
+    return this.#timers.next();
+  }
+
+  /** The main loop has just spoken. */
+  alive(): void {
+    const { now, config, isStuck, peers } = this.#context;
+    this.#timers.set("stuck", now + config.stuckAfterMs);
+    if (!isStuck) return;
+    this.#say(false);
+    this.#timers.clear("hopeless");
+    // Peers stopped sending to us: tell them that there is room again.
+    for (const peer of peers.values()) this.#channels.acknowledge(peer);
+  }
+
+  tick(): void {
+    for (const timer of this.#timers.takeExpired(this.#context.now)) {
+      if (timer === "stuck") this.#stuck();
+      else this.#context.emit({ kind: "hopeless" });
+    }
+  }
+
+  #stuck(): void {
+    const { now, config } = this.#context;
+    this.#say(true);
+    const message = "the main loop of this node does not respond; its peers are informed";
+    this.#context.emit(note("error", "main-stuck", message));
+    this.#timers.set("hopeless", now + HOPELESS_SHARE * config.stuckAfterMs);
+  }
+
+  #say(isStuck: boolean): void {
+    this.#context.isStuck = isStuck;
+    if (this.#context.isQuiet) this.#advertiser.tellAll();
+    this.#context.contentChanged = true;
+  }
+}
