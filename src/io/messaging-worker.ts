@@ -7,6 +7,7 @@ import type { InterimFrames } from "../messaging/interim-frames.ts";
 import type { MessagingCommand, MessagingConfig, PeerEvent, PeerQuality } from "../model/peer.ts";
 import type { ClusterKey } from "../wire/cluster-key.ts";
 import { Doorbell } from "./doorbell.ts";
+import { MessagePacker } from "./message-packer.ts";
 import type { FromThread, ThreadStart, ToThread } from "./messaging-worker-port.ts";
 import { COLLECT_ALONE } from "./thread-priority.ts";
 import { ThreadWriter, threadMemory } from "./thread-stream.ts";
@@ -53,6 +54,7 @@ export class MessagingWorker {
   readonly #worker: Worker;
   readonly #ended: Promise<void>;
   readonly #commands: ThreadWriter;
+  readonly #packer = new MessagePacker((command) => this.#commands.write(command));
   #doorbell: Doorbell | undefined;
   #isClosing = false;
   #questions: ((peers: readonly PeerQuality[]) => void)[] = [];
@@ -80,7 +82,7 @@ export class MessagingWorker {
       else if (message.kind === "started") options.onStart?.();
       else if (message.kind === "quality") this.#answerQuality(message.peers);
       else if (message.kind === "doorbell") this.#hangDoorbell(message.port);
-      else options.onEvents(message.events);
+      else options.onEvents(this.#packer.received(message.events));
     });
     const fail = (error: Error): void => {
       // An error is followed by the end of the thread, which is no second failure.
@@ -101,7 +103,7 @@ export class MessagingWorker {
 
   /** Hands a command to the messaging thread. Never waits. */
   post(command: MessagingCommand): void {
-    this.#post(command);
+    this.#packer.post(command);
   }
 
   /** Replaces the keys: the first one seals, all are accepted. */
@@ -134,6 +136,7 @@ export class MessagingWorker {
   }
 
   #post(message: ToThread | CutInput): void {
+    this.#packer.flush();
     this.#commands.write(message);
   }
 

@@ -28,6 +28,8 @@ export interface AdvertBody {
   readonly load: number;
   /** This node does nothing at once when a single other one is lost: a hint. */
   readonly isBystander?: true;
+  /** It takes several messages in one (`io/message-packs.ts`). */
+  readonly readsPacks?: true;
 }
 
 /**

@@ -20,7 +20,15 @@ export const MAX_RANGES = 32;
 const MAX_HEARD = 64;
 
 /** Every release passes over the flags that it does not know. */
-const FLAG = { leaving: 1, stuck: 2, quorate: 4, sentry: 8, quiet: 16, bystander: 32 } as const;
+const FLAG = {
+  leaving: 1,
+  stuck: 2,
+  quorate: 4,
+  sentry: 8,
+  quiet: 16,
+  bystander: 32,
+  packs: 64,
+} as const;
 
 /** Times travel in hundredths of a millisecond, as integers. */
 const TICKS_PER_MS = 100;
@@ -111,6 +119,7 @@ function writeAdvert(writer: ByteWriter, { body, ...advert }: Advert): void {
       (advert.stuck ? FLAG.stuck : 0) |
       (advert.duty === undefined ? 0 : FLAG[advert.duty]) |
       (body.isBystander ? FLAG.bystander : 0) |
+      (body.readsPacks ? FLAG.packs : 0) |
       (body.quorate ? FLAG.quorate : 0),
   );
   writer.varint(advert.sequence);
@@ -145,6 +154,7 @@ function readAdvert(reader: ByteReader): Advert {
     activeDigest: reader.text(),
     load: reader.f64(),
     ...((flags & FLAG.bystander) !== 0 && { isBystander: true as const }),
+    ...((flags & FLAG.packs) !== 0 && { readsPacks: true as const }),
   };
   return {
     kind: "advert",

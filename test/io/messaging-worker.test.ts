@@ -103,6 +103,20 @@ describe.runIf(existsSync(THREAD))("the messaging thread", () => {
     expect([...a.failures, ...b.failures]).toEqual([]);
   });
 
+  test("carries a burst of messages in their order, packed on their way", async () => {
+    port += 10;
+    const [a, b] = [start("a"), start("b")];
+    await until(has(a, "peer-up"));
+    await until(has(b, "peer-up"));
+    const texts = Array.from({ length: 500 }, (_, i) => `{"order":${i}}`);
+    for (const text of texts) a.worker.post({ kind: "send", to: "b", payload: Buffer.from(text) });
+    const messages = () => b.events.filter((event) => event.kind === "message");
+    await until(() => messages().length === texts.length);
+    expect(messages().map(({ payload }) => Buffer.from(payload).toString())).toEqual(texts);
+    // The first by itself, the others in the same moment.
+    expect(new Set(messages().map(({ at }) => at)).size).toBe(2);
+  });
+
   test("gets no real-time priority in a process whose threads wait for helpers", async () => {
     expect(process.execArgv).not.toContain(COLLECT_ALONE);
     port += 10;

@@ -9,24 +9,34 @@ const small = fc.integer({ min: 0, max: 100_000 });
 const span = fc.integer({ min: 0, max: 1e8 }).map((ticks) => ticks / 100);
 const finite = fc.double({ noNaN: true, noDefaultInfinity: true });
 
-const advert: fc.Arbitrary<Advert> = fc.record({
-  kind: fc.constant("advert" as const),
-  sequence: count,
-  intervalMs: span,
-  leaving: fc.boolean(),
-  stuck: fc.boolean(),
-  body: fc.record({
-    priority: finite,
-    viewId: name,
-    dc: name,
-    term: count,
-    quorate: fc.boolean(),
-    definitionVersion: count,
-    activeDigest: name,
-    load: finite,
-  }),
-  heard: fc.array(fc.record({ node: name, links: small }), { maxLength: 9 }),
+const FLAGS = { isBystander: fc.constant(true as const), readsPacks: fc.constant(true as const) };
+
+const content = fc.record({
+  priority: finite,
+  viewId: name,
+  dc: name,
+  term: count,
+  quorate: fc.boolean(),
+  definitionVersion: count,
+  activeDigest: name,
+  load: finite,
 });
+
+const advert: fc.Arbitrary<Advert> = fc.record(
+  {
+    kind: fc.constant("advert" as const),
+    sequence: count,
+    intervalMs: span,
+    leaving: fc.boolean(),
+    stuck: fc.boolean(),
+    duty: fc.constantFrom("sentry" as const, "quiet" as const),
+    body: fc
+      .tuple(content, fc.record(FLAGS, { requiredKeys: [] }))
+      .map(([said, flags]) => ({ ...said, ...flags })),
+    heard: fc.array(fc.record({ node: name, links: small }), { maxLength: 9 }),
+  },
+  { requiredKeys: ["kind", "sequence", "intervalMs", "leaving", "stuck", "body", "heard"] },
+);
 
 const ranges = fc
   .array(fc.tuple(fc.integer({ min: 1, max: 50 }), fc.integer({ min: 0, max: 50 })), {
