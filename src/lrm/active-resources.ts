@@ -28,6 +28,8 @@ export class ActiveResources {
   /** Of these the next daemon has to know something else than before. */
   readonly #news = new Set<string>();
   readonly #inactive = new Set<string>();
+  /** Those of them that the guardian was not told of yet. */
+  readonly #untold = new Set<string>();
   /** What stops first first, until something changes. */
   #stopOrder: readonly Active[] | undefined;
   #names: readonly string[] | undefined;
@@ -158,7 +160,8 @@ export class ActiveResources {
     if (this.#changed) {
       const requests = this.#sorted().map(({ started }) => started.request);
       const entries = this.#guardEntries.of(requests, environment);
-      outputs.push({ kind: "guard", entries, inactive: [...this.#inactive].sort() });
+      outputs.push({ kind: "guard", entries, inactive: [...this.#untold].sort() });
+      this.#untold.clear();
     }
     for (const resource of [...this.#news].sort()) {
       outputs.push({ kind: "remember", resource, started: this.#active.get(resource) });
@@ -187,6 +190,7 @@ export class ActiveResources {
       promoted: earlier?.promoted ?? false,
     });
     this.#inactive.delete(request.resource);
+    this.#untold.delete(request.resource);
     this.#news.add(request.resource);
     this.#changed ||= earlier === undefined || earlier.request.digest !== request.digest;
   }
@@ -196,6 +200,7 @@ export class ActiveResources {
     this.#orderChanged();
     if (known) this.#news.add(resource);
     this.#changed ||= known || !this.#inactive.has(resource);
+    if (!this.#inactive.has(resource)) this.#untold.add(resource);
     this.#inactive.add(resource);
   }
 

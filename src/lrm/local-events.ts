@@ -65,7 +65,7 @@ export type LocalOutput =
   | { readonly kind: "status-changed"; readonly status: LocalStatus }
   /**
    * The whole list of what the guardian must stop, first first. `inactive`: resources known to be
-   * stopped, so that what an earlier daemon left in the guardian's care can be dropped.
+   * stopped since the last list, so that what an earlier daemon left in the guardian's care can be dropped.
    */
   | {
       readonly kind: "guard";

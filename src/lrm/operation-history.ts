@@ -15,8 +15,8 @@ import type { RecordedOutcome } from "./ocf-outcome.ts";
  */
 export class OperationHistory {
   readonly #resources = new Map<string, ResourceBook>();
-  /** By resource, until one comes or goes. */
-  #sorted: readonly ResourceBook[] | undefined;
+  /** By resource, until one goes. */
+  #sorted: ResourceBook[] | undefined;
 
   /** Marks an operation as running: it replaces the record that its result will replace. */
   recordPending(request: OperationRequest, startedAt: number): void {
@@ -134,7 +134,8 @@ export class OperationHistory {
     // Another agent under the same name: nothing recorded of the old one says anything about it.
     const book = new ResourceBook(request.resource, request.agent);
     this.#resources.set(request.resource, book);
-    this.#sorted = undefined;
+    const before = this.#sorted?.findLastIndex(({ resource }) => resource < request.resource) ?? -1;
+    this.#sorted?.splice(before + 1, known === undefined ? 0 : 1, book);
     return book;
   }
 
@@ -169,7 +170,7 @@ interface RecordParts {
 }
 
 class ResourceBook {
-  readonly #resource: string;
+  readonly resource: string;
   readonly #agent: AgentName;
   readonly #operations = new Map<string, OperationRecord>();
   readonly #runs = new Map<string, LastRun>();
@@ -177,7 +178,7 @@ class ResourceBook {
   #snapshot: ResourceHistory | undefined;
 
   constructor(resource: string, agent: AgentName) {
-    this.#resource = resource;
+    this.resource = resource;
     this.#agent = agent;
   }
 
@@ -213,7 +214,7 @@ class ResourceBook {
     if (this.#snapshot !== undefined) return this.#snapshot;
     const operations = [...this.#operations].sort(([a], [b]) => (a < b ? -1 : 1));
     this.#snapshot = {
-      resource: this.#resource,
+      resource: this.resource,
       agentClass: this.#agent.class,
       ...(this.#agent.provider === undefined ? {} : { agentProvider: this.#agent.provider }),
       agentType: this.#agent.type,
