@@ -21,8 +21,8 @@ export function buildSpeaking(spoken: Spoken, directory: string): string {
   // The bundle of the messaging thread holds wire/frame-header.ts.
   const file = join(directory, "dist/io/messaging-worker-thread.js");
   const text = readFileSync(file, "utf8")
-    .replace(/MIN_VERSION = \d+/, `MIN_VERSION = ${spoken.min}`)
-    .replace(/MAX_VERSION = \d+/, `MAX_VERSION = ${spoken.max}`);
+    .replace(/MIN_VERSION=\d+/, `MIN_VERSION = ${spoken.min}`)
+    .replace(/MAX_VERSION=\d+/, `MAX_VERSION = ${spoken.max}`);
   writeFileSync(file, text);
   return join(directory, "dist/daemon/main.js");
 }
