@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { readlinkSync } from "node:fs";
-import { setPriority } from "node:os";
+import { constants, setPriority } from "node:os";
 import { type Note, note } from "../core/note.ts";
 
 /** The messaging thread goes before others if we are allowed to say so, and real time is refused. */
@@ -31,6 +31,15 @@ export function goFirst(): void {
     setPriority(0, NICE);
   } catch {
     // Without the right to do so we are as prompt as others; the detector allows for that.
+  }
+}
+
+/** For a helper that has microseconds of work while a client waits: the highest priority short of real time. */
+export function putFirst(pid: number): void {
+  try {
+    setPriority(pid, constants.priority.PRIORITY_HIGHEST);
+  } catch {
+    // Without the right to do so it is as prompt as the daemon.
   }
 }
 

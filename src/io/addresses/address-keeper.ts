@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { OWN_AGENT_DIR } from "../agent-lookup.ts";
+import { putFirst } from "../thread-priority.ts";
 
 /** An address on an interface. */
 export interface PlacedAddress {
@@ -99,6 +100,7 @@ export class AddressKeeper {
       stdio: ["pipe", "pipe", "ignore"],
     });
     this.#child = child;
+    if (child.pid !== undefined) putFirst(child.pid);
     child.on("error", () => this.#ended(child));
     child.on("exit", () => this.#ended(child));
     child.stdin?.on("error", () => undefined);
