@@ -2,7 +2,6 @@ import type { Machine } from "../core/machine.ts";
 import type { Instant } from "../core/units.ts";
 import {
   considerElection,
-  onElectionTimer,
   onLeaderLost,
   onOwnVoteStored,
   onPreVote,
@@ -15,15 +14,13 @@ import {
   checkReady,
   continueTransfer,
   leaseEnd,
-  onHeartbeatTimer,
-  onLeaseTimer,
   onPeersChanged,
-  onTransferTimer,
   startTransfer,
   stepDown,
 } from "./leadership.ts";
-import { checkLeft, haveLeft, startLeaving } from "./leaving.ts";
+import { checkLeft, startLeaving } from "./leaving.ts";
 import { RaftCore } from "./raft-core.ts";
+import { onTimer } from "./raft-timers.ts";
 import type {
   Command,
   LoadedRaft,
@@ -33,7 +30,6 @@ import type {
   RaftOptions,
   RaftOutput,
   RaftRole,
-  RaftTimer,
 } from "./raft-types.ts";
 import {
   advanceCommit,
@@ -119,7 +115,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     const core = this.#core;
     core.now = now;
     if (!this.#started) this.#start();
-    for (const timer of core.timers.takeExpired(now)) this.#onTimer(timer);
+    for (const timer of core.timers.takeExpired(now)) onTimer(core, timer);
     this.#handle(input);
     checkReady(core);
     checkLeft(core);
@@ -206,23 +202,6 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     this.#core.emitRole();
     this.#core.emit({ kind: "voters", voters: this.#core.voters });
     considerElection(this.#core);
-  }
-
-  #onTimer(timer: RaftTimer): void {
-    const core = this.#core;
-    if (timer === "election") onElectionTimer(core);
-    else if (timer === "heartbeat") onHeartbeatTimer(core);
-    else if (timer === "lease") onLeaseTimer(core);
-    else if (timer === "window") onPeersChanged(core);
-    else if (timer === "transfer") onTransferTimer(core);
-    else if (timer === "leave") haveLeft(core);
-    else if (timer === "commit-flush") {
-      if (core.savedCommit < core.commit) core.touchHard();
-    } else if (timer === "silence") {
-      if (core.role !== "follower") return;
-      core.note("warn", "leader-silent", `${core.leader} is alive but silent as leader`);
-      onLeaderLost(core);
-    }
   }
 
   #handle(input: RaftInput): void {

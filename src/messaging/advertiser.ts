@@ -94,7 +94,7 @@ export class Advertiser {
         : now + intervalMs + (this.#context.isQuiet ? QUIET_LAG_MS : 0);
   }
 
-  /** This node has changed its duty, or its main loop hangs: all are told now. */
+  /** This node has changed its duty: all are told now. */
   tellAll(): void {
     this.#isForAll = true;
     this.#hasNews = true;

@@ -1,7 +1,6 @@
 import { note } from "../core/note.ts";
 import { Timers } from "../core/timers.ts";
 import type { Instant } from "../core/units.ts";
-import type { Advertiser } from "./advertiser.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { PeerChannels } from "./peer-channels.ts";
 
@@ -14,13 +13,11 @@ const HOPELESS_SHARE = 0.5;
 /** Tells the peers when the main loop of this node does not respond, and when it does again. */
 export class MainLoopWatch {
   readonly #context: MessagingContext;
-  readonly #advertiser: Advertiser;
   readonly #channels: PeerChannels;
   readonly #timers = new Timers<"stuck" | "hopeless">();
 
-  constructor(context: MessagingContext, advertiser: Advertiser, channels: PeerChannels) {
+  constructor(context: MessagingContext, channels: PeerChannels) {
     this.#context = context;
-    this.#advertiser = advertiser;
     this.#channels = channels;
     this.alive();
   }
@@ -57,7 +54,7 @@ export class MainLoopWatch {
 
   #say(isStuck: boolean): void {
     this.#context.isStuck = isStuck;
-    if (this.#context.isQuiet) this.#advertiser.tellAll();
+    this.#context.hearingChanged = true;
     this.#context.contentChanged = true;
   }
 }

@@ -112,7 +112,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     this.#channels = new PeerChannels(this.#context);
     this.#lifecycle = new PeerLifecycle(this.#context, this.#watch, this.#channels);
     this.#advertiser = new Advertiser(this.#context);
-    this.#mainLoop = new MainLoopWatch(this.#context, this.#advertiser, this.#channels);
+    this.#mainLoop = new MainLoopWatch(this.#context, this.#channels);
     this.#pace = new OverloadPace(this.#context);
     this.#duty = new SentryDuty(this.#context, this.#watch, this.#advertiser);
     this.#namesakes = new NamesakeWatch(this.#context);

@@ -21,6 +21,9 @@ const STANDBY_SPACINGS = 4;
 /** … unless more than this share of the suspect's advertisements was lost lately: one within the last thirty. */
 const LOSSY_SHARE = 0.01;
 
+/** The same for a sentry that no other one vouches for: all quiet nodes may be asking it. */
+const UNVOUCHED_SPACINGS = 2;
+
 /** More peers than this share the measurements that so many get. */
 const MEASURED_PEERS = 8;
 
@@ -161,9 +164,12 @@ export class PeerWatch {
     if (now >= suspectAt && peer.lookouts === undefined) {
       peer.lookouts = lookoutsOf(this.#context, peer);
       if (peer.lookouts.length === 0) this.#context.hearingChanged = true;
+    } else if (isQuiet && peer.lookouts?.length === 0) {
+      // Of two sentries that were silent together, the other may have answered since.
+      peer.lookouts = lookoutsOf(this.#context, peer);
     }
     if (now < boundAt && isVouchedFor(peer, now)) {
-      this.#standBy(peer, now < deadAt ? deadAt : boundAt, timing.probeSpacingMs);
+      this.#standBy(peer, now < deadAt ? deadAt : boundAt, timing.probeSpacingMs, STANDBY_SPACINGS);
       return;
     }
     if (now >= deadAt || (isQuiet && isGivenUp(peer))) {
@@ -171,7 +177,7 @@ export class PeerWatch {
       return;
     }
     if (isQuiet && peer.duty === "sentry" && now >= suspectAt) {
-      this.#standBy(peer, deadAt, timing.probeSpacingMs);
+      this.#standBy(peer, deadAt, timing.probeSpacingMs, UNVOUCHED_SPACINGS);
       return;
     }
     // Where many are late every time, pings would make them later. The time for probing is the longer by that.
@@ -188,13 +194,13 @@ export class PeerWatch {
   }
 
   /** Its lookouts probe it. This node asks now and then, since it may be the only one that misses it. */
-  #standBy(peer: RemotePeer, until: Instant, probeSpacingMs: Millis): void {
+  #standBy(peer: RemotePeer, until: Instant, probeSpacingMs: Millis, spacings: number): void {
     const { now } = this.#context;
     if (now >= peer.nextProbeAt) {
       const isLossy = peer.detector.regularity(now).lossShare > LOSSY_SHARE;
       if (isLossy || peer.probeRounds !== undefined) this.#context.ping(peer);
       peer.probeRounds ??= 0;
-      peer.nextProbeAt = now + probeSpacingMs * (isLossy ? 1 : STANDBY_SPACINGS);
+      peer.nextProbeAt = now + probeSpacingMs * (isLossy ? 1 : spacings);
     }
     peer.timers.set("judge", Math.min(peer.nextProbeAt, until));
   }

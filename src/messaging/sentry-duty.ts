@@ -11,6 +11,7 @@ import { SentryCover } from "./sentry-cover.ts";
 /** Why a node must be a sentry, and after how many intervals the first and the last one by name act on it. */
 const NEEDS = {
   "it is the DC": [0, 0],
+  "its main loop hangs": [0, 0],
   "it cannot rely on others": [0, 0],
   // Within the time that a lost node has to let go.
   "it hears more than the sentries": [0.25, 0.75],
@@ -123,8 +124,10 @@ export class SentryDuty {
 
   /** `relied`: those of all sentries that may speak for this node. */
   #needsNow(relied: readonly RemotePeer[], all: readonly RemotePeer[]): Need[] {
-    const { now, config, isDc, mustSpeak } = this.#context;
+    const { now, config, isDc, isStuck, mustSpeak } = this.#context;
     if (isDc) return ["it is the DC"];
+    // Sentries do not list it any more: all have to hear by themselves that it still lives.
+    if (isStuck) return ["its main loop hangs"];
     const peers = [...this.#context.peers.values()];
     const up = peers.filter(({ status }) => status === "up");
     if (!config.hasSentries || mustSpeak || up.some(({ duty }) => duty === undefined)) {

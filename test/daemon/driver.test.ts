@@ -40,3 +40,14 @@ test("reports wait for the end of the turn, and a tick behind them says how far 
   vi.advanceTimersByTime(10);
   expect(taken).toEqual([REPORT, REPORT, { kind: "tick", heardUntil: 100 }]);
 });
+
+test("a long queue is taken in turns, between which other callbacks run", () => {
+  const { taken, driver } = driven();
+  driver.pushSoon([REPORT, REPORT, REPORT]);
+  let takenBefore = 0;
+  setImmediate(() => {
+    takenBefore = taken.length;
+  });
+  vi.advanceTimersByTime(10);
+  expect([takenBefore, taken.length]).toEqual([1, 3]);
+});

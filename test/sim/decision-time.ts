@@ -26,6 +26,12 @@ export interface DecisionRun {
 
 const SETTLE_MAX_MS: Millis = 60_000;
 
+/** Many nodes that start together advertise more slowly for a while (`overload-pace.ts`). */
+const STARTED_PER_NODE_MS: Millis = 200;
+
+/** With sentries a lost node has two and a half intervals to let go. */
+export const DECISION_INTERVALS = 3;
+
 /**
  * A large cluster loses one node that runs something: how long until the others act. Time is virtual:
  * what the machines compute costs none of it, what they wait for costs all.
@@ -49,6 +55,7 @@ export function measureDecision({ seed, nodes, intervalMs, losesDc }: DecisionRu
   const dc = cluster.hosts.find((host) => cluster.observe(host)?.leads)!;
   const victim = losesDc ? dc : cluster.hosts.find((host) => host !== dc)!;
   moveTo(built, dc, victim);
+  cluster.runFor(STARTED_PER_NODE_MS * nodes);
   const resource = [...victim.world.active().keys()].sort()[0]!;
   const at = cluster.queue.now;
   watch.expect(victim.name, resource);
@@ -119,7 +126,7 @@ export function describeDecisions(run: Omit<DecisionRun, "seed" | "losesDc">, se
       measureDecision({ ...run, seed: i + 1, losesDc }),
     );
     const worst = Math.max(...times.map((time) => time.decisionMs));
-    isWithin &&= worst <= 2 * run.intervalMs;
+    isWithin &&= worst <= DECISION_INTERVALS * run.intervalMs;
     const median = (values: number[]) => values.sort((a, b) => a - b)[values.length >> 1] ?? 0;
     const detection = median(times.map((time) => time.detectionMs)).toFixed(1);
     const decision = median(times.map((time) => time.decisionMs)).toFixed(1);
@@ -128,7 +135,7 @@ export function describeDecisions(run: Omit<DecisionRun, "seed" | "losesDc">, se
         `decision median ${decision} ms, worst ${worst.toFixed(1)} ms`,
     );
   }
-  const aim = `within two intervals of detection (${2 * run.intervalMs} ms)`;
+  const aim = `within ${DECISION_INTERVALS} intervals of detection`;
   lines.push(`  decision ${aim}: ${isWithin ? "yes" : "NO"}`);
   return { lines, isWithin };
 }

@@ -12,7 +12,7 @@ import type { NodeFacts } from "../node-facts.ts";
  *
  *     fencing by devices    the others start nothing before this node is off     2 s
  *     its own watchdog      they wait for it, and stopping needs its time too    a quarter of that, 2 s at most
- *     no fencing            they wait one and a half intervals (`node-takeover`)  half an interval
+ *     no fencing            they wait one and a half intervals (`release-time`)   half an interval
  *     `requires: quorum`    they start that at once, fencing or not               not at all
  *     no fencing, addresses they start them at once (`harmlessTwice`)             not at all
  */

@@ -90,7 +90,7 @@ export const ASK_MS: Millis = 1_000;
 
 /**
  * The DC may be lost right after it has answered, or right before it would: what is left of the lease then must do
- * for detection (four intervals at most) and for the time to let go (one and a half).
+ * for detection (four intervals at most) and for the time to let go (two and a half at most).
  */
 const LEASE_INTERVALS = 8;
 

@@ -1,0 +1,184 @@
+import { describe, expect, test } from "vitest";
+import { interimSpeaker } from "./interim-speaker.ts";
+import { body, MessagingNet, type NetOptions } from "./messaging-net.ts";
+
+const NODES = [..."abcdefghijkl"];
+const INTERVAL_MS = 100;
+
+/** As in a small cluster: from the last advertisement of a regular peer, and some hops. */
+const DETECTION_MS = 165;
+
+/** Of twelve nodes. */
+const ROUND_MS = 24 * INTERVAL_MS;
+
+function calmNet(options: Partial<NetOptions> = {}): MessagingNet {
+  return new MessagingNet({ nodes: NODES, hasSentries: true, ...options }).startAll().run(3_030);
+}
+
+/** As a hears it, which is always one. */
+function sentriesIn(net: MessagingNet): string {
+  const isQuiet = (name: string) => net.told("peer-advert", "a", name).at(-1)?.isQuiet;
+  return NODES.filter((name) => !isQuiet(name)).join("");
+}
+
+function losses(net: MessagingNet): string[] {
+  return net
+    .told("peer-down")
+    .map(({ observer, node }) => `${observer}${node}`)
+    .sort();
+}
+
+/** Each of these misses each of those. */
+function pairs(these: Iterable<string>, those: Iterable<string>): string[] {
+  return [...these].flatMap((one) => [...those].map((other) => `${one}${other}`)).sort();
+}
+
+const without = (names: string) => NODES.filter((name) => !names.includes(name));
+
+describe.each(["multicast", "unicast"] as const)("sentries, by %s", (transport) => {
+  test("the first two by name watch, and nobody is missed", () => {
+    const net = calmNet({ transport }).run(3 * ROUND_MS);
+    expect(sentriesIn(net)).toBe("ab");
+    expect(losses(net)).toEqual([]);
+  });
+
+  test.each(["a", "b", "f", "ab", "fg"])("all miss %s, and nobody else", (names) => {
+    const net = calmNet({ transport });
+    for (const name of names) net.crash(name);
+    const expected = pairs(without(names), names);
+    expect(losses(net.run(DETECTION_MS + INTERVAL_MS))).toEqual(expected);
+    expect(losses(net.run(3 * ROUND_MS))).toEqual(expected);
+  });
+
+  test.each(["f", "a", "ab", "afg", "cdefg"])(
+    "both sides of a split miss each other, at most an interval later than they would without: %s",
+    (side) => {
+      const net = calmNet({ transport });
+      for (const [one = "", other = ""] of pairs(side, without(side))) {
+        net.cut(one, other);
+        net.cut(other, one);
+      }
+      const expected = [...pairs(side, without(side)), ...pairs(without(side), side)].sort();
+      expect(losses(net.run(DETECTION_MS + INTERVAL_MS))).toEqual(expected);
+      net.heal();
+      expect(losses(net.run(3 * ROUND_MS))).toEqual(expected);
+      expect(net.told("peer-up")).toHaveLength(NODES.length * (NODES.length - 1) + expected.length);
+      expect(sentriesIn(net)).toBe("ab");
+    },
+  );
+
+  test("a cut between two quiet nodes shows within two rounds, and both speak for themselves", () => {
+    const net = calmNet({ transport });
+    net.cut("f", "k");
+    net.cut("k", "f");
+    expect(losses(net.run(2 * ROUND_MS))).toEqual(["fk", "kf"]);
+    expect(sentriesIn(net.run(1_000))).toMatch(/f.*k/);
+  });
+
+  test("a node that only the sentries miss is missed by nobody else", () => {
+    const net = calmNet({ transport });
+    for (const sentry of "ab") net.cut("f", sentry);
+    expect(losses(net.run(2 * ROUND_MS))).toEqual(["af", "bf"]);
+  });
+
+  test.each([0.05, 0.1])("nobody is lost where %f of all frames is", (loss) => {
+    expect(losses(calmNet({ transport, loss }).run(15_000))).toEqual([]);
+  });
+});
+
+test("what a node reads does not grow with the cluster, but for the sentries", () => {
+  const readEachInterval = (count: number): number => {
+    const nodes = Array.from({ length: count }, (_, i) => `n${100 + i}`);
+    const net = calmNet({ nodes, transport: "unicast" }).run(6_000);
+    let frames = 0;
+    net.wiretap = (_, to) => {
+      if (to === net.addressOf(count - 1, 0)) frames++;
+    };
+    net.run(50 * INTERVAL_MS);
+    return frames / 50;
+  };
+  expect(readEachInterval(10)).toBeLessThan(3);
+  expect(readEachInterval(30)).toBeLessThan(3);
+});
+
+test("the DC watches all by itself, and takes the place of the second sentry", () => {
+  const net = calmNet();
+  net.post("h", { kind: "advertise", body: body({ dc: "h", quorate: true }) });
+  expect(sentriesIn(net.run(1_000))).toBe("ah");
+});
+
+test("a lost sentry is replaced by the next node", () => {
+  const net = calmNet();
+  net.crash("b");
+  expect(sentriesIn(net.run(2_000)).replace("b", "")).toBe("ac");
+});
+
+test("a node that acts on a loss is told at once, a bystander with the next advertisement", () => {
+  const net = calmNet();
+  for (const name of without("k")) {
+    net.post(name, { kind: "advertise", body: body({ isBystander: true }) });
+  }
+  net.run(1_000).crash("f");
+  net.run(1_000);
+  const [sentry = 0, actor = 0, bystander = 0] = [..."akl"].map((name) => {
+    return net.told("peer-down", name, "f")[0]?.at;
+  });
+  expect(actor - sentry).toBeLessThan(5);
+  expect(bystander - sentry).toBeGreaterThan(5);
+  expect(bystander - sentry).toBeLessThan(INTERVAL_MS);
+});
+
+test("all are sentries while a node of an earlier release is there, which misses nobody", () => {
+  const net = calmNet();
+  net.crash("l");
+  net.run(1_000).start("l", { hasSentries: undefined as never });
+  expect(sentriesIn(net.run(2 * ROUND_MS))).toBe(NODES.join(""));
+  expect(net.told("peer-up", "l").slice(NODES.length - 1)).toHaveLength(NODES.length - 1);
+  expect(net.told("peer-down", "l")).toEqual([]);
+  net.start("l");
+  expect(sentriesIn(net.run(2_000))).toBe("ab");
+});
+
+test("the guardian of a quiet node keeps all from missing it, by one frame in each round", () => {
+  const net = calmNet();
+  const { rounds } = net.interimFrames("f");
+  expect(new Set(rounds[0]?.map(({ bytes }) => bytes)).size).toBe(1);
+  const speak = interimSpeaker(net, NODES, "f");
+  net.crash("f");
+  speak(30);
+  expect(losses(net)).toEqual([]);
+  net.run(1_000);
+  expect(net.told("peer-down").map(({ isCrashed }) => isCrashed)).toEqual(Array(11).fill(true));
+});
+
+test("all learn that the main loop of a quiet node hangs", () => {
+  const net = calmNet();
+  net.blockMain("f", true);
+  const reasons = net.run(7_000).told("peer-down");
+  expect(reasons.map(({ node, reason }) => `${node} ${reason}`)).toEqual(Array(11).fill("f stuck"));
+});
+
+describe("the pace", () => {
+  const paces = (net: MessagingNet, name: string) => net.told("pace", name).map((e) => e.isSlow);
+
+  test("is slow for some seconds when many nodes start together", () => {
+    const nodes = Array.from({ length: 18 }, (_, i) => `n${100 + i}`);
+    const net = calmNet({ nodes }).run(2_000);
+    for (const name of nodes) expect(paces(net, name)).toEqual([true, false]);
+    expect(losses(net)).toEqual([]);
+  });
+
+  test("follows a sentry that is late again and again, not one that pauses once", () => {
+    const net = calmNet();
+    // Its next advertisement is due in 70 ms.
+    net.pause("a", 115);
+    expect(paces(net.run(4_000), "k")).toEqual([]);
+    for (let i = 0; i < 20; i++) {
+      net.run(65).pause("a", 50);
+      net.run(INTERVAL_MS - 65);
+    }
+    expect(paces(net, "k")).toEqual([true]);
+    expect(paces(net.run(5_000), "k")).toEqual([true, false]);
+    expect(losses(net)).toEqual([]);
+  });
+});

@@ -1,0 +1,3 @@
+import { testSeeds } from "./seed-batches.ts";
+
+testSeeds("quiet-takeover", 8);
