@@ -23,6 +23,7 @@ import {
   type ThreadStart,
   type ToThread,
 } from "./messaging-worker-port.ts";
+import { TakeoverPriority } from "./takeover-priority.ts";
 import { goFirst, goRealTime } from "./thread-priority.ts";
 import { ThreadReader } from "./thread-stream.ts";
 import { TrialAnswerer } from "./trial-answerer.ts";
@@ -44,6 +45,7 @@ class MessagingThread {
   readonly #trials: TrialAnswerer;
   readonly #commands: ThreadReader;
   readonly #interim = new InterimSealer((frames) => this.#post({ kind: "interim", frames }));
+  readonly #priority = new TakeoverPriority();
   readonly #unhang: () => void;
   /** When the pending timer fires; undefined: none is pending. */
   #timerAt: Instant | undefined;
@@ -51,6 +53,7 @@ class MessagingThread {
   readonly #untold: (PeerEvent | Note)[] = [];
   #config: MessagingConfig;
   #isInterimShared = false;
+  #isBystander = false;
   #speaks = false;
   #isLeaving = false;
   #isClosing = false;
@@ -148,7 +151,10 @@ class MessagingThread {
       this.#trials.configure(message.config);
     }
     if (message.kind === "keys") this.#trials.setKeys(message.keys);
-    if (message.kind === "advertise") this.#speaks = true;
+    if (message.kind === "advertise") {
+      this.#speaks = true;
+      this.#isBystander = message.body.isBystander === true;
+    }
     if (message.kind === "leave") this.#isLeaving = true;
     this.#step(message);
     if (message.kind === "configure" || message.kind === "keys") this.#tellInterim();
@@ -181,6 +187,8 @@ class MessagingThread {
   #tellNow(): void {
     const events = this.#untold.splice(0);
     if (events.length === 0) return;
+    if (!this.#isBystander && events.some(({ kind }) => kind === "peer-down"))
+      this.#priority.raise();
     const transfer: TransferListItem[] = [];
     const detachedEvents = events.map((event) => {
       if (event.kind !== "message") return event;
@@ -201,6 +209,7 @@ class MessagingThread {
     if (this.#isLeaving && this.#machine.nextDeadline() !== undefined) return;
     this.#isClosed = true;
     clearTimeout(this.#timer);
+    this.#priority.end();
     this.#interim.close();
     this.#trials.close();
     this.#transport.close();

@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { getPriority } from "node:os";
 import { fileURLToPath } from "node:url";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import type { Note } from "../../src/core/note.ts";
@@ -116,6 +117,21 @@ describe.runIf(existsSync(THREAD))("the messaging thread", () => {
     // The first by itself, the others in the same moment.
     expect(new Set(messages().map(({ at }) => at)).size).toBe(2);
   });
+
+  test.runIf(process.getuid?.() === 0)(
+    "lets the main thread go first for a moment after a loss",
+    async () => {
+      port += 10;
+      const [a, b] = [start("a"), start("b")];
+      await until(has(a, "peer-up"));
+      await until(has(b, "peer-up"));
+      const before = getPriority();
+      a.worker.post({ kind: "leave" });
+      await until(() => getPriority() === -20);
+      await until(() => getPriority() !== -20);
+      expect(getPriority()).toBe(before);
+    },
+  );
 
   test("gets no real-time priority in a process whose threads wait for helpers", async () => {
     expect(process.execArgv).not.toContain(COLLECT_ALONE);
