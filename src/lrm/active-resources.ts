@@ -33,6 +33,7 @@ export class ActiveResources {
   /** What stops first first, until something changes. */
   #stopOrder: readonly Active[] | undefined;
   #names: readonly string[] | undefined;
+  readonly #addresses = new WeakMap<OperationRequest, readonly string[]>();
   readonly #guardEntries = new GuardEntries();
   #order = 0;
   #changed = false;
@@ -224,15 +225,18 @@ export class ActiveResources {
   /** Addresses first, then what was started last. */
   #sorted(): readonly Active[] {
     this.#stopOrder ??= [...this.#active]
-      .map(([resource, started]) => {
-        const { agent, params } = started.request;
-        return { resource, started, addresses: agentAddresses(agent, params) };
-      })
+      .map(([resource, started]) => ({ resource, started, addresses: this.#addressesOf(started) }))
       .sort((a, b) => {
         const addressFirst = Number(b.addresses.length > 0) - Number(a.addresses.length > 0);
         return addressFirst || b.started.order - a.started.order;
       });
     return this.#stopOrder;
+  }
+
+  #addressesOf({ request }: StartedResource): readonly string[] {
+    const addresses = this.#addresses.get(request) ?? agentAddresses(request.agent, request.params);
+    this.#addresses.set(request, addresses);
+    return addresses;
   }
 }
 

@@ -26,6 +26,7 @@ interface OperationSelector {
 export type LocalInput =
   | Tick
   | { readonly kind: "execute"; readonly request: OperationRequest }
+  | { readonly kind: "execute-all"; readonly requests: readonly OperationRequest[] }
   /** A DC of this term has been accepted: what an older one asked for and has not begun is void. */
   | { readonly kind: "term"; readonly term: number }
   | ({

@@ -161,6 +161,14 @@ export class LocalInstance {
     return asked.map(({ request }) => request);
   }
 
+  /** Drops all that has not begun; returns what a DC asked for. */
+  dropAll(): OperationRequest[] {
+    const asked = this.dropAsked();
+    this.queue = [];
+    this.isToForget = false;
+    return asked;
+  }
+
   /** Somebody else will see to it; not before a cleanup, which needs the answer. */
   dropLook(): void {
     if (!this.isToForget) this.queue = this.queue.filter(({ isLook }) => !isLook);

@@ -2,7 +2,12 @@ import type { Machine } from "../core/machine.ts";
 import type { Instant, WallTime } from "../core/units.ts";
 import type { LeftActive } from "../model/cluster-status.ts";
 import { EXECUTION, OCF } from "../model/exit-code.ts";
-import type { AgentOutcome, LocalStatus, OperationRequest } from "../model/operation.ts";
+import type {
+  AgentCommand,
+  AgentOutcome,
+  LocalStatus,
+  OperationRequest,
+} from "../model/operation.ts";
 import { type ActiveAddress, ActiveResources } from "./active-resources.ts";
 import { Answerer, CANCELLED, DONE } from "./answerer.ts";
 import { EmergencyStop } from "./emergency-stop.ts";
@@ -136,6 +141,9 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
       case "execute":
         this.#execute(input.request);
         break;
+      case "execute-all":
+        for (const request of input.requests) this.#execute(request);
+        break;
       case "term":
         this.#acceptTerm(input.term);
         break;
@@ -267,13 +275,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     const message = `everything active on this node is stopped: ${reason}`;
     this.#outputs.note("warn", "stopping-everything", message, { resources });
     for (const instance of this.#instances.sorted()) {
-      instance.wake();
-      const waiting = instance.queue;
-      instance.queue = [];
-      instance.isToForget = false;
-      for (const { request, own } of waiting) {
-        if (!own) this.#answers.refuse(request, "stopping", reason);
-      }
+      for (const request of instance.dropAll()) this.#answers.refuse(request, "stopping", reason);
       this.#monitors.endAll(instance);
     }
     this.#runOwn(this.#emergency.begin(this.#active, this.#term));
@@ -291,6 +293,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
 
   /** Begins what may begin, what stops first among it first. */
   #pump(): void {
+    const commands: AgentCommand[] = [];
     let monitors = 0;
     for (const { run } of this.#runs.values()) if (run?.request.operation === "monitor") monitors++;
     for (const instance of this.#emergency.inOrder(this.#active, this.#instances)) {
@@ -300,12 +303,15 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
       const isAllowed = monitors < this.#limits.monitorsAtOnce;
       const next = isFree ? instance.takeNext(this.#now, isAllowed) : undefined;
       if (next?.request.operation === "monitor") monitors++;
-      if (next !== undefined) this.#begin(instance, next);
+      if (next !== undefined) commands.push(...this.#begin(instance, next));
       instance.rest();
     }
+    // The guardian is told before anything runs, and once for all: its list may be long.
+    if (commands.length > 0) this.#emitActive();
+    for (const command of commands) this.#outputs.action({ kind: "run", command });
   }
 
-  #begin(instance: LocalInstance, next: NextRun): void {
+  #begin(instance: LocalInstance, next: NextRun): AgentCommand[] {
     const request = this.#active.asStarted(next.request);
     const { agent, timeoutMs } = request;
     const runId = ++this.#lastRunId;
@@ -316,10 +322,9 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     this.#runs.set(runId, instance);
     if (next.monitor?.last === undefined && !next.isLook) this.#records.recordPending(request);
     this.#active.began(request);
-    this.#emitActive();
     const question = this.#records.agents.question(agent, () => ++this.#lastRunId);
-    if (question !== undefined) this.#outputs.action({ kind: "run", command: question });
-    this.#outputs.action({ kind: "run", command: agentCommand(this.#environment, runId, request) });
+    const command = agentCommand(this.#environment, runId, request);
+    return question === undefined ? [command] : [question, command];
   }
 
   #emitActive(): void {
@@ -375,7 +380,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     this.#active.ended(run.request, outcome, neverRan);
     if (!this.#active.has(run.request.resource)) instance.dropRestores();
     this.#emitActive();
-    if (this.#looksAgain(instance, run)) return;
+    if (this.#looks.looksAgain(instance, run, this.#now)) return;
     for (const each of this.#looks.dueAfter(run.request)) this.#look(each);
     if (run.isLook) this.#looks.finish(instance, run, outcome);
     else if (run.monitor !== undefined) {
@@ -387,14 +392,5 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
       for (const same of instance.takeRepeats(run.asked)) this.#answers.reply(same, record);
     }
     if (this.#emergency.ended(run.request, outcome)) this.#reportEmergency();
-  }
-
-  /** What was started is not there any more: whether there is what is defined by now is still open. */
-  #looksAgain(instance: LocalInstance, run: AgentRun): boolean {
-    const { request, asked, callId, own } = run;
-    const isProbe = request.operation === "monitor" && request.intervalMs === 0;
-    if (!isProbe || request === asked || this.#active.has(request.resource)) return false;
-    instance.queue.unshift({ request: asked, callId, own, eligibleAt: this.#now });
-    return true;
   }
 }

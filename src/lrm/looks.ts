@@ -1,3 +1,4 @@
+import type { Instant } from "../core/units.ts";
 import { isActiveCode } from "../model/exit-code.ts";
 import type { OperationRequest } from "../model/operation.ts";
 import type { ActiveResources } from "./active-resources.ts";
@@ -69,5 +70,14 @@ export class Looks {
     else if (!this.#records.knows(resource) || !isActiveCode(outcome.rc)) {
       this.#records.recordEnd(run, outcome, false);
     }
+  }
+
+  /** What was started is not there any more: whether there is what is defined by now is still open. */
+  looksAgain(instance: LocalInstance, run: AgentRun, now: Instant): boolean {
+    const { request, asked, callId, own } = run;
+    const isProbe = request.operation === "monitor" && request.intervalMs === 0;
+    if (!isProbe || request === asked || this.#active.has(request.resource)) return false;
+    instance.queue.unshift({ request: asked, callId, own, eligibleAt: now });
+    return true;
   }
 }

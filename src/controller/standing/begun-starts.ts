@@ -40,15 +40,18 @@ export function carryOut(
   const isActive = new Set(member.activeResources());
   begun.starts.clear();
   begun.justAt = node.now;
-  for (const request of starts) {
-    const { resource, key } = request;
-    if (isActive.has(resource)) continue;
-    begun.starts.set(resource, { key, lost, at: node.now, isTold: false });
-    node.events.add("lrm", { kind: "execute", request: { ...request, term: member.term } });
-    const message = `${resource} is started here by a standing order: ${lost} is lost`;
-    node.events.later(() =>
-      node.out.push(note("info", "standing-order", message, { resource, lost, missedAt })),
-    );
+  const due = starts.filter(({ resource }) => !isActive.has(resource));
+  // The first does not wait until the others are written down, and these are written down together.
+  for (const some of [due.slice(0, 1), due.slice(1)].filter(({ length }) => length > 0)) {
+    const requests = some.map((request) => ({ ...request, term: member.term }));
+    node.events.add("lrm", { kind: "execute-all", requests });
+    for (const { resource, key } of some) {
+      begun.starts.set(resource, { key, lost, at: node.now, isTold: false });
+      const message = `${resource} is started here by a standing order: ${lost} is lost`;
+      node.events.later(() =>
+        node.out.push(note("info", "standing-order", message, { resource, lost, missedAt })),
+      );
+    }
   }
 }
 
