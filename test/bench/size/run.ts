@@ -68,11 +68,14 @@ for (const count of values.nodes.split(",").map(Number)) {
 }
 process.stdout.write(`\n${table(rows)}\n`);
 
+/** Without stickiness the loss of one node moves nearly all of them. */
 function addresses(): string {
-  return Array.from({ length: Number(values.resources) - 1 }, (_, i) => {
+  const lines = Array.from({ length: Number(values.resources) - 1 }, (_, i) => {
     const ip = `10.77.${1 + Math.floor(i / 250)}.${(i % 250) + 1}/32`;
     return `  r${i}: { agent: vip, params: { ip: ${ip}, nic: eth0 } }\n`;
-  }).join("");
+  });
+  if (lines.length === 0) return "";
+  return `${lines.join("")}defaults: { resource: { resource-stickiness: 100 } }\n`;
 }
 
 async function* measure(lab: Lab): AsyncGenerator<string> {
@@ -125,10 +128,13 @@ function logged(lab: Lab, event: string, from: number): LabLogEntry[] {
 
 /** Where each resource runs, once all nodes are online and nothing is left to do. */
 async function settledHolders(lab: Lab): Promise<string[]> {
+  let dc = "node1";
   const holders = async () => {
     // The status of many resources is work for the DC.
     await sleep(200 + 3 * Number(values.resources));
-    const report = await lab.nodes[0]?.report();
+    const report = await lab.node(dc).report();
+    // Another node waits for the DC's answer less long than a busy DC may take.
+    dc = report?.dc ?? dc;
     if (report?.transition.state !== "idle") return undefined;
     if (report.nodes.some(({ state }) => state !== "online")) return undefined;
     const { resources } = report;
