@@ -68,10 +68,25 @@ test("a plan that is disturbed again and again is made all the same", () => {
   while (coordinator.plan === undefined && revision < 50) {
     revision += 1;
     coordinator.acceptStatus(1, statusOf(LINES, "node2", revision));
+    tickOn(coordinator, 1, 1);
   }
   expect(coordinator.plan).toBeDefined();
   // Not at once: everything else had its turn in between.
   expect(revision).toBeGreaterThan(6);
+});
+
+test("a row of answers begins the plan anew once, not for each", () => {
+  const ticksAfter = (answers: number): number => {
+    const coordinator = newCoordinator();
+    for (let revision = 1; revision <= answers; revision++) {
+      coordinator.acceptStatus(1, statusOf(LINES, "node2", revision));
+    }
+    let ticks = 0;
+    for (; coordinator.plan === undefined; ticks++) coordinator.tick(1);
+    return ticks;
+  };
+  expect(ticksAfter(2)).toBeGreaterThan(1);
+  expect(ticksAfter(50)).toBe(ticksAfter(2));
 });
 
 test("nothing comes of a plan in the making when the node stops being the DC", () => {

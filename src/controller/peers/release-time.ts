@@ -1,5 +1,6 @@
 import type { Instant, Millis } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
+import type { Definition } from "../../model/definition.ts";
 import { OVERLOAD_STRETCH } from "../../model/peer.ts";
 import { isQuorate, type NodeFacts } from "../node-facts.ts";
 import type { CollectedStatus } from "../planning/collected-status.ts";
@@ -158,7 +159,7 @@ export function noteTakeovers(node: NodeFacts, takeovers: Takeovers, view: View)
   const { now } = node;
   for (const name of view.members) takeovers.over(name);
   const { nodes } = node.definition;
-  const noticesWithinMs = noticeMs(node);
+  const noticesWithinMs = noticeMs(node.definition);
   const witnesses = nodes.filter(({ role }) => role === "witness").map(({ name }) => name);
   for (const { node: name, reason, lastHeard } of view.lost) {
     // Sentries that cannot follow lengthen the interval, and so the time by which two sides may differ.
@@ -203,11 +204,11 @@ export function nodesStillReleasing(
 export function releaseMs(node: NodeFacts): Millis {
   const { choices } = node.definition;
   const isAwaited = !choices.harmlessTwice && choices.noQuorumPolicy !== "ignore";
-  return isAwaited && givesTime(node) ? noticeMs(node) : 0;
+  return isAwaited && givesTime(node) ? noticeMs(node.definition) : 0;
 }
 
 /** So much later than this node misses another, that one has begun to let go. */
-function noticeMs({ definition }: NodeFacts): Millis {
+export function noticeMs(definition: Definition): Millis {
   const intervals = 1 + UNFENCED_INTERVALS + (hasSentries(definition) ? SENTRY_DELAY_INTERVALS : 0);
   return intervals * definition.messaging.advertIntervalMs;
 }

@@ -144,7 +144,7 @@ export class CollectedStatus {
   }
 
   /** Whether a question, later than `since`, has no answer yet. */
-  isAsked(node: string, since: Instant = Number.NEGATIVE_INFINITY): boolean {
+  isAsked(node: string, since: Instant): boolean {
     return (this.#asked.get(node)?.at ?? since) > since;
   }
 

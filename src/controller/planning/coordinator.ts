@@ -163,10 +163,11 @@ export class Coordinator {
   }
 
   acceptStatus(now: Instant, status: LocalStatus): CoordinatorOutput[] {
+    const before = this.status.get(status.node);
     if (this.#by === undefined || !this.status.accept(status)) return [];
     this.#want(`status of ${status.node}`);
-    // Unasked: the member obeys from now on. The plans that it has refused must not delay its stops.
-    if (!this.status.isAsked(status.node)) this.#pacer.forget();
+    // A member names its features once it obeys. The plans that it has refused must not delay its stops.
+    if (before && !before.features && status.features) this.#pacer.forget();
     const lost = this.status.lostAnswers(status, this.runner.inFlight());
     return [...lost.flatMap((answer) => this.#run(now, answer)), ...this.#proceed(now)];
   }

@@ -8,7 +8,7 @@ import { operationLimits, type PrimitiveLimits } from "../../policy/operation-li
 import { startOrder } from "../../policy/start-order.ts";
 import { watchdogWait } from "../fencing/fencer-settings.ts";
 import { fencingTimeout } from "../fencing/fencing-priority.ts";
-import { UNFENCED_INTERVALS } from "../peers/lost-quorum.ts";
+import { noticeMs } from "../peers/release-time.ts";
 
 /** What is known beside the definition; nothing of it where a file is only checked. */
 export interface MeasuredTimes {
@@ -102,12 +102,13 @@ function monitorSpan(
   return { ms: intervalMs + (operations.get(`monitor ${id}`) ?? timeoutMs) };
 }
 
-function detectionTime({ messaging, choices }: Definition): Millis {
+function detectionTime(definition: Definition): Millis {
+  const { messaging, choices } = definition;
   const { fencingEnabled, harmlessTwice, noQuorumPolicy } = choices;
   const givesTime = !fencingEnabled && !harmlessTwice && noQuorumPolicy !== "freeze";
   // Without fencing the lost node gets time to release its resources (`release-time.ts`).
-  const intervals = DETECTION_INTERVALS + (givesTime ? 1 + UNFENCED_INTERVALS : 0);
-  return Math.round(intervals * messaging.advertIntervalMs);
+  const releaseMs = givesTime ? noticeMs(definition) : 0;
+  return Math.round(DETECTION_INTERVALS * messaging.advertIntervalMs + releaseMs);
 }
 
 function fencingSpan(
