@@ -127,3 +127,20 @@ describe("who is asked and who may ask", () => {
     expect(bench.raft.term).toBe(0);
   });
 });
+
+test("among many voters, one that has granted a pre-vote puts off standing itself, once in a term", () => {
+  const names = [..."abcdefghijklmnop"];
+  const rules = { nodes: names.map((name) => ({ name, votes: 1 })), quorum: PLAIN_QUORUM };
+  const first = new Bench(optionsOf("a", { rules }));
+  first.hear(...names.slice(1));
+  const asked = first.takeSent("pre-vote")[0]!.body;
+  const bench = new Bench(optionsOf("b", { rules }));
+  bench.hear(...names.filter((name) => name !== "b"));
+  const standsAt = bench.raft.nextDeadline()!;
+  bench.receive("a", asked);
+  const putOffTo = bench.raft.nextDeadline()!;
+  expect(putOffTo).toBeGreaterThan(standsAt);
+  bench.now = standsAt;
+  bench.receive("a", asked);
+  expect(bench.raft.nextDeadline()).toBe(putOffTo);
+});

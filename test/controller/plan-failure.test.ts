@@ -124,3 +124,12 @@ test("a storm of inputs does not become a storm of attempts", () => {
   for (let revision = 1; revision <= 500; revision++) bench.report(revision);
   expect(bench.plans).toBeLessThan(30);
 });
+
+test("a member that refuses many orders is asked for its status once a second", () => {
+  const { coordinator } = new PlanningBench();
+  const questionsAt = (now: number) =>
+    ["a", "b", "c"]
+      .flatMap((key) => coordinator.acceptAnswer(now, { kind: "done", key, node: "n1", ok: false }))
+      .filter((output) => output.kind === "tell" && output.message.t === "collect").length;
+  expect([500, 1_500, 2_000, 3_000].map(questionsAt)).toEqual([0, 1, 0, 1]);
+});

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, test } from "vitest";
 import { startHogs } from "../support/hogs.ts";
 import { Lab } from "../support/lab.ts";
 import { canMakeNamespaces, until } from "../support/lab-commands.ts";
+import type { LabNode } from "../support/lab-node.ts";
 
 const usable = canMakeNamespaces();
 if (!usable) console.warn("skipped: many daemons on a busy machine (no namespaces)");
@@ -32,6 +33,11 @@ describe.skipIf(!usable)("sixteen daemons on a machine that has other work", () 
     lab?.close();
   });
 
+  async function holders(): Promise<LabNode[]> {
+    const held = await Promise.all(lab.nodes.map((node) => node.hasAddress("10.77.0.100")));
+    return lab.nodes.filter((_, index) => held[index]);
+  }
+
   test("started together, they form one cluster, and the address is up once", async () => {
     for (const node of lab.nodes) node.start();
     const isWell = async () => {
@@ -40,10 +46,16 @@ describe.skipIf(!usable)("sixteen daemons on a machine that has other work", () 
       return online === NAMES.length && report?.resources[0]?.nodes.length === 1;
     };
     await until("all is well", isWell, 240_000);
-    const holders = async (): Promise<number> => {
-      const asked = lab.nodes.map(async (node) => (await node.exec("ip", "-o", "addr")).stdout);
-      return (await Promise.all(asked)).filter((text) => text.includes("10.77.0.100/")).length;
-    };
-    await until("one node holds the address", async () => (await holders()) === 1);
+    await until("one node holds the address", async () => (await holders()).length === 1);
   }, 300_000);
+
+  test("the holder is cut off: it lets go, and one other node takes the address", async () => {
+    const holder = await until("somebody holds it", async () => (await holders())[0]);
+    lab.setCable(holder, false);
+    const hasMoved = async () => {
+      const now = await holders();
+      return now.length === 1 && now[0] !== holder;
+    };
+    await until("another node alone holds the address", hasMoved, 90_000);
+  }, 150_000);
 });

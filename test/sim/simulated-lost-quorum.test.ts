@@ -47,3 +47,25 @@ test("what requires quorum is stopped: the others start it before this node is f
 test("without fencing it is stopped: the others, had they quorum, would start it", () => {
   expect(moved(false, 1_500)).toEqual(["stop", "start"]);
 });
+
+test("a member that loses quorum later than its acting coordinator stops as soon as it has", () => {
+  const { cluster } = smallCluster(1, profileOf("calm", 5), (names) =>
+    smallDefinition(names, {
+      resources: "  shared: { agent: dummy, meta: { harmless-twice: false } }\n",
+      location: "{ resource: shared, node: node5, score: 100 }",
+      fencing: "",
+    }),
+  );
+  cluster.startAll();
+  cluster.runFor(10_000);
+  const member = cluster.host("node5");
+  for (const name of ["node4", "node5"]) {
+    cluster.runFor(400);
+    cluster.network.partition([[name], ["node1", "node2", "node3"]], cluster.links);
+  }
+  expect(cluster.runUntil(() => !cluster.observe(member)?.quorate, 1_000, 1)).toBe(true);
+  expect([...member.world.active().keys()]).toEqual(["shared"]);
+  // Less than the time after which it would ask to be collected again.
+  cluster.runFor(200);
+  expect(member.world.active().size).toBe(0);
+});

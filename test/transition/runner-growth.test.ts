@@ -27,3 +27,22 @@ test("an answer costs the same however many actions wait for room", () => {
   expect(few).toBeGreaterThan(200);
   expect(workFor(1_600) / few).toBeLessThan(10);
 });
+
+test("of many probes a node gets a batch at a time, also while one of them hangs", () => {
+  const agent = { class: "ocf", provider: "paceline", type: "vip" };
+  const actions = Array.from({ length: 400 }, (_, id) => {
+    return { ...parseAction(`${id} monitor r${id} node1`), agent };
+  });
+  const limits = { batchLimit: 0, nodeLimit: 2, migrationLimit: 0 };
+  const runner = new TransitionRunner();
+  runner.step(0, { kind: "start", plan: planOf(actions), transitionId: 1, term: 1, limits });
+  const batches: number[] = [];
+  while (runner.inFlight().length > 1) {
+    const { key } = runner.inFlight()[1]!;
+    const outputs = runner.step(0, { kind: "done", key, node: "node1", ok: true });
+    const sent = outputs.filter(({ kind }) => kind === "dispatch").length;
+    if (sent > 0) batches.push(sent);
+  }
+  expect(batches.slice(0, 10)).toEqual(Array(10).fill(12));
+  expect(batches.reduce((sum, sent) => sum + sent, 16)).toBe(actions.length);
+});
