@@ -154,7 +154,10 @@ export class LabNode {
 
   /** As a power cut does: every process of the node ends at once, and its addresses go. */
   async crash(): Promise<void> {
-    for (const pid of pidsIn(this.namespace)) tryKill(pid);
+    // First all stand still: else the guardian sees the daemon end, and has somebody speak for it who is not listed.
+    for (const signal of ["SIGSTOP", "SIGKILL"] as const) {
+      for (const pid of pidsIn(this.namespace)) tryKill(pid, signal);
+    }
     await this.#end("SIGKILL");
     for (const link of this.linkNumbers) {
       const own = `10.${77 + link}.0.${this.index}`;

@@ -54,9 +54,9 @@ export function killTree(root: number | undefined): void {
 }
 
 /** Kills a process that may have ended by itself. */
-export function tryKill(pid: number): void {
+export function tryKill(pid: number, signal: NodeJS.Signals = "SIGKILL"): void {
   try {
-    process.kill(pid, "SIGKILL");
+    process.kill(pid, signal);
   } catch {
     // It has ended by itself.
   }
