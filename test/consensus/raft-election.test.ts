@@ -133,7 +133,7 @@ test("among many voters, one that has granted a pre-vote puts off standing itsel
   const rules = { nodes: names.map((name) => ({ name, votes: 1 })), quorum: PLAIN_QUORUM };
   const first = new Bench(optionsOf("a", { rules }));
   first.hear(...names.slice(1));
-  const asked = first.takeSent("pre-vote")[0]!.body;
+  const asked = { ...first.takeSent("pre-vote")[0]!.body };
   const bench = new Bench(optionsOf("b", { rules }));
   bench.hear(...names.filter((name) => name !== "b"));
   const standsAt = bench.raft.nextDeadline()!;
