@@ -1,6 +1,5 @@
 import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
-import { putFirst } from "../../src/io/thread-priority.ts";
 import type { Lab } from "./lab.ts";
 import { ROOT, run, until } from "./lab-commands.ts";
 
@@ -12,13 +11,6 @@ export interface Answer {
   readonly node: string;
   /** Since the answer before, which came from another node. */
   readonly gapMs: number;
-}
-
-/** Else the client would wait for the daemons of all nodes, which in life run on other machines. */
-function spawnFirst(lab: Lab, namespace: string, args: readonly string[]): ChildProcess {
-  const child = lab.spawn(namespace, process.execPath, args);
-  if (child.pid !== undefined) putFirst(child.pid);
-  return child;
 }
 
 /** Echo servers in every node, bound to an address that is not there yet. */
@@ -33,7 +25,7 @@ export async function startEchoes(lab: Lab, address: string, port: number): Prom
       "net.ipv4.ip_nonlocal_bind=1",
     ]);
     const script = join(SUPPORT, "udp-echo.js");
-    spawnFirst(lab, node.namespace, [script, address, String(port), node.name]);
+    lab.spawn(node.namespace, process.execPath, [script, address, String(port), node.name]);
   }
 }
 
@@ -46,7 +38,7 @@ export class Prober {
 
   constructor(lab: Lab, address: string, port: number) {
     const script = join(SUPPORT, "udp-probe.js");
-    this.#child = spawnFirst(lab, lab.clientNamespace, [script, address, String(port)]);
+    this.#child = lab.spawn(lab.clientNamespace, process.execPath, [script, address, String(port)]);
     this.#child.stdout?.setEncoding("utf8").on("data", (text: string) => this.#read(text));
   }
 
