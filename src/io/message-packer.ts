@@ -1,4 +1,4 @@
-import type { Note } from "../core/note.ts";
+import { type Note, note } from "../core/note.ts";
 import type { MessagingCommand, PeerEvent } from "../model/peer.ts";
 import { FEW_BYTES, packed, unpacked } from "./message-packs.ts";
 
@@ -32,7 +32,10 @@ export class MessagePacker {
       if (event.kind === "peer-up" && event.advert.readsPacks) this.#readers.add(event.node);
       else if (event.kind === "peer-down") this.#readers.delete(event.node);
       if (event.kind !== "message") return event;
-      return unpacked(event.payload).map((payload) => ({ ...event, payload }));
+      const messages = unpacked(event.payload);
+      if (messages.length > 0) return messages.map((payload) => ({ ...event, payload }));
+      const message = `messages from ${event.node} could not be unpacked and are lost; this is a bug, please report it`;
+      return note("error", "pack-damaged", message, { node: event.node });
     });
   }
 

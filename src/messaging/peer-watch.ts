@@ -21,7 +21,7 @@ const STANDBY_SPACINGS = 4;
 /** … unless more than this share of the suspect's advertisements was lost lately: one within the last thirty. */
 const LOSSY_SHARE = 0.01;
 
-/** The same for a sentry that no other one vouches for: all quiet nodes may be asking it. */
+/** A quiet node sends one ping in so many to a sentry that no other vouches for: all of them may be asking it. */
 const UNVOUCHED_SPACINGS = 2;
 
 /** More peers than this share the measurements that so many get. */

@@ -78,6 +78,14 @@ describe("the packer", () => {
     expect(payloads()).toHaveLength(10);
   });
 
+  test("logs a pack that it cannot read", () => {
+    const payload = Buffer.of(0, 0xff, 0xff);
+    const event = { kind: "message", node: "new", incarnation: 1, payload, at: 0 } as const;
+    expect(packer().made.received([event])).toMatchObject([
+      { kind: "note", level: "error", event: "pack-damaged", fields: { node: "new" } },
+    ]);
+  });
+
   test("sends what it holds before the goodbye", () => {
     const { made, posted, sendFive } = packer();
     sendFive("new");
