@@ -136,6 +136,11 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     return this.#core.leader;
   }
 
+  /** A leader that hands over takes no proposal. */
+  get isTransferring(): boolean {
+    return this.#core.transferTo !== undefined;
+  }
+
   get voters(): VoterSet {
     return this.#core.voters;
   }

@@ -1,5 +1,6 @@
 import type { Membership } from "../membership/membership.ts";
 import type { SplitArbitration } from "../membership/split-arbitration.ts";
+import type { ClusterStatus } from "../model/cluster-status.ts";
 import type { Plan } from "../model/plan.ts";
 import { quorumWords } from "../model/quorum-words.ts";
 import type { TransitionWait } from "../model/status-codes.ts";
@@ -26,7 +27,8 @@ import { nodesStillReleasing, type Takeovers } from "./peers/release-time.ts";
 import type { Restarts } from "./peers/restart-grace.ts";
 import type { CollectedStatus } from "./planning/collected-status.ts";
 import type { Coordinator } from "./planning/coordinator.ts";
-import { noQuorumPolicyOf } from "./planning/planning-gate.ts";
+import type { Question } from "./planning/coordinator-ports.ts";
+import { noQuorumPolicyOf, policyNow } from "./planning/planning-gate.ts";
 import { failoverTimes } from "./reports/failover-times.ts";
 import { fencingReport, fencingWarnings } from "./reports/fencing-reports.ts";
 import { lastDrills } from "./reports/last-drills.ts";
@@ -38,6 +40,30 @@ import type { ThisNode } from "./this-node.ts";
 
 /** As many entries as are kept. */
 const TIMELINE_LOOK_BACK = 500;
+
+/** What runs where is shown also while the coordinator waits; a node that restarts its daemon goes on running it. */
+export function asItStands({ node, peers, definition }: NodeParts): Question {
+  const { force } = definition;
+  if (force.leftOutBy !== undefined) return { explain: true };
+  const { policy } = policyNow(node, peers, force, node.wall());
+  const there = { member: true, daemonOnline: true, join: "member", expected: "member" } as const;
+  const otherwise = (status: ClusterStatus): ClusterStatus => ({
+    ...status,
+    nodes: status.nodes.map((each) =>
+      peers.restarts.awaited.has(each.name) ? { ...each, ...there } : each,
+    ),
+  });
+  return { explain: true, isPartial: true, policy, otherwise };
+}
+
+/** Nodes that may run something of which this node has not been told. */
+function untold({ node, peers, planning }: NodeParts): string[] {
+  const there = new Set([...node.members().keys(), ...peers.restarts.awaited.keys()]);
+  const { status } = planning.coordinator;
+  const isUntold = (name: string): boolean =>
+    node.by === undefined ? name !== node.self : status.get(name) === undefined;
+  return [...there].filter(isUntold).sort();
+}
 
 /** The status as this node knows it, with a plan where there is one. */
 export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusReport {
@@ -74,6 +100,7 @@ export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusRe
     contact: (name) => contactReport(node, parts.peers, parts.planning.coordinator.status, name),
     distrust: (name) => distrustOf(node, parts.peers.trust, name),
     plan,
+    untold: untold(parts),
     activeHere: parts.planning.member.activeResources(),
     nextTry: (primitive) => parts.retries.nextTry(primitive),
     transition: transitionReport(

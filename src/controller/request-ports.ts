@@ -1,7 +1,7 @@
 import type { ControlReply, ControlRequest } from "../model/control.ts";
-import { coordinatorOf, isDc } from "./node-facts.ts";
+import { coordinatorOf, isDc, isQuorate } from "./node-facts.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { statusReport } from "./node-report.ts";
+import { asItStands, statusReport } from "./node-report.ts";
 import { lastRuns } from "./reports/last-runs.ts";
 import { coordinatorAttribute } from "./requests/attribute-requests.ts";
 import { cleanup } from "./requests/cleanup-requests.ts";
@@ -22,12 +22,25 @@ export function routerPorts(parts: NodeParts): RouterPorts {
     self: node.self,
     now: () => node.now,
     coordinator: () => coordinatorOf(node),
+    isEarlyFor: (request) => isEarlyFor(parts, request),
     handle: (request, respond) => node.events.add("requests", { kind: "handle", request, respond }),
     alone: (request) => answerAlone(ports, request),
     readLog: (request, respond) => node.events.add("logs", { kind: "ask", request, respond }),
     isMember: (name) => node.members().has(name),
     send: (to, message) => node.tell(to, message),
   };
+}
+
+/** Requests whose answers go by what runs where. */
+const NEED_STATUSES: ReadonlySet<ControlRequest["method"]> = new Set([
+  ...(["status", "explain", "what-if", "config-apply", "config-rollback"] as const),
+  ...(["override-set", "cleanup", "fail", "drill", "ticket"] as const),
+]);
+
+function isEarlyFor({ node, definition, planning }: NodeParts, request: ControlRequest): boolean {
+  if (node.by === undefined) return isQuorate(node) && coordinatorOf(node) === undefined;
+  if (definition.store.isTransferring) return true;
+  return NEED_STATUSES.has(request.method) && planning.coordinator.status.missing().length > 0;
 }
 
 /** What the request handler may see of a node, and ask of it. */
@@ -43,6 +56,7 @@ export function requestPorts(parts: NodeParts): RequestPorts {
     cib: () => node.cib,
     definition: () => node.definition,
     report: (plan) => statusReport(parts, plan),
+    asItStands: () => asItStands(parts),
     timeline: () => node.incidents.timeline,
     whatIf: (question, answer) => {
       const found = coordinator.inputFor(question);

@@ -3,6 +3,7 @@ import type { ExplainReport, TimelineEntry } from "../model/control.ts";
 import { placementWords } from "../model/placement-words.ts";
 import { hasQuorum } from "../model/service-report.ts";
 import type { ResourceReport, StatusReport } from "../model/status-report.ts";
+import { isUnknown } from "../model/status-words.ts";
 import { type Incident, incidentsOf } from "../monitoring/incidents.ts";
 import { type HeardLinks, linkEnds } from "../monitoring/link-ends.ts";
 import { type Observed, wholeReport } from "../monitoring/observed.ts";
@@ -44,7 +45,7 @@ export function pageState(source: PageSource, at: WallTime): object {
     ...{ self, version: source.version, at },
     ...{ cluster: report.cluster, headline: summaryLine(aged, problems) },
     // Cut off, it knows what it runs itself, and no more.
-    seesAll: wholeReport(source) !== undefined,
+    seesAll: wholeReport(source)?.resources.some(isUnknown) === false,
     isWell: !problems.some(({ severity }) => severity === "error"),
     worst: problems[0]?.severity ?? "info",
     facts: [`seen by ${self}`, ...clusterFacts(report)],

@@ -22,6 +22,9 @@ const GATHER_MS: Millis = 20;
 /** Ages and link quality change constantly; and a page that gets no updates says that it is out of date. */
 const AGAIN_MS: Millis = 5_000;
 
+/** What is under way, or is this node's own view, may end without an event here. */
+const SOON_MS: Millis = 500;
+
 /** The page at `/`. While it is not open anywhere, it costs nothing. */
 export class StatusPage {
   readonly #options: StatusPageOptions;
@@ -95,7 +98,9 @@ export class StatusPage {
     this.#streams.send(JSON.stringify(pageState(source, Date.now())));
     if (this.#streams.size === 0) return;
     const isLatest = source.isAnswered && !this.#isOutdated;
-    this.#showIn(isLatest ? AGAIN_MS : GATHER_MS);
+    const { report } = source;
+    const isAtRest = report?.isOwnView !== true && report?.transition.state === "idle";
+    this.#showIn(isLatest ? (isAtRest ? AGAIN_MS : SOON_MS) : GATHER_MS);
   }
 
   async #explain(url: string, response: ServerResponse): Promise<void> {

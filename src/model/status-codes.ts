@@ -75,6 +75,8 @@ export type Contact =
 export type StoppedReason =
   | { readonly code: "NO_DC" }
   | { readonly code: "NO_QUORUM" }
+  /** It may well run: these nodes have not told what they do. */
+  | { readonly code: "UNKNOWN"; readonly nodes: readonly string[] }
   /** It has a place, and is about to start there. */
   | { readonly code: "STARTS"; readonly nodes: readonly string[] }
   | { readonly code: "UNMANAGED" }

@@ -3,7 +3,7 @@ import { formatDuration } from "../core/written-duration.ts";
 import { type Words, wordsFrom } from "./code-words.ts";
 import { contactWords } from "./contact-words.ts";
 import { FENCING_LOOP_LIMIT, FENCING_LOOP_WINDOW } from "./fence-loop.ts";
-import { obstacleWords } from "./obstacles.ts";
+import { listed, obstacleWords } from "./obstacles.ts";
 import type {
   BlockedReason,
   Distrust,
@@ -68,6 +68,7 @@ export function nodeWords(reason: NodeReason): string | undefined {
 const STOPPED: Words<StoppedReason> = {
   NO_DC: () => "there is no DC: nothing is decided",
   NO_QUORUM: () => "this partition has no quorum",
+  UNKNOWN: ({ nodes }) => `the status of ${listed(nodes)} has not arrived`,
   STARTS: ({ nodes }) => `is to start on ${nodes.join(", ")}`,
   UNMANAGED: () => "it is unmanaged, so it is not started",
   NO_CANDIDATE: () => "no node is allowed to run it",
@@ -79,6 +80,11 @@ function joined([first = "", ...others]: readonly string[]): string {
   const rest = others.map((line) => line.trim()).join("; ");
   if (rest === "") return first;
   return first.endsWith(":") ? `${first} ${rest}` : `${first}; ${rest}`;
+}
+
+/** Shown as stopped only for want of knowing better. */
+export function isUnknown({ whyStopped }: { readonly whyStopped?: StoppedReason }): boolean {
+  return whyStopped?.code === "UNKNOWN";
 }
 
 export function stoppedWords(reason: StoppedReason): string | undefined {

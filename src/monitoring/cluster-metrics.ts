@@ -1,4 +1,5 @@
 import type { NodeState, StatusReport } from "../model/status-report.ts";
+import { isUnknown } from "../model/status-words.ts";
 import { counter, gauge, type Metric, sample, single } from "./metric.ts";
 import { healthProblems, type Observed, wholeReport } from "./observed.ts";
 import { serviceMetrics } from "./service-metrics.ts";
@@ -141,7 +142,7 @@ function resourceMetrics({ resources }: StatusReport): Metric[] {
     gauge(
       "resource_down",
       "1: it should run, and does not.",
-      flag(({ role, stoppedReason }) => role === "Stopped" && stoppedReason !== null),
+      flag((row) => row.role === "Stopped" && row.stoppedReason !== null && !isUnknown(row)),
     ),
     gauge(
       "resource_failed",

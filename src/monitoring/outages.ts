@@ -1,6 +1,7 @@
 import type { Millis, WallTime } from "../core/units.ts";
 import type { TimelineEntry } from "../model/control.ts";
 import type { ResourceReport } from "../model/status-report.ts";
+import { isUnknown } from "../model/status-words.ts";
 
 /** A time in which a service was to be had nowhere. */
 export interface Outage {
@@ -46,7 +47,8 @@ export function serviceRecord(
   );
   const watch = new ServiceWatch(begin, active, first.clone !== null);
   for (const event of events) watch.take(event);
-  const isMissed = serving.length === 0 && rows.some(({ stoppedReason }) => stoppedReason !== null);
+  const isMissed =
+    serving.length === 0 && rows.some((row) => row.stoppedReason !== null && !isUnknown(row));
   const since = rows.find((row) => serving.length === 0 || serving.includes(row))?.since ?? null;
   return watch.end({ begin, now, since, isActive: serving.length > 0, isMissed });
 }

@@ -1,6 +1,7 @@
 import { spanText } from "../core/span-text.ts";
+import { listed } from "../model/obstacles.ts";
 import type { FailcountReport, ResourceReport, StatusReport } from "../model/status-report.ts";
-import { blockedWords } from "../model/status-words.ts";
+import { blockedWords, isUnknown } from "../model/status-words.ts";
 import { failureResult } from "./memory-view.ts";
 import {
   decides,
@@ -23,7 +24,17 @@ export function resourceProblems(report: StatusReport): Problem[] {
   const found = report.resources
     .filter((row) => !isGone(row))
     .flatMap((row) => problemsOf(row, report).map((each): Problem => ({ ...each, rows: [row] })));
-  return [...oncePerReason(found, report), ...unpromotedProblems(report)];
+  const unknown = unknownProblem(report);
+  return [...oncePerReason(found, report), ...(unknown ? [unknown] : unpromotedProblems(report))];
+}
+
+function unknownProblem(report: StatusReport): Problem | undefined {
+  const rows = report.resources.filter((row) => isUnknown(row) && !isGone(row));
+  const [first] = rows;
+  if (first === undefined || !decides(report)) return undefined;
+  const names = listed([...new Set(rows.map(({ resource }) => resource))]);
+  const text = `nothing is known of ${names}: ${stoppedText(first)}`;
+  return { ...problem("warn", text, "ask again, or ask on that node"), rows };
 }
 
 function problemsOf(resource: ResourceReport, report: StatusReport): Problem[] {
@@ -65,7 +76,7 @@ function stateProblem(
   }
   const stopped = stoppedText(resource);
   if (stopped === null || resource.role !== "Stopped" || !decides(report)) return undefined;
-  return stoppedProblem(resource, stopped, cause, report);
+  return isUnknown(resource) ? undefined : stoppedProblem(resource, stopped, cause, report);
 }
 
 function cleanupHelp({ resource, nextTry }: ResourceReport, { at }: StatusReport): string {

@@ -1,5 +1,6 @@
 import { spanText } from "../core/span-text.ts";
 import type { ResourceReport, StatusReport } from "../model/status-report.ts";
+import { isUnknown } from "../model/status-words.ts";
 import { columns } from "./columns.ts";
 import { type Paint, plain, type Style } from "./paint.ts";
 import { isGone } from "./problem.ts";
@@ -98,7 +99,8 @@ export function isStarting({ role, pending }: ResourceReport): boolean {
 }
 
 function resourceCells(resource: ResourceReport, report: StatusReport, paint: Paint): string[] {
-  const { role, nodes } = resource;
+  const { nodes } = resource;
+  const role = isUnknown(resource) ? "Unknown" : resource.role;
   return [
     plain(resource.id),
     paint(roleStyle(resource), isStarting(resource) ? "Starting" : role),

@@ -29,7 +29,9 @@ resources: { db: { agent: dummy } }
 `);
   for (let now = 0; now < 20_000; now += 100) machine.step(now, { kind: "tick" });
   const asked = { kind: "request", requestId: 1, request: { method: "status" } } as const;
-  const reply = machine.step(20_000, asked).find((output) => output.kind === "reply");
+  // Nothing is stored here, so there is no DC: the question waits for one a while.
+  const outputs = [...machine.step(20_000, asked), ...machine.step(21_000, { kind: "tick" })];
+  const reply = outputs.find((output) => output.kind === "reply");
   const result = reply?.reply.ok === true ? (reply.reply.result as StatusReport) : undefined;
   expect(result?.nodes[0]).toMatchObject({ state: mode, detail: `by its attribute ${mode}` });
   expect(result?.nodes[0]?.why).toEqual({ code: "ATTRIBUTE", name: mode });

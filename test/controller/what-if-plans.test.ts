@@ -124,7 +124,7 @@ test("the plan of a small cluster is answered with at once", () => {
 
 test("who waits for a plan is told when the coordinator is another, and there are not too many", () => {
   let dropped = 0;
-  const ports = { whatIf: () => undefined, dropQuestions: () => dropped++ };
+  const ports = { whatIf: () => undefined, asItStands: () => ({}), dropQuestions: () => dropped++ };
   const handler = new RequestHandler(ports as unknown as RequestPorts);
   const codes: string[] = [];
   const respond = (reply: ControlReply) => codes.push(reply.ok ? "ok" : reply.code);

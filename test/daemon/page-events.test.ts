@@ -48,3 +48,31 @@ test("an open page hears of a change that came while the daemon was looking", as
     server.close();
   }
 });
+
+test("what was shown in the middle of a change is looked at again soon, without an event", async () => {
+  const { transition } = sampleReport();
+  const reports = [
+    sampleReport({ isOwnView: true }),
+    sampleReport({ transition: { ...transition, state: "waiting" } }),
+  ];
+  let looks = 0;
+  const page = new StatusPage({
+    look: async () => ({ ...SOURCE, report: reports[looks++] ?? sampleReport() }),
+    ask: async () => ({ ok: false, code: "NO_DC", message: "there is no DC" }),
+    questions: new PageQuestions(),
+    onError: (error) => expect.unreachable(String(error)),
+  });
+  const events = new Map(page.routes()).get("/events");
+  const server = createServer((request, response) => void events?.(request, response));
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  try {
+    const { body } = await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
+    // A cluster at rest is looked at after five seconds.
+    await expect.poll(() => looks, { timeout: 4_500 }).toBe(3);
+    await body?.cancel();
+  } finally {
+    page.close();
+    server.closeAllConnections();
+    server.close();
+  }
+});

@@ -56,7 +56,7 @@ describe.skipIf(!usable)("the page in a real browser, of a real cluster", () => 
   }
 
   test("it shows who holds what, and why", async () => {
-    await until("it is filled", async () => /^(all is|working)/.test(await text("#headline")));
+    await until("it is filled", async () => /3 of 3 resources/.test(await text("#headline")));
     expect(await text("#addresses")).toMatch(/10\.77\.0\.100\s+node1\s+.*ago.*\s+vip/);
     expect(await text("[aria-label=node1]")).toMatch(/online[\s\S]*vip[\s\S]*web/);
     expect(await text("#links")).toMatch(/node2\s+node1\s+0: up 1: up/);
@@ -70,6 +70,8 @@ describe.skipIf(!usable)("the page in a real browser, of a real cluster", () => 
     await until("it is told", async () => {
       await browser.press("Escape");
       await browser.evaluate(`document.querySelector("[aria-label=node1] button").focus()`);
+      // A node that is not online has no button.
+      if (!/node1 dies/.test(await text("button:focus"))) return false;
       await browser.press("Enter");
       return await until("an answer", async () => {
         const answer = await text("#ask");

@@ -41,7 +41,7 @@ export type ReplicatedCibOutput =
   | Note;
 
 const REFUSALS: Readonly<Record<string, string>> = {
-  "not-leader": "this node is not theDC any more: try again",
+  "not-leader": "this node is not the DC any more: try again",
   "not-ready": "the DC has only just been elected: try again in a moment",
   "too-many": "too many changes are waiting to be committed: try again in a moment",
   unknown: "the DC was lost before the change was confirmed: check whether it is in force",
@@ -83,6 +83,10 @@ export class ReplicatedCib {
   /** The CIB is no older than it ever was here, in earlier incarnations too. */
   get isCurrent(): boolean {
     return this.#raft.isCurrent;
+  }
+
+  get isTransferring(): boolean {
+    return this.#raft.isTransferring;
   }
 
   get cib(): Cib {

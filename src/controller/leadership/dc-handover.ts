@@ -25,6 +25,12 @@ export interface ForSuccessor {
   readonly until: Instant;
 }
 
+/** The answer of a node that has not begun with a request, and is not the DC any more. */
+export function moved(self: string): ControlReply {
+  const message = `${self} has transferred the DC role to another node, which does it`;
+  return fail(MOVED, message, "try again");
+}
+
 /** The coordinator gave the DC role away rather than do it: to be asked of its successor. */
 export function isMoved(reply: ControlReply): boolean {
   return !reply.ok && reply.code === MOVED;
@@ -56,10 +62,7 @@ export function leaveToSuccessor(
 
 /** The DC role is another node's, or nobody's. */
 export function dcRoleMoved(node: NodeFacts, fencing: FencingState): void {
-  for (const { respond } of fencing.forSuccessor.splice(0)) {
-    const message = `${node.self} has transferred the DC role to another node, which does it`;
-    respond(fail(MOVED, message, "try again"));
-  }
+  for (const { respond } of fencing.forSuccessor.splice(0)) respond(moved(node.self));
 }
 
 export function tickForSuccessor(node: NodeFacts, fencing: FencingState): void {

@@ -42,6 +42,8 @@ export interface Question {
   /** The status as it would be. */
   readonly otherwise?: (status: ClusterStatus) => ClusterStatus;
   readonly explain?: boolean;
+  /** From what is known so far, also while nothing may be decided. It takes a `policy`. */
+  readonly isPartial?: boolean;
 }
 
 /** What the coordinator works from; all of it may change between two steps. */

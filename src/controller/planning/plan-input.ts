@@ -19,12 +19,12 @@ interface Known {
 /** The arguments of the policy engine; undefined while there is no definition, or a member has not reported. */
 export function planInput(
   context: CoordinatorContext,
-  { policy, explain = false, tickets }: Question,
+  { policy, explain = false, tickets, isPartial = false }: Question,
   { status, inFlight, wall, quorate, isActing, last }: Known,
 ): Parameters<Planner> | undefined {
   const inForce = context.policy(wall)?.policy;
   const asked = policy ?? inForce;
-  if (asked === undefined || status.missing().length > 0) return undefined;
+  if (asked === undefined || (!isPartial && status.missing().length > 0)) return undefined;
   const now = status.toClusterStatus({
     newcomers: newNodes(asked, inForce ?? asked),
     nodes: asked.nodes.map((node) => node.name),

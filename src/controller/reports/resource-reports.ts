@@ -23,6 +23,7 @@ export type ResourceSource = Pick<
   | "acting"
   | "quorum"
   | "collected"
+  | "untold"
   | "activeHere"
   | "nextTry"
   | "transition"
@@ -256,6 +257,8 @@ function stoppedReason(
   placement: Placement | undefined,
 ): StoppedReason | undefined {
   if (source.dc === null && source.acting === null) return { code: "NO_DC" };
+  const { untold = [] } = source;
+  if (untold.length > 0) return { code: "UNKNOWN", nodes: untold };
   if (placement === undefined) return undefined;
   if (!source.quorum.quorate && source.quorum.policy !== "ignore") return { code: "NO_QUORUM" };
   if (placement.next.nodes.length > 0) return { code: "STARTS", nodes: placement.next.nodes };

@@ -58,6 +58,8 @@ export interface ReportSource {
   /** Why resources are moved away from a member; undefined: they are not. */
   readonly distrust: (node: string) => Distrust | undefined;
   readonly plan: Plan | undefined;
+  /** Nodes that may run something of which this node has not been told. */
+  readonly untold?: readonly string[];
   /** What this node knows to be active here: all that it can report without a coordinator. */
   readonly activeHere: readonly string[];
   /** When a primitive that failed is tried again; undefined: it is not. */

@@ -34,6 +34,8 @@ export interface RequestPorts {
   cib(): Cib;
   definition(): Definition;
   report(plan: Plan | undefined): StatusReport;
+  /** The question whose plan a status is made from. */
+  asItStands(): Question;
   timeline(): Timeline;
   /** Answers, at once or later, with the plan as things are now, or with another policy or tickets. */
   whatIf(question: Question, answer: (plan: Plan | undefined) => void): void;
@@ -137,7 +139,7 @@ export class RequestHandler {
     const ports = this.#ports;
     switch (request.method) {
       case "status":
-        this.#whatIf({ explain: true }, respond, (plan) => respond(ok(ports.report(plan))));
+        this.#whatIf(ports.asItStands(), respond, (plan) => respond(ok(ports.report(plan))));
         break;
       case "config-show":
       case "config-history":

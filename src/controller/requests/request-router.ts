@@ -3,7 +3,7 @@ import { Timers } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { ControlReply, ControlRequest, LogRequest } from "../../model/control.ts";
 import type { StatusReport } from "../../model/status-report.ts";
-import { isMoved } from "../leadership/dc-handover.ts";
+import { isMoved, moved } from "../leadership/dc-handover.ts";
 import type { NodeMessage } from "../node-message.ts";
 import { fail, type Respond } from "./replies.ts";
 
@@ -13,6 +13,8 @@ export interface RouterPorts {
   coordinator(): string | undefined;
   readonly self: string;
   now(): Instant;
+  /** In a moment it can be answered better than now: the DC changes, or has just asked for statuses. */
+  isEarlyFor(request: ControlRequest): boolean;
   /** Has the request answered here, at the coordinator. */
   handle(request: ControlRequest, respond: Respond): void;
   /** What this node can answer by itself, whoever the coordinator is; undefined: nothing. */
@@ -56,6 +58,14 @@ const AGAIN_MS: Millis = 200;
 const MOVED_MS: Millis = 5_000;
 const AGAIN = "again";
 
+/** So long a request waits that came too early; less than its asker waits for a status. */
+const EARLY_MS: Millis = 700;
+const EARLY_AGAIN_MS: Millis = 20;
+const EARLY = "early";
+
+/** What changes nothing is asked again if the coordinator gave up before it answered. */
+const QUESTIONS: ReadonlySet<string> = new Set(["status", "explain", "what-if"]);
+
 /** Requests on their way to the coordinator; more are refused. */
 const FORWARDED_MAX = 1_000;
 
@@ -65,21 +75,28 @@ interface Forwarded {
   readonly respond: Respond;
 }
 
+/** A request that nobody has begun with. */
+interface Early {
+  readonly request: ControlRequest;
+  readonly until: Instant;
+  readonly go: (now: Instant) => void;
+}
+
 /** A request that waits for the successor of a coordinator. */
 interface Moved extends Forwarded {
-  readonly reply: ControlReply;
   readonly until: Instant;
 }
 
 /**
  * Brings each control request to where it can be answered: every node takes every command, and
- * what only the coordinator can do is passed on to it.
+ * what only the coordinator can do is passed on to it. That the DC role moves is no reason to refuse one.
  */
 export class RequestRouter {
   readonly #ports: RouterPorts;
   readonly #forwarded = new Map<string, Forwarded>();
   readonly #timers = new Timers();
-  #moved: Moved[] = [];
+  readonly #moved: Moved[] = [];
+  readonly #early: Early[] = [];
   #counter = 0;
 
   constructor(ports: RouterPorts) {
@@ -99,7 +116,7 @@ export class RequestRouter {
         this.#route(now, input.request, input.respond);
         break;
       case "ask":
-        this.#ask(input.from, input.id, input.request);
+        this.#ask(now, input.from, input.id, input.request);
         break;
       case "answer":
         this.#answer(input.from, input.id, input.reply);
@@ -111,11 +128,26 @@ export class RequestRouter {
   }
 
   #route(now: Instant, request: ControlRequest, respond: Respond): void {
-    const ports = this.#ports;
     if (request.method === "log") {
       this.#handleLog(now, request, respond);
       return;
     }
+    const go = (at: Instant): void => this.#toCoordinator(at, request, respond);
+    this.#whenItIsTime(now, { request, until: now + EARLY_MS, go });
+  }
+
+  #whenItIsTime(now: Instant, early: Early): void {
+    const mayWait = now < early.until && this.#early.length < FORWARDED_MAX;
+    if (!mayWait || !this.#ports.isEarlyFor(early.request)) {
+      early.go(now);
+      return;
+    }
+    this.#early.push(early);
+    if (!this.#timers.isSet(EARLY)) this.#timers.set(EARLY, now + EARLY_AGAIN_MS);
+  }
+
+  #toCoordinator(now: Instant, request: ControlRequest, respond: Respond): void {
+    const ports = this.#ports;
     const coordinator = ports.coordinator();
     if (coordinator === ports.self) {
       const to = ports.self;
@@ -150,12 +182,19 @@ export class RequestRouter {
     this.#ports.send(to, { t: "ask", id, request });
   }
 
-  #ask(from: string, id: number, request: ControlRequest): void {
+  #ask(now: Instant, from: string, id: number, request: ControlRequest): void {
     const ports = this.#ports;
     const respond: Respond = (reply) => ports.send(from, { t: "answer", id, reply });
-    if (request.method === "log") ports.readLog(request, respond);
-    else if (ports.coordinator() === ports.self) ports.handle(request, respond);
-    else respond(noCoordinator());
+    if (request.method === "log") {
+      ports.readLog(request, respond);
+      return;
+    }
+    const go = (): void => {
+      const coordinator = ports.coordinator();
+      if (coordinator === ports.self) ports.handle(request, respond);
+      else respond(coordinator === undefined ? noCoordinator() : moved(ports.self));
+    };
+    this.#whenItIsTime(now, { request, until: now + EARLY_MS, go });
   }
 
   #answer(from: string, id: number, reply: ControlReply): void {
@@ -179,6 +218,7 @@ export class RequestRouter {
   #tick(now: Instant): void {
     for (const id of this.#timers.takeExpired(now)) {
       if (id === AGAIN) this.#lookForSuccessor(now);
+      if (id === EARLY) for (const each of this.#early.splice(0)) this.#whenItIsTime(now, each);
       const forwarded = this.#forwarded.get(id);
       if (forwarded === undefined) continue;
       const reply = fail(
@@ -203,24 +243,24 @@ export class RequestRouter {
   }
 
   #answered(forwarded: Forwarded, reply: ControlReply): void {
-    if (!isMoved(reply)) {
+    const { request } = forwarded;
+    const isDropped = !reply.ok && reply.code === "NO_DC" && QUESTIONS.has(request.method);
+    if (!isMoved(reply) && !isDropped) {
       forwarded.respond(reply);
       return;
     }
     const now = this.#ports.now();
-    this.#moved.push({ ...forwarded, reply, until: now + MOVED_MS });
-    this.#timers.set(AGAIN, now + AGAIN_MS);
+    this.#moved.push({ ...forwarded, until: now + Math.min(MOVED_MS, patience(request)) });
+    if (!this.#timers.isSet(AGAIN)) this.#timers.set(AGAIN, now + AGAIN_MS);
   }
 
   #lookForSuccessor(now: Instant): void {
     const coordinator = this.#ports.coordinator();
-    const moved = this.#moved;
-    this.#moved = [];
-    for (const each of moved) {
+    for (const each of this.#moved.splice(0)) {
       if (coordinator !== undefined && coordinator !== each.to) {
         this.#route(now, each.request, each.respond);
       } else if (now < each.until) this.#moved.push(each);
-      else each.respond(each.reply);
+      else each.respond(this.#ports.alone(each.request) ?? noCoordinator());
     }
     if (this.#moved.length > 0) this.#timers.set(AGAIN, now + AGAIN_MS);
   }
