@@ -8,7 +8,8 @@ import { FEW_VOTERS, votersDigest } from "./voters.ts";
  * timer: of the living voters the first by rank stands at once, the k-th k steps later, so that in
  * a quiet network there is one candidate. The others send it their pre-vote unasked the moment they
  * lose the leader themselves, and a pre-vote that came too early is answered then, so a pre-vote
- * costs no waiting.
+ * costs no waiting. Among many voters the candidate first waits a step for those: to ask would wake
+ * all of them just while resources are taken over, and most have not missed the leader yet.
  */
 
 type PreVote = Extract<RaftMessage, { kind: "pre-vote" }>;
@@ -17,7 +18,7 @@ type Vote = Extract<RaftMessage, { kind: "vote" }>;
 type VoteReply = Extract<RaftMessage, { kind: "vote-reply" }>;
 
 /** Called whenever something changed that may call for an election, or end one. */
-export function considerElection(core: RaftCore): void {
+export function considerElection(core: RaftCore, awaitsGrants = false): void {
   if (core.role === "leader") return;
   if (!core.canStand || core.leaving || !core.hasLiveQuorum()) {
     if (core.role !== "follower") core.becomeFollower(core.term, undefined);
@@ -26,7 +27,7 @@ export function considerElection(core: RaftCore): void {
   }
   if (core.hasLiveLeader() || core.role !== "follower" || core.timers.isSet("election")) return;
   const rank = core.candidates().indexOf(core.self);
-  if (rank === 0) startPreVote(core);
+  if (rank === 0) startPreVote(core, awaitsGrants);
   else core.timers.set("election", core.now + rank * core.options.rankStepMs * patience(core));
 }
 
@@ -41,7 +42,7 @@ export function onLeaderLost(core: RaftCore): void {
   if (deferred !== undefined && deferred.term > core.term) told.add(deferred.from);
   if (first !== undefined && first !== core.self) told.add(first);
   for (const name of told) grantPreVote(core, name, core.term + 1);
-  considerElection(core);
+  considerElection(core, patience(core) > 1);
 }
 
 function grantPreVote(core: RaftCore, to: string, term: number): void {
@@ -75,7 +76,7 @@ function patience(core: RaftCore): number {
   return Math.max(1, core.voters.length / FEW_VOTERS);
 }
 
-export function startPreVote(core: RaftCore): void {
+export function startPreVote(core: RaftCore, awaitsGrants = false): void {
   core.role = "pre-candidate";
   core.leader = undefined;
   core.timers.clear("silence");
@@ -89,6 +90,10 @@ export function startPreVote(core: RaftCore): void {
   }
   if (hasWon(core)) {
     startVote(core, false);
+    return;
+  }
+  if (awaitsGrants) {
+    core.timers.set("election", core.now + core.options.rankStepMs);
     return;
   }
   const { lastIndex, lastTerm } = core.log;

@@ -13,7 +13,8 @@ import type { RemotePeer } from "./remote-peer.ts";
  * 3. Lookouts that are silent themselves vouch for nobody. So a node that is cut off misses the others as soon as
  *    they miss it.
  * 4. A node relies only on nodes before it in the ring, so no two wait for each other.
- * 5. A quiet node (`sentries.ts`) is no lookout. Its own are the sentries.
+ * 5. A quiet node (`sentries.ts`) is no lookout. Its own are the sentries. On a link without losses it waits for their
+ *    next word before it pings: else all quiet nodes would wake up just when a lost sentry is taken over from.
  */
 
 /** Up to five nodes, each is a lookout of all others. */
@@ -21,6 +22,9 @@ const LOOKOUTS = 4;
 
 /** A single one may have a bad cable of its own. */
 const VERDICTS = 2;
+
+/** More than this share of a peer's advertisements was lost lately: one within the last thirty. */
+const LOSSY_SHARE = 0.01;
 
 /** Rule 1. None: this node is one of them. */
 export function lookoutsOf(
@@ -45,6 +49,19 @@ export function lookoutsOf(
 export function isVouchedFor(suspect: RemotePeer, now: Instant): boolean {
   const { lookouts = [] } = suspect;
   return !isGivenUp(suspect) && lookouts.some((peer) => vouches(peer, suspect, now));
+}
+
+/** Rule 5: until when a quiet node does nothing about a suspect that is vouched for. */
+export function awaitsWordUntil(suspect: RemotePeer, now: Instant): Instant {
+  const { lookouts = [], detector, intervalMs } = suspect;
+  if (isLossy(suspect, now)) return now;
+  const vouching = lookouts.filter((peer) => vouches(peer, suspect, now));
+  const vouchedUntil = Math.max(...vouching.map((peer) => peer.detector.suspectAt));
+  return Math.min(detector.suspectAt + intervalMs, vouchedUntil);
+}
+
+export function isLossy({ detector }: RemotePeer, now: Instant): boolean {
+  return detector.regularity(now).lossShare > LOSSY_SHARE;
 }
 
 /** By its lookouts. */

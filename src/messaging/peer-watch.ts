@@ -3,7 +3,7 @@ import type { PeerEvent } from "../model/peer.ts";
 import type { ProbeAnswer } from "../wire/message.ts";
 import { suspectAfter } from "./detector-timing.ts";
 import { NO_NONCE } from "./interim-frames.ts";
-import { isGivenUp, isVouchedFor, lookoutsOf } from "./lookouts.ts";
+import { awaitsWordUntil, isGivenUp, isLossy, isVouchedFor, lookoutsOf } from "./lookouts.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import { askHelpers, tellWatchers } from "./probe-helpers.ts";
 import type { PeerLink, RemotePeer } from "./remote-peer.ts";
@@ -15,11 +15,8 @@ import { NEWS_INTERVALS, roundMs } from "./sentries.ts";
  */
 const PROBED_AT_ONCE = 3;
 
-/** A node that is no lookout of a suspect sends one ping where they send so many … */
+/** A node that is no lookout of a suspect sends one ping where they send so many, unless the link is lossy. */
 const STANDBY_SPACINGS = 4;
-
-/** … unless more than this share of the suspect's advertisements was lost lately: one within the last thirty. */
-const LOSSY_SHARE = 0.01;
 
 /** A quiet node sends one ping in so many to a sentry that no other vouches for: all of them may be asking it. */
 const UNVOUCHED_SPACINGS = 2;
@@ -169,7 +166,10 @@ export class PeerWatch {
       peer.lookouts = lookoutsOf(this.#context, peer);
     }
     if (now < boundAt && isVouchedFor(peer, now)) {
-      this.#standBy(peer, now < deadAt ? deadAt : boundAt, timing.probeSpacingMs, STANDBY_SPACINGS);
+      const wordAt = isQuiet ? awaitsWordUntil(peer, now) : now;
+      const until = now < deadAt ? deadAt : boundAt;
+      if (now < wordAt) peer.timers.set("judge", wordAt);
+      else this.#standBy(peer, until, timing.probeSpacingMs, STANDBY_SPACINGS);
       return;
     }
     if (now >= deadAt || (isQuiet && isGivenUp(peer))) {
@@ -197,10 +197,12 @@ export class PeerWatch {
   #standBy(peer: RemotePeer, until: Instant, probeSpacingMs: Millis, spacings: number): void {
     const { now } = this.#context;
     if (now >= peer.nextProbeAt) {
-      const isLossy = peer.detector.regularity(now).lossShare > LOSSY_SHARE;
-      if (isLossy || peer.probeRounds !== undefined) this.#context.ping(peer);
+      const isUrgent = isLossy(peer, now);
+      const hasWaited =
+        peer.probeRounds !== undefined || now >= peer.detector.suspectAt + peer.intervalMs;
+      if (isUrgent || hasWaited) this.#context.ping(peer);
       peer.probeRounds ??= 0;
-      peer.nextProbeAt = now + probeSpacingMs * (isLossy ? 1 : spacings);
+      peer.nextProbeAt = now + probeSpacingMs * (isUrgent ? 1 : spacings);
     }
     peer.timers.set("judge", Math.min(peer.nextProbeAt, until));
   }

@@ -144,3 +144,36 @@ test("among many voters, one that has granted a pre-vote puts off standing itsel
   bench.receive("a", asked);
   expect(bench.raft.nextDeadline()).toBe(putOffTo);
 });
+
+describe("among many voters, the first in rank has lost the leader", () => {
+  const names = [..."abcdefghijklmnop"];
+  const others = names.slice(2);
+  const rules = { nodes: names.map((name) => ({ name, votes: 1 })), quorum: PLAIN_QUORUM };
+  function bereft(): Bench {
+    const bench = new Bench(optionsOf("b", { rules }));
+    bench.hear("a", ...others);
+    bench.receive("a", HEARTBEAT);
+    bench.sync();
+    bench.sent.splice(0);
+    bench.hear(...others);
+    return bench;
+  }
+
+  test("it asks nobody, and stands when a majority has told it the same", () => {
+    const bench = bereft();
+    const grant = { kind: "pre-vote-reply", term: 2, granted: true, leader: "" };
+    for (const name of others.slice(0, 8)) {
+      expect(bench.sent).toEqual([]);
+      bench.receive(name, { ...grant, disk: `d${name}`, lastIndex: 0, lastTerm: 0 });
+    }
+    expect(bench.takeSent("vote")).toHaveLength(others.length);
+  });
+
+  test("it asks all a step later, if they have said nothing", () => {
+    const bench = bereft();
+    expect(bench.takeSent("pre-vote")).toEqual([]);
+    bench.now += RAFT_DEFAULTS.rankStepMs;
+    bench.step({ kind: "tick" });
+    expect(bench.takeSent("pre-vote")).toHaveLength(others.length);
+  });
+});

@@ -113,6 +113,27 @@ test("a lost sentry is replaced by the next node", () => {
   expect(sentriesIn(net.run(2_000)).replace("b", "")).toBe("ac");
 });
 
+test("quiet nodes leave a lost sentry to the other one and its helpers", () => {
+  const net = calmNet();
+  // From its first missing advertisement until just before it is given up.
+  net.crash("b");
+  net.run(75);
+  const senders = new Set<string>();
+  net.wiretap = ({ from }, to) => {
+    if (to === net.addressOf(1, 0)) senders.add(from.address);
+  };
+  net.run(50);
+  expect(senders.size).toBe(1 + 3);
+  expect(losses(net.run(10))).toContain("ab");
+});
+
+test("a quiet node that alone misses the advertisements of a sentry asks it, and keeps it", () => {
+  const net = calmNet();
+  net.cut("b", "k");
+  net.run(2.5 * INTERVAL_MS).heal();
+  expect(losses(net.run(1_000))).toEqual([]);
+});
+
 test("a node that acts on a loss is told at once, a bystander with the next advertisement", () => {
   const net = calmNet();
   for (const name of without("k")) {
