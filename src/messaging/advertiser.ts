@@ -74,6 +74,7 @@ export class Advertiser {
     if (before.viewId !== body.viewId && [before, body].some(leavesOut)) this.#isForAll = true;
     this.#body = body;
     this.#context.priority = body.priority;
+    this.#context.hasQuorum = body.quorate;
     this.#context.isDc = leads(this.#context.self, body);
     this.#context.hearingChanged ||= this.#context.isDc;
     if (isNews) this.#context.contentChanged = true;

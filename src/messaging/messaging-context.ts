@@ -84,6 +84,7 @@ export class MessagingContext {
   /** … and that change is this peer, which is down. */
   lostPeer: RemotePeer | undefined;
   isDc = false;
+  hasQuorum = false;
   /** A peer was heard that knows nothing of sentries. */
   hasMetDutiless = false;
   /** This node leaves it to sentries to watch the others. */

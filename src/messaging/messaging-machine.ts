@@ -323,7 +323,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
 
   #advert(peer: RemotePeer, advert: Advert): void {
     const wasWatching = peer.status === "up" && peer.duty === "sentry";
-    if (peer.status === "unknown" && advert.heard.length === 0) this.#pace.peerStarted();
+    if (peer.status === "unknown") this.#pace.met(advert);
     this.#lifecycle.advert(peer, advert);
     this.#advertiser.keepStep(peer.name, advert.intervalMs);
     if (this.#context.isQuiet && !wasWatching && advert.duty === "sentry")

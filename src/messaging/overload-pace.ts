@@ -1,6 +1,7 @@
 import { note } from "../core/note.ts";
 import type { Instant, Millis } from "../core/units.ts";
 import { OVERLOAD_STRETCH } from "../model/peer.ts";
+import type { Advert } from "../wire/message.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import { sentriesOf } from "./sentries.ts";
 
@@ -9,6 +10,9 @@ const LATE_INTERVALS = { within: 30, sum: 8, least: 0.4, most: 3 };
 
 /** It may not if more nodes start within a span than a few cores can take. */
 const STARTS = 16;
+
+/** Where a larger cluster has no quorum yet, the first few announce the others. */
+const COLD_STARTS = 4;
 
 /** The span is so long for each node. It takes a span without such signs to go back. */
 const SPAN_PER_NODE_MS: Millis = 150;
@@ -46,11 +50,14 @@ export class OverloadPace {
     this.#slow("warn", "this machine is too busy to watch all nodes");
   }
 
-  peerStarted(): void {
-    const { now, config, isQuiet } = this.#context;
+  /** The first advertisement that this node has of a peer. */
+  met({ body, heard }: Advert): void {
+    const { now, config, isQuiet, hasQuorum } = this.#context;
     if (!config.hasSentries || isQuiet) return;
+    const isCold = config.nodes.length > STARTS && !hasQuorum && !body.quorate;
+    if (heard.length > 0 && !isCold) return;
     this.#startedAt = [...this.#startedAt.filter((at) => now < at + this.#spanMs), now];
-    if (this.#isSlow || this.#startedAt.length >= STARTS)
+    if (this.#isSlow || this.#startedAt.length >= (isCold ? COLD_STARTS : STARTS))
       this.#slow("info", "many nodes are starting");
   }
 

@@ -189,6 +189,23 @@ describe("the pace", () => {
     expect(losses(net)).toEqual([]);
   });
 
+  test("is slow from the first few on where a large cluster starts, not where some return", () => {
+    const nodes = Array.from({ length: 18 }, (_, i) => `n${100 + i}`);
+    const few = nodes.slice(0, 5);
+    const cold = new MessagingNet({ nodes, hasSentries: true });
+    for (const name of few) cold.start(name);
+    expect(paces(cold.run(500), "n100")).toEqual([true]);
+
+    const running = new MessagingNet({ nodes, hasSentries: true });
+    for (const name of nodes.slice(3)) {
+      running.start(name);
+      running.post(name, { kind: "advertise", body: body({ quorate: true }) });
+    }
+    const before = running.run(5_000).told("pace").length;
+    for (const name of nodes.slice(0, 3)) running.start(name);
+    expect(running.run(1_000).told("pace")).toHaveLength(before);
+  });
+
   test("follows a sentry that is late again and again, not one that pauses once", () => {
     const net = calmNet();
     // Its next advertisement is due in 70 ms.
