@@ -129,8 +129,20 @@ test("quiet nodes leave a lost sentry to the other one and its helpers", () => {
 
 test("a quiet node that alone misses the advertisements of a sentry asks it, and keeps it", () => {
   const net = calmNet();
+  const [b, k] = [..."bk"].map((name) => net.addressOf(NODES.indexOf(name), 0));
+  const sentWithin = (intervals: number): number => {
+    let frames = 0;
+    net.wiretap = ({ from }, to) => {
+      if (from.address === k && to === b) frames++;
+    };
+    net.run(intervals * INTERVAL_MS);
+    return frames;
+  };
+  // Its advertisements go there anyway, at most one more in the same time.
+  const advertisements = sentWithin(2.5) + 1;
   net.cut("b", "k");
-  net.run(2.5 * INTERVAL_MS).heal();
+  expect(sentWithin(2.5)).toBeGreaterThan(advertisements);
+  net.heal();
   expect(losses(net.run(1_000))).toEqual([]);
 });
 
