@@ -5,15 +5,7 @@ import { createPaint } from "../../src/views/paint.ts";
 import { statusView } from "../../src/views/status-view.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import type { SimulatedHost } from "./simulated-host.ts";
-import {
-  busyHostOf,
-  clusterAtHome,
-  dcOf,
-  HOME,
-  profileOf,
-  smallCluster,
-  smallDefinition,
-} from "./small-cluster.ts";
+import { busyHostOf, clusterAtHome, clusterStarting, dcOf, HOME } from "./small-cluster.ts";
 
 /** What these nodes answer if they are asked at every `stepMs` for that long. */
 function answers(
@@ -46,14 +38,7 @@ function saidOfResource(replies: readonly ControlReply[]): string[] {
 
 /** The DC runs r1: it will give its role to a node that runs nothing. */
 function justSettled(): SimulatedCluster {
-  const { cluster } = smallCluster(3, profileOf("calm", 3), (names) =>
-    smallDefinition(names, {
-      resources: "  r1: { agent: dummy }\n",
-      location: `{ resource: r1, node: ${HOME}, score: 100 }`,
-      fencing: "",
-    }),
-  );
-  cluster.startAll();
+  const cluster = clusterStarting();
   cluster.runUntil(() => busyHostOf(cluster) !== undefined, 20_000);
   return cluster;
 }

@@ -84,8 +84,8 @@ export function powerControllers(names: readonly string[]): string {
 /** Where the resource of `clusterAtHome` prefers to run. */
 export const HOME = "node1";
 
-/** Three nodes without fencing; r1 is at home, the DC is another node, and all clocks are alike. */
-export function clusterAtHome(): SimulatedCluster {
+/** Three nodes without fencing, their daemons just started; r1 prefers home, and all clocks are alike. */
+export function clusterStarting(): SimulatedCluster {
   const { cluster } = smallCluster(3, profileOf("calm", 3), (names) =>
     smallDefinition(names, {
       resources: "  r1: { agent: dummy }\n",
@@ -96,6 +96,12 @@ export function clusterAtHome(): SimulatedCluster {
   const [first] = cluster.hosts;
   for (const host of cluster.hosts) host.clock.jump(first!.wall() - host.wall());
   cluster.startAll();
+  return cluster;
+}
+
+/** `clusterStarting` at rest: r1 is at home, and the DC is another node. */
+export function clusterAtHome(): SimulatedCluster {
+  const cluster = clusterStarting();
   const isReady = () => {
     return busyHostOf(cluster)?.name === HOME && ![undefined, HOME].includes(dcOf(cluster)?.name);
   };
