@@ -97,10 +97,13 @@ export class StatusPage {
     this.#isLooking = false;
     this.#streams.send(JSON.stringify(pageState(source, Date.now())));
     if (this.#streams.size === 0) return;
-    const isLatest = source.isAnswered && !this.#isOutdated;
-    const { report } = source;
+    this.#showIn(this.#pauseAfter(source));
+  }
+
+  #pauseAfter({ isAnswered, report }: PageSource): Millis {
+    if (!isAnswered || this.#isOutdated) return GATHER_MS;
     const isAtRest = report?.isOwnView !== true && report?.transition.state === "idle";
-    this.#showIn(isLatest ? (isAtRest ? AGAIN_MS : SOON_MS) : GATHER_MS);
+    return isAtRest ? AGAIN_MS : SOON_MS;
   }
 
   async #explain(url: string, response: ServerResponse): Promise<void> {
