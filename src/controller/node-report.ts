@@ -36,6 +36,7 @@ import { leaveWarnings, leftActiveWarnings } from "./reports/leave-reports.ts";
 import { measuredTimes } from "./reports/measured-times.ts";
 import { buildReport } from "./reports/status-report-builder.ts";
 import { TIMELINE_KEPT } from "./reports/timeline.ts";
+import { placementsByPrimitive } from "./reports/unfinished-work.ts";
 import type { ThisNode } from "./this-node.ts";
 
 /** As many entries as are kept. */
@@ -101,6 +102,7 @@ export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusRe
     distrust: (name) => distrustOf(node, parts.peers.trust, name),
     plan,
     untold: untold(parts),
+    lastPlaced: placementsByPrimitive(parts.planning.coordinator.plan),
     activeHere: parts.planning.member.activeResources(),
     nextTry: (primitive) => parts.retries.nextTry(primitive),
     transition: transitionReport(

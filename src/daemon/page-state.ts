@@ -13,7 +13,7 @@ import { stateWords } from "../views/explain-view.ts";
 import { nodeDetail } from "../views/node-problems.ts";
 import { isGone } from "../views/problem.ts";
 import { findProblems } from "../views/problems.ts";
-import { isQuiet } from "../views/resource-view.ts";
+import { isQuiet, shownRole } from "../views/resource-view.ts";
 import { listenText, serverWords } from "../views/service-view.ts";
 import { clusterFacts, summaryLine } from "../views/status-view.ts";
 
@@ -60,7 +60,7 @@ export function pageState(source: PageSource, at: WallTime): object {
     addresses: addressRows(source, report),
     services: serviceRows(report),
     links,
-    resources: resources.map(({ id, role, nodes }) => ({ id, role, nodes })),
+    resources: resources.map((row) => ({ id: row.id, role: shownRole(row), nodes: row.nodes })),
     incidents: incidentsOf(timeline).slice(0, INCIDENTS_MAX).map(shownIncident),
     changes: timeline
       .filter(({ incident }) => incident === undefined)

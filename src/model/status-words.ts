@@ -84,7 +84,7 @@ function joined([first = "", ...others]: readonly string[]): string {
 
 /** Shown as stopped only for want of knowing better. */
 export function isUnknown({ whyStopped }: { readonly whyStopped?: StoppedReason }): boolean {
-  return whyStopped?.code === "UNKNOWN";
+  return whyStopped?.code === "UNKNOWN" || whyStopped?.code === "NO_DC";
 }
 
 export function stoppedWords(reason: StoppedReason): string | undefined {

@@ -141,8 +141,12 @@ function resourceMetrics({ resources }: StatusReport): Metric[] {
     ),
     gauge(
       "resource_down",
-      "1: it should run, and does not.",
-      flag((row) => row.role === "Stopped" && row.stoppedReason !== null && !isUnknown(row)),
+      "1: it should run, and does not. Absent while its state is unknown.",
+      known
+        .filter((row) => !isUnknown(row))
+        .map(({ id, role, stoppedReason }) =>
+          sample({ resource: id }, role === "Stopped" && stoppedReason !== null),
+        ),
     ),
     gauge(
       "resource_failed",

@@ -24,17 +24,22 @@ export function resourceProblems(report: StatusReport): Problem[] {
   const found = report.resources
     .filter((row) => !isGone(row))
     .flatMap((row) => problemsOf(row, report).map((each): Problem => ({ ...each, rows: [row] })));
-  const unknown = unknownProblem(report);
-  return [...oncePerReason(found, report), ...(unknown ? [unknown] : unpromotedProblems(report))];
+  return [
+    ...oncePerReason(found, report),
+    ...unpromotedProblems(report),
+    ...unknownProblems(report),
+  ];
 }
 
-function unknownProblem(report: StatusReport): Problem | undefined {
-  const rows = report.resources.filter((row) => isUnknown(row) && !isGone(row));
-  const [first] = rows;
-  if (first === undefined || !decides(report)) return undefined;
-  const names = listed([...new Set(rows.map(({ resource }) => resource))]);
-  const text = `nothing is known of ${names}: ${stoppedText(first)}`;
-  return { ...problem("warn", text, "ask again, or ask on that node"), rows };
+/** An error, not a warning: a check must not pass for a resource that may be down. */
+function unknownProblems(report: StatusReport): Problem[] {
+  if (!decides(report)) return [];
+  const unknown = report.resources.filter((row) => isUnknown(row) && !isGone(row));
+  return [...new Set(unknown.map(stoppedText))].map((reason) => {
+    const rows = unknown.filter((row) => stoppedText(row) === reason);
+    const text = `nothing is known of ${listed(rows.map(({ id }) => id))}: ${reason}`;
+    return { ...problem("error", text, "ask again, or ask on that node"), rows };
+  });
 }
 
 function problemsOf(resource: ResourceReport, report: StatusReport): Problem[] {
@@ -142,7 +147,7 @@ function unpromotedProblems(report: StatusReport): Problem[] {
         ({ targetRole }) => targetRole === null || targetRole === "Promoted",
       );
       const runs = rows.some(({ role, managed }) => role === "Unpromoted" && managed);
-      return isWanted && runs && !rows.some(({ role }) => role === "Promoted");
+      return isWanted && runs && !rows.some((row) => row.role === "Promoted" || isUnknown(row));
     })
     .map(([id, rows]) => {
       // Who has just started has not said yet whether it deserves to be promoted.

@@ -98,12 +98,16 @@ export function isStarting({ role, pending }: ResourceReport): boolean {
   return role === "Started" && pending?.operation === "start";
 }
 
+/** Its role for people: a report says `Stopped` also where nothing is known. */
+export function shownRole(resource: ResourceReport): string {
+  return isUnknown(resource) ? "Unknown" : resource.role;
+}
+
 function resourceCells(resource: ResourceReport, report: StatusReport, paint: Paint): string[] {
   const { nodes } = resource;
-  const role = isUnknown(resource) ? "Unknown" : resource.role;
   return [
     plain(resource.id),
-    paint(roleStyle(resource), isStarting(resource) ? "Starting" : role),
+    paint(roleStyle(resource), isStarting(resource) ? "Starting" : shownRole(resource)),
     nodes.map(plain).join(", ") || "-",
     paint("dim", plain(resource.agent)),
     notes(resource, report).map(plain).join(", "),

@@ -1,5 +1,6 @@
 import { spanText } from "../core/span-text.ts";
 import type { NodeReport, NodeState, StatusReport } from "../model/status-report.ts";
+import { isUnknown } from "../model/status-words.ts";
 import { columns } from "./columns.ts";
 import { failureRows, overrideRows, traceRows } from "./memory-view.ts";
 import { nodeDetail } from "./node-problems.ts";
@@ -45,16 +46,26 @@ export function summaryLine(report: StatusReport, problems: readonly Problem[]):
   const errors = problems.filter((each) => each.severity === "error").length;
   const warnings = problems.filter((each) => each.severity === "warn").length;
   const up = report.nodes.filter((node) => UP.has(node.state)).length;
-  const known = report.resources.filter((each) => !isGone(each));
-  const running = known.filter((each) => each.role !== "Stopped" && !isStarting(each)).length;
-  const meant = known.filter((each) => !isQuiet(each)).length;
-  const onPurpose = known.filter((each) => isQuiet(each) && each.clone === null).length;
-  const rest = onPurpose === 0 ? "" : `, ${onPurpose} stopped on purpose`;
-  const facts = `${up} of ${count(report.nodes.length, "node")} up, ${running} of ${count(meant, "resource")} running${rest}`;
+  const nodes = `${up} of ${count(report.nodes.length, "node")} up`;
+  const facts = [nodes, ...resourceFacts(report)].join(", ");
   if (errors > 0) return `${count(errors, "problem")}; ${facts}`;
   if (warnings > 0) return `working, with ${count(warnings, "warning")}; ${facts}`;
   if (report.transition.state !== "idle") return `changes are under way; ${facts}`;
   return `all is well; ${facts}`;
+}
+
+function resourceFacts({ resources }: StatusReport): string[] {
+  const shown = resources.filter((each) => !isGone(each));
+  const unknown = shown.filter(isUnknown).length;
+  const known = shown.filter((each) => !isUnknown(each));
+  const running = known.filter((each) => each.role !== "Stopped" && !isStarting(each)).length;
+  const meant = known.filter((each) => !isQuiet(each)).length;
+  const onPurpose = known.filter((each) => isQuiet(each) && each.clone === null).length;
+  const facts: string[] = [];
+  if (meant > 0 || unknown === 0) facts.push(`${running} of ${count(meant, "resource")} running`);
+  if (unknown > 0) facts.push(`state of ${count(unknown, "resource")} unknown`);
+  if (onPurpose > 0) facts.push(`${onPurpose} stopped on purpose`);
+  return facts;
 }
 
 const UP: ReadonlySet<NodeState> = new Set(["online", "standby", "maintenance"]);

@@ -1,8 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { fakeDaemon, paceline } from "./fake-daemon.ts";
-import { NOW, report, resource } from "./report-fixture.ts";
+import { NOW, report, resource, STOPPED } from "./report-fixture.ts";
 
 const { daemon, run } = fakeDaemon();
+
+const UNKNOWN = { ...STOPPED, whyStopped: { code: "UNKNOWN", nodes: ["node2"] } } as const;
 
 describe("status", () => {
   test("--json is the report itself", async () => {
@@ -20,6 +22,7 @@ describe("status", () => {
   test.each([
     [report(), 0],
     [report({ resources: [resource("db", { failed: true })] }), 1],
+    [report({ resources: [resource("db", UNKNOWN)] }), 1],
   ])("--check tells monitoring whether something is wrong", async (status, exit) => {
     daemon.status = status;
     expect((await run("status --check")).exit).toBe(exit);

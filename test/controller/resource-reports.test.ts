@@ -1,9 +1,10 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import {
   type ResourceSource,
   resourceReports,
 } from "../../src/controller/reports/resource-reports.ts";
+import { placementsByPrimitive } from "../../src/controller/reports/unfinished-work.ts";
 import type { NodeStatus } from "../../src/model/cluster-status.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 
@@ -163,4 +164,51 @@ test("an operation is shown with the instance on its node, however the plan numb
     transition: { ...given.transition, running },
   });
   expect(rows.map(({ pending }) => pending?.node)).toEqual(["node1", "node2", "node3"]);
+});
+
+describe("while the status of node3 is missing", () => {
+  const WEB = `${NODES}\n${FENCING}\nresources:\n  web: { agent: dummy }\n`;
+  const CLONE = `${WEB}  web-set: { clone: web }\n`;
+  const codes = (text: string, more: Partial<ResourceSource> = {}) =>
+    resourceReports({ ...source(text, ["node1", "node2"]), untold: ["node3"], ...more }).map(
+      ({ whyStopped }) => whyStopped?.code,
+    );
+  const placedWith = (text: string, ...online: string[]) =>
+    placementsByPrimitive(source(text, online).plan);
+
+  test("a resource is unknown unless the last plan had it on other nodes, or nowhere", () => {
+    expect(codes(WEB)).toEqual(["UNKNOWN"]);
+    expect(codes(WEB, { lastPlaced: placedWith(WEB, "node3") })).toEqual(["UNKNOWN"]);
+    expect(codes(WEB, { lastPlaced: placedWith(WEB.replace("web", "db")) })).toEqual(["UNKNOWN"]);
+    expect(codes(WEB, { lastPlaced: placedWith(WEB, "node1") })).toEqual(["STARTS"]);
+    const held = `${WEB}constraints:\n  ticket: [ { ticket: site-a, resource: web } ]`;
+    expect(codes(held, { lastPlaced: placedWith(held, "node1", "node3") })).toEqual(["NO_NODE"]);
+  });
+
+  test("the instance of a clone that may run there is unknown, not spare", () => {
+    expect(codes(CLONE).at(-1)).toBe("UNKNOWN");
+    const lastPlaced = placedWith(CLONE, "node1", "node2");
+    expect(codes(CLONE, { lastPlaced })).toEqual(["STARTS", "STARTS", undefined]);
+  });
+
+  test("a witness runs nothing", () => {
+    const text = WEB.replace("node3: 10.0.0.3", "node3: { addresses: [10.0.0.3], role: witness }");
+    expect(codes(text)).toEqual(["STARTS"]);
+  });
+
+  test.each([
+    ["stop", "NO_QUORUM"],
+    ["freeze", "UNKNOWN"],
+    ["ignore", "UNKNOWN"],
+  ])("without quorum, no-quorum-policy %s gives %s", (policy, code) => {
+    const quorum = { ...source(WEB, []).quorum, quorate: false, policy };
+    const side = { dc: null, acting: "node1", quorum };
+    expect(codes(WEB, side)).toEqual([code]);
+    expect(codes(WEB, { ...side, plan: undefined })).toEqual([code]);
+  });
+
+  test("a resource that is stopped on purpose stays so", () => {
+    const text = WEB.replace("dummy", "dummy, meta: { target-role: Stopped }");
+    expect(codes(text)).toEqual([undefined]);
+  });
 });

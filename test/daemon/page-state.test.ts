@@ -48,3 +48,10 @@ test("a node that is cut off does not know who holds what", () => {
   expect(pageState(SOURCE, AT)).toMatchObject({ seesAll: true });
   expect(pageState({ ...SOURCE, report: alone }, AT)).toMatchObject({ seesAll: false });
 });
+
+test("a resource whose state is not known is not called stopped", () => {
+  const whyStopped = { code: "NO_DC" } as const;
+  const row = sampleResource({ role: "Stopped", nodes: [], whyStopped, stoppedReason: "no DC" });
+  const state = pageState({ ...SOURCE, report: sampleReport({ dc: null, resources: [row] }) }, AT);
+  expect(state).toMatchObject({ resources: [{ id: "vip", role: "Unknown" }] });
+});

@@ -24,6 +24,7 @@ export type ResourceSource = Pick<
   | "quorum"
   | "collected"
   | "untold"
+  | "lastPlaced"
   | "activeHere"
   | "nextTry"
   | "transition"
@@ -121,7 +122,7 @@ function row(
   const idle = role === "Stopped" && pending === null && targetRole !== "Stopped";
   const isDown = pending === null && (role === "Stopped" || placement?.blocked === true);
   const nextTry = isDown ? source.nextTry?.(base) : undefined;
-  const whyStopped = idle && !among.spare ? stoppedReason(source, placement) : undefined;
+  const whyStopped = idle ? stoppedReason(source, base, placement, among) : undefined;
   const failover = source.failovers?.get(base);
   const lastDrill = source.drills?.get(base);
   const report: ResourceReport = {
@@ -251,16 +252,36 @@ function commandAgainst(why: BlockedReason | undefined, resource: string): strin
     : `paceline resource cleanup ${resource}`;
 }
 
-/** Why something that has no place is stopped. */
+/** Why an instance is not seen to run; undefined: it is not missed. */
 function stoppedReason(
   source: ResourceSource,
+  primitive: string,
   placement: Placement | undefined,
+  { spare }: Siblings,
 ): StoppedReason | undefined {
-  if (source.dc === null && source.acting === null) return { code: "NO_DC" };
-  const { untold = [] } = source;
-  if (untold.length > 0) return { code: "UNKNOWN", nodes: untold };
+  const { dc, acting, quorum, untold = [] } = source;
+  if (dc === null && acting === null) return { code: "NO_DC" };
+  const isHalted = !quorum.quorate && !KEEPS_RUNNING.includes(quorum.policy);
+  const nodes =
+    placement === undefined ? untold : untold.filter((node) => mayRunOn(source, primitive, node));
+  if (nodes.length > 0 && !isHalted) return { code: "UNKNOWN", nodes };
+  if (spare) return undefined;
+  if (!quorum.quorate && quorum.policy !== "ignore") return { code: "NO_QUORUM" };
   if (placement === undefined) return undefined;
-  if (!source.quorum.quorate && source.quorum.policy !== "ignore") return { code: "NO_QUORUM" };
   if (placement.next.nodes.length > 0) return { code: "STARTS", nodes: placement.next.nodes };
   return nowhereReason(placement, source.stateOf);
+}
+
+/** Values of no-quorum-policy that leave resources active on a side without quorum. */
+const KEEPS_RUNNING = ["ignore", "freeze", "demote"];
+
+/**
+ * Whether a primitive may run on a node whose status is missing. Scores cannot tell: rules and fail
+ * counts depend on that status. The last plan can, since nothing is planned until it has arrived.
+ */
+function mayRunOn({ definition, lastPlaced }: ResourceSource, primitive: string, node: string) {
+  if (definition.nodes.some(({ name, role }) => name === node && role === "witness")) return false;
+  const placements = lastPlaced?.get(primitive);
+  if (placements === undefined) return true;
+  return placements.some(({ current, next }) => [...current.nodes, ...next.nodes].includes(node));
 }

@@ -7,7 +7,7 @@ import { checkFaultName } from "../../model/check-fault.ts";
 import { type Cib, isServerOverride, type Override } from "../../model/cib.ts";
 import type { Definition } from "../../model/definition.ts";
 import type { LastDrill } from "../../model/drill-result.ts";
-import type { Plan } from "../../model/plan.ts";
+import type { Placement, Plan } from "../../model/plan.ts";
 import type { PolicyDefinition } from "../../model/policy-definition.ts";
 import { serverIds } from "../../model/service-definition.ts";
 import type { Contact, Distrust, NodeReason } from "../../model/status-codes.ts";
@@ -60,6 +60,8 @@ export interface ReportSource {
   readonly plan: Plan | undefined;
   /** Nodes that may run something of which this node has not been told. */
   readonly untold?: readonly string[];
+  /** The instances of each primitive in the last plan that this DC made from all statuses. */
+  readonly lastPlaced?: ReadonlyMap<string, readonly Placement[]>;
   /** What this node knows to be active here: all that it can report without a coordinator. */
   readonly activeHere: readonly string[];
   /** When a primitive that failed is tried again; undefined: it is not. */

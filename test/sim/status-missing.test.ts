@@ -1,0 +1,52 @@
+import { expect, test } from "vitest";
+import type { StatusReport } from "../../src/model/status-report.ts";
+import { clusterMetrics } from "../../src/monitoring/cluster-metrics.ts";
+import { findProblems } from "../../src/views/problems.ts";
+import type { SimulatedCluster } from "./simulated-cluster.ts";
+import type { SimulatedHost } from "./simulated-host.ts";
+import { asked, clusterAtHome, dcOf, HOME, statusOf } from "./small-cluster.ts";
+
+/** What the DC says when that node has restarted its daemon, is a member again and is slow to report. */
+function statusWithout(cluster: SimulatedCluster, host: SimulatedHost): StatusReport {
+  host.upgradeDaemon(200);
+  // The DC answers at once unless it waits for a status.
+  expect(cluster.runUntil(() => statusOf(cluster) === undefined, 5_000, 0.25)).toBe(true);
+  host.blockMain(1_800);
+  const reply = asked(cluster, { method: "status" });
+  const report = (reply?.ok && reply.result) as StatusReport;
+  expect(report.transition.waitsFor).toMatchObject({ nodes: [host.name] });
+  return report;
+}
+
+function errorsOf(report: StatusReport): string[] {
+  return findProblems(report).flatMap(({ severity, text }) => (severity === "error" ? [text] : []));
+}
+
+function downOf(report: StatusReport): number[] {
+  const metrics = clusterMetrics({ self: report.node, version: "1", ageMs: 0, peers: [], report });
+  const down = metrics.find(({ name }) => name === "paceline_resource_down");
+  return down?.samples.map(({ value }) => value) ?? [];
+}
+
+test("a resource that failed everywhere stays down while the status of a node is missing", () => {
+  const cluster = clusterAtHome();
+  for (const { world } of cluster.hosts) {
+    world.faults = (_host, _resource, action) =>
+      action === "start" ? { kind: "fail", rc: 1 } : undefined;
+  }
+  cluster.host(HOME).world.kill("r1");
+  const isGivenUp = () => statusOf(cluster)?.resources[0]?.whyStopped?.code === "NO_NODE";
+  expect(cluster.runUntil(isGivenUp, 30_000, 500)).toBe(true);
+  const report = statusWithout(cluster, cluster.hosts.find((host) => host !== dcOf(cluster))!);
+  expect(errorsOf(report)).toEqual([expect.stringMatching(/^r1 does not run: .*start on node/)]);
+  expect(downOf(report)).toEqual([1]);
+});
+
+test("a resource that ran on that node is unknown: that is an error, and it is neither up nor down", () => {
+  const cluster = clusterAtHome();
+  const report = statusWithout(cluster, cluster.host(HOME));
+  expect(errorsOf(report)).toEqual([
+    `nothing is known of r1: the status of ${HOME} has not arrived`,
+  ]);
+  expect(downOf(report)).toEqual([]);
+});
