@@ -1,5 +1,6 @@
 import { Command, Option } from "commander";
 import type { LogFormat, LogLevel } from "../io/log.ts";
+import { keepBytecode } from "../io/v8-flags.ts";
 import { runDaemon } from "./daemon.ts";
 import { DAEMON_EXIT } from "./exit-codes.ts";
 import { VERSION } from "./version.ts";
@@ -13,6 +14,7 @@ export async function runCommandLine(): Promise<void> {
   const log = { level: options.logLevel, format: options.logFormat };
   if (options.arbiter === true) {
     const { runArbiter } = await import("./arbiter.ts");
+    keepBytecode();
     await runArbiter({
       listen: options.listen,
       keyFiles: options.keyFile ?? ["/etc/paceline/arbiter.key"],

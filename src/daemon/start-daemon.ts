@@ -1,4 +1,6 @@
 import { announceStart } from "../io/interim.ts";
+import { bundleFile, runPrecompiled } from "../io/precompiled.ts";
+import { forgetHeapSize } from "../io/v8-flags.ts";
 import { bePrompt } from "./promptness.ts";
 
 /** Calls that run no node. */
@@ -13,8 +15,9 @@ const args = process.argv.slice(2);
 if (!args.some((arg) => NO_NODE.includes(arg))) announceStart(runDirOf(args));
 // Reading the program takes longer than all that follows, and beside busy neighbours far longer.
 bePrompt();
-const { runCommandLine } = await import("./command-line.ts");
-await runCommandLine();
+forgetHeapSize();
+const program = runPrecompiled(bundleFile("daemon")) as typeof import("./command-line.ts");
+await program.runCommandLine();
 
 function runDirOf(all: readonly string[]): string {
   const at = all.findLastIndex((arg) => arg === "--run-dir" || arg.startsWith("--run-dir="));

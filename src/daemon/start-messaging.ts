@@ -3,6 +3,7 @@ import type { NodeMachine } from "../controller/node.ts";
 import { endInterim, Interim } from "../io/interim.ts";
 import { logNote } from "../io/log.ts";
 import { MessagingWorker } from "../io/messaging-worker.ts";
+import { keepBytecode } from "../io/v8-flags.ts";
 import type { Driver } from "./driver.ts";
 import { DAEMON_EXIT } from "./exit-codes.ts";
 import type { LocalTroubles } from "./local-troubles.ts";
@@ -38,7 +39,10 @@ export function startMessaging(
       }
       driver.pushSoon(news.map((event) => ({ kind: "peer", event })));
     },
-    onStart: () => endInterim(options.runDir),
+    onStart: () => {
+      endInterim(options.runDir);
+      keepBytecode();
+    },
     onInterim: (frames) => interim.sealed(frames),
     onFailure: (error) => {
       log.error(

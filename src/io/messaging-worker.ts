@@ -1,4 +1,3 @@
-import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
 import type { Note } from "../core/note.ts";
 import type { Millis } from "../core/units.ts";
@@ -11,6 +10,7 @@ import { MessagePacker } from "./message-packer.ts";
 import type { FromThread, ThreadStart, ToThread } from "./messaging-worker-port.ts";
 import { COLLECT_ALONE } from "./thread-priority.ts";
 import { ThreadWriter, threadMemory } from "./thread-stream.ts";
+import { compileAlone } from "./v8-flags.ts";
 
 /** A thread that does not end by itself is ended after this. */
 const CLOSE_TIMEOUT_MS = 1000;
@@ -20,14 +20,6 @@ const CLOSE_TIMEOUT_MS = 1000;
  * generation is kept small because the thread lives long and makes little that lasts.
  */
 const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 96, maxYoungGenerationSizeMb: 4 };
-
-/**
- * V8 reads this flag when it makes a thread: the messaging thread compiles its hot functions itself. Helper threads
- * would do that at ordinary priority, and garbage collection has to wait until they pause. On a busy machine that
- * silenced the messaging thread for up to 775 ms at a time; without helpers it was 10 ms.
- */
-const COMPILE_ALONE = "--no-concurrent-recompilation";
-const COMPILE_BESIDE = "--concurrent-recompilation";
 
 export interface MessagingWorkerOptions {
   readonly config: MessagingConfig;
@@ -66,17 +58,16 @@ export class MessagingWorker {
     const workerData: ThreadStart = { config, incarnation, keys, memory, collectsAlone };
     // Once for all commands of a step, and after its agents were started: the thread takes the processor at once.
     this.#commands = new ThreadWriter(memory, () => queueMicrotask(() => this.#wake()));
-    const extension = import.meta.url.endsWith(".ts") ? "ts" : "js";
-    // By way of the parent folder: in the daemon this code is part of dist/bundle.
-    const file = new URL(`../io/messaging-worker-thread.${extension}`, import.meta.url);
-    setFlagsFromString(COMPILE_ALONE);
+    const file = new URL("../bundle/messaging-thread-start.cjs", import.meta.url);
+    compileAlone(true);
     this.#worker = new Worker(options.threadFile ?? file, {
       workerData,
       name: "messaging",
       execArgv: [],
       resourceLimits: RESOURCE_LIMITS,
     });
-    this.#worker.once("online", () => setFlagsFromString(COMPILE_BESIDE));
+    // Not before the thread has read its bytecode, which was made with that flag.
+    this.#worker.once("message", () => compileAlone(false));
     this.#worker.on("message", (message: FromThread) => {
       if (message.kind === "interim") options.onInterim?.(message.frames);
       else if (message.kind === "started") options.onStart?.();

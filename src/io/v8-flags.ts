@@ -1,0 +1,25 @@
+import { setFlagsFromString } from "node:v8";
+
+/*
+ * V8 takes bytecode only while its flags are as they were when it was made (FlagList::Hash in src/flags/flags.cc).
+ * That goes for the bytecode of Node's own modules too, so the daemon loads with as few of them as it can.
+ */
+
+/** The heap has been laid out by the flag in the first line of `pacelined`; only a further thread would read it. */
+export function forgetHeapSize(): void {
+  setFlagsFromString("--max-semi-space-size=0");
+}
+
+/**
+ * V8 reads this flag when it makes a thread: the messaging thread compiles its hot functions itself. Helper threads
+ * would do that at ordinary priority, and garbage collection has to wait until they pause. On a busy machine that
+ * silenced the messaging thread for up to 775 ms at a time; without helpers it was 10 ms.
+ */
+export function compileAlone(isAlone: boolean): void {
+  setFlagsFromString(isAlone ? "--no-concurrent-recompilation" : "--concurrent-recompilation");
+}
+
+/** For when all is loaded. V8 would drop what was not used for a while, and compile it anew in the takeover. */
+export function keepBytecode(): void {
+  setFlagsFromString("--no-flush-bytecode");
+}
