@@ -368,6 +368,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
       const exitReason = `did not end within ${timeoutMs} ms, and could not be killed`;
       const outcome = { rc: OCF.genericError, status: EXECUTION.timeout, exitReason };
       this.#finish(instance, run, outcome, false);
+      this.#outputs.say(outcomeNote(run.request, outcome, { stderr: "", durationMs: timeoutMs }));
     }
   }
 

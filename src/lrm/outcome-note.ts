@@ -12,7 +12,7 @@ const STDERR_MAX = 1_000;
 export function outcomeNote(
   request: OperationRequest,
   recorded: RecordedOutcome,
-  outcome: AgentOutcome,
+  outcome: Pick<AgentOutcome, "stderr" | "durationMs">,
 ): Note | undefined {
   const { resource, operation, intervalMs } = request;
   const failed = hasFailed(request, recorded);
@@ -56,7 +56,7 @@ function describeRecorded({ rc, status, exitReason }: RecordedOutcome): string {
 }
 
 /** What the agent wrote beside its reason, secrets masked. */
-function furtherWords(request: OperationRequest, outcome: AgentOutcome): string {
+function furtherWords(request: OperationRequest, outcome: Pick<AgentOutcome, "stderr">): string {
   const lines = outcome.stderr.split("\n").filter((line) => !line.startsWith(EXIT_REASON));
   return maskSecrets(lines.join("\n").trim(), request.params).slice(-STDERR_MAX);
 }

@@ -59,6 +59,11 @@ function isExpectedNode(resource: Resource, node: Node): boolean {
   );
 }
 
+/** Whatever else is planned, as after a failure there. */
+function mustStopOn(resource: Resource, node: Node): boolean {
+  return actionsExactly(resource.actions, "stop_0", node).some((action) => !action.is(ACT.optional));
+}
+
 function stop(
   ws: WorkingSet,
   resource: Resource,
@@ -229,7 +234,9 @@ function checkMultiplyActive(
   if (config.multipleActive === "stop_start") needs.stop = true;
   else if (config.multipleActive === "stop_unexpected") {
     needs.stop = true;
-    resource.actions.stopUnexpected = true;
+    // Pacemaker 2.1.5 stops a failed copy on the expected node too, and then only pretends to start it.
+    const { node } = resource.assignment;
+    resource.actions.stopUnexpected = node === undefined || !mustStopOn(resource, node);
   }
 }
 
