@@ -3,7 +3,7 @@ import type { Note } from "../core/note.ts";
 import { earliest, Timers } from "../core/timers.ts";
 import type { Instant, Millis } from "../core/units.ts";
 import type { QuorumSettings } from "../model/definition.ts";
-import { OVERLOAD_STRETCH, type PeerEvent } from "../model/peer.ts";
+import { leavesOut, OVERLOAD_STRETCH, type PeerEvent } from "../model/peer.ts";
 import { heardElsewhere } from "./heard-elsewhere.ts";
 import { chooseWord, dcOfMost } from "./hub-choice.ts";
 import { type HeardPeer, LinkMatrix } from "./link-matrix.ts";
@@ -152,17 +152,19 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
 
   step(now: Instant, input: MembershipInput): readonly MembershipOutput[] {
     this.#outputs = [];
-    const isMinor = this.#timers.takeExpired(now).length === 0 && this.#isMinor(input);
+    const isCalm = this.#timers.takeExpired(now).length === 0 && this.#isUndisputed;
+    const isMinor = isCalm && this.#isMinor(input);
+    const isOfOutsider = this.#isOfOutsider(input);
     this.#take(now, input);
     this.#knownAt = Math.max(this.#knownAt, knownAt(now, input));
     this.#matrix.update(this.#knownAt, this.#heard);
-    if (!isMinor || this.#matrix.needsJudge || !this.#areStillHeard()) this.#form(now);
+    const canWait = isMinor || (isCalm && isOfOutsider && this.#timers.isSet("form"));
+    if (!canWait || this.#matrix.needsJudge || !this.#areStillHeard()) this.#form(now);
     return this.#outputs;
   }
 
   /** It brings nobody in and puts nobody out. So is most of what many peers report of a single loss. */
   #isMinor(input: MembershipInput): boolean {
-    if (!this.#isUndisputed) return false;
     if (input.kind !== "peer" || input.event.kind !== "peer-advert") return input.kind === "tick";
     const { node, incarnation, advert, hears } = input.event;
     const known = this.#heard.get(node);
@@ -176,6 +178,13 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
         (name) => known.hears.has(name) || members.includes(name) || elsewhere.includes(name),
       )
     );
+  }
+
+  /** Of a node that does not count in any way before it joins. So is most of what comes while many meet. */
+  #isOfOutsider(input: MembershipInput): boolean {
+    if (input.kind !== "peer" || !("advert" in input.event)) return false;
+    const { node, advert } = input.event;
+    return !this.#view?.members.includes(node) && !this.#dismissed.has(node) && !leavesOut(advert);
   }
 
   /** Of the nodes that the view has as `elsewhere`. */

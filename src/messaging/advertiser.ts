@@ -75,6 +75,7 @@ export class Advertiser {
     this.#body = body;
     this.#context.priority = body.priority;
     this.#context.hasQuorum = body.quorate;
+    this.#context.isForming = body.quorate && (body.dc === "" || body.definitionVersion === 0);
     this.#context.isDc = leads(this.#context.self, body);
     this.#context.hearingChanged ||= this.#context.isDc;
     if (isNews) this.#context.contentChanged = true;

@@ -29,6 +29,7 @@ export class MainLoopWatch {
   /** The main loop has just spoken. */
   alive(): void {
     const { now, config, isStuck, peers } = this.#context;
+    this.#context.mainAliveAt = now;
     this.#timers.set("stuck", now + config.stuckAfterMs);
     if (!isStuck) return;
     this.#say(false);
@@ -45,7 +46,13 @@ export class MainLoopWatch {
   }
 
   #stuck(): void {
-    const { now, config } = this.#context;
+    const { now, config, intervalMs, mainAliveAt } = this.#context;
+    // At a slow pace it probably waits for a processor. As a stuck node, and so a sentry, it would make others wait.
+    const patienceMs = (config.stuckAfterMs * intervalMs) / config.advertIntervalMs;
+    if (intervalMs > config.advertIntervalMs && now < mainAliveAt + patienceMs) {
+      this.#timers.set("stuck", Math.min(now + config.stuckAfterMs, mainAliveAt + patienceMs));
+      return;
+    }
     this.#say(true);
     const message = "the main loop of this node does not respond; its peers are informed";
     this.#context.emit(note("error", "main-stuck", message));

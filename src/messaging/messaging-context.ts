@@ -77,6 +77,8 @@ export class MessagingContext {
   /** The place of this node in the definition. */
   rank = 0;
   priority = DEFAULT_PRIORITY;
+  /** When our own main loop last spoke. */
+  mainAliveAt: Instant;
   /** True while our own main loop has not spoken for long. */
   isStuck = false;
   /** Set after a change of something that our advertisement contains. */
@@ -85,6 +87,8 @@ export class MessagingContext {
   lostPeer: RemotePeer | undefined;
   isDc = false;
   hasQuorum = false;
+  /** There is quorum, but no DC or no definition in force yet. */
+  isForming = false;
   /** A peer was heard that knows nothing of sentries. */
   hasMetDutiless = false;
   /** This node leaves it to sentries to watch the others. */
@@ -105,6 +109,7 @@ export class MessagingContext {
     this.incarnation = incarnation;
     this.sealer = sealer;
     this.now = now;
+    this.mainAliveAt = now;
   }
 
   emit(output: MessagingOutput | undefined): void {

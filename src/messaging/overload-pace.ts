@@ -17,6 +17,9 @@ const COLD_STARTS = 4;
 /** The span is so long for each node. It takes a span without such signs to go back. */
 const SPAN_PER_NODE_MS: Millis = 150;
 
+/** So many after the main loop was last seen busy: the first probes and starts follow then. */
+const BUSY_SPANS = 2;
+
 /**
  * Slows a large cluster down whose nodes share too few cores, as when all start together. Else late advertisements
  * cause pings and further sentries, and the messaging threads leave no time to the main loops.
@@ -65,15 +68,23 @@ export class OverloadPace {
     return SPAN_PER_NODE_MS * this.#context.config.nodes.length;
   }
 
+  /** It has the most to do when all have met. */
+  #isMainLoopBusy(): boolean {
+    const { now, config, isForming, mainAliveAt } = this.#context;
+    return isForming || now > mainAliveAt + config.stuckAfterMs / 2;
+  }
+
   #slow(level: "warn" | "info", cause: string): void {
     const message = `${cause}: for some seconds a loss is noticed ${OVERLOAD_STRETCH} times as late`;
     if (!this.#isSlow) this.#context.emit(note(level, "pace-slowed", message));
-    this.#until = this.#context.now + this.#spanMs;
+    this.#until = Math.max(this.#until ?? 0, this.#context.now + this.#spanMs);
   }
 
   /** Called at the end of each step. */
   settle(): void {
     const { now, config, self, isQuiet, hearingChanged } = this.#context;
+    if (this.#until !== undefined && this.#isMainLoopBusy())
+      this.#until = now + BUSY_SPANS * this.#spanMs;
     if (now >= (this.#until ?? now)) this.#until = undefined;
     const slowMs = OVERLOAD_STRETCH * config.advertIntervalMs;
     if (hearingChanged) {

@@ -4,6 +4,7 @@ import { body, MessagingNet, type NetOptions } from "./messaging-net.ts";
 
 const NODES = [..."abcdefghijkl"];
 const INTERVAL_MS = 100;
+const STUCK_AFTER_MS = 3_000;
 
 /** As in a small cluster: from the last advertisement of a regular peer, and some hops. */
 const DETECTION_MS = 165;
@@ -216,6 +217,37 @@ describe("the pace", () => {
     const before = running.run(5_000).told("pace").length;
     for (const name of nodes.slice(0, 3)) running.start(name);
     expect(running.run(1_000).told("pace")).toHaveLength(before);
+  });
+
+  test.each([
+    ["a DC", { dc: "" }],
+    ["a definition", { dc: "n100", definitionVersion: 0 }],
+  ])("stays slow while nodes that have met lack %s", (_, lacking) => {
+    const nodes = Array.from({ length: 18 }, (_, i) => `n${100 + i}`);
+    const net = new MessagingNet({ nodes, hasSentries: true });
+    const say = (said: object) => {
+      for (const name of nodes)
+        net.post(name, { kind: "advertise", body: body({ quorate: true, ...said }) });
+    };
+    for (const name of nodes) net.start(name);
+    net.run(1_000);
+    say(lacking);
+    expect(paces(net.run(10_000), "n117")).toEqual([true]);
+    say({ dc: "n100" });
+    expect(paces(net.run(7_000), "n117")).toEqual([true, false]);
+    expect(losses(net)).toEqual([]);
+  });
+
+  test("stays slow for a main loop that waits, which counts as hanging four times as late", () => {
+    const nodes = Array.from({ length: 18 }, (_, i) => `n${100 + i}`);
+    const net = new MessagingNet({ nodes, hasSentries: true });
+    for (const name of nodes) net.start(name);
+    net.run(500).blockMain("n100", true);
+    const stuck = () => net.told("peer-down").filter(({ reason }) => reason === "stuck");
+    net.run(4 * STUCK_AFTER_MS);
+    expect([paces(net, "n117"), stuck()]).toEqual([[true], []]);
+    net.run(1.2 * STUCK_AFTER_MS);
+    expect(stuck()).toHaveLength(17);
   });
 
   test("follows a sentry that is late again and again, not one that pauses once", () => {
