@@ -34,7 +34,7 @@ export interface MessagingWorkerOptions {
   readonly onInterim?: (frames: InterimFrames) => void;
   /** The thread died: without it this node is dead to its peers, and the daemon should end too. */
   readonly onFailure: (error: Error) => void;
-  /** The compiled thread; found beside this module unless a test says otherwise. */
+  /** The compiled thread; found in `dist/bundle` unless a test says otherwise. */
   readonly threadFile?: URL;
 }
 

@@ -30,8 +30,7 @@ export function runPrecompiled(file: string): unknown {
   return module.exports;
 }
 
-/** `cachedDataRejected` of the result is false if it was made from the bytecode. */
-export function scriptOf(file: string): Script {
+function scriptOf(file: string): Script {
   const text = readFileSync(file);
   const cachedData = bytecodeOf(file, text);
   return new Script(wrapped(text), { filename: file, ...(cachedData && { cachedData }) });
@@ -70,5 +69,7 @@ function digestOf(text: Buffer, bytecode: Buffer): Buffer {
 function wrapped(text: Buffer): string {
   const head = Buffer.from("(function (exports, require, module, __filename, __dirname) {");
   // Node.js hands so large a text in Latin-1 to V8 without a look at it.
-  return Buffer.concat([head, text, Buffer.from("\n})")]).toString(isAscii(text) ? "latin1" : "utf8");
+  return Buffer.concat([head, text, Buffer.from("\n})")]).toString(
+    isAscii(text) ? "latin1" : "utf8",
+  );
 }

@@ -9,7 +9,7 @@ import type { MessagingConfig, PeerEvent } from "../../src/model/peer.ts";
 import { nodeFlagsOf } from "../support/node-flags.ts";
 
 /** Threads run compiled code; `npm test` builds it first. */
-const THREAD = new URL("../../dist/io/messaging-worker-thread.js", import.meta.url);
+const THREAD = new URL("../../dist/bundle/messaging-thread-start.cjs", import.meta.url);
 
 const BODY = {
   priority: 100,

@@ -221,6 +221,12 @@ describe("deadlines", () => {
     bench.execute("stop");
     expect(bench.pass(14_999)).toEqual([]);
     expect(bench.pass(1)).toEqual(["kill", "result web.start/0 rc=1 status=2"]);
+    expect(bench.outputs).toContainEqual(
+      expect.objectContaining({
+        level: "warn",
+        message: expect.stringMatching(/^start of web failed.* did not end within/),
+      }),
+    );
     expect(bench.pass(4999)).toEqual([]);
     expect(bench.pass(1)).toEqual(["run web.stop"]);
   });

@@ -5,6 +5,7 @@ import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { programFiles } from "../../src/cli/commands/install-steps.ts";
 import { ROOT } from "../support/lab-commands.ts";
+import { withOwnBytecode } from "./bytecode.ts";
 import { buildDeb, DEBIAN_DEFAULTS } from "./debian-package.ts";
 import { type Release, releaseOf } from "./release.ts";
 import { buildRpm, RPM_DEFAULTS } from "./rpm-package.ts";
@@ -72,7 +73,7 @@ function build(
     if (format === "tar") return buildTarball(release, architecture, runtime, work, directory);
     const [make, defaults] =
       format === "deb" ? [buildDeb, DEBIAN_DEFAULTS] : [buildRpm, RPM_DEFAULTS];
-    const files = packagedFiles(ROOT, runtime, defaults);
+    const files = withOwnBytecode(packagedFiles(ROOT, runtime, defaults), architecture);
     return make(release, architecture, files, work, directory);
   } finally {
     rmSync(work, { recursive: true, force: true });
@@ -92,12 +93,13 @@ function buildTarball(
 here=$(dirname "$(readlink -f "$0")")
 exec "$here/bin/node" --max-semi-space-size=2 "$here/dist/cli/main.js" "$@"
 `;
-  writeTree(join(work, name), [
+  const files = [
     ...programFiles(ROOT, ""),
     { path: "/bin/node", mode: 0o755, content: runtime.binary },
     { path: "/bin/LICENSE", mode: 0o644, content: runtime.license },
     { path: "/paceline", mode: 0o755, content: Buffer.from(launcher) },
-  ]);
+  ];
+  writeTree(join(work, name), withOwnBytecode(files, architecture));
   const file = `${name}.tar.${release.isQuick ? "gz" : "xz"}`;
   const args = ["--owner=0", "--group=0", "-caf", join(directory, file), "-C", work, name];
   execFileSync("tar", args, { stdio: "inherit" });

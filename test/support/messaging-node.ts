@@ -1,6 +1,9 @@
+import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { pathToFileURL } from "node:url";
 import { MessagingWorker } from "../../src/io/messaging-worker.ts";
 import type { MessagingCommand, MessagingConfig } from "../../src/model/peer.ts";
+import { ROOT } from "./lab-commands.ts";
 
 /** A request on standard input, one JSON line each. */
 export type NodeRequest =
@@ -20,6 +23,7 @@ function main(): void {
   const worker = new MessagingWorker({
     config,
     incarnation: Date.now(),
+    threadFile: pathToFileURL(join(ROOT, "dist/bundle/messaging-thread-start.cjs")),
     keys: [{ id: 1, secret: new Uint8Array(32).fill(1) }],
     onEvents: (events) => {
       for (const event of events) {

@@ -19,7 +19,7 @@ export function buildSpeaking(spoken: Spoken, directory: string): string {
     symlinkSync(join(ROOT, name), join(directory, name));
   }
   // The bundle of the messaging thread holds wire/frame-header.ts.
-  const file = join(directory, "dist/io/messaging-worker-thread.js");
+  const file = join(directory, "dist/bundle/messaging.cjs");
   const text = readFileSync(file, "utf8")
     .replace(/MIN_VERSION=\d+/, `MIN_VERSION = ${spoken.min}`)
     .replace(/MAX_VERSION=\d+/, `MAX_VERSION = ${spoken.max}`);

@@ -1,0 +1,80 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { programFiles } from "../../src/cli/commands/install-steps.ts";
+import { withOwnBytecode } from "../package/bytecode.ts";
+import { type PackagedFile, writeTree } from "../package/staged-tree.ts";
+import { ROOT } from "../support/lab-commands.ts";
+import { nodeFlagsOf } from "../support/node-flags.ts";
+
+/** Loaded before the daemon: says of each script that is made whether V8 took bytecode for it. */
+const WITNESS = `
+const vm = require("node:vm");
+vm.Script = class extends vm.Script {
+  constructor(text, options) {
+    super(text, options);
+    const how = this.cachedDataRejected === false ? "bytecode" : "text";
+    require("node:fs").writeSync(2, require("node:path").basename(options.filename) + " from " + how + "\\n");
+  }
+};
+require("node:module").syncBuiltinESMExports();
+`;
+
+const home = mkdtempSync(join(tmpdir(), "paceline-bytecode-test-"));
+const main = join(home, "dist/daemon/main.js");
+const program = join(home, "dist/bundle/daemon.cjs");
+let files: PackagedFile[] = [];
+
+beforeAll(() => {
+  const node = Buffer.from(`#!/bin/sh\nexec '${process.execPath}' "$@"\n`);
+  files = [...programFiles(ROOT, ""), { path: "/bin/node", mode: 0o755, content: node }];
+  writeTree(home, withOwnBytecode(files, process.arch as "x64"));
+  writeFileSync(join(home, "witness.cjs"), WITNESS);
+}, 60_000);
+afterAll(() => rmSync(home, { recursive: true, force: true }));
+
+function version(...flags: string[]): string {
+  const args = [...nodeFlagsOf(main), ...flags, "-r", join(home, "witness.cjs"), main, "--version"];
+  const options = { encoding: "utf8" } as const;
+  return execFileSync("sh", ["-c", '"$@" 2>&1', "sh", process.execPath, ...args], options);
+}
+
+function change(file: string, how: (bytes: Buffer) => Buffer | undefined): void {
+  const before = readFileSync(file);
+  onTestFinished(() => writeFileSync(file, before));
+  const after = how(Buffer.from(before));
+  if (after === undefined) rmSync(file);
+  else writeFileSync(file, after);
+}
+
+test("the daemon of a package starts from bytecode", () => {
+  expect(version()).toMatch(/^daemon.cjs from bytecode\n\d+\.\d+\.\d+\n$/);
+});
+
+test.each([
+  ["missing", () => undefined],
+  ["empty", () => Buffer.alloc(0)],
+  ["cut off", (bytes: Buffer) => bytes.subarray(0, 100_000)],
+  ["damaged", (bytes: Buffer) => bytes.fill(0, 100_000, 104_096)],
+])("it starts from the text where the bytecode is %s", (_, how) => {
+  change(`${program}.code`, how);
+  expect(version()).toMatch(/^daemon.cjs from text\n\d+\.\d+\.\d+\n$/);
+});
+
+test("a text that was changed counts, though its length is the same", () => {
+  change(program, (bytes) => Buffer.from(`${bytes}`.replace(/VERSION="\d/, 'VERSION="x')));
+  expect(version()).toMatch(/^daemon.cjs from text\nx\./);
+});
+
+test("with source maps Node.js loads it itself", () => {
+  expect(version("--enable-source-maps")).toMatch(/^\d+\.\d+\.\d+\n$/);
+});
+
+test("a package for another architecture has none", () => {
+  const paths = (of: PackagedFile[]) =>
+    of.map(({ path }) => path).filter((path) => path.endsWith(".code"));
+  expect(paths(files)).toHaveLength(2);
+  expect(paths(withOwnBytecode(files, process.arch === "x64" ? "arm64" : "x64"))).toEqual([]);
+});
