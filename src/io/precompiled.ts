@@ -13,7 +13,7 @@ import { Script } from "node:vm";
  * Node.js costs only time: then the text is compiled.
  */
 
-/** Of SHA-1, with which a file of bytecode begins. */
+/** Of SHA-1, with which a file of bytecode ends: V8 copies bytecode that is not aligned. */
 const DIGEST_BYTES = 20;
 
 export function bundleFile(name: "daemon" | "messaging"): string {
@@ -43,14 +43,14 @@ export function precompile(file: string): void {
   const script = new Script(wrapped(text), { filename: file });
   setFlagsFromString("--lazy");
   const bytecode = script.createCachedData();
-  writeFileSync(`${file}.code`, Buffer.concat([digestOf(text, bytecode), bytecode]));
+  writeFileSync(`${file}.code`, Buffer.concat([bytecode, digestOf(text, bytecode)]));
 }
 
 function bytecodeOf(file: string, text: Buffer): Buffer | undefined {
   try {
     const kept = readFileSync(`${file}.code`);
-    const bytecode = kept.subarray(DIGEST_BYTES);
-    return digestOf(text, bytecode).equals(kept.subarray(0, DIGEST_BYTES)) ? bytecode : undefined;
+    const bytecode = kept.subarray(0, -DIGEST_BYTES);
+    return digestOf(text, bytecode).equals(kept.subarray(-DIGEST_BYTES)) ? bytecode : undefined;
   } catch {
     return undefined;
   }
