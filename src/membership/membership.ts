@@ -3,7 +3,7 @@ import type { Note } from "../core/note.ts";
 import { earliest, Timers } from "../core/timers.ts";
 import type { Instant, Millis } from "../core/units.ts";
 import type { QuorumSettings } from "../model/definition.ts";
-import { leavesOut, OVERLOAD_STRETCH, type PeerEvent } from "../model/peer.ts";
+import { leavesOut, type PeerEvent } from "../model/peer.ts";
 import { heardElsewhere } from "./heard-elsewhere.ts";
 import { chooseWord, dcOfMost } from "./hub-choice.ts";
 import { type HeardPeer, LinkMatrix } from "./link-matrix.ts";
@@ -218,7 +218,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   }
 
   #onPeer(now: Instant, event: PeerEvent): void {
-    if (event.kind === "pace") this.#matrix.stretch = event.isSlow ? OVERLOAD_STRETCH : 1;
+    if (event.kind === "pace") this.#matrix.stretch = event.stretch;
     else if (event.kind === "peer-down") {
       const known = this.#heard.get(event.node);
       if (known === undefined || known.incarnation !== event.incarnation) return;

@@ -1,6 +1,6 @@
 import { note } from "../core/note.ts";
 import type { Instant, Millis } from "../core/units.ts";
-import { OVERLOAD_STRETCH } from "../model/peer.ts";
+import { overloadStretch } from "../model/peer.ts";
 import type { Advert } from "../wire/message.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import { sentriesOf } from "./sentries.ts";
@@ -64,6 +64,11 @@ export class OverloadPace {
       this.#slow("info", "many nodes are starting");
   }
 
+  get #stretch(): number {
+    const { nodes, advertIntervalMs } = this.#context.config;
+    return overloadStretch(nodes.length, advertIntervalMs);
+  }
+
   get #spanMs(): Millis {
     return SPAN_PER_NODE_MS * this.#context.config.nodes.length;
   }
@@ -75,7 +80,7 @@ export class OverloadPace {
   }
 
   #slow(level: "warn" | "info", cause: string): void {
-    const message = `${cause}: for some seconds a loss is noticed ${OVERLOAD_STRETCH} times as late`;
+    const message = `${cause}: for some seconds a loss is noticed ${this.#stretch} times as late`;
     if (!this.#isSlow) this.#context.emit(note(level, "pace-slowed", message));
     this.#until = Math.max(this.#until ?? 0, this.#context.now + this.#spanMs);
   }
@@ -86,7 +91,7 @@ export class OverloadPace {
     if (this.#until !== undefined && this.#isMainLoopBusy())
       this.#until = now + BUSY_SPANS * this.#spanMs;
     if (now >= (this.#until ?? now)) this.#until = undefined;
-    const slowMs = OVERLOAD_STRETCH * config.advertIntervalMs;
+    const slowMs = this.#stretch * config.advertIntervalMs;
     if (hearingChanged) {
       this.#isFollowing = sentriesOf(this.#context).some(
         ({ name, saidIntervalMs }) => (isQuiet || name < self) && saidIntervalMs === slowMs,
@@ -94,7 +99,8 @@ export class OverloadPace {
     }
     const isSlow = config.hasSentries === true && (this.#isFollowing || this.#until !== undefined);
     this.#context.intervalMs = isSlow ? slowMs : config.advertIntervalMs;
-    if (isSlow !== this.#isSlow) this.#context.emit({ kind: "pace", isSlow, at: now });
+    if (isSlow !== this.#isSlow)
+      this.#context.emit({ kind: "pace", stretch: isSlow ? this.#stretch : 1, at: now });
     if (this.#isSlow && !isSlow && !isQuiet) {
       this.#context.emit(note("info", "pace-restored", "a loss is noticed as soon as usual again"));
     }

@@ -7,8 +7,13 @@ import type { Instant, Millis } from "../core/units.ts";
 export const FEW_PEERS = 8;
 export const NEWS_WAITS_MS: Millis = 1_000;
 
+/** With more nodes than this, a quarter of their advertisements can still keep a few cores from all else. */
+const VERY_MANY_NODES = 32;
+
 /** In a cluster with sentries the interval is so many times as long while the machines cannot follow. */
-export const OVERLOAD_STRETCH = 4;
+export function overloadStretch(nodes: number, intervalMs: Millis): number {
+  return nodes > VERY_MANY_NODES && 8 * intervalMs <= NEWS_WAITS_MS ? 8 : 4;
+}
 
 /** What every advertisement says about its sender. Small: it travels ten times a second. */
 export interface AdvertBody {
@@ -108,9 +113,9 @@ export type PeerEvent =
       readonly at: Instant;
     }
   | {
-      /** Whether the interval is OVERLOAD_STRETCH times as long from now on. */
+      /** The interval is so many times as long as usual from now on. */
       readonly kind: "pace";
-      readonly isSlow: boolean;
+      readonly stretch: number;
       readonly at: Instant;
     }
   | {

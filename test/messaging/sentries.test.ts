@@ -193,7 +193,8 @@ test("all learn that the main loop of a quiet node hangs", () => {
 });
 
 describe("the pace", () => {
-  const paces = (net: MessagingNet, name: string) => net.told("pace", name).map((e) => e.isSlow);
+  const paces = (net: MessagingNet, name: string) =>
+    net.told("pace", name).map((e) => e.stretch > 1);
 
   test("is slow for some seconds when many nodes start together", () => {
     const nodes = Array.from({ length: 18 }, (_, i) => `n${100 + i}`);
@@ -201,6 +202,26 @@ describe("the pace", () => {
     for (const name of nodes) expect(paces(net, name)).toEqual([true, false]);
     expect(losses(net)).toEqual([]);
   });
+
+  test.each([
+    [32, 100, 4],
+    [33, 100, 8],
+    [33, 200, 4],
+  ])(
+    "of %i nodes at %i ms is slower by %i, and nobody is lost by it",
+    (count, intervalMs, stretch) => {
+      const nodes = Array.from({ length: count }, (_, i) => `n${100 + i}`);
+      const net = new MessagingNet({ nodes, intervalMs, hasSentries: true });
+      for (const name of nodes) net.start(name);
+      expect(
+        net
+          .run(9_000)
+          .told("pace", "n120")
+          .map((e) => e.stretch),
+      ).toEqual([stretch, 1]);
+      expect(losses(net)).toEqual([]);
+    },
+  );
 
   test("is slow from the first few on where a large cluster starts, not where some return", () => {
     const nodes = Array.from({ length: 18 }, (_, i) => `n${100 + i}`);

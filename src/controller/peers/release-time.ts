@@ -1,7 +1,7 @@
 import type { Instant, Millis } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
 import type { Definition } from "../../model/definition.ts";
-import { OVERLOAD_STRETCH } from "../../model/peer.ts";
+import { overloadStretch } from "../../model/peer.ts";
 import { isQuorate, type NodeFacts } from "../node-facts.ts";
 import type { CollectedStatus } from "../planning/collected-status.ts";
 import { UNFENCED_INTERVALS } from "./lost-quorum.ts";
@@ -160,11 +160,12 @@ export function noteTakeovers(node: NodeFacts, takeovers: Takeovers, view: View)
   for (const name of view.members) takeovers.over(name);
   const { nodes } = node.definition;
   const noticesWithinMs = noticeMs(node.definition);
+  const stretch = overloadStretch(nodes.length, node.definition.messaging.advertIntervalMs);
   const witnesses = nodes.filter(({ role }) => role === "witness").map(({ name }) => name);
   for (const { node: name, reason, lastHeard } of view.lost) {
     // Sentries that cannot follow lengthen the interval, and so the time by which two sides may differ.
     const silentMs = hasSentries(node.definition) ? now - lastHeard : 0;
-    const slowMs = Math.min(silentMs, OVERLOAD_STRETCH * noticesWithinMs);
+    const slowMs = Math.min(silentMs, stretch * noticesWithinMs);
     if (reason === "left" || witnesses.includes(name)) takeovers.over(name);
     else takeovers.lost(name, now, Math.max(noticesWithinMs, slowMs));
   }
