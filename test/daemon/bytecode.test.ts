@@ -72,6 +72,13 @@ test("with source maps Node.js loads it itself", () => {
   expect(version("--enable-source-maps")).toMatch(/^\d+\.\d+\.\d+\n$/);
 });
 
+test("a running daemon of the release before finds what it loads on demand", () => {
+  const script = `console.log(typeof (await import("${home}/dist/bundle/check-probe.js")).probe)`;
+  expect(`${execFileSync(process.execPath, ["--input-type=module", "-e", script])}`).toBe(
+    "function\n",
+  );
+});
+
 test("a package for another architecture has none", () => {
   const paths = (of: PackagedFile[]) =>
     of.map(({ path }) => path).filter((path) => path.endsWith(".code"));

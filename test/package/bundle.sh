@@ -11,6 +11,11 @@ rm -rf dist/bundle
 bundle daemon=src/daemon/command-line.ts messaging=src/io/messaging-worker-thread.ts \
   messaging-thread-start=src/io/messaging-thread-start.ts --outdir=dist/bundle --out-extension:.js=.cjs --format=cjs \
   --define:import.meta.url=ownUrl --banner:js='"use strict"; const ownUrl = require("node:url").pathToFileURL(__filename).href;'
+# A daemon of the release before loads these on demand, also when its files have been replaced while it runs.
+for module in daemon/monitoring io/check-probe io/command-complaint io/server-probe helpers/attribute-helpers \
+  helpers/monitor-helper helpers/node-helper helpers/resource-helper helpers/standby-helper; do
+  echo "export * from \"../$module.js\";" >"dist/bundle/${module#*/}.js"
+done
 # In the place of the file that tsc has written.
 bundle src/daemon/start-daemon.ts --outdir=dist/daemon --format=esm
 # shellcheck disable=SC2046 # Several flags.
