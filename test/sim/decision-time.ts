@@ -27,7 +27,7 @@ export interface DecisionRun {
 const SETTLE_MAX_MS: Millis = 60_000;
 
 /** Many nodes that start together advertise more slowly for a while (`overload-pace.ts`). */
-const STARTED_PER_NODE_MS: Millis = 200;
+const STARTED_PER_NODE_MS: Millis = 350;
 
 /** With sentries a lost node has two and a half intervals to let go. */
 export const DECISION_INTERVALS = 3;
