@@ -29,6 +29,7 @@ const MORE_UNITS_MS: ReadonlyMap<string, number> = new Map([
   ["μs", 0.001],
 ]);
 
+/** Both signs for micro are escaped: a bundle that is all ASCII loads faster. */
 const SIMPLE = /^(\d+|\d*\.\d+)\s*([a-z\u00b5\u03bc]*)$/;
 /** `1h30m`, as many programs write it. */
 const PARTS = /^(?:\d+(?:\.\d+)?\s*[a-z]+\s*){2,7}$/;

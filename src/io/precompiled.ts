@@ -68,7 +68,7 @@ function digestOf(text: Buffer, bytecode: Buffer): Buffer {
 /** As Node.js does it ("The module wrapper" in its manual of CommonJS). */
 function wrapped(text: Buffer): string {
   const head = Buffer.from("(function (exports, require, module, __filename, __dirname) {");
-  // Node.js hands so large a text in Latin-1 to V8 without a look at it.
+  // ASCII reads the same as Latin-1, which needs no decoding.
   return Buffer.concat([head, text, Buffer.from("\n})")]).toString(
     isAscii(text) ? "latin1" : "utf8",
   );

@@ -7,7 +7,7 @@ import type { Instant, Millis } from "../core/units.ts";
 export const FEW_PEERS = 8;
 export const NEWS_WAITS_MS: Millis = 1_000;
 
-/** With more nodes than this, a quarter of their advertisements can still keep a few cores from all else. */
+/** More nodes than this can overload a few shared cores even at a quarter of their pace. */
 const VERY_MANY_NODES = 32;
 
 /** In a cluster with sentries the interval is so many times as long while the machines cannot follow. */

@@ -59,7 +59,7 @@ function isExpectedNode(resource: Resource, node: Node): boolean {
   );
 }
 
-/** Whatever else is planned, as after a failure there. */
+/** A stop on that node is required already, as after a failure there. */
 function mustStopOn(resource: Resource, node: Node): boolean {
   return actionsExactly(resource.actions, "stop_0", node).some(
     (action) => !action.is(ACT.optional),

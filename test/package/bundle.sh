@@ -1,6 +1,6 @@
 #!/bin/sh
-# Puts the daemon's several hundred modules into a few files, and compiles them: to find, read and parse them took
-# more than half of its start. prom-client stays outside: few clusters use it.
+# Puts the daemon's several hundred modules into a few files, and compiles them: to find, read and parse them would
+# be much of its start. prom-client stays outside: few clusters use it.
 set -e
 bundle() {
   node_modules/.bin/esbuild "$@" --bundle --platform=node --target=node20 --external:prom-client \

@@ -279,7 +279,11 @@ const KEEPS_RUNNING = ["ignore", "freeze", "demote"];
  * Whether a primitive may run on a node whose status is missing. Scores cannot tell: rules and fail
  * counts depend on that status. The last plan can, since nothing is planned until it has arrived.
  */
-function mayRunOn({ definition, lastPlaced }: ResourceSource, primitive: string, node: string) {
+function mayRunOn(
+  { definition, lastPlaced }: ResourceSource,
+  primitive: string,
+  node: string,
+): boolean {
   if (definition.nodes.some(({ name, role }) => name === node && role === "witness")) return false;
   const placements = lastPlaced?.get(primitive);
   if (placements === undefined) return true;
