@@ -59,9 +59,9 @@ function isExpectedNode(resource: Resource, node: Node): boolean {
   );
 }
 
-/** A stop on that node is required already, as after a failure there. */
-function mustStopOn(resource: Resource, node: Node): boolean {
-  return actionsExactly(resource.actions, "stop_0", node).some(
+/** It is required on that node already, as after a failure there. */
+function isRequired(resource: Resource, task: "stop" | "demote", node: Node): boolean {
+  return actionsExactly(resource.actions, `${task}_0`, node).some(
     (action) => !action.is(ACT.optional),
   );
 }
@@ -124,7 +124,8 @@ function promote(
   const starts = actionsExactly(resource.actions, "start_0", node);
   if (starts.every((action) => action.is(ACT.runnable))) {
     const action = resourceAction(ws, resource.task("promote"), node, optional);
-    if (isExpectedNode(resource, node)) action.set(ACT.pseudo);
+    const keepsRole = isExpectedNode(resource, node) && !isRequired(resource, "demote", node);
+    if (keepsRole) action.set(ACT.pseudo);
     return;
   }
   for (const action of actionsExactly(resource.actions, "promote_0", node))
@@ -238,7 +239,7 @@ function checkMultiplyActive(
     needs.stop = true;
     // Pacemaker 2.1.5 stops a failed copy on the expected node too, and then only pretends to start it.
     const { node } = resource.assignment;
-    resource.actions.stopUnexpected = node === undefined || !mustStopOn(resource, node);
+    resource.actions.stopUnexpected = node === undefined || !isRequired(resource, "stop", node);
   }
 }
 
