@@ -27,6 +27,21 @@ test("a helper that does not answer is ended, and the agent has to do it", async
   expect(helper.isReady).toBe(false);
 });
 
+test("one that has answered while the daemon did not run is kept", async () => {
+  const helper = script('while read -r id rest; do echo "$id $$"; done');
+  const first = await helper.ask("x");
+  await new Promise((done) => {
+    // After the pipes were read in this turn, so that the timers are next.
+    setImmediate(() => {
+      const late = helper.ask("x");
+      helper.flush();
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_200);
+      done(late);
+    });
+  });
+  expect(await helper.ask("x")).toBe(first);
+});
+
 test("one that has done something is started anew", async () => {
   const helper = script('read -r id rest; echo "$id $$"');
   const first = await helper.ask("x");

@@ -59,7 +59,7 @@ export class AddressKeeper {
       this.#count += 1;
       this.#asked.set(this.#count, resolve);
       this.#say(`${this.#count} ${question}`);
-      this.#patience ??= setTimeout(() => this.#kill(), ANSWER_MS);
+      this.#patience ??= this.#awaitAnswer();
     });
   }
 
@@ -112,8 +112,13 @@ export class AddressKeeper {
     }
   }
 
-  #kill(): void {
-    this.#child?.kill("SIGKILL");
+  /** Timers run before pipes are read: an answer that waits there, since the daemon was late, still counts. */
+  #awaitAnswer(): NodeJS.Timeout {
+    const killIfSilent = (): void => {
+      if (this.#patience === timer) this.#child?.kill("SIGKILL");
+    };
+    const timer = setTimeout(() => setImmediate(killIfSilent), ANSWER_MS);
+    return timer;
   }
 
   #ended(child: ChildProcess): void {
@@ -147,6 +152,6 @@ export class AddressKeeper {
       }
     }
     clearTimeout(this.#patience);
-    this.#patience = this.#asked.size === 0 ? undefined : setTimeout(() => this.#kill(), ANSWER_MS);
+    this.#patience = this.#asked.size === 0 ? undefined : this.#awaitAnswer();
   }
 }
