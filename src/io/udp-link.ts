@@ -1,5 +1,4 @@
 import { createSocket, type Socket } from "node:dgram";
-import { isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import type { Endpoint } from "../messaging/messaging-context.ts";
 import { canonical } from "../messaging/origin-watch.ts";
@@ -241,8 +240,9 @@ export function interfaceOf(address: string): string {
   return name === undefined ? "::" : `::%${name}`;
 }
 
+/** Addresses are literals. */
 function familyOf(address: string): 4 | 6 {
-  return isIPv6(bare(address)) ? 6 : 4;
+  return bare(address).includes(":") ? 6 : 4;
 }
 
 /** A link-local IPv6 group needs the interface in its name. */

@@ -1,3 +1,4 @@
+import { randomInt } from "node:crypto";
 import { setFlagsFromString } from "node:v8";
 
 /*
@@ -22,4 +23,27 @@ export function compileAlone(isAlone: boolean): void {
 /** For when all is loaded. V8 would drop what was not used for a while, and compile it anew in the takeover. */
 export function keepBytecode(): void {
   setFlagsFromString("--no-flush-bytecode");
+}
+
+/** A function is optimized when it has run so many times as much as V8 would wait for. */
+const OPTIMIZER_PATIENCE = 16;
+
+/** For a time between these, which differs from node to node. Optimized, an idle daemon costs a fifth less. */
+const PATIENT_MS = { least: 120_000, most: 600_000 };
+
+/**
+ * For the daemons of a large cluster. All do the same with the same frames, so all would optimize the same functions
+ * in the same moment: while they meet, and in the first takeover. That holds up their advertisements.
+ */
+export function optimizeLate(): void {
+  setFlagsFromString(optimizerFlag(OPTIMIZER_PATIENCE));
+  const forMs = randomInt(PATIENT_MS.least, PATIENT_MS.most);
+  setTimeout(() => setFlagsFromString(optimizerFlag(1)), forMs).unref();
+}
+
+/** Names and defaults are those of `node --v8-options`: of Node.js 20, and of later ones. */
+export function optimizerFlag(patience: number): string {
+  return process.versions.node.startsWith("20.")
+    ? `--interrupt-budget=${patience * 67_584}`
+    : `--invocation-count-for-turbofan=${patience * 3_000}`;
 }

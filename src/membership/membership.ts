@@ -130,6 +130,15 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     return new Map([...this.#heard].map(([name, peer]) => [name, peer.advert.definitionVersion]));
   }
 
+  /** The living nodes that say they run a definition later than this. */
+  nodesBeyond(version: number): string[] {
+    const names: string[] = [];
+    this.#heard.forEach(({ advert }, name) => {
+      if (advert.definitionVersion > version) names.push(name);
+    });
+    return names;
+  }
+
   definitionVersionOf(node: string): number | undefined {
     return this.#heard.get(node)?.advert.definitionVersion;
   }

@@ -41,6 +41,5 @@ export function newerElsewhere(
   force: ActiveDefinition,
 ): string[] {
   const own = Math.max(node.cib.definition?.version ?? 0, force.heardVersion);
-  const versions = [...membership.definitionVersions()];
-  return versions.flatMap(([name, version]) => (version > own ? [name] : [])).sort();
+  return membership.nodesBeyond(own).sort();
 }
