@@ -18,6 +18,7 @@ import type { HostLoad } from "../io/host-load.ts";
 import { logNote } from "../io/log.ts";
 import type { MessagingWorker } from "../io/messaging-worker.ts";
 import type { NetworkWatch } from "../io/network-watch.ts";
+import { ProcessorWaits } from "../io/processor-waits.ts";
 import { readLog } from "../io/recent-log.ts";
 import type { ReturnPromise } from "../io/return-promise.ts";
 import type { StartedMemory } from "../io/started-memory.ts";
@@ -66,6 +67,7 @@ export class RealWorld implements World {
   readonly #replies = new Map<number, (reply: ControlReply) => void>();
   readonly #runs = new Map<number, (outcome: AgentOutcome) => void>();
   readonly #devices = new FenceDeviceRunner();
+  readonly #waits = new ProcessorWaits();
   #requestCount = 0;
   /** Set once they exist; nothing is performed before. */
   executor: AgentExecutor | undefined;
@@ -108,7 +110,8 @@ export class RealWorld implements World {
     if (command.kind === "configure") {
       this.#parts.guardian.setGrace(guardianGraceMs(command.config.advertIntervalMs));
     }
-    this.messenger?.post(command);
+    if (command.kind !== "main-alive") this.messenger?.post(command);
+    else this.messenger?.post({ ...command, waitedShare: this.#waits.share(this.now()) });
   }
   beginDrill(drill: PlannedDrill): void {
     const { log, runDir } = this.#parts;

@@ -46,10 +46,10 @@ export class MainLoopWatch {
   }
 
   #stuck(): void {
-    const { now, config, intervalMs, mainAliveAt } = this.#context;
-    // At a slow pace it probably waits for a processor. As a stuck node, and so a sentry, it would make others wait.
+    const { now, config, intervalMs, mainAliveAt, hasSettledIn } = this.#context;
+    // While many start it probably waits for a processor. As a stuck node, and so a sentry, it would make others wait.
     const patienceMs = (config.stuckAfterMs * intervalMs) / config.advertIntervalMs;
-    if (intervalMs > config.advertIntervalMs && now < mainAliveAt + patienceMs) {
+    if (!hasSettledIn && intervalMs > config.advertIntervalMs && now < mainAliveAt + patienceMs) {
       this.#timers.set("stuck", Math.min(now + config.stuckAfterMs, mainAliveAt + patienceMs));
       return;
     }

@@ -89,6 +89,8 @@ export class MessagingContext {
   hasQuorum = false;
   /** There is quorum, but no DC or no definition in force yet. */
   isForming = false;
+  /** This node has been in a formed cluster at the usual pace since it started. */
+  hasSettledIn = false;
   /** A peer was heard that knows nothing of sentries. */
   hasMetDutiless = false;
   /** This node leaves it to sentries to watch the others. */

@@ -194,6 +194,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
         return;
       case "main-alive":
         this.#mainLoop.alive();
+        this.#pace.waited(input.waitedShare ?? 0);
         return;
     }
   }

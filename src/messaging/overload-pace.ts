@@ -8,6 +8,9 @@ import { sentriesOf } from "./sentries.ts";
 /** A sentry cannot follow if its delays within 30 intervals add up to 8. Small ones and a single pause do not. */
 const LATE_INTERVALS = { within: 30, sum: 8, least: 0.4, most: 3 };
 
+/** Nor if its main loop waits for a processor so much of the time: the messaging threads go first, and are not late. */
+const STARVED_SHARE = 2 / 3;
+
 /** It may not if more nodes start within a span than a few cores can take. */
 const STARTS = 16;
 
@@ -53,6 +56,13 @@ export class OverloadPace {
     this.#slow("warn", "this machine is too busy to watch all nodes");
   }
 
+  /** The main loop has waited for a processor for that share of the last seconds. */
+  waited(share: number): void {
+    const { config, isQuiet } = this.#context;
+    if (!config.hasSentries || isQuiet || share < STARVED_SHARE) return;
+    this.#slow("warn", "this machine leaves the daemon too little time");
+  }
+
   /** The first advertisement that this node has of a peer. */
   met({ body, heard }: Advert): void {
     const { now, config, isQuiet, hasQuorum } = this.#context;
@@ -73,10 +83,10 @@ export class OverloadPace {
     return SPAN_PER_NODE_MS * this.#context.config.nodes.length;
   }
 
-  /** It has the most to do when all have met. */
+  /** It has the most to do when all have met. Later a silent one may hang, which must not slow others down. */
   #isMainLoopBusy(): boolean {
-    const { now, config, isForming, mainAliveAt } = this.#context;
-    return isForming || now > mainAliveAt + config.stuckAfterMs / 2;
+    const { now, config, isForming, hasSettledIn, mainAliveAt } = this.#context;
+    return isForming || (!hasSettledIn && now > mainAliveAt + config.stuckAfterMs / 2);
   }
 
   #slow(level: "warn" | "info", cause: string): void {
@@ -105,5 +115,6 @@ export class OverloadPace {
       this.#context.emit(note("info", "pace-restored", "a loss is noticed as soon as usual again"));
     }
     this.#isSlow = isSlow;
+    this.#context.hasSettledIn ||= !isSlow && this.#context.hasQuorum && !this.#context.isForming;
   }
 }

@@ -174,8 +174,11 @@ export type MessagingCommand =
   | { readonly kind: "configure"; readonly config: MessagingConfig }
   /** Say goodbye in the last advertisements. */
   | { readonly kind: "leave" }
-  /** The main loop is alive; without it for `stuckAfterMs` the advertisements say "stuck". */
-  | { readonly kind: "main-alive" };
+  /**
+   * The main loop is alive; without it for `stuckAfterMs` the advertisements say "stuck". `waitedShare`: of the time
+   * since the last one, what it has spent waiting for a processor.
+   */
+  | { readonly kind: "main-alive"; readonly waitedShare?: number };
 
 /**
  * The largest datagram looked at. Peers may have been given a larger `max-datagram` than we were, up

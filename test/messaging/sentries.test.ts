@@ -259,7 +259,7 @@ describe("the pace", () => {
     expect(losses(net)).toEqual([]);
   });
 
-  test("stays slow for a main loop that waits, which counts as hanging four times as late", () => {
+  test("stays slow for a main loop that waits after its start, which counts as hanging four times as late", () => {
     const nodes = Array.from({ length: 18 }, (_, i) => `n${100 + i}`);
     const net = new MessagingNet({ nodes, hasSentries: true });
     for (const name of nodes) net.start(name);
@@ -270,6 +270,35 @@ describe("the pace", () => {
     net.run(1.2 * STUCK_AFTER_MS);
     expect(stuck()).toHaveLength(17);
   });
+
+  test("gives no more time to a main loop that hangs in a running cluster", () => {
+    const net = calmNet();
+    for (const name of NODES)
+      net.post(name, { kind: "advertise", body: body({ quorate: true, dc: "a" }) });
+    net.run(1_000).blockMain("f", true);
+    // The first sentry is late all the time.
+    const stuck = () => net.told("peer-down").filter(({ reason }) => reason === "stuck");
+    for (let ms = 0; ms < 2.4 * STUCK_AFTER_MS; ms += 70) {
+      net.pause("a", 65);
+      net.run(70);
+    }
+    expect(paces(net, "f")).toContain(true);
+    expect(stuck()).toHaveLength(NODES.length - 1);
+  });
+
+  test.each([
+    ["a", 0.9, [true, false]],
+    ["a", 0.5, []],
+    ["f", 0.9, []],
+  ])(
+    "where the main loop of %s waits for a processor %f of the time: %j",
+    (name, share, expected) => {
+      const net = calmNet();
+      net.post(name, { kind: "main-alive", waitedShare: share });
+      expect(paces(net.run(5_000), "k")).toEqual(expected);
+      expect(losses(net)).toEqual([]);
+    },
+  );
 
   test("follows a sentry that is late again and again, not one that pauses once", () => {
     const net = calmNet();
