@@ -1,4 +1,4 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -51,6 +51,30 @@ function change(file: string, how: (bytes: Buffer) => Buffer | undefined): void 
 
 test("the daemon of a package starts from bytecode", () => {
   expect(version()).toMatch(/^daemon.cjs from bytecode\n\d+\.\d+\.\d+\n$/);
+});
+
+test("so does its messaging thread, for which other flags are set", () => {
+  const threadFile = join(home, "thread.cjs");
+  writeFileSync(
+    threadFile,
+    `require("./witness.cjs"); require("./dist/bundle/messaging-thread-start.cjs");`,
+  );
+  const script = `
+    import { MessagingWorker } from "${ROOT}/dist/io/messaging-worker.js";
+    import { forgetHeapSize } from "${ROOT}/dist/io/v8-flags.js";
+    forgetHeapSize();
+    const nodes = [{ name: "a", addresses: [] }];
+    new MessagingWorker({
+      config: { cluster: "c", self: "a", nodes, transport: "unicast", advertIntervalMs: 100, stuckAfterMs: 10000 },
+      incarnation: 1,
+      keys: [{ id: 1, secret: new Uint8Array(32) }],
+      threadFile: new URL("file://${threadFile}"),
+      onEvents() {},
+      onStart: () => process.exit(),
+      onFailure(error) { throw error; },
+    });`;
+  const args = [...nodeFlagsOf(main), "--input-type=module", "-e", script];
+  expect(`${spawnSync(process.execPath, args).stderr}`).toBe("messaging.cjs from bytecode\n");
 });
 
 test.each([

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { PeerEvent } from "../../src/model/peer.ts";
 import { ViewLab } from "./view-lab.ts";
 
 function formed(): ViewLab {
@@ -40,4 +41,22 @@ test("the loss of a node gives the others no new word to advertise", () => {
   }
   expect(lab.log).toContain("e: lost a (silent)");
   expect(said.size).toBe(1);
+});
+
+test("while a newcomer waits to get in, its words change no view, and a loss changes it at once", () => {
+  const lab = formed();
+  lab.down("e");
+  lab.run(2_000);
+  const members = () => lab.node("a").machine?.view?.members.join("");
+  const { advert } = lab.node("b");
+  const at = lab.now;
+  const tell = (event: PeerEvent) => lab.input("a", { kind: "peer", event });
+  tell({ kind: "peer-up", node: "e", incarnation: 2, advert, at });
+  tell({ kind: "peer-advert", node: "e", incarnation: 2, advert, hears: [..."abc"], at });
+  expect(members()).toBe("abcd");
+  tell({ kind: "peer-down", node: "d", incarnation: 1, reason: "silent", lastHeard: at, at });
+  expect(members()).toBe("abc");
+  lab.now += 20;
+  lab.input("a", { kind: "tick" });
+  expect(members()).toBe("abce");
 });
