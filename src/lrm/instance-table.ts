@@ -42,6 +42,14 @@ export class InstanceTable {
     };
   }
 
+  /** Without those whose operation is the last that waits there already. */
+  notWaiting(requests: readonly OperationRequest[]): OperationRequest[] {
+    return requests.filter(({ resource, operation }) => {
+      const { queue = [] } = this.#instances.get(resource) ?? {};
+      return queue.at(-1)?.request.operation !== operation;
+    });
+  }
+
   dropIdle(instance: LocalInstance): void {
     if (!instance.isIdle()) return;
     this.#instances.delete(instance.resource);

@@ -43,6 +43,11 @@ export type LocalInput =
   | ({ readonly kind: "clear-failcount" } & OperationSelector)
   /** An attribute of this node, as agents set it by the helper commands (promotion scores). */
   | { readonly kind: "set-attribute"; readonly name: string; readonly value: string | undefined }
+  /** Several, as one change of the status. */
+  | {
+      readonly kind: "set-attributes";
+      readonly changes: readonly { readonly name: string; readonly value: string | undefined }[];
+    }
   /** How this node sees the servers of every service. */
   | { readonly kind: "set-services"; readonly services: readonly ServiceStanding[] }
   /** What an earlier daemon started here and did not stop: it is looked at before it is reported. */

@@ -161,6 +161,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
         this.#answers.management(input, "clear_failcount", input.term ?? this.#term, DONE);
         break;
       case "set-attribute":
+      case "set-attributes":
       case "set-services":
         this.#outputs.say(this.#records.takeOver(input));
         break;
@@ -169,7 +170,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
         for (const { request } of input.resources) this.#look(request.resource);
         break;
       case "announce":
-        this.#runOwn(this.#active.announcements(this.#term));
+        this.#runOwn(this.#instances.notWaiting(this.#active.announcements(this.#term)));
         break;
       case "restore":
         this.#restore(input.resource);

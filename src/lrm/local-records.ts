@@ -42,6 +42,7 @@ export class LocalRecords {
   readonly #options: LocalRecordsOptions;
   readonly #history = new OperationHistory();
   readonly #attributes = new Map<string, string>();
+  #sorted: LocalStatus["attributes"] | undefined;
   #services: readonly ServiceStanding[] = [];
   #revision = 0;
   #changed = false;
@@ -52,13 +53,12 @@ export class LocalRecords {
   }
 
   status(inFlight: readonly string[]): LocalStatus {
-    const attributes = [...this.#attributes].sort(([a], [b]) => (a < b ? -1 : 1));
     const timeouts = this.agents.timeouts();
     return {
       node: this.#options.node,
       incarnation: this.#options.incarnation,
       revision: this.#revision,
-      attributes: Object.fromEntries(attributes),
+      attributes: this.attributes(),
       history: this.#history.snapshot(),
       inFlight,
       ...(timeouts === undefined ? {} : { timeouts }),
@@ -66,14 +66,20 @@ export class LocalRecords {
     };
   }
 
+  /** By name; the same object until one changes. */
+  attributes(): LocalStatus["attributes"] {
+    this.#sorted ??= Object.fromEntries([...this.#attributes].sort(([a], [b]) => (a < b ? -1 : 1)));
+    return this.#sorted;
+  }
+
   /** Takes over what others find out about this node, or says why not. */
   takeOver(
-    input: Extract<LocalInput, { kind: "set-attribute" | "set-services" }>,
+    input: Extract<LocalInput, { kind: "set-attribute" | "set-attributes" | "set-services" }>,
   ): Note | undefined {
-    if (input.kind === "set-attribute") {
-      const { name, value } = input;
-      if (this.setAttribute(name, value)) return undefined;
-      return note("warn", "attributes-full", `there is no room for ${name}`);
+    if (input.kind !== "set-services") {
+      const changes = input.kind === "set-attribute" ? [input] : input.changes;
+      const [refused] = changes.filter(({ name, value }) => !this.setAttribute(name, value));
+      return refused && note("warn", "attributes-full", `there is no room for ${refused.name}`);
     }
     this.#services = input.services;
     this.#changed = true;
@@ -140,9 +146,8 @@ export class LocalRecords {
 
   clearFailures(resource: string, operation?: string, intervalMs?: number): void {
     for (const name of [...this.#attributes.keys()]) {
-      if (!isFailureAttribute(name, resource, operation, intervalMs)) continue;
-      this.#attributes.delete(name);
-      this.#changed = true;
+      if (isFailureAttribute(name, resource, operation, intervalMs))
+        this.setAttribute(name, undefined);
     }
     if (this.#history.forgetFailure(resource, operation, intervalMs)) this.#changed = true;
   }
@@ -154,6 +159,7 @@ export class LocalRecords {
     else if (this.#attributes.has(name) || this.#attributes.size < this.#options.attributesMax) {
       this.#attributes.set(name, value);
     } else return false;
+    this.#sorted = undefined;
     this.#changed = true;
     return true;
   }

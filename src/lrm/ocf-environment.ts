@@ -54,9 +54,7 @@ export function ocfEnvironment(
   installation: AgentEnvironment,
   input: EnvironmentInput,
 ): Record<string, string> {
-  return {
-    ...heartbeatVariables(installation, input.agent),
-    ...pacelineVariables(installation),
+  const standard = {
     OCF_ROOT: installation.ocfRoot,
     OCF_RA_VERSION_MAJOR: "1",
     OCF_RA_VERSION_MINOR: "1",
@@ -65,11 +63,17 @@ export function ocfEnvironment(
     OCF_RESOURCE_INSTANCE: input.resource,
     OCF_RESOURCE_TYPE: input.agent.type,
     ...(input.agent.provider === undefined ? {} : { OCF_RESOURCE_PROVIDER: input.agent.provider }),
-    OCF_RESKEY_crm_feature_set: CRM_FEATURE_SET,
-    ...linkVariables(installation, input),
-    ...parameterVariables(input.params),
-    ...metaVariables(installation, input),
   };
+  // In a literal, V8 defines each property behind a spread by a call of its runtime.
+  return Object.assign(
+    heartbeatVariables(installation, input.agent),
+    pacelineVariables(installation),
+    standard,
+    { OCF_RESKEY_crm_feature_set: CRM_FEATURE_SET },
+    linkVariables(installation, input),
+    parameterVariables(input.params),
+    metaVariables(installation, input),
+  );
 }
 
 /** These look for programs of their own in HA_SBIN_DIR (clvmd, sm-notify), and for no helper. */
@@ -134,13 +138,12 @@ function metaVariables(
   installation: AgentEnvironment,
   input: EnvironmentInput,
 ): Record<string, string> {
-  const prefix = "OCF_RESKEY_CRM_meta_";
   const variables: Record<string, string> = {
-    [`${prefix}timeout`]: String(input.timeoutMs),
-    [`${prefix}interval`]: String(input.intervalMs),
-    [`${prefix}name`]: input.operation,
-    [`${prefix}on_node`]: installation.node,
-    [`${prefix}on_node_uuid`]: String(nodeNumber(installation.node)),
+    OCF_RESKEY_CRM_meta_timeout: String(input.timeoutMs),
+    OCF_RESKEY_CRM_meta_interval: String(input.intervalMs),
+    OCF_RESKEY_CRM_meta_name: input.operation,
+    OCF_RESKEY_CRM_meta_on_node: installation.node,
+    OCF_RESKEY_CRM_meta_on_node_uuid: String(nodeNumber(installation.node)),
   };
   for (const [name, value] of Object.entries(input.meta)) {
     if (isUsable(name, value)) variables[`OCF_RESKEY_${name.replaceAll("-", "_")}`] = value;

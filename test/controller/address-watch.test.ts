@@ -90,6 +90,16 @@ describe("where an address belongs", () => {
       undefined,
     ],
     [
+      "the narrowest network that has it, though its length ends within a byte",
+      network(
+        link("eth0", "up", "10.79.0.1/16", "10.79.0.129/26"),
+        link("eth1", "no-carrier", "10.79.0.65/26"),
+        link("eth2", "up", "a4f:40::1/26"),
+      ),
+      {},
+      { code: "no-carrier", interface: "eth1" },
+    ],
+    [
       "IPv6, in another spelling",
       network(link("eth1", "no-carrier", "fd00::1/64")),
       { address: "fd00:0:0::0:100" },
@@ -264,5 +274,34 @@ describe("an address that somebody takes away", () => {
     host.resource = { ...VIP, isManaged: false };
     host.eth1("up").after(10_000);
     expect(host.take()).toEqual([]);
+  });
+});
+
+describe("a link with many addresses", () => {
+  const resources = Array.from({ length: 200 }, (_, i) => ({
+    ...VIP,
+    id: `r${i}`,
+    address: `10.79.0.${i + 2}`,
+  }));
+  const active = resources.map(({ id, address }) => {
+    return { resource: id, address, isChanging: false, isRestoring: false };
+  });
+
+  test("is one announcement when it returns, and a few lines in the log", () => {
+    const watch = new AddressWatch();
+    const look = (now: number, how: Link) => {
+      const state = network(link("eth1", how, ...active.map(({ address }) => `${address}/24`)));
+      return watch.look(now, { state, resources, active });
+    };
+    look(0, "up");
+    look(1_000, "no-carrier");
+    const lost = look(2_000, "no-carrier");
+    expect(lost.filter(({ kind }) => kind === "attribute")).toHaveLength(200);
+    const lines = lost.flatMap((each) => (each.kind === "note" ? [each.message] : []));
+    expect(lines.slice(9)).toEqual([
+      "r9: 10.79.0.11 cannot be served here: interface eth1 has no carrier",
+      "190 more of the addresses cannot be served here either",
+    ]);
+    expect(look(3_000, "up").filter(({ kind }) => kind === "announce")).toHaveLength(1);
   });
 });

@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { LocalManager } from "../../src/lrm/local-manager.ts";
 import type { NetworkState } from "../../src/model/network-state.ts";
 import { newNodeMachine } from "./new-node-machine.ts";
 
@@ -35,4 +36,45 @@ test("a node tells of the interfaces that its addresses need, and of no others",
 
 test("a witness runs nothing and tells nothing", () => {
   expect(attributesOf("wit", { interfaces: [eth0, eth1] })).toEqual({});
+});
+
+describe("with hundreds of addresses", () => {
+  const resources = Array.from(
+    { length: 200 },
+    (_, i) => `  r${i}: { agent: vip, params: { ip: 10.0.0.${i + 10}/24 } }\n`,
+  );
+  const text = `${DEFINITION.slice(0, DEFINITION.indexOf("templates"))}resources:\n${resources.join("")}`;
+
+  function started() {
+    const node = newNodeMachine(text, "node1");
+    node.step(0, { kind: "tick" });
+    const network = (now: number, changes: object) =>
+      node.step(now, {
+        kind: "network",
+        state: { interfaces: [{ ...eth0, ...changes }], routes: [] },
+      });
+    network(0, {});
+    return { node, network, faults: () => Object.keys(node.attributes()).length };
+  }
+
+  test("a lost link is told at once, as one change of the status", () => {
+    const { network, faults } = started();
+    const steps = vi.spyOn(LocalManager.prototype, "step");
+    onTestFinished(() => steps.mockRestore());
+    network(1, { hasCarrier: false });
+    expect(faults()).toBe(200);
+    expect(steps).toHaveBeenCalledTimes(1);
+  });
+
+  test("other changes that come close together are looked at a moment later", () => {
+    const { node, network, faults } = started();
+    network(1, { addresses: [] });
+    expect(faults()).toBe(0);
+    while (faults() === 0) {
+      const now = node.nextDeadline()!;
+      expect(now).toBeLessThanOrEqual(40);
+      node.step(now, { kind: "tick" });
+    }
+    expect(faults()).toBe(200);
+  });
 });

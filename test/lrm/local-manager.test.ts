@@ -312,6 +312,16 @@ test("announcing runs on the addresses that are up, and leaves no trace in the h
   expect(bench.pass(1000)).toEqual(["run ip.monitor"]);
 });
 
+test("announcements do not pile up: one waits behind the one that runs", () => {
+  const bench = new Bench();
+  const agent = { class: "ocf", provider: "paceline", type: "vip" };
+  bench.execute("start", { resource: "ip", agent, params: { ip: "10.0.0.9/24" } });
+  bench.done("ip.start", 0);
+  for (let i = 0; i < 5; i++) bench.step({ kind: "announce" });
+  expect(bench.done("ip.announce", 0)).toEqual(["run ip.announce"]);
+  expect(bench.done("ip.announce", 0)).toEqual([]);
+});
+
 test("the status comes before the results, with a revision that grows", () => {
   const bench = new Bench();
   bench.execute("start");

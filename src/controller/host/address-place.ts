@@ -1,8 +1,9 @@
-import { isWithin, parseIp } from "../../config/ip-literal.ts";
+import { parseIp } from "../../config/ip-literal.ts";
 import type { InterfaceFault } from "../../model/interface-fault.ts";
 import type { NetworkState } from "../../model/network-state.ts";
 import { isLinkLocal } from "../../model/vip-addresses.ts";
 import type { AddressResource } from "../../policy/address-resources.ts";
+import { RouteIndex, type Way } from "./route-index.ts";
 
 /** An address as it is on an interface, with its prefix length. */
 export interface AddressPlace {
@@ -81,33 +82,16 @@ function addressFault(
   return { code: found.isUp ? "no-carrier" : "down", interface: name };
 }
 
-/** An interface that is down has no routes, and keeps its IPv4 addresses: their subnets count, too. */
-function interfaceTo(state: NetworkState, resource: AddressResource): string | undefined {
-  const own = addressKey(resource.address);
-  const subnets = state.interfaces.flatMap(({ name, isLocal, addresses }) =>
-    addresses
-      .filter((to) => isLocal !== true || addressKey(to.split("/")[0]!) !== own)
-      .map((to) => ({ to, interface: name })),
-  );
-  const routes = (state.routes ?? []).filter(
-    ({ hasGateway }) => !resource.onLinkOnly || hasGateway !== true,
-  );
-  return narrowest([...subnets, ...routes], bytesOf(resource.address));
-}
+const ROUTES = new WeakMap<NetworkState, RouteIndex>();
 
-function narrowest(
-  places: readonly { readonly to: string; readonly interface: string }[],
-  wanted: readonly number[] | undefined,
-): string | undefined {
-  let best: { readonly prefix: number; readonly name: string } | undefined;
-  if (wanted === undefined) return undefined;
-  for (const place of places) {
-    const [network = "", length = ""] = place.to.split("/");
-    const prefix = Number(length);
-    if (best !== undefined && prefix <= best.prefix) continue;
-    if (isWithin(wanted, bytesOf(network), prefix)) best = { prefix, name: place.interface };
-  }
-  return best?.name;
+function interfaceTo(state: NetworkState, resource: AddressResource): string | undefined {
+  const index = ROUTES.get(state) ?? new RouteIndex(state);
+  ROUTES.set(state, index);
+  const own = addressKey(resource.address);
+  const isUsable = ({ to, isLocal, hasGateway }: Way): boolean =>
+    !(isLocal === true && addressKey(to.split("/")[0]!) === own) &&
+    !(resource.onLinkOnly && hasGateway === true);
+  return index.narrowest(resource.address, isUsable)?.interface;
 }
 
 /** Each address is asked for again and again. */
@@ -118,12 +102,8 @@ const KEYS_MAX = 10_000;
 export function addressKey(address: string): string | undefined {
   const known = KEYS.get(address);
   if (known !== undefined) return known;
-  const key = bytesOf(address)?.join(".");
+  const key = parseIp(address)?.bytes.join(".");
   if (KEYS.size >= KEYS_MAX) KEYS.clear();
   KEYS.set(address, key);
   return key;
-}
-
-function bytesOf(address: string): readonly number[] | undefined {
-  return parseIp(address)?.bytes;
 }

@@ -54,6 +54,13 @@ const UNSTEADY_MAX_MS: Millis = 30_000;
 const PAUSE_MS: Millis = 100;
 const PAUSE_MAX_MS: Millis = 5_000;
 
+/** Of addresses that change together the log names so many. */
+const NAMED_MAX = 10;
+const UNNAMED = [
+  ["interface-fault", "warn", "cannot be served here either"],
+  ["interface-usable", "info", "can be served here again, too"],
+] as const;
+
 interface Standing {
   fault: InterfaceFault | undefined;
   /** The fault before, where there is none now. */
@@ -99,9 +106,10 @@ export class AddressWatch {
       const id = baseId(each.resource);
       if (!holders.has(id)) holders.set(id, each);
     }
-    for (const resource of facts.resources) {
-      outputs.push(...this.#judge(now, facts.state, resource, holders.get(resource.id)));
-    }
+    const judged = facts.resources.flatMap((resource) =>
+      this.#judge(now, facts.state, resource, holders.get(resource.id)),
+    );
+    outputs.push(...condensed(judged));
     outputs.push(...this.#lookForMissing(now, facts), ...this.#lookForRoutes(now));
     return outputs;
   }
@@ -157,7 +165,8 @@ export class AddressWatch {
       this.#standings.set(id, standing);
       return standing;
     }
-    if (JSON.stringify(known.fault) === JSON.stringify(fault)) return known;
+    if (known.fault === fault || JSON.stringify(known.fault) === JSON.stringify(fault))
+      return known;
     if (known.fault === undefined) {
       known.flaps = now - known.returnedAt < FLAP_MS ? known.flaps + 1 : 0;
     }
@@ -225,6 +234,23 @@ export class AddressWatch {
     } else this.#wakeAt(this.#routes.retryAt);
     return [];
   }
+}
+
+/** One link may concern a thousand addresses. One announcement is for all, and the log names a few. */
+function condensed(outputs: readonly AddressOutput[]): AddressOutput[] {
+  const counts = new Map<string, number>();
+  const kept = outputs.filter((output) => {
+    if (output.kind === "attribute") return true;
+    const kind = output.kind === "note" ? output.event : output.kind;
+    const count = (counts.get(kind) ?? 0) + 1;
+    counts.set(kind, count);
+    return count <= (output.kind === "note" ? NAMED_MAX : 1);
+  });
+  for (const [event, level, words] of UNNAMED) {
+    const more = (counts.get(event) ?? 0) - NAMED_MAX;
+    if (more > 0) kept.push(note(level, event, `${more} more of the addresses ${words}`, { more }));
+  }
+  return kept;
 }
 
 function later(now: Instant, before: Missing | undefined): Missing {

@@ -1,5 +1,5 @@
 import { earliest } from "../../core/timers.ts";
-import type { Instant } from "../../core/units.ts";
+import type { Instant, Millis } from "../../core/units.ts";
 import type { NetworkState } from "../../model/network-state.ts";
 import type { PolicyDefinition } from "../../model/policy-definition.ts";
 import type { AddressFact } from "../../model/timeline-fact.ts";
@@ -10,8 +10,15 @@ import type { NodeFacts } from "../node-facts.ts";
 import type { NodeInput } from "../node-io.ts";
 import type { OrderExecutor } from "../planning/order-executor.ts";
 import type { ThisNode } from "../this-node.ts";
-import { AddressWatch } from "./address-watch.ts";
+import { type AddressOutput, AddressWatch } from "./address-watch.ts";
 import { StrayAddresses } from "./stray-addresses.ts";
+
+/**
+ * A look goes through all addresses, and each that moves would cause several. With more than a few, looks are apart by
+ * this time for each address.
+ */
+const REST_MS: Millis = 0.2;
+const FEW_ADDRESSES = 50;
 
 /** What this node knows of its own interfaces, and what it makes of it. */
 export class HostAddresses {
@@ -23,11 +30,16 @@ export class HostAddresses {
   resources: readonly AddressResource[] = [];
   /** The active addresses at the last look. */
   activeText = "";
+  /** Before this time only a change of the links or the policy, or a deadline, causes a look … */
+  restsUntil: Instant = Number.NEGATIVE_INFINITY;
+  /** … and something else has happened. */
+  isPutOff = false;
 
   readonly strays = new StrayAddresses();
 
   nextDeadline(): Instant | undefined {
-    return earliest([this.watch.nextDeadline(), this.strays.nextDeadline()]);
+    const lookAt = this.isPutOff ? this.restsUntil : undefined;
+    return earliest([this.watch.nextDeadline(), this.strays.nextDeadline(), lookAt]);
   }
 }
 
@@ -40,29 +52,43 @@ export function settleAddresses(
   input: NodeInput,
 ): void {
   const { now } = node;
+  const before = addresses.state;
   if (input.kind === "network") addresses.state = input.state;
   const { state } = addresses;
   if (state === undefined) return;
   const isDue = (addresses.nextDeadline() ?? Number.POSITIVE_INFINITY) <= now;
-  const hasChanged = readPolicy(node, force, addresses) || isDue || input.kind === "network";
-  if (!hasChanged && input.kind !== "agent-done") return;
-  const active = member.activeAddresses();
-  // Most runs are probes and monitors, and a thousand addresses may be defined.
-  const activeText = JSON.stringify(active);
-  if (!hasChanged && activeText === addresses.activeText) return;
-  addresses.activeText = activeText;
+  const isUrgent = readPolicy(node, force, addresses) || isDue || !haveSameLinks(before, state);
+  if (!isUrgent && input.kind !== "network" && input.kind !== "agent-done") return;
+  if (!isUrgent && now < addresses.restsUntil) {
+    addresses.isPutOff = true;
+    return;
+  }
   const { resources } = addresses;
+  addresses.isPutOff = false;
+  if (resources.length > FEW_ADDRESSES) addresses.restsUntil = now + REST_MS * resources.length;
+  const active = member.activeAddresses();
+  // Most runs are probes and monitors.
+  const activeText = JSON.stringify(active);
+  if (!isUrgent && input.kind !== "network" && activeText === addresses.activeText) return;
+  addresses.activeText = activeText;
   const facts = { state, resources, active };
-  for (const output of [
-    ...addresses.watch.look(now, facts),
-    ...addresses.strays.look(now, facts),
-  ]) {
+  carryOut(node, [...addresses.watch.look(now, facts), ...addresses.strays.look(now, facts)]);
+}
+
+function haveSameLinks(before: NetworkState | undefined, state: NetworkState): boolean {
+  const linksOf = ({ interfaces }: NetworkState): string =>
+    interfaces.map(({ name, isUp, hasCarrier }) => `${name} ${isUp} ${hasCarrier}`).join();
+  return before === state || (before !== undefined && linksOf(before) === linksOf(state));
+}
+
+function carryOut(node: ThisNode, outputs: readonly AddressOutput[]): void {
+  // Together: each change of the status is a message to the DC.
+  const changes = outputs.filter((output) => output.kind === "attribute");
+  if (changes.length > 0) node.events.add("lrm", { kind: "set-attributes", changes });
+  for (const output of outputs) {
     switch (output.kind) {
-      case "attribute": {
-        const { name, value } = output;
-        node.events.add("lrm", { kind: "set-attribute", name, value });
+      case "attribute":
         break;
-      }
       case "announce":
         node.events.add("lrm", { kind: "announce" });
         break;

@@ -30,13 +30,6 @@ export function concernsPlan({ services, history, forgotten, timeouts }: StatusD
 
 /** Compares by identity: an LRM keeps the object of a history that did not change. */
 export function statusDelta(from: LocalStatus, to: LocalStatus): StatusDelta {
-  const attributes: Record<string, string | null> = {};
-  for (const [name, value] of Object.entries(to.attributes)) {
-    if (from.attributes[name] !== value) attributes[name] = value;
-  }
-  for (const name of Object.keys(from.attributes)) {
-    if (!(name in to.attributes)) attributes[name] = null;
-  }
   const before = from.history;
   const history: ResourceHistory[] = [];
   const forgotten: string[] = [];
@@ -59,7 +52,7 @@ export function statusDelta(from: LocalStatus, to: LocalStatus): StatusDelta {
     incarnation: to.incarnation,
     fromRevision: from.revision,
     revision: to.revision,
-    attributes,
+    attributes: attributesDelta(from.attributes, to.attributes),
     history,
     forgotten,
     inFlight: to.inFlight,
@@ -68,6 +61,21 @@ export function statusDelta(from: LocalStatus, to: LocalStatus): StatusDelta {
       : { timeouts: to.timeouts }),
     ...servicesDelta(from.services, to.services),
   };
+}
+
+function attributesDelta(
+  from: LocalStatus["attributes"],
+  to: LocalStatus["attributes"],
+): StatusDelta["attributes"] {
+  const attributes: Record<string, string | null> = {};
+  if (from === to) return attributes;
+  for (const [name, value] of Object.entries(to)) {
+    if (from[name] !== value) attributes[name] = value;
+  }
+  for (const name of Object.keys(from)) {
+    if (!(name in to)) attributes[name] = null;
+  }
+  return attributes;
 }
 
 type Services = readonly ServiceStanding[];

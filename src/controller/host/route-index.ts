@@ -1,0 +1,53 @@
+import { parseIp } from "../../config/ip-literal.ts";
+import type { NetworkState } from "../../model/network-state.ts";
+
+/** A subnet of an interface, or a route. */
+export interface Way {
+  readonly to: string;
+  readonly interface: string;
+  /** An address that no other host reaches. */
+  readonly isLocal?: boolean;
+  readonly hasGateway?: boolean;
+}
+
+/** The ways of a host by their networks: each of a thousand addresses is looked up among as many. */
+export class RouteIndex {
+  readonly #ways = new Map<string, Way[]>();
+  /** Longest first. */
+  readonly #prefixes: readonly number[];
+
+  /** An interface that is down has no routes, and keeps its IPv4 addresses: their subnets count, too. */
+  constructor({ interfaces, routes = [] }: NetworkState) {
+    const subnets = interfaces.flatMap(({ name, isLocal = false, addresses }) =>
+      addresses.map((to) => ({ to, interface: name, isLocal })),
+    );
+    const prefixes = new Set<number>();
+    for (const way of [...subnets, ...routes]) {
+      const [network = "", length = ""] = way.to.split("/");
+      const bytes = parseIp(network)?.bytes;
+      if (bytes === undefined) continue;
+      prefixes.add(Number(length));
+      const key = networkKey(bytes, Number(length));
+      const known = this.#ways.get(key);
+      if (known === undefined) this.#ways.set(key, [way]);
+      else known.push(way);
+    }
+    this.#prefixes = [...prefixes].sort((a, b) => b - a);
+  }
+
+  /** Of equally narrow ones, subnets go before routes. */
+  narrowest(address: string, isUsable: (way: Way) => boolean): Way | undefined {
+    const bytes = parseIp(address)?.bytes;
+    if (bytes === undefined) return undefined;
+    for (const prefix of this.#prefixes) {
+      const way = this.#ways.get(networkKey(bytes, prefix))?.find(isUsable);
+      if (way !== undefined) return way;
+    }
+    return undefined;
+  }
+}
+
+function networkKey(bytes: readonly number[], prefix: number): string {
+  const kept = bytes.map((byte, i) => byte >> Math.min(8, Math.max(0, 8 * (i + 1) - prefix)));
+  return `${kept.join(".")}/${prefix}`;
+}
