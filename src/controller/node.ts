@@ -27,7 +27,7 @@ import { settleArbitration } from "./peers/tie-breaker-input.ts";
 import { tickDrills } from "./planning/drill-schedule.ts";
 import { awaitsLost } from "./planning/planning-gate.ts";
 import { keepTimelineAtExit } from "./reports/timeline-rules.ts";
-import { carryOut } from "./standing/begun-starts.ts";
+import { carryOut, carryOutRest } from "./standing/begun-starts.ts";
 import { askForLease, isBystander, mayActAlone } from "./standing/held-orders.ts";
 import { settleIssued } from "./standing/issued-orders.ts";
 import { takeEvent } from "./take-event.ts";
@@ -132,6 +132,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     this.#deadline = undefined;
     this.#taken = 0;
     if (!this.#started) this.#start();
+    if (parts.standing.begun.rest !== undefined) this.#finishStep();
     if (input.kind === "tick") this.#tick(input);
     else takeInput(this.#parts, input);
     this.#takeEvents();
@@ -146,13 +147,26 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
       this.#advertise();
       return node.out;
     }
-    const { member, coordinator } = parts.planning;
+    const { member } = parts.planning;
     const { addresses } = parts.host;
-    const { listening, trust } = parts.peers;
+    const { listening } = parts.peers;
     settleAddresses(node, force, member, addresses, input);
     if (input.kind === "network") settleMoved(node, force, store, addresses);
     const turn = nextTurn(listening, force) ?? Number.POSITIVE_INFINITY;
     if (now >= turn) takeTurn(node, listening, force, store);
+    if (parts.standing.held.due !== undefined) this.#standingOrders();
+    // A client waits for the first start. All else that follows comes first in the next step, which is due at once.
+    if (parts.standing.begun.rest === undefined) this.#finishStep();
+    return node.out;
+  }
+
+  #finishStep(): void {
+    const parts = this.#parts;
+    const { node } = parts;
+    const { member, coordinator } = parts.planning;
+    const { force } = parts.definition;
+    const { trust } = parts.peers;
+    carryOutRest(node, member, parts.standing.begun);
     this.#settle();
     this.#isUnsettled = false;
     settleWatchdog(node, coordinator.status, member, parts.fencing);
@@ -169,7 +183,6 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     this.#advertise();
     const isEnd = node.out.some(({ kind }) => kind === "exit");
     if (isEnd) keepTimelineAtExit(node, parts.reports.sharing);
-    return node.out;
   }
 
   /** One after the other, until nothing follows any more. */
@@ -248,14 +261,23 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     parts.reports.sharing.observe(node.now);
   }
 
+  #standingOrders(): void {
+    const parts = this.#parts;
+    const { node, peers } = parts;
+    this.#takeEvents();
+    settleArbitration(node, peers.arbitration, peers.followed, parts.definition.store);
+    this.#takeEvents();
+    obeyStandingOrders(parts);
+    this.#takeEvents();
+  }
+
   #dcChanges(): void {
     const parts = this.#parts;
     const { node, peers, fencing } = parts;
-    const { store, force } = parts.definition;
+    const { force } = parts.definition;
     const { coordinator, member } = parts.planning;
-    settleArbitration(node, peers.arbitration, peers.followed, store);
-    this.#takeEvents();
-    obeyStandingOrders(parts);
+    this.#standingOrders();
+    carryOutRest(node, member, parts.standing.begun);
     this.#takeEvents();
     const { hasChanged, lost } = peers.viewNews;
     peers.viewNews = { hasChanged: false, lost: [] };

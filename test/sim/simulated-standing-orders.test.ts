@@ -82,6 +82,44 @@ function older(node: NodeLayer): NodeLayer {
 }
 
 describe("standing orders", () => {
+  test("of several starts the first is given out by itself, and the others in the next step", () => {
+    const steps = new Map<NodeLayer, number[]>();
+    const wrap = (node: NodeLayer): NodeLayer => ({
+      step: (now, input) => {
+        const outputs = node.step(now, input);
+        const told = outputs.filter(
+          (each) => each.kind === "note" && each.event === "standing-order",
+        );
+        if (told.length > 0 || steps.has(node))
+          steps.set(node, [...(steps.get(node) ?? []), told.length]);
+        return outputs;
+      },
+      nextDeadline: () => node.nextDeadline(),
+    });
+    const resources = [1, 2, 3, 4, 5, 6].map((i) => `  r${i}: { agent: dummy }\n`).join("");
+    const { cluster } = smallCluster(
+      3,
+      profileOf("calm", 3),
+      (names) =>
+        smallDefinition(names, {
+          resources,
+          fencing: "",
+          location: [1, 2, 3, 4, 5, 6]
+            .map((i) => `{ resource: r${i}, node: node1, score: 100 }`)
+            .join(", "),
+        }),
+      { wrap },
+    );
+    cluster.startAll();
+    cluster.runFor(20_000);
+    cluster.hosts[0]!.powerOff();
+    cluster.runFor(5_000);
+    expect([...steps.values()].map((counts) => counts.slice(0, 3))).toEqual([
+      [1, 2, 0],
+      [1, 2, 0],
+    ]);
+  });
+
   test("the successor starts at once what ran on the lost DC, and says why", () => {
     const { cluster, dc, startsOfR1 } = calmCluster();
     dc.powerOff();

@@ -1,5 +1,5 @@
 import { note } from "../../core/note.ts";
-import type { Instant } from "../../core/units.ts";
+import type { Instant, WallTime } from "../../core/units.ts";
 import { EXECUTION, OCF } from "../../model/exit-code.ts";
 import type { OperationResult } from "../../model/operation.ts";
 import type { NodeFacts } from "../node-facts.ts";
@@ -7,7 +7,7 @@ import type { Coordination, NodeMessage } from "../node-message.ts";
 import type { HeardLast } from "../peers/node-contact.ts";
 import type { OrderExecutor } from "../planning/order-executor.ts";
 import type { ThisNode } from "../this-node.ts";
-import type { DueStarts } from "./held-orders.ts";
+import type { AllowedStarts } from "./held-orders.ts";
 
 interface BegunStart {
   readonly key: string;
@@ -15,6 +15,10 @@ interface BegunStart {
   readonly at: Instant;
   /** A coordinator was told its result. */
   isTold: boolean;
+}
+
+interface StartsForLoss extends Pick<AllowedStarts, "lost" | "starts"> {
+  readonly missedAt: WallTime;
 }
 
 /** What this node has started by standing orders. */
@@ -26,14 +30,16 @@ export class BegunStarts {
    * the agents would wait for a plan that is made in the same step.
    */
   justAt: Instant | undefined;
+  /** Set from the first start until the others are begun. */
+  rest: (StartsForLoss & AllowedStarts) | undefined;
 }
 
-/** Starts what is due. */
+/** Begins the first of what is due. Its outputs are to be carried out before `carryOutRest` is called. */
 export function carryOut(
   node: ThisNode,
   member: OrderExecutor,
   begun: BegunStarts,
-  { lost, starts }: DueStarts,
+  { lost, starts, allowedUntil }: AllowedStarts,
   heardLast: HeardLast,
 ): void {
   const missedAt = node.clock.wall(heardLast.down(lost)?.at ?? node.now);
@@ -41,17 +47,32 @@ export function carryOut(
   begun.starts.clear();
   begun.justAt = node.now;
   const due = starts.filter(({ resource }) => !isActive.has(resource));
-  // The first does not wait until the others are written down, and these are written down together.
-  for (const some of [due.slice(0, 1), due.slice(1)].filter(({ length }) => length > 0)) {
-    const requests = some.map((request) => ({ ...request, term: member.term }));
-    node.events.add("lrm", { kind: "execute-all", requests });
-    for (const { resource, key } of some) {
-      begun.starts.set(resource, { key, lost, at: node.now, isTold: false });
-      const message = `${resource} is started here by a standing order: ${lost} is lost`;
-      node.events.later(() =>
-        node.out.push(note("info", "standing-order", message, { resource, lost, missedAt })),
-      );
-    }
+  begin(node, member, begun, { lost, missedAt, starts: due.slice(0, 1) });
+  begun.rest = { lost, missedAt, allowedUntil, starts: due.slice(1) };
+}
+
+/** The others are written down together. If this node has not run meanwhile, they are for the DC to order. */
+export function carryOutRest(node: ThisNode, member: OrderExecutor, begun: BegunStarts): void {
+  const { rest } = begun;
+  begun.rest = undefined;
+  if (rest !== undefined && node.now < rest.allowedUntil) begin(node, member, begun, rest);
+}
+
+function begin(
+  node: ThisNode,
+  member: OrderExecutor,
+  begun: BegunStarts,
+  { lost, missedAt, starts }: StartsForLoss,
+): void {
+  if (starts.length === 0) return;
+  const requests = starts.map((request) => ({ ...request, term: member.term }));
+  node.events.add("lrm", { kind: "execute-all", requests });
+  for (const { resource, key } of starts) {
+    begun.starts.set(resource, { key, lost, at: node.now, isTold: false });
+    const message = `${resource} is started here by a standing order: ${lost} is lost`;
+    node.events.later(() =>
+      node.out.push(note("info", "standing-order", message, { resource, lost, missedAt })),
+    );
   }
 }
 

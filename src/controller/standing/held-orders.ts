@@ -34,6 +34,11 @@ export interface DueStarts extends Pick<StandingOrders, "cibIndex" | "revision">
   readonly starts: readonly OperationRequest[];
 }
 
+/** … and they may be begun until then. */
+export interface AllowedStarts extends Pick<DueStarts, "lost" | "starts"> {
+  readonly allowedUntil: Instant;
+}
+
 /** The standing orders that this node holds, and what it has done by them. */
 export class HeldOrders {
   #held: Held | undefined;
@@ -133,8 +138,8 @@ export class HeldOrders {
   }
 
   /** What is to be started now; once. */
-  take(): DueStarts | undefined {
-    const due = this.#due;
+  take(): AllowedStarts | undefined {
+    const due = this.#due && { ...this.#due, allowedUntil: this.#leaseUntil };
     this.#clear();
     return due;
   }
