@@ -34,7 +34,13 @@ function view(parts: Partial<View> = {}): View {
 test("exactly what the orders foresee makes the starts due, once", () => {
   const held = holding();
   held.viewed(view());
-  expect(held.take()).toEqual({ lost: "node1", starts: [START], cibIndex: 5, revision: 7 });
+  expect(held.take()).toEqual({
+    lost: "node1",
+    starts: [START],
+    cibIndex: 5,
+    revision: 7,
+    allowedUntil: 1_000,
+  });
   expect(held.take()).toBeUndefined();
 });
 

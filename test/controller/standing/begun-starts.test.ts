@@ -1,6 +1,10 @@
 import { expect, test } from "vitest";
-import { EventQueue } from "../../src/controller/node-events.ts";
-import { BegunStarts, carryOut, carryOutRest } from "../../src/controller/standing/begun-starts.ts";
+import { EventQueue } from "../../../src/controller/node-events.ts";
+import {
+  BegunStarts,
+  carryOut,
+  carryOutRest,
+} from "../../../src/controller/standing/begun-starts.ts";
 
 const ALLOWED_UNTIL = 1_000;
 
