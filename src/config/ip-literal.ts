@@ -73,11 +73,13 @@ export function isWithin(
   prefix: number,
 ): boolean {
   if (address === undefined || network?.length !== address.length) return false;
-  return address.every((byte, i) => {
-    const bits = Math.min(8, Math.max(0, prefix - 8 * i));
-    const mask = (0xff << (8 - bits)) & 0xff;
-    return (byte & mask) === (network[i]! & mask);
-  });
+  return networkKey(address, prefix) === networkKey(network, prefix);
+}
+
+/** The same for all addresses of one network, and for no other. */
+export function networkKey(bytes: readonly number[], prefix: number): string {
+  const kept = bytes.map((byte, i) => byte >> Math.min(8, Math.max(0, 8 * (i + 1) - prefix)));
+  return `${kept.join(".")}/${prefix}`;
 }
 
 /** The first and the last address of an IPv4 network belong to no host (RFC 919, RFC 3021). */

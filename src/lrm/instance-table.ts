@@ -42,7 +42,7 @@ export class InstanceTable {
     };
   }
 
-  /** Without those whose operation is the last that waits there already. */
+  /** Leaves out each request whose operation is already last in the queue of its instance. */
   notWaiting(requests: readonly OperationRequest[]): OperationRequest[] {
     return requests.filter(({ resource, operation }) => {
       const { queue = [] } = this.#instances.get(resource) ?? {};

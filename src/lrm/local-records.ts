@@ -58,7 +58,7 @@ export class LocalRecords {
       node: this.#options.node,
       incarnation: this.#options.incarnation,
       revision: this.#revision,
-      attributes: this.attributes(),
+      attributes: this.#sortedAttributes(),
       history: this.#history.snapshot(),
       inFlight,
       ...(timeouts === undefined ? {} : { timeouts }),
@@ -67,7 +67,7 @@ export class LocalRecords {
   }
 
   /** By name; the same object until one changes. */
-  attributes(): LocalStatus["attributes"] {
+  #sortedAttributes(): LocalStatus["attributes"] {
     this.#sorted ??= Object.fromEntries([...this.#attributes].sort(([a], [b]) => (a < b ? -1 : 1)));
     return this.#sorted;
   }

@@ -60,7 +60,7 @@ export class OverloadPace {
   waited(share: number): void {
     const { config, isQuiet } = this.#context;
     if (!config.hasSentries || isQuiet || share < STARVED_SHARE) return;
-    this.#slow("warn", "this machine leaves the daemon too little time");
+    this.#slow("warn", "this machine is so busy that the daemon keeps waiting for a processor");
   }
 
   /** The first advertisement that this node has of a peer. */

@@ -287,7 +287,7 @@ describe("a link with many addresses", () => {
     return { resource: id, address, isChanging: false, isRestoring: false };
   });
 
-  test("is one announcement when it returns, and a few lines in the log", () => {
+  test("is one announcement when it returns, and the log names each", () => {
     const watch = new AddressWatch();
     const look = (now: number, how: Link) => {
       const state = network(link("eth1", how, ...active.map(({ address }) => `${address}/24`)));
@@ -298,10 +298,10 @@ describe("a link with many addresses", () => {
     const lost = look(2_000, "no-carrier");
     expect(lost.filter(({ kind }) => kind === "attribute")).toHaveLength(200);
     const lines = lost.flatMap((each) => (each.kind === "note" ? [each.message] : []));
-    expect(lines.slice(9)).toEqual([
-      "r9: 10.79.0.11 cannot be served here: interface eth1 has no carrier",
-      "190 more of the addresses cannot be served here either",
-    ]);
+    expect(lines).toHaveLength(200);
+    expect(lines.at(-1)).toBe(
+      "r199: 10.79.0.201 cannot be served here: interface eth1 has no carrier",
+    );
     expect(look(3_000, "up").filter(({ kind }) => kind === "announce")).toHaveLength(1);
   });
 });

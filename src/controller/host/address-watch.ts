@@ -54,13 +54,6 @@ const UNSTEADY_MAX_MS: Millis = 30_000;
 const PAUSE_MS: Millis = 100;
 const PAUSE_MAX_MS: Millis = 5_000;
 
-/** Of addresses that change together the log names so many. */
-const NAMED_MAX = 10;
-const UNNAMED = [
-  ["interface-fault", "warn", "cannot be served here either"],
-  ["interface-usable", "info", "can be served here again, too"],
-] as const;
-
 interface Standing {
   fault: InterfaceFault | undefined;
   /** The fault before, where there is none now. */
@@ -109,7 +102,9 @@ export class AddressWatch {
     const judged = facts.resources.flatMap((resource) =>
       this.#judge(now, facts.state, resource, holders.get(resource.id)),
     );
-    outputs.push(...condensed(judged));
+    // One announcement is for all addresses.
+    const announce = judged.find(({ kind }) => kind === "announce");
+    outputs.push(...judged.filter((each) => each.kind !== "announce" || each === announce));
     outputs.push(...this.#lookForMissing(now, facts), ...this.#lookForRoutes(now));
     return outputs;
   }
@@ -234,23 +229,6 @@ export class AddressWatch {
     } else this.#wakeAt(this.#routes.retryAt);
     return [];
   }
-}
-
-/** One link may concern a thousand addresses. One announcement is for all, and the log names a few. */
-function condensed(outputs: readonly AddressOutput[]): AddressOutput[] {
-  const counts = new Map<string, number>();
-  const kept = outputs.filter((output) => {
-    if (output.kind === "attribute") return true;
-    const kind = output.kind === "note" ? output.event : output.kind;
-    const count = (counts.get(kind) ?? 0) + 1;
-    counts.set(kind, count);
-    return count <= (output.kind === "note" ? NAMED_MAX : 1);
-  });
-  for (const [event, level, words] of UNNAMED) {
-    const more = (counts.get(event) ?? 0) - NAMED_MAX;
-    if (more > 0) kept.push(note(level, event, `${more} more of the addresses ${words}`, { more }));
-  }
-  return kept;
 }
 
 function later(now: Instant, before: Missing | undefined): Missing {

@@ -1,4 +1,4 @@
-import { parseIp } from "../../config/ip-literal.ts";
+import { networkKey, parseIp } from "../../config/ip-literal.ts";
 import type { NetworkState } from "../../model/network-state.ts";
 
 /** A subnet of an interface, or a route. */
@@ -45,9 +45,4 @@ export class RouteIndex {
     }
     return undefined;
   }
-}
-
-function networkKey(bytes: readonly number[], prefix: number): string {
-  const kept = bytes.map((byte, i) => byte >> Math.min(8, Math.max(0, 8 * (i + 1) - prefix)));
-  return `${kept.join(".")}/${prefix}`;
 }

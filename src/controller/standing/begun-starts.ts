@@ -51,7 +51,7 @@ export function carryOut(
   begun.rest = { lost, missedAt, allowedUntil, starts: due.slice(1) };
 }
 
-/** The others are written down together. If this node has not run meanwhile, they are for the DC to order. */
+/** The others are written down together. If the lease has run out meanwhile, they are left to the DC. */
 export function carryOutRest(node: ThisNode, member: OrderExecutor, begun: BegunStarts): void {
   const { rest } = begun;
   begun.rest = undefined;
