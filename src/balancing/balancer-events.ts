@@ -13,6 +13,8 @@ export type BalancerInput =
   | { readonly kind: "configure"; readonly services: readonly ServiceSettings[] }
   /** What people have taken out, by `serverId`: all of it. */
   | { readonly kind: "taken-out"; readonly servers: ReadonlyMap<string, TakenOut> }
+  /** An address may have come or gone: that decides which numbers are withheld. */
+  | { readonly kind: "resources-changed" }
   /** How the kernel of this node carries out the table. */
   | { readonly kind: "forwarding"; readonly services: readonly ServiceForwarding[] }
   /** A check has ended. */

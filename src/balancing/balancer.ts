@@ -73,6 +73,11 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
     return earliest([this.#timers.next(), this.#reach.nextDeadline(), this.#stepAt]);
   }
 
+  /** A number of servers waits to be reported. */
+  get isWithholding(): boolean {
+    return this.#reach.nextDeadline() !== undefined;
+  }
+
   step(now: Instant, input: BalancerInput): readonly BalancerOutput[] {
     switch (input.kind) {
       case "configure":
@@ -80,6 +85,8 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
       case "taken-out":
         this.#takenOut = input.servers;
         return this.#takeOut() ? this.#settle(now) : [];
+      case "resources-changed":
+        return [...this.#services.values()].flatMap((service) => this.#reportReach(now, service));
       case "forwarding": {
         const lost = input.services.filter(({ by }) => by === "nothing").map(({ name }) => name);
         const isNew = lost.join(" ") !== [...this.#unforwarded].join(" ");
@@ -184,7 +191,7 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
       for (const told of service.judge(now, this.#options.wall())) {
         outputs.push({ kind: "news", ...told, resource });
       }
-      if (service.isReady) outputs.push(...this.#reportReach(now, service));
+      outputs.push(...this.#reportReach(now, service));
     }
     const steps = services.flatMap((service) => service.nextStep(now) ?? []);
     this.#stepAt = earliest(steps);
@@ -193,8 +200,9 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
 
   #reportReach(
     now: Instant,
-    { settings, strength, fullStrength, patienceMs }: BalancedService,
+    { settings, isReady, strength, fullStrength, patienceMs }: BalancedService,
   ): BalancerOutput[] {
+    if (!isReady) return [];
     const isHolder = this.#options.holds(settings.resource);
     const facts = { isHolder, of: fullStrength, patienceMs };
     // A service that this kernel can't forward reaches no server, even if all are up.

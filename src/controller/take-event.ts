@@ -171,6 +171,7 @@ export function fromMember(parts: NodeParts, outputs: readonly MemberOutput[]): 
         node.out.push(output);
     }
   }
+  if (parts.balancing.isWithholding) node.events.add("balancer", { kind: "resources-changed" });
 }
 
 function chooseDc(parts: NodeParts): void {

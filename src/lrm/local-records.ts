@@ -78,8 +78,10 @@ export class LocalRecords {
   ): Note | undefined {
     if (input.kind !== "set-services") {
       const changes = input.kind === "set-attribute" ? [input] : input.changes;
-      const [refused] = changes.filter(({ name, value }) => !this.setAttribute(name, value));
-      return refused && note("warn", "attributes-full", `there is no room for ${refused.name}`);
+      const refused = changes.filter(({ name, value }) => !this.setAttribute(name, value));
+      if (refused.length === 0) return undefined;
+      const names = refused.map(({ name }) => name).join(", ");
+      return note("warn", "attributes-full", `there is no room for ${names}`);
     }
     this.#services = input.services;
     this.#changed = true;

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -92,11 +93,14 @@ ${more}
     const check = "check: { interval: 300ms, timeout: 300ms, fall: 1, rise: 1 }";
     const services = `services: { web: { listen: "10.77.0.100:80", servers: { a: "10.77.0.250:8080" }, ${check} } }`;
     lab = new Lab({ nodes: ["node1", "node2", "node3"], definition: definitionOf(services) });
-    const serve = () => {
-      const program = `require("http").createServer((_, answer) => answer.end()).listen(8080)`;
-      return lab.spawn(lab.clientNamespace, process.execPath, ["-e", program]);
+    const serve = async () => {
+      const program = `require("http").createServer((_, answer) => answer.end())
+        .listen(8080, () => console.log("listens"))`;
+      const child = lab.spawn(lab.clientNamespace, process.execPath, ["-e", program]);
+      await once(child.stdout!, "data");
+      return child;
     };
-    const server = serve();
+    const server = await serve();
     for (const node of lab.nodes) node.start();
     await settled(lab.nodes);
     expect(told()).toEqual([]);
@@ -106,7 +110,7 @@ ${more}
     expect(told()).toEqual([`fault::${incident}`, `stable:1:${incident}`]);
     const { stdout } = await lab.nodes[0]!.paceline("history");
     expect(stdout).toContain("service web does not work: 0 of 1 servers work, and it needs 1");
-    serve();
+    await serve();
     await until("its end is told", async () => told().length >= 3);
     expect(told().slice(2)).toEqual([`stable:0:${incident}`]);
   });

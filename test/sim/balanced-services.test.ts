@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { TimelineEntry } from "../../src/model/control.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import {
   asked,
@@ -57,6 +58,51 @@ test("the address leaves a node that reaches no server, and no node while none d
   expect(cluster.runUntil(() => holderOf(cluster) === "node3", 30_000)).toBe(false);
   cut(cluster, "node1", []);
   expect(cluster.runUntil(() => holderOf(cluster) === "node1", 30_000)).toBe(true);
+});
+
+/** A change is seen within 2 s, and the address waits 5 s for others to see it. */
+const AT_FIRST_SIGHT = ", check: { tcp: , fall: 1, rise: 1 }";
+
+function standBy(cluster: SimulatedCluster, target: string): void {
+  const override = { id: `standby:${target}`, kind: "standby", target, author: "ann" } as const;
+  expect(asked(cluster, { method: "override-set", override })).toMatchObject({ ok: true });
+  cluster.runFor(500);
+}
+
+/** What alerts tell of the service: `failed` and `over`. */
+function incidentsOf(cluster: SimulatedCluster): string[] {
+  const reply = asked(cluster, { method: "timeline", limit: 1_000 });
+  const timeline = (reply?.ok === true ? reply.result : []) as TimelineEntry[];
+  return timeline.flatMap(({ fact, ends }) => {
+    if (fact?.code === "SERVICE_FAILED") return ["failed"];
+    return ends === undefined ? [] : ["over"];
+  });
+}
+
+test("servers that are back before the address would move leave no incident open", () => {
+  const cluster = balanced(AT_FIRST_SIGHT);
+  cut(cluster, "node1", SERVERS);
+  expect(cluster.runUntil(() => statusOf(cluster).services?.[0]?.working === 0, 5_000)).toBe(true);
+  standBy(cluster, "node3");
+  cut(cluster, "node1", []);
+  cluster.runFor(30_000);
+  expect(incidentsOf(cluster)).toEqual([]);
+});
+
+test("servers that fail again just after the address has moved are another incident", () => {
+  const cluster = balanced(AT_FIRST_SIGHT);
+  for (const { name } of cluster.hosts) cut(cluster, name, SERVERS);
+  cluster.runFor(10_000);
+  cut(cluster, "node2", ["web2"]);
+  const isSeen = () => statusOf(cluster).services?.[0]?.servers[0]?.otherwise !== undefined;
+  expect(cluster.runUntil(isSeen, 5_000)).toBe(true);
+  standBy(cluster, "node1");
+  expect(holderOf(cluster)).toBe("node2");
+  // Within those 5 s, and after the last plan that the move leads to.
+  cluster.runFor(2_500);
+  cut(cluster, "node2", SERVERS);
+  cluster.runFor(30_000);
+  expect(incidentsOf(cluster)).toEqual(["failed", "over", "failed"]);
 });
 
 test("with below-quorum: withdraw nobody has it who reaches too few", () => {

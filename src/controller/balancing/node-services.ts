@@ -32,13 +32,13 @@ export function fromBalancer(
   member: OrderExecutor,
   outputs: readonly BalancerOutput[],
 ): void {
+  // One status for all: a server that many services share changes them together.
+  const changes = outputs.filter((output) => output.kind === "attribute");
+  if (changes.length > 0) node.events.add("lrm", { kind: "set-attributes", changes });
   for (const output of outputs) {
     switch (output.kind) {
-      case "attribute": {
-        const { name, value } = output;
-        node.events.add("lrm", { kind: "set-attribute", name, value });
+      case "attribute":
         break;
-      }
       case "standing":
         node.events.add("lrm", { kind: "set-services", services: output.services });
         break;

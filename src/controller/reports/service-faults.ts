@@ -1,3 +1,4 @@
+import { serviceAttribute } from "../../model/service-definition.ts";
 import { hasQuorum, type ServiceReport } from "../../model/service-report.ts";
 import type { Undone } from "../../model/timeline-fact.ts";
 import type { NodeFacts } from "../node-facts.ts";
@@ -27,6 +28,12 @@ export function noteServices(node: ThisNode, coordinator: Coordinator): Undone[]
   return down.map(({ name: service }) => ({ code: "NO_SERVERS", service }));
 }
 
+/** The holder still reports enough servers. If they come back now no plan follows, and nothing would end an incident. */
+function isWithheld({ name, node, quorum }: ServiceReport, coordinator: Coordinator): boolean {
+  const reported = coordinator.status?.get(node ?? "")?.attributes[serviceAttribute(name)];
+  return Number(reported) >= quorum;
+}
+
 function downServices(node: NodeFacts, coordinator: Coordinator): ServiceReport[] {
   const placed = placementsByPrimitive(coordinator.plan);
   const source = {
@@ -39,6 +46,7 @@ function downServices(node: NodeFacts, coordinator: Coordinator): ServiceReport[
       report.node !== null &&
       report.seenBy === report.node &&
       !hasQuorum(report) &&
+      !isWithheld(report, coordinator) &&
       report.servers.every(({ state }) => state !== "unknown"),
   );
 }
