@@ -24,6 +24,7 @@ import {
   type ToThread,
 } from "./messaging-worker-port.ts";
 import { TakeoverPriority } from "./takeover-priority.ts";
+import { ThreadOptimizer } from "./thread-optimizer.ts";
 import { goFirst, goRealTime } from "./thread-priority.ts";
 import { ThreadReader } from "./thread-stream.ts";
 import { TrialAnswerer } from "./trial-answerer.ts";
@@ -46,6 +47,7 @@ class MessagingThread {
   readonly #commands: ThreadReader;
   readonly #interim = new InterimSealer((frames) => this.#post({ kind: "interim", frames }));
   readonly #priority = new TakeoverPriority();
+  readonly #optimizer = new ThreadOptimizer();
   readonly #unhang: () => void;
   /** When the pending timer fires; undefined: none is pending. */
   #timerAt: Instant | undefined;
@@ -85,6 +87,7 @@ class MessagingThread {
   ) {
     this.#port = port;
     this.#config = config;
+    this.#optimizer.follow(config.advertIntervalMs);
     this.#commands = new ThreadReader(memory);
     const random = new SeededRandom(randomSeed());
     this.#machine = new MessagingMachine({ config, incarnation, keys, random, now: monotonic() });
@@ -112,7 +115,8 @@ class MessagingThread {
     port.on("message", listen);
     this.#unhang = answerDoorbell(listen, (port) => this.#post({ kind: "doorbell", port }));
     this.#arm();
-    const intervals = config.nodes.length > REHEARSED_NODES_MAX ? LOSS_EVERY : REHEARSED_INTERVALS;
+    const isWorthIt = this.#optimizer.isOn && config.nodes.length <= REHEARSED_NODES_MAX;
+    const intervals = isWorthIt ? REHEARSED_INTERVALS : LOSS_EVERY;
     inPauses(frameRehearsal(config, intervals), REHEARSAL, (message) => {
       const words = `the warm-up of messaging hit a bug; real messages are not affected: ${message}`;
       this.#tell([note("warn", "rehearsal-failed", words)]);
@@ -147,6 +151,8 @@ class MessagingThread {
       // Most definitions change nothing here, and would have up to 2000 frames sealed anew.
       if (JSON.stringify(message.config) === JSON.stringify(this.#config)) return;
       this.#config = message.config;
+      // It takes some milliseconds, for which peers wait as long as the former interval holds.
+      this.#optimizer.follow(message.config.advertIntervalMs);
       this.#transport.configure(message.config);
       this.#trials.configure(message.config);
     }
@@ -210,6 +216,7 @@ class MessagingThread {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     this.#priority.end();
+    this.#optimizer.close();
     this.#interim.close();
     this.#trials.close();
     this.#transport.close();

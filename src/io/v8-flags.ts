@@ -25,6 +25,14 @@ export function keepBytecode(): void {
   setFlagsFromString("--no-flush-bytecode");
 }
 
+/**
+ * For when all is loaded. Optimized together with those that it calls, a function stops the messaging thread twice
+ * as long; neither that thread nor the engine is measurably faster for it.
+ */
+export function optimizeSingly(): void {
+  setFlagsFromString("--no-turbo-inlining");
+}
+
 /** A function is optimized when it has run so many times as much as V8 would wait for. */
 const OPTIMIZER_PATIENCE = 16;
 
