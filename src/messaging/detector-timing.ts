@@ -48,6 +48,12 @@ const BOUND_INTERVALS = 3;
 /** … but at 10 ms intervals a single delay of the scheduler must not be the bound. */
 const BOUND_FLOOR_MS = 40;
 
+/**
+ * A peer that was given up and had only been late is given the whole bound for so long. What stalls a machine, such
+ * as other guests of its host, comes again after minutes, when its lateness has long been forgotten.
+ */
+export const AFTER_MISTAKE_MS: Millis = 600_000;
+
 /** What is known of the way to a peer, and of ourselves. */
 export interface Conditions {
   readonly intervalMs: Millis;
@@ -62,6 +68,8 @@ export interface Conditions {
   readonly ownLatenessMs: Millis;
   /** Share of its advertisements that were lost lately. */
   readonly lossShare: number;
+  /** It was lately given up by mistake. */
+  readonly wasMistaken?: boolean;
 }
 
 /** Spans of silence, counted from the last frame. */
@@ -107,7 +115,7 @@ export function timingOf(conditions: Conditions): DetectorTiming {
   return {
     // Loss calls for more pings. A machine that is late needs time, and more pings would take that from it.
     probeSpacingMs: Math.max(MIN_PROBE_SPACING_MS, (probingMs + latenessMs) / PROBES_PER_BUDGET),
-    deadAfterMs: Math.min(boundMs, suspectAfterMs + widenedMs),
+    deadAfterMs: conditions.wasMistaken ? boundMs : Math.min(boundMs, suspectAfterMs + widenedMs),
     boundMs,
     latenessMs,
   };
