@@ -4,6 +4,7 @@ import { Lab } from "../../support/lab.ts";
 import type { LabNode } from "../../support/lab-node.ts";
 import { Prober, startEchoes } from "../../support/prober.ts";
 import { nodeNames } from "./cuts.ts";
+import { keepalivedTakeovers } from "./keepalived.ts";
 import { definitionFor, settledOwner } from "./paceline.ts";
 
 export interface FalseFailovers {
@@ -12,6 +13,8 @@ export interface FalseFailovers {
   /** A daemon believed another one dead, by the logs. */
   readonly verdicts: readonly string[];
   readonly longestGapMs: number;
+  /** Of a keepalived with the same interval, on the same machine at the same time; undefined: not run. */
+  readonly peerTakeovers: number | undefined;
 }
 
 const VIP = "10.77.0.100";
@@ -23,6 +26,7 @@ export async function falseFailovers(options: {
   readonly nodes: number;
   readonly minutes: number;
   readonly hogs: number;
+  readonly peer: boolean;
 }): Promise<FalseFailovers> {
   const names = nodeNames(options.nodes);
   const definition = definitionFor(names, options.interval);
@@ -33,12 +37,18 @@ export async function falseFailovers(options: {
     for (const node of lab.nodes) node.start();
     const prober = new Prober(lab, VIP, PORT);
     await settledOwner(lab, prober);
-    stopHogs = startHogs(options.hogs);
     const answers = prober.answers.length;
     const told = lab.nodes.map((node) => verdictsOf(node).length);
     prober.forgetLongest();
-    await sleep(options.minutes * 60_000);
+    const underLoad = async (): Promise<undefined> => {
+      stopHogs = startHogs(options.hogs);
+      await sleep(options.minutes * 60_000);
+    };
+    const peerTakeovers = await (options.peer
+      ? keepalivedTakeovers(options, underLoad)
+      : underLoad());
     return {
+      peerTakeovers,
       moves: prober.answers.length - answers,
       verdicts: lab.nodes.flatMap((node, i) => verdictsOf(node).slice(told[i])),
       longestGapMs: await prober.longestGapMs(),

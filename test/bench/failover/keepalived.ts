@@ -34,10 +34,24 @@ export async function keepalivedStops(options: Case): Promise<number[]> {
   });
 }
 
-async function withKeepalived(
-  { nodes, interval, settleMs, further }: Case,
-  body: (lab: Lab, prober: Prober, daemons: Map<LabNode, number>) => Promise<number[]>,
-): Promise<number[]> {
+/** How often a node becomes master meanwhile, though none has failed. */
+export async function keepalivedTakeovers(
+  { nodes, interval }: Pick<Case, "nodes" | "interval">,
+  meanwhile: () => Promise<void>,
+): Promise<number> {
+  return await withKeepalived({ nodes, interval, settleMs: 0 }, async (lab, prober) => {
+    await first(lab, prober);
+    const masters = () => lab.nodes.reduce((sum, node) => sum + mastersOf(node), 0);
+    const before = masters();
+    await meanwhile();
+    return masters() - before;
+  });
+}
+
+async function withKeepalived<Result>(
+  { nodes, interval, settleMs, further }: Omit<Case, "runs">,
+  body: (lab: Lab, prober: Prober, daemons: Map<LabNode, number>) => Promise<Result>,
+): Promise<Result> {
   const names = nodeNames(nodes);
   const lab = new Lab({ nodes: names, definition: definitionFor(names, interval) });
   try {
@@ -68,6 +82,6 @@ async function onlyFirst(lab: Lab, prober: Prober): Promise<boolean> {
 }
 
 /** How often a node became master, by its log. */
-export function mastersOf(node: LabNode): number {
+function mastersOf(node: LabNode): number {
   return readFileSync(node.logFile, "utf8").split("Entering MASTER STATE").length - 1;
 }
