@@ -4,6 +4,8 @@ import type { Millis } from "../core/units.ts";
  * Figures of the failure detector, each with its reason. With interval I, no loss and no lateness a
  * silent peer is down 0.5 I after it was suspected. That is 1.25 I after its last frame at first, and little more
  * than I once its advertisements have come regularly: it is down after 1508 ms at 1 s, 158 ms at 100 ms, 19 ms at 10 ms.
+ * Lasting patience with one peer is not to be had here alone: the time to let go (`release-time.ts`) rests on both sides
+ * of a cut judging alike.
  */
 
 /** An advertisement is missing when it is later than this share of the interval. */
@@ -48,12 +50,6 @@ const BOUND_INTERVALS = 3;
 /** … but at 10 ms intervals a single delay of the scheduler must not be the bound. */
 const BOUND_FLOOR_MS = 40;
 
-/**
- * A peer that was given up and had only been late is given the whole bound for so long. What stalls a machine, such
- * as other guests of its host, comes again after minutes, when its lateness has long been forgotten.
- */
-export const AFTER_MISTAKE_MS: Millis = 600_000;
-
 /** What is known of the way to a peer, and of ourselves. */
 export interface Conditions {
   readonly intervalMs: Millis;
@@ -68,8 +64,6 @@ export interface Conditions {
   readonly ownLatenessMs: Millis;
   /** Share of its advertisements that were lost lately. */
   readonly lossShare: number;
-  /** It was lately given up by mistake. */
-  readonly wasMistaken?: boolean;
 }
 
 /** Spans of silence, counted from the last frame. */
@@ -115,7 +109,7 @@ export function timingOf(conditions: Conditions): DetectorTiming {
   return {
     // Loss calls for more pings. A machine that is late needs time, and more pings would take that from it.
     probeSpacingMs: Math.max(MIN_PROBE_SPACING_MS, (probingMs + latenessMs) / PROBES_PER_BUDGET),
-    deadAfterMs: conditions.wasMistaken ? boundMs : Math.min(boundMs, suspectAfterMs + widenedMs),
+    deadAfterMs: Math.min(boundMs, suspectAfterMs + widenedMs),
     boundMs,
     latenessMs,
   };

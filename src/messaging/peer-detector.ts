@@ -1,11 +1,6 @@
 import type { Instant, Millis } from "../core/units.ts";
 import { DecayingPeak } from "./decaying-peak.ts";
-import {
-  AFTER_MISTAKE_MS,
-  type DetectorTiming,
-  suspectAfter,
-  timingOf,
-} from "./detector-timing.ts";
+import { type DetectorTiming, suspectAfter, timingOf } from "./detector-timing.ts";
 
 /** Weight of the newest advertisement in the share of lost ones. */
 const LOSS_GAIN = 0.05;
@@ -32,7 +27,6 @@ export interface Surroundings {
  * 1. Any authentic frame shows that the peer is alive. 2. While suspect, the peer is pinged on every link and
  * asked for through others; their word counts up to the bound, never beyond (a peer that
  * only others hear is no use to us). 3. Time during which this node did not run is no silence.
- * 4. After a verdict that the bound would have avoided, the bound is waited for.
  */
 export class PeerDetector {
   /** When its last frame arrived. */
@@ -50,9 +44,6 @@ export class PeerDetector {
   #row = 0;
   /** How late they come, once that is known. */
   #usualMs: Millis | undefined;
-  /** What had been heard of it when it was given up, until its next advertisement. */
-  #verdict: { readonly lastHeard: Instant; readonly sequence: number } | undefined;
-  #mistakenAt = Number.NEGATIVE_INFINITY;
 
   constructor(now: Instant, intervalMs: Millis) {
     this.lastHeard = now;
@@ -145,24 +136,6 @@ export class PeerDetector {
     this.#lossShare = 0;
   }
 
-  /** It is down for its silence. */
-  givenUp(): void {
-    this.#verdict = { lastHeard: this.lastHeard, sequence: this.#sequence };
-  }
-
-  /**
-   * It is up again by that advertisement. Returns how long it was silent if it was only late: none was lost, and
-   * this one came within the bound.
-   */
-  reviewVerdict(now: Instant, sequence: number, boundMs: Millis): Millis | undefined {
-    const verdict = this.#verdict;
-    this.#verdict = undefined;
-    if (verdict === undefined || sequence > verdict.sequence + 1) return undefined;
-    if (now - verdict.lastHeard > boundMs) return undefined;
-    this.#mistakenAt = now;
-    return now - verdict.lastHeard;
-  }
-
   /** How regularly its advertisements came lately. */
   regularity(now: Instant): { readonly lossShare: number; readonly latenessMs: Millis } {
     return { lossShare: this.#lossShare, latenessMs: this.#lateness.value(now) };
@@ -179,7 +152,6 @@ export class PeerDetector {
       suspectAfterMs: this.#suspectAfterMs,
       peerLatenessMs: this.#lateness.value(now),
       lossShare: this.#lossShare,
-      wasMistaken: now < this.#mistakenAt + AFTER_MISTAKE_MS,
     });
     const since = this.#silentSince;
     const byOthers = Math.min(this.#heardByOthers + timing.deadAfterMs, since + timing.boundMs);

@@ -1,8 +1,5 @@
-import { note } from "../core/note.ts";
-import { spanText } from "../core/span-text.ts";
 import { type AdvertBody, saysTheSame } from "../model/peer.ts";
 import type { Advert } from "../wire/message.ts";
-import { AFTER_MISTAKE_MS } from "./detector-timing.ts";
 import { NONE } from "./group-reach.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { PeerChannels } from "./peer-channels.ts";
@@ -114,7 +111,6 @@ export class PeerLifecycle {
     const mayWait = duty === "quiet" || (duty === "sentry" && heard.length === 0);
     peer.isMeasured = peer.status !== "unknown" || !mayWait;
     const { name: node, incarnation } = peer;
-    this.#reviewVerdict(peer, advert);
     peer.status = "up";
     peer.advert = body;
     peer.duty = duty;
@@ -125,16 +121,6 @@ export class PeerLifecycle {
     this.#watch.begin(peer);
     this.#channels.begin(peer);
     if (heard.length > 0) this.#emitAdvert(peer, advert, hearsOf(advert, self));
-  }
-
-  #reviewVerdict({ name: node, detector, intervalMs }: RemotePeer, { sequence }: Advert): void {
-    const boundMs = this.#context.boundMs(intervalMs);
-    const silentMs = detector.reviewVerdict(this.#context.now, sequence, boundMs);
-    if (silentMs === undefined) return;
-    const what = `${node} was only late: its heartbeat came after ${spanText(silentMs)}`;
-    const next = `for ${spanText(AFTER_MISTAKE_MS)} it is lost only after ${spanText(boundMs)}`;
-    const message = `${what}; ${next}. If its machine stalls often, raise advert-interval`;
-    this.#context.emit(note("warn", "only-late", message, { node }));
   }
 
   #emitAdvert(peer: RemotePeer, { body: advert, duty }: Advert, hears: readonly string[]): void {

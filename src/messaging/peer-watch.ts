@@ -292,7 +292,6 @@ export class PeerWatch {
     if (peer.isCovered) this.#context.mustSpeak = true;
     // Of a stuck one the links were told to be down, and that it hangs is true no more.
     if (peer.status === "stuck") for (const link of peer.links) link.up = false;
-    peer.detector.givenUp();
     this.down(peer, "silent");
   }
 
