@@ -72,6 +72,7 @@ function standBy(cluster: SimulatedCluster, target: string): void {
 /** What alerts tell of the service: `failed` and `over`. */
 function incidentsOf(cluster: SimulatedCluster): string[] {
   const reply = asked(cluster, { method: "timeline", limit: 1_000 });
+  expect(reply).toMatchObject({ ok: true });
   const timeline = (reply?.ok === true ? reply.result : []) as TimelineEntry[];
   return timeline.flatMap(({ fact, ends }) => {
     if (fact?.code === "SERVICE_FAILED") return ["failed"];

@@ -32,7 +32,7 @@ export function fromBalancer(
   member: OrderExecutor,
   outputs: readonly BalancerOutput[],
 ): void {
-  // One status for all: a server that many services share changes them together.
+  // One status for all: a new definition, or a kernel that can't forward, changes many at once.
   const changes = outputs.filter((output) => output.kind === "attribute");
   if (changes.length > 0) node.events.add("lrm", { kind: "set-attributes", changes });
   for (const output of outputs) {
