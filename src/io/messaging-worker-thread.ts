@@ -108,6 +108,7 @@ class MessagingThread {
         if (!this.#speaks) return;
         this.#step({ kind: "datagram", link, from, bytes, isByGroup });
       },
+      onKnockAnswered: (answered) => this.#step(answered),
       onNote: (note) => this.#tell([note]),
       onMute: (isMute) => this.#tell([{ kind: "mute", isMute, at: monotonic() }]),
     });
@@ -161,6 +162,7 @@ class MessagingThread {
       this.#speaks = true;
       this.#isBystander = message.body.isBystander === true;
     }
+    if (message.kind === "cut-off") this.#transport.hide(message.forMs);
     if (message.kind === "leave") this.#isLeaving = true;
     this.#step(message);
     if (message.kind === "configure" || message.kind === "keys") this.#tellInterim();
@@ -169,6 +171,7 @@ class MessagingThread {
   #step(input: CutInput): void {
     for (const output of this.#cut.step(monotonic(), input)) {
       if (output.kind === "transmit") this.#transport.send(output.link, output.to, output.bytes);
+      else if (output.kind === "knock") this.#transport.knock(output);
       else if (output.kind === "join-group") this.#transport.joinAnew();
       else if (output.kind === "hopeless") process.kill(process.pid, "SIGKILL");
       else this.#untold.push(output);

@@ -241,7 +241,7 @@ export function interfaceOf(address: string): string {
 }
 
 /** Addresses are literals. */
-function familyOf(address: string): 4 | 6 {
+export function familyOf(address: string): 4 | 6 {
   return bare(address).includes(":") ? 6 : 4;
 }
 

@@ -1,12 +1,16 @@
 import { type Note, note } from "../core/note.ts";
+import type { Millis } from "../core/units.ts";
+import type { Knock, KnockAnswered } from "../messaging/host-knocks.ts";
 import type { Endpoint } from "../messaging/messaging-context.ts";
 import type { MessagingConfig } from "../model/peer.ts";
+import { HostKnocker } from "./host-knocker.ts";
 import { type LinkProblem, type OnDatagram, UdpLink } from "./udp-link.ts";
 
 export interface UdpTransportOptions {
   readonly config: MessagingConfig;
   readonly onDatagram: OnDatagram;
   readonly onNote: (note: Note) => void;
+  readonly onKnockAnswered?: (answered: KnockAnswered) => void;
   /** Told as soon as a link can send, or none; and whenever that changes. */
   readonly onMute?: (isMute: boolean) => void;
 }
@@ -14,7 +18,9 @@ export interface UdpTransportOptions {
 /** UDP on every link of this node. A link that fails is retried forever; nothing here throws. */
 export class UdpTransport {
   readonly #options: UdpTransportOptions;
+  readonly #knocker = new HostKnocker((answered) => this.#options.onKnockAnswered?.(answered));
   #links: UdpLink[] = [];
+  #addresses: readonly string[] = [];
   #layout = "";
   /** What keeps each link from working, as far as known. */
   #problems = new Map<number, LinkProblem | undefined>();
@@ -33,8 +39,8 @@ export class UdpTransport {
     this.#layout = layout;
     this.close();
     this.#problems = new Map();
-    const addresses = nodes.find(({ name }) => name === self)?.addresses ?? [];
-    this.#links = addresses.map(
+    this.#addresses = nodes.find(({ name }) => name === self)?.addresses ?? [];
+    this.#links = this.#addresses.map(
       (address, index) =>
         new UdpLink({
           index,
@@ -67,12 +73,23 @@ export class UdpTransport {
     this.#links[link]?.send(to, bytes);
   }
 
+  knock(knock: Knock): void {
+    const from = this.#addresses[knock.link];
+    if (from !== undefined) this.#knocker.knock(from, knock);
+  }
+
+  /** This host answers no knocks for so long. */
+  hide(forMs: Millis): void {
+    this.#knocker.hide(this.#addresses, forMs);
+  }
+
   /** Joins the multicast group again, so that switches learn of it once more. */
   joinAnew(): void {
     for (const link of this.#links) link.joinAnew();
   }
 
   close(): void {
+    this.#knocker.close();
     for (const link of this.#links) link.close();
     this.#links = [];
   }

@@ -27,10 +27,14 @@ export class CutMessaging implements Machine<CutInput, MessagingOutput> {
       this.#until = now + input.forMs;
       return [];
     }
-    const isCut = now >= this.#from && now < this.#until;
-    if (isCut && input.kind === "datagram") return [];
+    const isCut = this.isCut(now);
+    if (isCut && (input.kind === "datagram" || input.kind === "knock-answered")) return [];
     const outputs = this.#whole.step(now, input);
-    return isCut ? outputs.filter(({ kind }) => kind !== "transmit") : outputs;
+    return isCut ? outputs.filter(({ kind }) => kind !== "transmit" && kind !== "knock") : outputs;
+  }
+
+  isCut(now: Instant): boolean {
+    return now >= this.#from && now < this.#until;
   }
 
   nextDeadline(): Instant | undefined {

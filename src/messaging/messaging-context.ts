@@ -7,6 +7,7 @@ import { encodeMessage, typeOf } from "../wire/message-codec.ts";
 import { DecayingPeak } from "./decaying-peak.ts";
 import { boundOf, skewOf } from "./detector-timing.ts";
 import { needsCopies, pingNumber } from "./group-reach.ts";
+import type { Knock } from "./host-knocks.ts";
 import { PeerDeadlines } from "./peer-deadlines.ts";
 import type { Surroundings } from "./peer-detector.ts";
 import type { PeerLink, RemotePeer } from "./remote-peer.ts";
@@ -45,7 +46,7 @@ export interface Hopeless {
   readonly kind: "hopeless";
 }
 
-export type MessagingOutput = Transmit | JoinGroup | Hopeless | PeerEvent | Note;
+export type MessagingOutput = Transmit | Knock | JoinGroup | Hopeless | PeerEvent | Note;
 
 /** A frame heard on a link within this many intervals shows that the link works now. */
 const FRESH_INTERVALS = 1.5;
@@ -212,9 +213,20 @@ export class MessagingContext {
   }
 
   pingOn(peer: RemotePeer, link: PeerLink): void {
+    this.transmit(link, this.#newPing(peer, link));
+  }
+
+  knockOn(peer: RemotePeer, link: PeerLink): void {
+    const { address, port, index } = link;
+    if (address === undefined) return;
+    const bytes = this.#seal(this.#newPing(peer, link));
+    this.emit({ kind: "knock", node: peer.name, link: index, to: { address, port }, bytes });
+  }
+
+  #newPing(peer: RemotePeer, link: PeerLink): WireMessage {
     const nonce = pingNumber(link, this.#nonce++);
     peer.pinged(nonce, this.now);
-    this.transmit(link, { kind: "ping", to: peer.name, nonce });
+    return { kind: "ping", to: peer.name, nonce };
   }
 
   /** The best link to a peer: one that works in both directions; another for each further attempt. */

@@ -18,6 +18,7 @@ import type { FrameCipher } from "../wire/seal.ts";
 import { Advertiser } from "./advertiser.ts";
 import { DropCounters } from "./drop-counters.ts";
 import { GroupReach } from "./group-reach.ts";
+import { type KnockAnswered, takeAnswer } from "./host-knocks.ts";
 import { ANYBODY, type InterimFrames, interimFrames, sharesFrames } from "./interim-frames.ts";
 import { MainLoopWatch } from "./main-loop-watch.ts";
 import {
@@ -43,6 +44,7 @@ import { StrangerWatch } from "./stranger-watch.ts";
 export type MessagingInput =
   | Tick
   | Datagram
+  | KnockAnswered
   | { readonly kind: "keys"; readonly keys: readonly ClusterKey[] }
   | MessagingCommand;
 
@@ -171,6 +173,9 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
         return;
       case "datagram":
         this.#datagram(input);
+        return;
+      case "knock-answered":
+        takeAnswer(this.#context, input);
         return;
       case "advertise":
         this.#advertiser.say(input.body);

@@ -1,7 +1,8 @@
 import type { Instant, Millis } from "../core/units.ts";
 import type { PeerEvent } from "../model/peer.ts";
 import type { ProbeAnswer } from "../wire/message.ts";
-import { suspectAfter } from "./detector-timing.ts";
+import { type DetectorTiming, suspectAfter } from "./detector-timing.ts";
+import { isStalled, isWaitedFor, knockIfDue, tellSilentDaemon, tellStall } from "./host-knocks.ts";
 import { NO_NONCE } from "./interim-frames.ts";
 import { awaitsWordUntil, isGivenUp, isLossy, isVouchedFor, lookoutsOf } from "./lookouts.ts";
 import type { MessagingContext } from "./messaging-context.ts";
@@ -53,9 +54,9 @@ export class PeerWatch {
   heard(peer: RemotePeer, linkIndex: number, isRegular: boolean): void {
     const { now } = this.#context;
     const wasProbing = peer.probeRounds !== undefined;
+    if (wasProbing) tellStall(this.#context, peer);
     peer.detector.heard(now);
-    peer.probeRounds = undefined;
-    peer.lookouts = undefined;
+    peer.clearSuspicion();
     const link = peer.links[linkIndex];
     if (link !== undefined) this.#heardOn(peer, link);
     tellWatchers(this.#context, peer);
@@ -102,8 +103,7 @@ export class PeerWatch {
     peer.intervalMs = intervalMs;
     peer.detector.pace(isCovered ? roundMs(this.#context) : intervalMs);
     if (!isCovered) peer.detector.heardAtLeast(since);
-    peer.probeRounds = undefined;
-    peer.lookouts = undefined;
+    peer.clearSuspicion();
     peer.group.advertAt = now;
     for (const link of peer.links) link.silentSince = Math.max(link.silentSince, since);
     peer.nextProbeAt = Math.max(now, peer.detector.suspectAt);
@@ -153,10 +153,7 @@ export class PeerWatch {
   judge(peer: RemotePeer): void {
     const { now } = this.#context;
     const { suspectAt } = peer.detector;
-    const { deadAt, boundAt, timing } = peer.detector.deadlines(
-      now,
-      this.#context.surroundings(peer),
-    );
+    const { deadAt, boundAt, timing } = this.#deadlines(peer);
     const { isQuiet } = this.#context;
     if (now >= suspectAt && peer.lookouts === undefined) {
       peer.lookouts = lookoutsOf(this.#context, peer);
@@ -292,7 +289,15 @@ export class PeerWatch {
     if (peer.isCovered) this.#context.mustSpeak = true;
     // Of a stuck one the links were told to be down, and that it hangs is true no more.
     if (peer.status === "stuck") for (const link of peer.links) link.up = false;
+    const hasHost = isStalled(peer);
     this.down(peer, "silent");
+    if (hasHost) tellSilentDaemon(this.#context, peer);
+  }
+
+  #deadlines(peer: RemotePeer): { deadAt: Instant; boundAt: Instant; timing: DetectorTiming } {
+    const found = peer.detector.deadlines(this.#context.now, this.#context.surroundings(peer));
+    if (!isWaitedFor(this.#context, peer)) return found;
+    return { ...found, deadAt: Math.max(found.deadAt, found.boundAt) };
   }
 
   /** How much more rarely each suspect is pinged than a single one. */
@@ -309,6 +314,7 @@ export class PeerWatch {
     peer.probeRounds = round + 1;
     this.#context.ping(peer);
     askHelpers(this.#context, peer, round);
+    knockIfDue(this.#context, peer, round);
   }
 
   #heardOn(peer: RemotePeer, link: PeerLink): void {
@@ -330,7 +336,7 @@ export class PeerWatch {
   #armJudge(peer: RemotePeer): void {
     const { now } = this.#context;
     const { suspectAt } = peer.detector;
-    const { deadAt } = peer.detector.deadlines(now, this.#context.surroundings(peer));
+    const { deadAt } = this.#deadlines(peer);
     const probeAt =
       peer.probeRounds === undefined ? suspectAt : Math.max(suspectAt, peer.nextProbeAt);
     peer.nextProbeAt = probeAt;

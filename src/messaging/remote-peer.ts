@@ -6,6 +6,7 @@ import type { Duty, Heard } from "../wire/message.ts";
 import type { ChannelReceiver } from "./channel-receiver.ts";
 import type { ChannelSender } from "./channel-sender.ts";
 import { type GroupState, NONE, newGroupState, type Row } from "./group-reach.ts";
+import type { HostAnswer } from "./host-knocks.ts";
 import type { PeerDetector } from "./peer-detector.ts";
 import { RttEstimator } from "./rtt-estimator.ts";
 
@@ -80,6 +81,8 @@ export class RemotePeer {
   /** Rounds of pings sent since it became suspect; undefined if it is not. */
   probeRounds: number | undefined;
   nextProbeAt: Instant = 0;
+  /** What its host has said since it became suspect. */
+  hostAnswer: HostAnswer | undefined;
   /** While it is suspect: the peers that probe it instead of this node (`lookouts.ts`). */
   lookouts: readonly RemotePeer[] | undefined;
   /** Peers that asked for it, and until when they want to know. */
@@ -135,13 +138,18 @@ export class RemotePeer {
     this.isCovered = false;
     this.detector.intervalMs = this.intervalMs;
     this.stuckSince = undefined;
-    this.probeRounds = undefined;
-    this.lookouts = undefined;
+    this.clearSuspicion();
     this.watchers.clear();
     this.#pings.clear();
     for (const timer of ["judge", "links", "stuck", "channel", "acknowledge", "measure"] as const) {
       this.timers.clear(timer);
     }
+  }
+
+  clearSuspicion(): void {
+    this.probeRounds = undefined;
+    this.lookouts = undefined;
+    this.hostAnswer = undefined;
   }
 
   pinged(nonce: number, now: Instant): void {

@@ -199,6 +199,11 @@ export interface MessagingConfig {
   readonly nodes: readonly { readonly name: string; readonly addresses: readonly string[] }[];
   /** A few nodes watch all others for the rest (`messaging/sentries.ts`). */
   readonly hasSentries?: true;
+  /**
+   * A silent daemon whose host answers is waited for (`messaging/host-knocks.ts`). `one`: only while this node and
+   * all others hear each other.
+   */
+  readonly waitsForHosts?: "all" | "one";
   /** The hosts have moved: what is sent from the addresses that nodes had before is not from them. */
   readonly haveMoved?: true;
 }

@@ -1,5 +1,6 @@
 import type { Note } from "../../src/core/note.ts";
 import { SeededRandom } from "../../src/core/random.ts";
+import type { Knock } from "../../src/messaging/host-knocks.ts";
 import type { InterimFrames } from "../../src/messaging/interim-frames.ts";
 import type { Transmit } from "../../src/messaging/messaging-context.ts";
 import { type MessagingInput, MessagingMachine } from "../../src/messaging/messaging-machine.ts";
@@ -84,6 +85,8 @@ export class MessagingNet {
   readonly #cuts = new Set<string>();
   /** Nodes that no multicast reaches, though all else does; `b@1`: on that link only. */
   readonly deafToGroup = new Set<string>();
+  /** Nodes whose kernel answers knocks that reach it, also when the daemon has crashed. */
+  readonly answeringHosts = new Set<string>();
   #pending: Pending[] = [];
   #order = 0;
   #incarnations: number;
@@ -212,6 +215,7 @@ export class MessagingNet {
     if (node === undefined) return;
     for (const output of node.machine.step(this.now, input)) {
       if (output.kind === "transmit") this.#carry(name, output);
+      else if (output.kind === "knock") this.#knock(name, output);
       else if (output.kind === "join-group") this.joins.push(name);
       else if (output.kind === "hopeless") this.hopeless.push(this.now);
       else this.events.push({ observer: name, ...output });
@@ -288,6 +292,20 @@ export class MessagingNet {
         );
       }
     });
+  }
+
+  #knock(sender: string, { node, link, to, bytes }: Knock): void {
+    this.#carry(sender, { kind: "transmit", link, to, bytes });
+    const isCut = [`${sender}>${node}`, `${node}>${sender}`].some((way) =>
+      this.#cuts.has(`${way}@${link}`),
+    );
+    if (isCut || !this.answeringHosts.has(node)) return;
+    const answers = this.#nodes.has(node) ? (["runs"] as const) : (["no-daemon", "runs"] as const);
+    for (const answer of answers) {
+      this.#after(2 * this.#options.delayMs, () =>
+        this.#deliver(sender, { kind: "knock-answered", node, answer }),
+      );
+    }
   }
 
   #isDeaf(name: string, link: number): boolean {

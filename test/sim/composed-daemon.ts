@@ -3,6 +3,7 @@ import type { Machine } from "../../src/core/machine.ts";
 import type { Note } from "../../src/core/note.ts";
 import type { Instant, Millis } from "../../src/core/units.ts";
 import { CutMessaging } from "../../src/messaging/cut-messaging.ts";
+import type { Knock, KnockAnswered } from "../../src/messaging/host-knocks.ts";
 import type { MessagingCommand, MessagingConfig, PeerEvent } from "../../src/model/peer.ts";
 
 /** What the messaging layer puts on the network. */
@@ -22,14 +23,19 @@ export interface Datagram {
 }
 
 export type MessagingLayer = Machine<
-  { readonly kind: "tick" } | Datagram | MessagingCommand,
-  Transmit | { readonly kind: "join-group" } | { readonly kind: "hopeless" } | PeerEvent | Note
+  { readonly kind: "tick" } | Datagram | KnockAnswered | MessagingCommand,
+  | Transmit
+  | Knock
+  | { readonly kind: "join-group" }
+  | { readonly kind: "hopeless" }
+  | PeerEvent
+  | Note
 >;
 
 export type NodeLayer = Machine<NodeInput, NodeOutput>;
 
-export type DaemonInput = Exclude<NodeInput, { kind: "peer" }> | Datagram;
-export type DaemonOutput = Exclude<NodeOutput, { kind: "messaging" }> | Transmit;
+export type DaemonInput = Exclude<NodeInput, { kind: "peer" }> | Datagram | KnockAnswered;
+export type DaemonOutput = Exclude<NodeOutput, { kind: "messaging" }> | Transmit | Knock;
 
 /** As the real driver: how often the main thread tells the messaging thread that it lives. */
 const BEACON_MS: Millis = 500;
@@ -74,7 +80,8 @@ export class ComposedDaemon implements Machine<DaemonInput, DaemonOutput> {
     const outputs: DaemonOutput[] = [];
     // A reading of the clock moves the node's time, and with it what is due.
     if (input.kind === "clock") this.#isNodeDue ||= isDue(this.#nodeDue, now);
-    if (input.kind === "datagram") this.#work(now, { layer: "messaging", input }, outputs);
+    if (input.kind === "datagram" || input.kind === "knock-answered")
+      this.#work(now, { layer: "messaging", input }, outputs);
     else if (input.kind === "tick") this.#tick(now, outputs);
     else this.#work(now, { layer: "node", input }, outputs);
     return outputs;
@@ -113,7 +120,8 @@ export class ComposedDaemon implements Machine<DaemonInput, DaemonOutput> {
     const outs = this.#cut.step(now, input);
     this.#messagingDue = this.messaging.nextDeadline();
     for (const output of outs) {
-      if (output.kind === "transmit" || output.kind === "note") outputs.push(output);
+      if (output.kind === "transmit" || output.kind === "knock" || output.kind === "note")
+        outputs.push(output);
       else if (output.kind !== "join-group" && output.kind !== "hopeless") {
         queue.push({ layer: "node", input: { kind: "peer", event: output } });
       }
@@ -141,6 +149,11 @@ export class ComposedDaemon implements Machine<DaemonInput, DaemonOutput> {
   /** Whether it can send from, and be reached at, this address of its host. */
   isBoundTo(address: string, link: number): boolean {
     return this.#bound === undefined || this.#bound[link] === address;
+  }
+
+  /** By a drill. */
+  isCutOff(now: Instant): boolean {
+    return this.#cut.isCut(now);
   }
 
   get isBlocked(): boolean {

@@ -55,6 +55,8 @@ export class FaultyNetwork {
   readonly #receive: Receive;
   readonly #hosts: readonly string[];
   readonly #cut = new Set<string>();
+  /** Paths on which a knock is answered though they are cut. */
+  readonly #filtered = new Set<string>();
   /** Hosts to which the switch no longer sends what goes to the group. */
   #groupless: ReadonlySet<string> = new Set();
   weather: NetworkWeather = FAIR_WEATHER;
@@ -80,6 +82,23 @@ export class FaultyNetwork {
     for (const host of this.#hosts) {
       if (host === from || this.#groupless.has(host)) continue;
       this.#carry({ from, link, to: host, isByGroup: true }, bytes);
+    }
+  }
+
+  /** There and back, to another port than the daemon's. It takes no luck from the datagrams. */
+  knock(from: string, link: number, to: string, answer: () => void): void {
+    const passes = (a: string, b: string) =>
+      this.hasCarrier(a, link) &&
+      (!this.isCut(a, link, b) || this.#filtered.has(path(from, link, to)));
+    this.#queue.after(2 * (this.weather.delayMin + this.weather.delayMean), () => {
+      if (passes(from, to) && passes(to, from)) answer();
+    });
+  }
+
+  /** However `from` is cut off from these, it gets answers to its knocks; they get none. */
+  letKnock(from: string, others: readonly string[], links: number): void {
+    for (const to of others) {
+      for (let link = 0; link < links; link++) this.#filtered.add(path(from, link, to));
     }
   }
 
@@ -177,6 +196,7 @@ export class FaultyNetwork {
   healAll(): void {
     this.#groupless = new Set();
     this.#cut.clear();
+    this.#filtered.clear();
   }
 }
 

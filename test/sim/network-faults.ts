@@ -34,6 +34,14 @@ export const NETWORK_FAULTS = {
     cluster.network.partition([[name], others], cluster.links);
     return () => cluster.network.healAll();
   },
+  /** Of the daemons' port, and such that only one side finds that the hosts of the other answer. */
+  firewall(cluster, random) {
+    const [knocking, others] = split(random, names(cluster));
+    tell(cluster, `a firewall parts ${knocking.join(" ")}, whose knocks pass, from the others`);
+    cluster.network.partition([knocking, others], cluster.links);
+    for (const name of knocking) cluster.network.letKnock(name, others, cluster.links);
+    return () => cluster.network.healAll();
+  },
   "one-way"(cluster, random) {
     const [from, to] = split(random, names(cluster));
     tell(cluster, `${from.join(" ")} is not heard by ${to.join(" ")}`);

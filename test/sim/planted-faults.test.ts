@@ -1,5 +1,6 @@
 import { describe, expect, test, vi } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
+import { ActiveDefinition } from "../../src/controller/definition/active-definition.ts";
 import type { NodeMachine } from "../../src/controller/node.ts";
 import type { NodeInput } from "../../src/controller/node-io.ts";
 import type { NodeOptions } from "../../src/controller/node-parts.ts";
@@ -279,6 +280,24 @@ describe("messaging", () => {
   test("a message that is delivered twice is caught", { timeout: TIMEOUT_MS }, () => {
     const caught = caughtBy((seed) => replicas(seed, { doublesMessages: true }), 3, 1);
     expect(caught).toEqual(["channel-order"]);
+  });
+});
+
+describe("letting go without fencing", () => {
+  test("a cut-off node that waits longer than the others is caught", {
+    timeout: TIMEOUT_MS,
+  }, () => {
+    const profile: Profile = { ...profileOf("letting-go", 3), kinds: ["firewall"] };
+    const run = (seed: number) => simulateCluster({ seed, profile, isShort: true });
+    const { messagingConfig } = ActiveDefinition.prototype;
+    const planted = vi
+      .spyOn(ActiveDefinition.prototype, "messagingConfig")
+      .mockImplementation(function (this: ActiveDefinition, self) {
+        return { ...messagingConfig.call(this, self), waitsForHosts: "all" };
+      });
+    const caught = caughtBy(run, 30, 1);
+    planted.mockRestore();
+    expect(caught).toEqual(["active-once"]);
   });
 });
 

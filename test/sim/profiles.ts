@@ -72,6 +72,17 @@ export const PROFILES: readonly Profile[] = [
     recoveryMaxMs: 60_000,
   },
   {
+    name: "letting-go",
+    nodes: [3, 5],
+    kinds: ["isolate", "partition", "firewall"],
+    fencing: false,
+    intervalMs: 200,
+    isPatient: true,
+    overlapMaxMs: 0,
+    faultyMs: 40_000,
+    recoveryMaxMs: 60_000,
+  },
+  {
     name: "many",
     nodes: [6, 12],
     kinds: [...CRASHES, ...CUTS, "pause", "main-blocked", "bad-weather"],

@@ -1,5 +1,6 @@
 import { SeededRandom } from "../../src/core/random.ts";
 import type { Instant, Millis } from "../../src/core/units.ts";
+import type { Knock } from "../../src/messaging/host-knocks.ts";
 import type { GuardEntry } from "../../src/model/operation.ts";
 import { AgentWorld } from "./agent-world.ts";
 import { type Checker, InvariantViolation, type NodeObservation } from "./checkers/checker.ts";
@@ -164,6 +165,7 @@ export class SimulatedCluster {
       guardGraceMs: this.#options.guardGraceMs ?? 1_000,
       factory: (_, incarnation) => this.#newDaemon(host, incarnation),
       transmit: (from, output) => this.#transmit(from, output),
+      knock: (from, output) => this.#knock(from, output),
       callDevice: (from, command, done) => {
         this.#check((checker) => checker.onDevice?.(host, command, this));
         return this.power.call(from, command, done);
@@ -219,6 +221,20 @@ export class SimulatedCluster {
     if (target !== undefined) this.network.send(from, link, target, bytes);
     if (to !== "group" && target !== undefined) return;
     for (const neighbour of this.#neighbours) neighbour.#overhear(link, origin, to, bytes);
+  }
+
+  /** The kernel of a host that has power answers, whatever its daemon does. */
+  #knock(from: string, { node, link, to, bytes }: Knock): void {
+    this.#transmit(from, { kind: "transmit", link, to, bytes });
+    const name = this.#addresses.get(to.address);
+    if (name === undefined) return;
+    const [asker, host] = [this.host(from), this.host(name)];
+    const { daemon } = asker;
+    this.network.knock(from, link, name, () => {
+      if (asker.daemon !== daemon || !host.isOn || host.daemon?.isCutOff(host.now())) return;
+      const answer = host.daemon?.isBoundTo(to.address, link) ? "runs" : "no-daemon";
+      asker.deliver({ kind: "knock-answered", node, answer });
+    });
   }
 
   /** What comes from another cluster, by a network without faults. */

@@ -267,6 +267,9 @@ export class SimulatedHost {
       case "transmit":
         this.#parts.transmit(this.name, output);
         break;
+      case "knock":
+        this.#parts.knock(this.name, output);
+        break;
       case "persist": {
         const { token, writes } = output;
         this.disk.write(

@@ -33,7 +33,7 @@ export function patience(definition: Definition): Millis {
 }
 
 /** Whether the others start something before this node is off. What requires nothing keeps running here, too. */
-function startsUnfenced({ policy }: Definition): boolean {
+export function startsUnfenced({ policy }: Definition): boolean {
   const resources = [...policy.resources, ...policy.templates];
   const sets = [...policy.resourceDefaults, ...resources.flatMap(metaOf)];
   return sets.some(({ values }) => values.get("requires")?.toLowerCase() === "quorum");

@@ -1,0 +1,84 @@
+import { note } from "../core/note.ts";
+import type { Instant } from "../core/units.ts";
+import type { MessagingContext } from "./messaging-context.ts";
+import type { RemotePeer } from "./remote-peer.ts";
+
+/*
+ * Tells a daemon that stalls from a host that is gone. A kernel says at once that a port is closed, also while
+ * the daemon waits for a processor or a page; a cable that is cut and a machine without power say nothing.
+ *
+ * 1. When its first ping is not answered, the suspect's host is knocked at: at the daemon's port and at an unused one.
+ * 2. If only the unused one is closed, the host runs and the daemon exists. It is given up at the bound, as by VRRP.
+ * 3. Without an answer, as behind a firewall, nothing changes. Nothing proves who has answered, so an answer never
+ *    counts as a heartbeat, and never beyond the bound.
+ * 4. The other side may get no answers, and judge sooner. So a node does not wait where that could make it let go too
+ *    late (`MessagingConfig.waitsForHosts`).
+ */
+
+/** What a host says to a knock. `no-daemon` holds whatever else it says. */
+export type HostAnswer = "runs" | "no-daemon";
+
+/** A ping, to be sent so that a refusal is noticed; and a datagram to an unused port of that address after it. */
+export interface Knock {
+  readonly kind: "knock";
+  readonly node: string;
+  readonly link: number;
+  readonly to: { readonly address: string; readonly port: number };
+  readonly bytes: Uint8Array;
+}
+
+export interface KnockAnswered {
+  readonly kind: "knock-answered";
+  readonly node: string;
+  readonly answer: HostAnswer;
+}
+
+/** The first ping had a chance to be answered. Only one: a kernel answers six at once, and then one a second (icmp(7)). */
+const KNOCK_ROUND = 1;
+
+/** Rule 1. */
+export function knockIfDue(context: MessagingContext, suspect: RemotePeer, round: number): void {
+  if (round !== KNOCK_ROUND || suspect.isSpokenFor) return;
+  const link = context.pickLink(suspect, 0);
+  if (link !== undefined) context.knockOn(suspect, link);
+}
+
+export function takeAnswer({ peers }: MessagingContext, { node, answer }: KnockAnswered): void {
+  const peer = peers.get(node);
+  if (peer?.probeRounds === undefined || peer.hostAnswer === "no-daemon") return;
+  peer.hostAnswer = answer;
+}
+
+/** Rules 2 and 4. */
+export function isWaitedFor(context: MessagingContext, suspect: RemotePeer): boolean {
+  if (!isStalled(suspect)) return false;
+  const { config, peers, self, now } = context;
+  if (config.waitsForHosts !== "one") return config.waitsForHosts === "all";
+  return [...peers.values()].every((peer) => peer === suspect || isInTouch(peer, self, now));
+}
+
+/** That peer is heard again: tells if it would have been given up but for its host. */
+export function tellStall(context: MessagingContext, peer: RemotePeer): void {
+  if (!isWaitedFor(context, peer)) return;
+  const { now } = context;
+  if (now < peer.detector.deadlines(now, context.surroundings(peer)).deadAt) return;
+  const ms = Math.round(now - peer.detector.lastHeard);
+  const message = `${peer.name} was silent for ${ms} ms, and was waited for because its host answered`;
+  context.emit(note("info", "peer-stalled", message, { node: peer.name, ms }));
+}
+
+/** That peer has been given up though its host answers. */
+export function tellSilentDaemon(context: MessagingContext, { name }: RemotePeer): void {
+  const message =
+    `${name} is silent though its host answers: its daemon hangs or gets no processor time, ` +
+    `or a firewall drops UDP port ${context.config.port}`;
+  context.emit(note("warn", "host-answers", message, { node: name }));
+}
+
+export function isStalled({ hostAnswer, isSpokenFor }: RemotePeer): boolean {
+  return hostAnswer === "runs" && !isSpokenFor;
+}
+
+function isInTouch({ status, detector, hears }: RemotePeer, self: string, now: Instant): boolean {
+  return status === "up" && now < detector.suspectAt && hears.has(self);
+}

@@ -1,0 +1,102 @@
+import { describe, expect, test } from "vitest";
+import { MessagingNet } from "./messaging-net.ts";
+
+const NODES = ["a", "b", "c"];
+
+/** At rest for three seconds; all hosts answer knocks. */
+function running(waitsForHosts: "all" | "one" | undefined, nodes = NODES, intervalMs = 100) {
+  const net = new MessagingNet({ nodes, intervalMs, hasSentries: nodes.length >= 10 });
+  for (const name of nodes) {
+    net.start(name, waitsForHosts && { waitsForHosts });
+    net.answeringHosts.add(name);
+  }
+  return net.run(30 * intervalMs + 1);
+}
+
+/** After how long a silence b gave that node up. */
+function givenUpAfter(net: MessagingNet, node: string): number {
+  const [down] = net.told("peer-down", "b", node);
+  return down!.at - down!.lastHeard;
+}
+
+const notes = (net: MessagingNet, event: string) =>
+  net.told("note", "b").flatMap((note) => (note.event === event ? note.message : []));
+
+describe("a daemon that stalls while its host answers", () => {
+  test.each([
+    { waits: "all", count: 2, intervalMs: 100 },
+    { waits: "all", count: 3, intervalMs: 20 },
+    { waits: "all", count: 3, intervalMs: 10 },
+    { waits: "one", count: 3, intervalMs: 100 },
+    { waits: "one", count: 8, intervalMs: 100 },
+  ] as const)(
+    "is not lost within VRRP's bound: $count nodes, $intervalMs ms, $waits",
+    ({ waits, count, intervalMs }) => {
+      const net = running(waits, [..."abcdefgh"].slice(0, count), intervalMs);
+      net.pause("a", 2.4 * intervalMs);
+      net.run(10 * intervalMs);
+      expect(net.told("peer-down")).toEqual([]);
+      expect(notes(net, "peer-stalled")).toEqual([
+        expect.stringMatching(/^a was silent for \d+ ms, and was waited for/),
+      ]);
+    },
+  );
+
+  test("is lost at the bound, and the log says what that means", () => {
+    const net = running("all");
+    net.pause("a", 2_000);
+    net.run(1_000);
+    expect(givenUpAfter(net, "a")).toBeCloseTo(361, 0);
+    expect(notes(net, "host-answers")).toEqual([expect.stringContaining("UDP port 7700")]);
+  });
+
+  test("is lost as soon as ever where nobody may wait", () => {
+    const net = running(undefined);
+    net.pause("a", 2_000);
+    net.run(1_000);
+    expect(givenUpAfter(net, "a")).toBeLessThan(165);
+  });
+
+  test("is waited for only if it is the only one, where a node must let go in time", () => {
+    for (const [waits, isLost] of [
+      ["all", false],
+      ["one", true],
+    ] as const) {
+      const net = running(waits);
+      for (const name of ["a", "c"]) net.pause(name, 240);
+      net.run(1_000);
+      expect(net.told("peer-down", "b").length > 0).toBe(isLost);
+    }
+  });
+
+  test("is not waited for by a node that another one has ceased to hear", () => {
+    const net = running("one");
+    net.cut("b", "c");
+    net.run(1_000);
+    net.pause("a", 2_000);
+    net.run(1_000);
+    expect(givenUpAfter(net, "a")).toBeLessThan(165);
+  });
+});
+
+describe("nobody waits", () => {
+  test.each([
+    ["for a cable that is cut", (net: MessagingNet) => net.isolate("a")],
+    ["for a daemon that is gone from a host that runs", (net: MessagingNet) => net.crash("a")],
+  ])("%s", (_, fail) => {
+    const net = running("all");
+    fail(net);
+    net.run(1_000);
+    expect(givenUpAfter(net, "a")).toBeLessThan(165);
+    expect(notes(net, "host-answers")).toEqual([]);
+  });
+
+  test("because of an answer that was given in an earlier silence", () => {
+    const net = running("all");
+    net.pause("a", 240);
+    net.run(30_000);
+    net.isolate("a");
+    net.run(1_000);
+    expect(givenUpAfter(net, "a")).toBeLessThan(165);
+  });
+});

@@ -1,0 +1,65 @@
+import { afterEach, describe, expect, test } from "vitest";
+import { Lab } from "../support/lab.ts";
+import { canMakeNamespaces, until } from "../support/lab-commands.ts";
+import { canFilterBridges } from "../support/lab-switch.ts";
+
+const canRun = canMakeNamespaces() && canFilterBridges();
+if (!canRun) console.log("stalled daemons are not tried: it takes root and nftables");
+
+const VIP = "10.77.0.100";
+const INTERVAL_MS = 1_000;
+const DEFINITION = `cluster: stalls
+nodes: { node1: 10.77.0.1, node2: 10.77.0.2 }
+messaging: { key-file: KEYFILE, advert-interval: ${INTERVAL_MS}ms }
+resources:
+  vip: { agent: vip, params: { ip: ${VIP}/24 }, prefer: [node1] }
+`;
+
+/** With the rest of an interval before it, too long for a node whose cable is out, and less than VRRP's three. */
+const STALL_MS = 2.1 * INTERVAL_MS;
+
+let lab: Lab;
+
+afterEach(() => lab.close());
+
+async function started() {
+  lab = new Lab({ nodes: ["node1", "node2"], definition: DEFINITION });
+  const [holder, other] = [lab.nodes[0]!, lab.nodes[1]!];
+  for (const node of lab.nodes) node.start();
+  await until("all is well", async () => {
+    const report = await other.report();
+    const isWhole = report?.nodes.every(({ state }) => state === "online");
+    return isWhole && report?.transition.state === "idle" && (await holder.hasAddress(VIP));
+  });
+  const told = (...events: string[]) =>
+    other.logEntries().flatMap(({ event }) => (events.includes(event) ? event : []));
+  return { holder, other, told };
+}
+
+describe.runIf(canRun)("a daemon that stands still", { timeout: 120_000 }, () => {
+  test("keeps its address for as long as under VRRP", async () => {
+    const { holder, other, told } = await started();
+    holder.signal("SIGSTOP");
+    setTimeout(() => holder.signal("SIGCONT"), STALL_MS);
+    await until("it is judged", async () => told("peer-stalled", "member-lost").length > 0);
+    expect(told("peer-stalled", "member-lost")).toEqual(["peer-stalled"]);
+    expect([await holder.hasAddress(VIP), await other.hasAddress(VIP)]).toEqual([true, false]);
+  });
+
+  test("or whose port a firewall drops is given up in the end, and the log says that its host answers", async () => {
+    const { other, told } = await started();
+    const rules = "chain in { type filter hook input priority 0; udp dport 7700 drop; }";
+    expect(await other.exec("nft", `table ip wall { ${rules}; }`)).toMatchObject({ code: 0 });
+    await until("it is lost", async () => told("member-lost").length > 0);
+    expect(told("member-lost", "host-answers")).toEqual(["host-answers", "member-lost"]);
+  });
+
+  test("a firewall of this host that rejects the knock is no answer of the other", async () => {
+    const { holder, other, told } = await started();
+    const rules = "chain out { type filter hook output priority 0; udp dport 33434 reject; }";
+    expect(await other.exec("nft", `table ip wall { ${rules}; }`)).toMatchObject({ code: 0 });
+    lab.setCable(holder, false);
+    await until("it is lost", async () => told("member-lost").length > 0);
+    expect(told("member-lost", "host-answers")).toEqual(["member-lost"]);
+  });
+});

@@ -1,0 +1,3 @@
+import { testSeeds } from "./seed-batches.ts";
+
+testSeeds("letting-go", 25);
