@@ -4,7 +4,7 @@ import type { HostAnswer, Knock, KnockAnswered } from "../messaging/host-knocks.
 import { familyOf } from "./udp-link.ts";
 
 /** Where traceroute(8) begins, because nothing listens there; firewalls that let it through know the port. */
-export const UNUSED_PORT = 33434;
+const UNUSED_PORT = 33434;
 
 /** An answer that takes longer is of no use at any usual interval. */
 const ANSWER_WITHIN_MS: Millis = 1_000;
@@ -25,11 +25,12 @@ export class HostKnocker {
   }
 
   /** The daemon's port comes first: if the host may send only one more answer, that is the one. */
-  knock(from: string, { node, to, bytes }: Knock): void {
+  knock(from: string, { node, to, bytes, asksHost }: Knock): void {
     const tell = (answer: HostAnswer) => () =>
       this.#onAnswer({ kind: "knock-answered", node, answer });
     this.#ask(from, to, bytes, tell("no-daemon"));
-    this.#ask(from, { address: to.address, port: UNUSED_PORT }, NOTHING, tell("runs"));
+    if (asksHost)
+      this.#ask(from, { address: to.address, port: UNUSED_PORT }, NOTHING, tell("runs"));
   }
 
   /** This host does not answer knocks for so long, as if its cable were out. */

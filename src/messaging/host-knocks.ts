@@ -8,7 +8,8 @@ import type { RemotePeer } from "./remote-peer.ts";
  * the daemon waits for a processor or a page; a cable that is cut and a machine without power say nothing.
  *
  * 1. When its first ping is not answered, the suspect's host is knocked at: at the daemon's port and at an unused one.
- * 2. If only the unused one is closed, the host runs and the daemon exists. It is given up at the bound, as by VRRP.
+ * 2. If only the unused one is closed, the host runs and the daemon exists. It is given up at the bound, as by VRRP,
+ *    or when its port is found closed: what stalls may be killed, and its guardian then takes its addresses down.
  * 3. Without an answer, as behind a firewall, nothing changes. Nothing proves who has answered, so an answer never
  *    counts as a heartbeat, and never beyond the bound.
  * 4. The other side may get no answers, and judge sooner. So a node does not wait where that could make it let go too
@@ -18,13 +19,15 @@ import type { RemotePeer } from "./remote-peer.ts";
 /** What a host says to a knock. `no-daemon` holds whatever else it says. */
 export type HostAnswer = "runs" | "no-daemon";
 
-/** A ping, to be sent so that a refusal is noticed; and a datagram to an unused port of that address after it. */
+/** A ping, to be sent so that a refusal is noticed. */
 export interface Knock {
   readonly kind: "knock";
   readonly node: string;
   readonly link: number;
   readonly to: { readonly address: string; readonly port: number };
   readonly bytes: Uint8Array;
+  /** A datagram to an unused port of that address follows. */
+  readonly asksHost: boolean;
 }
 
 export interface KnockAnswered {
@@ -33,14 +36,21 @@ export interface KnockAnswered {
   readonly answer: HostAnswer;
 }
 
-/** The first ping had a chance to be answered. Only one: a kernel answers six at once, and then one a second (icmp(7)). */
+/**
+ * The first ping had a chance to be answered. The host is asked only once: Linux refuses six datagrams in a row, and
+ * then one a second (net/ipv4/inetpeer.c, inet_peer_xrlim_allow).
+ */
 const KNOCK_ROUND = 1;
 
-/** Rule 1. */
+/** The port of a stalled daemon is tried again before ordinary pings have used those six up. */
+const AGAIN_ROUNDS = 3;
+
+/** Rules 1 and 2. */
 export function knockIfDue(context: MessagingContext, suspect: RemotePeer, round: number): void {
-  if (round !== KNOCK_ROUND || suspect.isSpokenFor) return;
+  const isFirst = round === KNOCK_ROUND && !suspect.isSpokenFor;
+  if (!isFirst && !(round % AGAIN_ROUNDS === 0 && isWaitedFor(context, suspect))) return;
   const link = context.pickLink(suspect, 0);
-  if (link !== undefined) context.knockOn(suspect, link);
+  if (link !== undefined) context.knockOn(suspect, link, isFirst);
 }
 
 export function takeAnswer({ peers }: MessagingContext, { node, answer }: KnockAnswered): void {

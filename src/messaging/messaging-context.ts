@@ -216,11 +216,12 @@ export class MessagingContext {
     this.transmit(link, this.#newPing(peer, link));
   }
 
-  knockOn(peer: RemotePeer, link: PeerLink): void {
+  knockOn(peer: RemotePeer, link: PeerLink, asksHost: boolean): void {
     const { address, port, index } = link;
     if (address === undefined) return;
+    const to = { address, port };
     const bytes = this.#seal(this.#newPing(peer, link));
-    this.emit({ kind: "knock", node: peer.name, link: index, to: { address, port }, bytes });
+    this.emit({ kind: "knock", node: peer.name, link: index, to, bytes, asksHost });
   }
 
   #newPing(peer: RemotePeer, link: PeerLink): WireMessage {

@@ -18,7 +18,14 @@ async function setUp(address: string) {
   await once(daemon, "listening");
   const to = { address, port: daemon.address().port };
   const knock = (node: string, from = address) =>
-    knocker.knock(from, { kind: "knock", node, link: 0, to, bytes: Buffer.from("ping") });
+    knocker.knock(from, {
+      kind: "knock",
+      node,
+      link: 0,
+      to,
+      asksHost: true,
+      bytes: Buffer.from("ping"),
+    });
   return { answers, knocker, daemon, knock };
 }
 

@@ -91,6 +91,15 @@ describe("nobody waits", () => {
     expect(notes(net, "host-answers")).toEqual([]);
   });
 
+  test("on for a stalled daemon that is killed", () => {
+    const net = running("all");
+    net.pause("a", 2_000);
+    net.run(200).crash("a");
+    net.run(1_000);
+    expect(givenUpAfter(net, "a")).toBeGreaterThan(200);
+    expect(givenUpAfter(net, "a")).toBeLessThan(240);
+  });
+
   test("because of an answer that was given in an earlier silence", () => {
     const net = running("all");
     net.pause("a", 240);

@@ -1,6 +1,6 @@
 import type { Note } from "../../src/core/note.ts";
 import { SeededRandom } from "../../src/core/random.ts";
-import type { Knock } from "../../src/messaging/host-knocks.ts";
+import type { HostAnswer, Knock } from "../../src/messaging/host-knocks.ts";
 import type { InterimFrames } from "../../src/messaging/interim-frames.ts";
 import type { Transmit } from "../../src/messaging/messaging-context.ts";
 import { type MessagingInput, MessagingMachine } from "../../src/messaging/messaging-machine.ts";
@@ -294,13 +294,14 @@ export class MessagingNet {
     });
   }
 
-  #knock(sender: string, { node, link, to, bytes }: Knock): void {
+  #knock(sender: string, { node, link, to, bytes, asksHost }: Knock): void {
     this.#carry(sender, { kind: "transmit", link, to, bytes });
     const isCut = [`${sender}>${node}`, `${node}>${sender}`].some((way) =>
       this.#cuts.has(`${way}@${link}`),
     );
     if (isCut || !this.answeringHosts.has(node)) return;
-    const answers = this.#nodes.has(node) ? (["runs"] as const) : (["no-daemon", "runs"] as const);
+    const answers: HostAnswer[] = this.#nodes.has(node) ? [] : ["no-daemon"];
+    if (asksHost) answers.push("runs");
     for (const answer of answers) {
       this.#after(2 * this.#options.delayMs, () =>
         this.#deliver(sender, { kind: "knock-answered", node, answer }),

@@ -1,6 +1,7 @@
+import { readFileSync } from "node:fs";
 import { afterEach, describe, expect, test } from "vitest";
 import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
+import { canMakeNamespaces, pidsIn, until } from "../support/lab-commands.ts";
 import { canFilterBridges } from "../support/lab-switch.ts";
 
 const canRun = canMakeNamespaces() && canFilterBridges();
@@ -16,7 +17,7 @@ resources:
 `;
 
 /** With the rest of an interval before it, too long for a node whose cable is out, and less than VRRP's three. */
-const STALL_MS = 2.1 * INTERVAL_MS;
+const STALL_MS = 2.2 * INTERVAL_MS;
 
 let lab: Lab;
 
@@ -36,9 +37,22 @@ async function started() {
   return { holder, other, told };
 }
 
+function isHangWatch(pid: number): boolean {
+  try {
+    return readFileSync(`/proc/${pid}/cmdline`, "utf8").includes("hang-watch");
+  } catch {
+    return false;
+  }
+}
+
 describe.runIf(canRun)("a daemon that stands still", { timeout: 120_000 }, () => {
   test("keeps its address for as long as under VRRP", async () => {
     const { holder, other, told } = await started();
+    // It ends a daemon that stands still by a signal; here the signal stands for a stall of any kind.
+    const watch = await until("the hang-watch runs", async () =>
+      pidsIn(holder.namespace).find(isHangWatch),
+    );
+    process.kill(watch, "SIGKILL");
     holder.signal("SIGSTOP");
     setTimeout(() => holder.signal("SIGCONT"), STALL_MS);
     await until("it is judged", async () => told("peer-stalled", "member-lost").length > 0);

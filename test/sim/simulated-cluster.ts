@@ -224,7 +224,7 @@ export class SimulatedCluster {
   }
 
   /** The kernel of a host that has power answers, whatever its daemon does. */
-  #knock(from: string, { node, link, to, bytes }: Knock): void {
+  #knock(from: string, { node, link, to, bytes, asksHost }: Knock): void {
     this.#transmit(from, { kind: "transmit", link, to, bytes });
     const name = this.#addresses.get(to.address);
     if (name === undefined) return;
@@ -233,7 +233,8 @@ export class SimulatedCluster {
     this.network.knock(from, link, name, () => {
       if (asker.daemon !== daemon || !host.isOn || host.daemon?.isCutOff(host.now())) return;
       const answer = host.daemon?.isBoundTo(to.address, link) ? "runs" : "no-daemon";
-      asker.deliver({ kind: "knock-answered", node, answer });
+      if (asksHost || answer === "no-daemon")
+        asker.deliver({ kind: "knock-answered", node, answer });
     });
   }
 
