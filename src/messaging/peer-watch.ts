@@ -314,7 +314,8 @@ export class PeerWatch {
     peer.probeRounds = round + 1;
     this.#context.ping(peer);
     askHelpers(this.#context, peer, round);
-    knockIfDue(this.#context, peer, round);
+    // A knock takes two sockets: too much where many are silent because the machines can hardly follow.
+    if (this.#probeShare() === 1) knockIfDue(this.#context, peer, round);
   }
 
   #heardOn(peer: RemotePeer, link: PeerLink): void {

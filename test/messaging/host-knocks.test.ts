@@ -29,10 +29,11 @@ describe("a daemon that stalls while its host answers", () => {
     { waits: "all", count: 3, intervalMs: 10 },
     { waits: "one", count: 3, intervalMs: 100 },
     { waits: "one", count: 8, intervalMs: 100 },
+    { waits: "one", count: 12, intervalMs: 100 },
   ] as const)(
     "is not lost within VRRP's bound: $count nodes, $intervalMs ms, $waits",
     ({ waits, count, intervalMs }) => {
-      const net = running(waits, [..."abcdefgh"].slice(0, count), intervalMs);
+      const net = running(waits, [..."abcdefghijkl"].slice(0, count), intervalMs);
       net.pause("a", 2.4 * intervalMs);
       net.run(10 * intervalMs);
       expect(net.told("peer-down")).toEqual([]);
@@ -67,6 +68,14 @@ describe("a daemon that stalls while its host answers", () => {
       net.run(1_000);
       expect(net.told("peer-down", "b").length > 0).toBe(isLost);
     }
+  });
+
+  test("is not asked for where many are silent at once", () => {
+    const net = running("all", [..."abcdef"]);
+    for (const name of "acdef") net.pause(name, 2_000);
+    net.run(1_000);
+    expect(net.told("peer-down", "b")).toHaveLength(5);
+    expect(notes(net, "host-answers")).toEqual([]);
   });
 
   test("is not waited for by a node that another one has ceased to hear", () => {

@@ -12,6 +12,8 @@ export interface FalseFailovers {
   readonly moves: number;
   /** A daemon believed another one dead, by the logs. */
   readonly verdicts: readonly string[];
+  /** … or would have, had its host not answered. */
+  readonly stalls: readonly string[];
   readonly longestGapMs: number;
   /** Of a keepalived with the same interval, on the same machine at the same time; undefined: not run. */
   readonly peerTakeovers: number | undefined;
@@ -38,7 +40,7 @@ export async function falseFailovers(options: {
     const prober = new Prober(lab, VIP, PORT);
     await settledOwner(lab, prober);
     const answers = prober.answers.length;
-    const told = lab.nodes.map((node) => verdictsOf(node).length);
+    const from = Date.now();
     prober.forgetLongest();
     const underLoad = async (): Promise<undefined> => {
       stopHogs = startHogs(options.hogs);
@@ -50,7 +52,8 @@ export async function falseFailovers(options: {
     return {
       peerTakeovers,
       moves: prober.answers.length - answers,
-      verdicts: lab.nodes.flatMap((node, i) => verdictsOf(node).slice(told[i])),
+      verdicts: lab.nodes.flatMap((node) => logged(node, "member-lost", from)),
+      stalls: lab.nodes.flatMap((node) => logged(node, "peer-stalled", from)),
       longestGapMs: await prober.longestGapMs(),
     };
   } finally {
@@ -59,10 +62,9 @@ export async function falseFailovers(options: {
   }
 }
 
-/** What a daemon's log says of lost members. */
-function verdictsOf(node: LabNode): string[] {
+function logged(node: LabNode, wanted: string, from: number): string[] {
   return node
     .logEntries()
-    .filter(({ event }) => event === "member-lost")
+    .filter(({ event, time }) => event === wanted && Date.parse(time) >= from)
     .map(({ time, message }) => `${time} ${node.name}: ${message}`);
 }
