@@ -81,7 +81,9 @@ export class LocalRecords {
       const refused = changes.filter(({ name, value }) => !this.setAttribute(name, value));
       if (refused.length === 0) return undefined;
       const names = refused.map(({ name }) => name).join(", ");
-      return note("warn", "attributes-full", `there is no room for ${names}`);
+      const limit = `a node has ${this.#options.attributesMax} attributes at most`;
+      const message = `there is no room for ${names}: ${limit}; remove those that are not needed`;
+      return note("warn", "attributes-full", message);
     }
     this.#services = input.services;
     this.#changed = true;

@@ -114,6 +114,8 @@ describe.skipIf(!usable)("paceline drill, on three real daemons", { timeout: 120
       .logEntries()
       .map(({ event }) => event);
     expect(log).toContain("cut-off");
+    // As with a cable that is out: else the others would wait for it longer.
+    expect(other.logEntries().map(({ event }) => event)).not.toContain("host-answers");
     // A coordinator that is cut off itself tells the others once it is back.
     await until("the history tells of it", async () => {
       const { stdout } = await other.paceline("history");
