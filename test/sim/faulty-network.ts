@@ -1,4 +1,4 @@
-import type { Random } from "../../src/core/random.ts";
+import { type Random, SeededRandom } from "../../src/core/random.ts";
 import type { Millis } from "../../src/core/units.ts";
 import type { EventQueue } from "./event-queue.ts";
 
@@ -43,6 +43,8 @@ interface Way {
   readonly link: number;
   readonly to: string;
   readonly isByGroup: boolean;
+  /** Decides the fate of what is sent. */
+  readonly random: Random;
 }
 
 /**
@@ -52,6 +54,8 @@ interface Way {
 export class FaultyNetwork {
   readonly #queue: EventQueue;
   readonly #random: Random;
+  /** Knocks have their own luck: they shift no draws of other datagrams. */
+  readonly #knockRandom = new SeededRandom(1);
   readonly #receive: Receive;
   readonly #hosts: readonly string[];
   readonly #cut = new Set<string>();
@@ -76,17 +80,18 @@ export class FaultyNetwork {
   /** To one host, or to all others on that link. */
   send(from: string, link: number, to: string | "group", bytes: Uint8Array): void {
     if (to !== "group") {
-      this.#carry({ from, link, to, isByGroup: false }, bytes);
+      this.#carry({ from, link, to, isByGroup: false, random: this.#random }, bytes);
       return;
     }
     for (const host of this.#hosts) {
       if (host === from || this.#groupless.has(host)) continue;
-      this.#carry({ from, link, to: host, isByGroup: true }, bytes);
+      this.#carry({ from, link, to: host, isByGroup: true, random: this.#random }, bytes);
     }
   }
 
-  /** There and back, to another port than the daemon's. It takes no luck from the datagrams. */
-  knock(from: string, link: number, to: string, answer: () => void): void {
+  /** A ping for the daemon; and there and back, to another port. */
+  knock(from: string, link: number, to: string, ping: Uint8Array, answer: () => void): void {
+    this.#carry({ from, link, to, isByGroup: false, random: this.#knockRandom }, ping);
     const passes = (a: string, b: string) =>
       this.hasCarrier(a, link) &&
       (!this.isCut(a, link, b) || this.#filtered.has(path(from, link, to)));
@@ -104,35 +109,36 @@ export class FaultyNetwork {
 
   #carry(way: Way, bytes: Uint8Array): void {
     const { weather, counters } = this;
+    const { random } = way;
     counters.sent++;
     const isTooLarge = bytes.length > this.largest;
-    if (isTooLarge || (weather.loss > 0 && this.#random.next() < weather.loss)) {
+    if (isTooLarge || (weather.loss > 0 && random.next() < weather.loss)) {
       counters.lost++;
       return;
     }
-    this.#deliver(way, this.#damage(bytes));
-    if (weather.duplication > 0 && this.#random.next() < weather.duplication) {
+    this.#deliver(way, this.#damage(bytes, random));
+    if (weather.duplication > 0 && random.next() < weather.duplication) {
       counters.duplicated++;
       this.#deliver(way, bytes);
     }
-    if (weather.replay > 0 && this.#random.next() < weather.replay) {
-      this.#deliver(way, bytes, this.#random.next() * REPLAY_AFTER_MS);
+    if (weather.replay > 0 && random.next() < weather.replay) {
+      this.#deliver(way, bytes, random.next() * REPLAY_AFTER_MS);
     }
   }
 
-  #damage(bytes: Uint8Array): Uint8Array {
-    if (this.weather.corruption === 0 || this.#random.next() >= this.weather.corruption) {
+  #damage(bytes: Uint8Array, random: Random): Uint8Array {
+    if (this.weather.corruption === 0 || random.next() >= this.weather.corruption) {
       return bytes;
     }
     this.counters.corrupted++;
     const damaged = bytes.slice();
-    damaged[this.#random.below(damaged.length)]! ^= 1 + this.#random.below(255);
+    damaged[random.below(damaged.length)]! ^= 1 + random.below(255);
     return damaged;
   }
 
-  #deliver({ from, link, to, isByGroup }: Way, bytes: Uint8Array, extra: Millis = 0): void {
+  #deliver({ from, link, to, isByGroup, random }: Way, bytes: Uint8Array, extra: Millis = 0): void {
     const { delayMin, delayMean } = this.weather;
-    const delay = delayMin - delayMean * Math.log(1 - this.#random.next()) + extra;
+    const delay = delayMin - delayMean * Math.log(1 - random.next()) + extra;
     this.#queue.after(delay, () => {
       // Looked at on arrival: what was on its way when the cable was cut is gone as well.
       const isCut = this.#cut.size > 0 && this.#cut.has(path(from, link, to));

@@ -225,12 +225,12 @@ export class SimulatedCluster {
 
   /** The kernel of a host that has power answers, whatever its daemon does. */
   #knock(from: string, { node, link, to, bytes, asksHost }: Knock): void {
-    this.#transmit(from, { kind: "transmit", link, to, bytes });
     const name = this.#addresses.get(to.address);
     if (name === undefined) return;
     const [asker, host] = [this.host(from), this.host(name)];
     const { daemon } = asker;
-    this.network.knock(from, link, name, () => {
+    if (daemon?.isBoundTo(this.addressesOf(from)[link]!, link) !== true) return;
+    this.network.knock(from, link, name, bytes, () => {
       if (asker.daemon !== daemon || !host.isOn || host.daemon?.isCutOff(host.now())) return;
       const answer = host.daemon?.isBoundTo(to.address, link) ? "runs" : "no-daemon";
       if (asksHost || answer === "no-daemon")

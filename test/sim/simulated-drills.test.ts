@@ -29,7 +29,7 @@ describe("a node that is cut off for a drill", () => {
     cluster.runFor(5_000);
     expect(holdersOf(cluster)).not.toContain(HOME);
     expect(holdersOf(cluster)).toHaveLength(1);
-    const stateOf = () => statusOf(cluster).nodes.find(({ name }) => name === HOME)?.state;
+    const stateOf = () => statusOf(cluster)?.nodes.find(({ name }) => name === HOME)?.state;
     expect(stateOf()).toBe("offline");
     expect(cluster.runUntil(() => stateOf() === "online", CUT_MS)).toBe(true);
     expect(cluster.runUntil(() => holdersOf(cluster).join() === HOME, 5_000)).toBe(true);
