@@ -80,8 +80,9 @@ export function tellStall(context: MessagingContext, peer: RemotePeer): void {
 /** That peer has been given up though its host answers. */
 export function tellSilentDaemon(context: MessagingContext, { name }: RemotePeer): void {
   const message =
-    `${name} is silent though its host answers: its daemon hangs or gets no processor time, ` +
-    `or a firewall drops UDP port ${context.config.port}`;
+    `${name} is silent though its host answers: its daemon hangs or gets no processor time; ` +
+    `if the daemon is well, a firewall drops UDP port ${context.config.port}; ` +
+    "if the host is off, a firewall between the nodes answers in its place, which slows takeovers";
   context.emit(note("warn", "host-answers", message, { node: name }));
 }
 

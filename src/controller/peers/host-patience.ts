@@ -1,5 +1,6 @@
 import type { Definition } from "../../model/definition.ts";
 import type { MessagingConfig } from "../../model/peer.ts";
+import { isPlainMajority } from "../standing/standing-order.ts";
 import { startsUnfenced } from "./lost-quorum.ts";
 import { arbitrationSettings } from "./tie-breaker-input.ts";
 
@@ -21,8 +22,8 @@ function countsOnLettingGo(definition: Definition): boolean {
   return !fencingEnabled || startsUnfenced(definition);
 }
 
-function outlastsAnyNode({ nodes, quorum }: Definition): boolean {
-  const votes = nodes.map((node) => node.votes);
-  const total = votes.reduce((sum, each) => sum + each, 0);
-  return 2 * (total - Math.max(...votes)) > Math.max(total, quorum.expectedVotes ?? 0);
+function outlastsAnyNode(definition: Definition): boolean {
+  const names = definition.nodes.map(({ name }) => name);
+  const without = (lost: string) => names.filter((name) => name !== lost);
+  return names.every((lost) => isPlainMajority({ definition }, without(lost)));
 }

@@ -115,7 +115,10 @@ export function wantsStandingOrders(node: NodeFacts): boolean {
 }
 
 /** Whether these have more than half of all votes, with no help of any option of quorum. */
-export function isPlainMajority(node: NodeFacts, members: readonly string[]): boolean {
+export function isPlainMajority(
+  node: Pick<NodeFacts, "definition">,
+  members: readonly string[],
+): boolean {
   const { nodes, quorum } = node.definition;
   const sum = (names?: readonly string[]) =>
     nodes
