@@ -1,15 +1,15 @@
 import { OCF } from "../model/exit-code.ts";
 import type { AgentCommand, AgentOutcome } from "../model/operation.ts";
 import { QuickRuns } from "./addresses/quick-runs.ts";
-import { AGENT_PATHS, type AgentLookup, type AgentPaths, lookUpAgent } from "./agent-lookup.ts";
+import { AGENT_PATHS, type AgentPaths, lookUpAgent } from "./agent-lookup.ts";
 import { AGENT_FILE_VARIABLE } from "./agent-orphans.ts";
 import { AgentRun } from "./agent-run.ts";
 import { AgentTraces } from "./agent-traces.ts";
-import { MissingAgents } from "./missing-agents.ts";
+import { type Found, MissingAgents } from "./missing-agents.ts";
 import { withParamFiles } from "./param-files.ts";
 import { ProcessCalmer } from "./process-calmer.ts";
 import { RunnerPool } from "./runner-pool.ts";
-import { Turns } from "./turns.ts";
+import { Turns, type Weight } from "./turns.ts";
 
 export interface AgentExecutorOptions extends Partial<AgentPaths> {
   /** Called exactly once for every run, never from within `run` itself. */
@@ -102,34 +102,40 @@ export class AgentExecutor {
       command,
       () => lookUpAgent(command.agent, command.action, command.params, this.#paths),
       (found, timeoutMs) => {
-        const launch = (): void => this.#launch({ ...command, timeoutMs }, found);
-        // Hundreds of monitors may be due at once.
-        if (UNHURRIED.has(command.action)) this.#turns.add(command.runId, launch);
-        else launch();
+        this.#inTurn(command, () => this.#launch({ ...command, timeoutMs }, found));
       },
       ({ rc, message }) => this.#answerSoon(command.runId, notStarted(rc, message)),
     );
+  }
+
+  /**
+   * Hundreds of monitors may be due at once. Those that need no process go together: then their results come
+   * together too, and reach the DC in one frame.
+   */
+  #inTurn({ runId, action }: AgentCommand, launch: () => Weight): void {
+    if (UNHURRIED.has(action)) this.#turns.add(runId, launch);
+    else launch();
   }
 
   #answerSoon(runId: number, outcome: AgentOutcome): void {
     setImmediate(() => this.#options.onDone(runId, outcome));
   }
 
-  #launch(asked: AgentCommand, found: Extract<AgentLookup, { found: true }>): void {
+  #launch(asked: AgentCommand, found: Found): Weight {
     const { runId } = asked;
     const command = withParamFiles(asked);
     if ("problem" in command) {
       this.#answerSoon(runId, notStarted(OCF.notInstalled, command.problem));
-      return;
+      return "light";
     }
     const isQuick = this.#quick?.begin(command, found.file, (outcome, rest) => {
-      if (outcome === undefined) this.#launchProcess(rest, found);
+      if (outcome === undefined) this.#inTurn(rest, () => this.#launchProcess(rest, found));
       else this.#options.onDone(runId, outcome);
     });
-    if (isQuick !== true) this.#launchProcess(command, found);
+    return isQuick === true ? "light" : this.#launchProcess(command, found);
   }
 
-  #launchProcess(command: AgentCommand, found: Extract<AgentLookup, { found: true }>): void {
+  #launchProcess(command: AgentCommand, found: Found): Weight {
     const { runId } = command;
     const program = this.#calmer.program(found.file, found.args);
     const mark = { [AGENT_FILE_VARIABLE]: found.file };
@@ -153,6 +159,7 @@ export class AgentExecutor {
         if (isUrgent) this.#calmer.hurry(shell);
       });
     }
+    return "heavy";
   }
 
   /** Drops the runs that are still waiting; those under way continue. */

@@ -7,7 +7,7 @@ const LOOK_EVERY_MS = 250;
 /** An upgrade puts a package's files back within seconds; it never takes more than half of the run's time. */
 const PATIENCE_MS = 30_000;
 
-type Found = Extract<AgentLookup, { readonly found: true }>;
+export type Found = Extract<AgentLookup, { readonly found: true }>;
 
 /**
  * Waits for agents that were there and are missing. A package manager may take a package's old files away

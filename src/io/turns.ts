@@ -1,17 +1,21 @@
+/** `light`: it took next to no time, and the next one need not wait. */
+export type Weight = "light" | "heavy";
+
 /**
  * Does things one at a time, each in a turn of the event loop of its own: what else has to be done comes in
  * between, however many are asked for at once.
  */
 export class Turns {
-  readonly #waiting = new Map<number, () => void>();
+  readonly #waiting = new Map<number, () => Weight>();
+  #turn: NodeJS.Immediate | undefined;
 
   get count(): number {
     return this.#waiting.size;
   }
 
-  add(id: number, begin: () => void): void {
+  add(id: number, begin: () => Weight): void {
     this.#waiting.set(id, begin);
-    if (this.#waiting.size === 1) setImmediate(() => this.#next());
+    this.#turn ??= setImmediate(() => this.#next());
   }
 
   /** True: it had not begun, and does not. */
@@ -20,11 +24,10 @@ export class Turns {
   }
 
   #next(): void {
-    const [first] = this.#waiting;
-    if (first === undefined) return;
-    const [id, begin] = first;
-    this.#waiting.delete(id);
-    if (this.#waiting.size > 0) setImmediate(() => this.#next());
-    begin();
+    for (const [id, begin] of this.#waiting) {
+      this.#waiting.delete(id);
+      if (begin() === "heavy") break;
+    }
+    this.#turn = this.#waiting.size === 0 ? undefined : setImmediate(() => this.#next());
   }
 }

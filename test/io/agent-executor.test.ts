@@ -1,7 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { AgentExecutor } from "../../src/io/agent-executor.ts";
+import { OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
 import type { AgentOutcome } from "../../src/model/operation.ts";
 import { ExecutorLab } from "./executor-lab.ts";
 
@@ -204,4 +205,26 @@ test("one that ended while the daemon itself did not run is not late", async () 
     // As on a machine that gives the daemon no processor.
   }
   expect(await outcome).toMatchObject({ reason: "exited", rc: 0 });
+});
+
+test("probes of addresses that are asked for together end in one turn", async () => {
+  const codes: (number | undefined)[] = [];
+  const inFirstTurn = await new Promise((resolve) => {
+    const executor = new AgentExecutor({
+      agentDirs: [OWN_AGENT_DIR],
+      runnerDir: join(lab.dir, "probes"),
+      onDone: (_, { rc }) => {
+        if (codes.push(rc) === 1) setImmediate(() => resolve([...codes]));
+      },
+    });
+    onTestFinished(() => executor.close());
+    executor.prepare(true);
+    const env = { PACELINE_LINKS: "watched", HA_RSCTMP: lab.dir, OCF_RESKEY_nic: "lo" };
+    const probe = (host: number) => {
+      const own = { ...env, OCF_RESKEY_ip: `198.51.100.${host}` };
+      executor.run(lab.command("vip", { action: "monitor", env: own }));
+    };
+    for (const host of [1, 2, 3, 4, 5, 6, 7, 8]) probe(host);
+  });
+  expect(inFirstTurn).toEqual([7, 7, 7, 7, 7, 7, 7, 7]);
 });

@@ -1,5 +1,12 @@
 import { expect, test } from "vitest";
-import { Turns } from "../../src/io/turns.ts";
+import { Turns, type Weight } from "../../src/io/turns.ts";
+
+function noting<Mark>(begun: Mark[], mark: Mark, weight: Weight = "heavy"): () => Weight {
+  return () => {
+    begun.push(mark);
+    return weight;
+  };
+}
 
 test("one in each turn of the loop, in order, but for what was given up", async () => {
   const turns = new Turns();
@@ -10,14 +17,14 @@ test("one in each turn of the loop, in order, but for what was given up", async 
       begun.push("turn");
     }
   };
-  for (const id of [1, 2, 3, 4]) turns.add(id, () => begun.push(String(id)));
+  for (const id of [1, 2, 3, 4]) turns.add(id, noting(begun, String(id)));
   expect(turns.giveUp(3)).toBe(true);
   expect(begun).toEqual([]);
   await loop();
   expect(begun.filter((each) => each !== "turn")).toEqual(["1", "2", "4"]);
   expect(begun.join(" ")).toMatch(/1 turn 2 turn 4|1 turn 2 turn 4 turn/);
   expect(turns.giveUp(4)).toBe(false);
-  turns.add(5, () => begun.push("5"));
+  turns.add(5, noting(begun, "5"));
   await loop();
   expect(begun).toContain("5");
 });
@@ -25,9 +32,19 @@ test("one in each turn of the loop, in order, but for what was given up", async 
 test("all given up: the next one begins all the same", async () => {
   const turns = new Turns();
   const begun: number[] = [];
-  turns.add(1, () => begun.push(1));
+  turns.add(1, noting(begun, 1));
   turns.giveUp(1);
-  turns.add(2, () => begun.push(2));
+  turns.add(2, noting(begun, 2));
   await new Promise((done) => setTimeout(done, 20));
   expect(begun).toEqual([2]);
+});
+
+test("what is light does not end the turn", async () => {
+  const turns = new Turns();
+  const begun: number[] = [];
+  for (const id of [1, 2, 3, 4]) turns.add(id, noting(begun, id, id < 3 ? "light" : "heavy"));
+  await new Promise((done) => setImmediate(done));
+  expect(begun).toEqual([1, 2, 3]);
+  await new Promise((done) => setImmediate(done));
+  expect(begun).toEqual([1, 2, 3, 4]);
 });
