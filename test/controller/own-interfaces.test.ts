@@ -1,4 +1,5 @@
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { AddressWatch } from "../../src/controller/host/address-watch.ts";
 import { LocalManager } from "../../src/lrm/local-manager.ts";
 import type { NetworkState } from "../../src/model/network-state.ts";
 import { newNodeMachine } from "./new-node-machine.ts";
@@ -64,6 +65,17 @@ describe("with hundreds of addresses", () => {
     network(1, { hasCarrier: false });
     expect(faults()).toBe(200);
     expect(steps).toHaveBeenCalledTimes(1);
+  });
+
+  test("runs of agents that change nothing cause no look, neither at once nor later", () => {
+    const { node } = started();
+    const looks = vi.spyOn(AddressWatch.prototype, "look");
+    onTestFinished(() => looks.mockRestore());
+    const outcome = { rc: 7, reason: "exited", stdout: "", stderr: "", durationMs: 1 } as const;
+    for (let now = 1; now < 200; now++) node.step(now, { kind: "agent-done", runId: 0, outcome });
+    node.step(300, { kind: "tick" });
+    expect(looks).not.toHaveBeenCalled();
+    expect(node.nextDeadline()).toBeGreaterThan(300);
   });
 
   test("other changes that come close together are looked at a moment later", () => {

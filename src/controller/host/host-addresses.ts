@@ -28,8 +28,8 @@ export class HostAddresses {
   /** The policy that `resources` were read from. */
   policy: PolicyDefinition | undefined;
   resources: readonly AddressResource[] = [];
-  /** The active addresses at the last look. */
-  activeText = "";
+  /** What the last look went by. */
+  looked: { readonly state: NetworkState; readonly activeText: string } | undefined;
   /** Before this time only a change of the links or the policy, or a deadline, causes a look … */
   restsUntil: Instant = Number.NEGATIVE_INFINITY;
   /** … and something else has happened. */
@@ -38,8 +38,12 @@ export class HostAddresses {
   readonly strays = new StrayAddresses();
 
   nextDeadline(): Instant | undefined {
-    const lookAt = this.isPutOff ? this.restsUntil : undefined;
-    return earliest([this.watch.nextDeadline(), this.strays.nextDeadline(), lookAt]);
+    return earliest([this.lookDueAt(), this.isPutOff ? this.restsUntil : undefined]);
+  }
+
+  /** When a look is needed though nothing changes. */
+  lookDueAt(): Instant | undefined {
+    return earliest([this.watch.nextDeadline(), this.strays.nextDeadline()]);
   }
 }
 
@@ -56,21 +60,18 @@ export function settleAddresses(
   if (input.kind === "network") addresses.state = input.state;
   const { state } = addresses;
   if (state === undefined) return;
-  const isDue = (addresses.nextDeadline() ?? Number.POSITIVE_INFINITY) <= now;
+  const isDue = (addresses.lookDueAt() ?? Number.POSITIVE_INFINITY) <= now;
   const isUrgent = readPolicy(node, force, addresses) || isDue || !haveSameLinks(before, state);
-  if (!isUrgent && input.kind !== "network" && input.kind !== "agent-done") return;
-  if (!isUrgent && now < addresses.restsUntil) {
-    addresses.isPutOff = true;
-    return;
-  }
-  const { resources } = addresses;
+  addresses.isPutOff ||= input.kind === "network" || input.kind === "agent-done";
+  if (!isUrgent && (!addresses.isPutOff || now < addresses.restsUntil)) return;
+  const { resources, looked } = addresses;
   addresses.isPutOff = false;
   if (resources.length > FEW_ADDRESSES) addresses.restsUntil = now + REST_MS * resources.length;
   const active = member.activeAddresses();
   // Most runs are probes and monitors.
   const activeText = JSON.stringify(active);
-  if (!isUrgent && input.kind !== "network" && activeText === addresses.activeText) return;
-  addresses.activeText = activeText;
+  if (!isUrgent && state === looked?.state && activeText === looked.activeText) return;
+  addresses.looked = { state, activeText };
   const facts = { state, resources, active };
   carryOut(node, [...addresses.watch.look(now, facts), ...addresses.strays.look(now, facts)]);
 }
