@@ -26,8 +26,8 @@ const BUSY_WAIT_MS = 60_000;
 const BUSY_POLL_MS = 20;
 /** A guardian that dies is replaced, but not in a tight loop. */
 const RESPAWN_MS = 1000;
-/** The list as a whole is written no more often: a node that starts hundreds of services changes it each time. */
-const SAVE_EVERY_MS = 100;
+/** The list is written so long after a change: clients wait for the start or move that has caused it. */
+const SAVE_AFTER_MS = 50;
 
 /**
  * The daemon's hold on its guardian: a shell (agents/lib/guardian) that outlives the daemon and, when
@@ -51,7 +51,6 @@ export class Guardian {
   readonly #words = new WeakMap<GuardEntry, string>();
   readonly #told = new GuardianTold();
   #saving: NodeJS.Timeout | undefined;
-  #savedAt = Number.NEGATIVE_INFINITY;
   #wanted: ReadonlyMap<string, string> = new Map();
   #report: string[] = [];
 
@@ -164,32 +163,27 @@ export class Guardian {
   #sendAll(): void {
     this.#told.forget();
     this.#sendChanges();
+    this.#save();
   }
 
   #sendChanges(): void {
     // What was inherited is of unknown order: it goes last.
-    const wanted = new Map([...this.#list, ...this.#inherited]);
-    this.#send(this.#told.update(wanted));
-    this.#save(wanted);
+    this.#wanted = new Map([...this.#list, ...this.#inherited]);
+    const lines = this.#told.update(this.#wanted);
+    if (lines.length === 0) return;
+    this.#send(lines);
+    this.#save();
   }
 
   /**
-   * The file is for a daemon that follows, and what waits for this call is mostly a takeover: it is
-   * written as soon as that is on its way. The guardian itself knows already, and a daemon that follows is
+   * The file is for a daemon that follows. The guardian itself knows already, and a daemon that follows is
    * told of every start by the memory of the node, too.
    */
-  #save(wanted: ReadonlyMap<string, string>): void {
-    this.#wanted = wanted;
-    if (this.#saving !== undefined) return;
-    const wait = this.#savedAt + SAVE_EVERY_MS - performance.now();
-    this.#saving = setTimeout(
-      () => {
-        this.#saving = undefined;
-        this.#savedAt = performance.now();
-        this.#files.write("guardian.list", JSON.stringify([...this.#wanted]));
-      },
-      Math.max(0, wait),
-    );
+  #save(): void {
+    this.#saving ??= setTimeout(() => {
+      this.#saving = undefined;
+      this.#files.write("guardian.list", JSON.stringify([...this.#wanted]));
+    }, SAVE_AFTER_MS);
   }
 
   #send(lines: readonly string[]): void {

@@ -4,6 +4,7 @@ import { isFields, isFlag } from "../core/json-fields.ts";
 import type { StartedResource } from "../model/operation.ts";
 import { startedByGuardList } from "./guardian-memory.ts";
 import { RunFiles } from "./run-files.ts";
+import { removeFile } from "./whole-file.ts";
 
 /** One file per resource: a start costs one small write, however much runs here. */
 const FOLDER = "started";
@@ -51,7 +52,7 @@ export class StartedMemory {
   /** Without `started`: nothing of the resource is active here. */
   remember(resource: string, started: StartedResource | undefined): void {
     const name = `${FOLDER}/${fileName(resource)}`;
-    if (started === undefined) rmSync(this.#files.path(name), { force: true });
+    if (started === undefined) removeFile(this.#files.path(name));
     else this.#files.write(name, JSON.stringify(started));
   }
 

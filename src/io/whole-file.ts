@@ -1,5 +1,6 @@
 import {
   closeSync,
+  existsSync,
   fchmodSync,
   fchownSync,
   fsyncSync,
@@ -8,6 +9,7 @@ import {
   renameSync,
   rmSync,
   statSync,
+  unlinkSync,
   writeFileSync,
 } from "node:fs";
 import { dirname } from "node:path";
@@ -66,6 +68,16 @@ export function rewriteFile(path: string, content: string, mode: number): void {
   const { uid, gid } = before;
   const owner = { uid, gid };
   replaceFile(realpathSync(path), content, { mode: before.mode & 0o777, owner, lasting: true });
+}
+
+/** Does nothing where there is none. In Node.js 20 `rmSync` takes a millisecond for that, while clients may wait. */
+export function removeFile(path: string): void {
+  if (!existsSync(path)) return;
+  try {
+    unlinkSync(path);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+  }
 }
 
 /** Only root may give files away. */

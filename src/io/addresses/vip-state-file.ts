@@ -1,5 +1,6 @@
-import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { removeFile } from "../whole-file.ts";
 import type { VipTarget } from "./vip-params.ts";
 
 /** Where an address was put up, by whichever way: as the agent vip writes it and reads it. */
@@ -36,7 +37,7 @@ export function writePlace({ stateFile }: VipTarget, { nic, prefix }: KnownPlace
 }
 
 export function forgetPlace({ stateFile }: VipTarget): void {
-  for (const file of [stateFile, `${stateFile}.duplicate`]) rmSync(file, { force: true });
+  for (const file of [stateFile, `${stateFile}.duplicate`]) removeFile(file);
 }
 
 /** Whether another host answered for the address when it was last looked for one. */
@@ -47,5 +48,5 @@ export function hasDuplicate({ stateFile }: VipTarget): boolean {
 export function noteDuplicate({ stateFile }: VipTarget, isTaken: boolean): void {
   const file = `${stateFile}.duplicate`;
   if (isTaken) writeFileSync(file, "another host answers\n");
-  else rmSync(file, { force: true });
+  else removeFile(file);
 }
