@@ -15,7 +15,7 @@ import { describeGuardianReport, Guardian } from "../io/guardian.ts";
 import { HelperPipe } from "../io/helper-pipe.ts";
 import { HostLoad } from "../io/host-load.ts";
 import { removeInterim } from "../io/interim.ts";
-import { createLog, type LogOptions, logNote } from "../io/log.ts";
+import { createLog, type LogOptions } from "../io/log.ts";
 import { NetworkWatch } from "../io/network-watch.ts";
 import { RecentLog } from "../io/recent-log.ts";
 import { ReturnPromise } from "../io/return-promise.ts";
@@ -162,14 +162,14 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
   watchDisk(prepared, troubles, driver);
   troubles.nodes(prepared.definition.nodes);
   world.troubles = troubles;
-  await announce(options, prepared, notifier, log);
+  await announce(prepared, notifier, world, log);
 }
 
 /** Reports the start to the log and to systemd. */
 async function announce(
-  { node }: DaemonOptions,
-  { definition, incarnation }: Preparation,
+  { node, definition, incarnation }: Preparation,
   notifier: ServiceNotifier,
+  { messenger }: RealWorld,
   log: Logger,
 ): Promise<void> {
   log.info(
@@ -177,7 +177,7 @@ async function announce(
     `pacelined ${VERSION} runs as ${node} of cluster ${definition.cluster}`,
   );
   await notifier.notify({ ready: true, status: `node ${node} of ${definition.cluster}` });
-  rehearseSoon({ definition, ...localPlanners() }, (note) => logNote(log, note));
+  rehearseSoon({ definition, ...localPlanners() }, () => messenger?.heardAt ?? 0, log);
 }
 
 function watchDisk({ storage }: Preparation, troubles: LocalTroubles, driver: Driver): void {

@@ -1,7 +1,9 @@
+import type { Logger } from "pino";
 import { loadDefinition } from "../config/load-definition.ts";
 import { type RehearsalOptions, rehearsal } from "../controller/jit-warmup.ts";
-import { type Note, note } from "../core/note.ts";
+import { note } from "../core/note.ts";
 import { inPauses } from "../io/in-pauses.ts";
+import { logNote } from "../io/log.ts";
 import type { Definition } from "../model/definition.ts";
 
 /** The daemon's own start, and what it starts, are out of the way when it begins. */
@@ -29,11 +31,12 @@ resources:
  */
 export function rehearseSoon(
   options: Omit<RehearsalOptions, "rounds">,
-  tell: (note: Note) => void,
+  workedAt: () => number,
+  log: Logger,
 ): void {
-  inPauses(rehearsalFor(options), PAUSES, (what) => {
+  inPauses(rehearsalFor(options), { ...PAUSES, workedAt }, (what) => {
     const message = `the warm-up, which simulates the loss of a node in memory, hit a bug; the cluster is not affected; please report it: ${what}`;
-    tell(note("warn", "rehearsal-failed", message));
+    logNote(log, note("warn", "rehearsal-failed", message));
   });
 }
 

@@ -3,6 +3,12 @@ import { availableParallelism, loadavg } from "node:os";
 /** A machine with more to do than processors is asked again after this. */
 const BUSY_PAUSE_MS = 5_000;
 
+/** Real work comes in rows, such as the steps of a move: it is over after this … */
+const CALM_MS = 50;
+
+/** … and where it is never over, a slice is taken so often all the same. */
+const WAIT_MAX_MS = 500;
+
 export interface PauseOptions {
   /** Before the first slice. */
   readonly beginMs: number;
@@ -14,6 +20,8 @@ export interface PauseOptions {
   readonly totalMs: number;
   /** Whether others need the processors; default: the machine's load. */
   readonly isBusy?: () => boolean;
+  /** When this thread last had real work, by `performance.now()`. */
+  readonly workedAt?: () => number;
 }
 
 /**
@@ -25,11 +33,18 @@ export function inPauses(
   options: PauseOptions,
   onDefect: (message: string) => void,
 ): void {
-  const { isBusy = isLoaded } = options;
+  const { isBusy = isLoaded, workedAt = () => Number.NEGATIVE_INFINITY } = options;
   let total = 0;
   let askAt = 0;
+  let slicedAt = performance.now() + options.beginMs;
   const slice = (): void => {
     const begin = performance.now();
+    const waitMs = Math.min(workedAt() + CALM_MS, slicedAt + WAIT_MAX_MS) - begin;
+    if (waitMs > 0) {
+      setTimeout(slice, waitMs).unref();
+      return;
+    }
+    slicedAt = begin;
     if (begin >= askAt) {
       if (isBusy()) {
         setTimeout(slice, BUSY_PAUSE_MS).unref();

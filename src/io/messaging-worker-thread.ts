@@ -53,6 +53,7 @@ class MessagingThread {
   #timerAt: Instant | undefined;
   #timer: NodeJS.Timeout | undefined;
   readonly #untold: (PeerEvent | Note)[] = [];
+  #toldAt = 0;
   #config: MessagingConfig;
   #isInterimShared = false;
   #isBystander = false;
@@ -118,7 +119,8 @@ class MessagingThread {
     this.#arm();
     const isWorthIt = this.#optimizer.isOn && config.nodes.length <= REHEARSED_NODES_MAX;
     const intervals = isWorthIt ? REHEARSED_INTERVALS : LOSS_EVERY;
-    inPauses(frameRehearsal(config, intervals), REHEARSAL, (message) => {
+    const pauses = { ...REHEARSAL, workedAt: () => this.#toldAt };
+    inPauses(frameRehearsal(config, intervals), pauses, (message) => {
       const words = `the warm-up of messaging hit a bug; real messages are not affected: ${message}`;
       this.#tell([note("warn", "rehearsal-failed", words)]);
     });
@@ -196,6 +198,7 @@ class MessagingThread {
   #tellNow(): void {
     const events = this.#untold.splice(0);
     if (events.length === 0) return;
+    this.#toldAt = performance.now();
     if (!this.#isBystander && events.some(({ kind }) => kind === "peer-down"))
       this.#priority.raise();
     const transfer: TransferListItem[] = [];

@@ -1,4 +1,4 @@
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { inPauses } from "../../src/io/in-pauses.ts";
 
 const AT_ONCE = { beginMs: 0, sliceMs: 1, pauseMs: 0, totalMs: 10_000, isBusy: () => false };
@@ -40,4 +40,22 @@ test("it waits while the machine has more to do than processors", async () => {
   } finally {
     vi.useRealTimers();
   }
+});
+
+test.each([
+  ["until real work has been over for a moment", 200, 250],
+  ["not for ever", Number.POSITIVE_INFINITY, 500],
+])("it waits %s", async (_, workEndsAt, beginsAt) => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const begin = performance.now();
+  const begun: number[] = [];
+  function* work(): Generator<undefined, void> {
+    begun.push(performance.now() - begin);
+    yield;
+  }
+  const workedAt = () => Math.min(performance.now(), begin + workEndsAt);
+  inPauses(work(), { ...AT_ONCE, workedAt }, (message) => expect.fail(message));
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(begun).toEqual([beginsAt]);
 });
