@@ -29,16 +29,16 @@ export async function startEchoes(lab: Lab, address: string, port: number): Prom
   }
 }
 
-/** Asks an address every millisecond from the client's namespace and notes who answers. */
+/** Asks an address again and again from the client's namespace and notes who answers. */
 export class Prober {
   readonly answers: Answer[] = [];
   readonly #child: ChildProcess;
   #buffer = "";
   #longest: ((gap: number) => void) | undefined;
 
-  constructor(lab: Lab, address: string, port: number) {
-    const script = join(SUPPORT, "udp-probe.js");
-    this.#child = lab.spawn(lab.clientNamespace, process.execPath, [script, address, String(port)]);
+  constructor(lab: Lab, address: string, port: number, everyMs = 1) {
+    const args = [join(SUPPORT, "udp-probe.js"), address, String(port), String(everyMs)];
+    this.#child = lab.spawn(lab.clientNamespace, process.execPath, args);
     this.#child.stdout?.setEncoding("utf8").on("data", (text: string) => this.#read(text));
   }
 

@@ -4,11 +4,11 @@ import { goFirst } from "./go-first.ts";
 goFirst();
 
 /**
- * Asks ADDRESS PORT every millisecond and prints a line for each answer that comes from another
+ * Asks ADDRESS PORT every MS milliseconds and prints a line for each answer that comes from another
  * node than the one before, and at the end: "MONOTONIC_MS NODE GAP_MS", where the gap is the time
- * since the answer before. Usage: udp-probe ADDRESS PORT
+ * since the answer before. Usage: udp-probe ADDRESS PORT MS
  */
-const [address = "", port = "0"] = process.argv.slice(2);
+const [address = "", port = "0", everyMs = "1"] = process.argv.slice(2);
 const socket = createSocket("udp4");
 const now = (): number => Number(process.hrtime.bigint()) / 1e6;
 let last = { at: now(), node: "" };
@@ -28,7 +28,7 @@ socket.bind(0, () => {
   setInterval(() => {
     sequence += 1;
     socket.send(String(sequence), Number(port), address, () => undefined);
-  }, 1);
+  }, Number(everyMs));
 });
 /** On SIGUSR1: forget the longest gap; on SIGUSR2: print it as "longest GAP". */
 process.on("SIGUSR1", () => {

@@ -22,6 +22,9 @@ export interface FalseFailovers {
 const VIP = "10.77.0.100";
 const PORT = 5005;
 
+/** The client goes before all others: at every millisecond it would be much of the load. */
+const ASK_EVERY_MS = 10;
+
 /** Minutes in which nothing happens, while as many processes as there are cores do nothing but compute. */
 export async function falseFailovers(options: {
   readonly interval: number;
@@ -37,7 +40,7 @@ export async function falseFailovers(options: {
   try {
     await startEchoes(lab, VIP, PORT);
     for (const node of lab.nodes) node.start();
-    const prober = new Prober(lab, VIP, PORT);
+    const prober = new Prober(lab, VIP, PORT, ASK_EVERY_MS);
     await settledOwner(lab, prober);
     const answers = prober.answers.length;
     const from = Date.now();

@@ -41,6 +41,7 @@ export async function keepalivedTakeovers(
 ): Promise<number> {
   return await withKeepalived({ nodes, interval, settleMs: 0 }, async (lab, prober) => {
     await first(lab, prober);
+    prober.stop();
     const masters = () => lab.nodes.reduce((sum, node) => sum + mastersOf(node), 0);
     const before = masters();
     await meanwhile();
