@@ -26,8 +26,8 @@ const BUSY_WAIT_MS = 60_000;
 const BUSY_POLL_MS = 20;
 /** A guardian that dies is replaced, but not in a tight loop. */
 const RESPAWN_MS = 1000;
-/** The list is written so long after a change: clients wait for the start or move that has caused it. */
-const SAVE_AFTER_MS = 50;
+/** The list as a whole is written no more often: a node that starts hundreds of services changes it each time. */
+const SAVE_EVERY_MS = 100;
 
 /**
  * The daemon's hold on its guardian: a shell (agents/lib/guardian) that outlives the daemon and, when
@@ -51,6 +51,7 @@ export class Guardian {
   readonly #words = new WeakMap<GuardEntry, string>();
   readonly #told = new GuardianTold();
   #saving: NodeJS.Timeout | undefined;
+  #savedAt = Number.NEGATIVE_INFINITY;
   #wanted: ReadonlyMap<string, string> = new Map();
   #report: string[] = [];
 
@@ -163,7 +164,7 @@ export class Guardian {
   #sendAll(): void {
     this.#told.forget();
     this.#sendChanges();
-    this.#save();
+    this.#save(0);
   }
 
   #sendChanges(): void {
@@ -172,18 +173,22 @@ export class Guardian {
     const lines = this.#told.update(this.#wanted);
     if (lines.length === 0) return;
     this.#send(lines);
-    this.#save();
+    // After a stop clients may wait for the start elsewhere, and a line too many does no harm.
+    this.#save(lines.some((line) => line.startsWith("set ")) ? 0 : SAVE_EVERY_MS);
   }
 
   /**
-   * The file is for a daemon that follows. The guardian itself knows already, and a daemon that follows is
+   * The file is for a daemon that follows, and what waits for this call is mostly a takeover: it is
+   * written as soon as that is on its way. The guardian itself knows already, and a daemon that follows is
    * told of every start by the memory of the node, too.
    */
-  #save(): void {
+  #save(afterMs: Millis): void {
+    const wait = Math.max(afterMs, this.#savedAt + SAVE_EVERY_MS - performance.now());
     this.#saving ??= setTimeout(() => {
       this.#saving = undefined;
+      this.#savedAt = performance.now();
       this.#files.write("guardian.list", JSON.stringify([...this.#wanted]));
-    }, SAVE_AFTER_MS);
+    }, wait);
   }
 
   #send(lines: readonly string[]): void {

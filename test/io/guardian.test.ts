@@ -4,10 +4,10 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { AGENT_PATHS } from "../../src/io/agent-lookup.ts";
 import { Guardian } from "../../src/io/guardian.ts";
-import { guardWords, quoted } from "../../src/io/guardian-lines.ts";
+import { guardWords, parseGuardList, quoted } from "../../src/io/guardian-lines.ts";
 import { GuardianTold } from "../../src/io/guardian-told.ts";
 import { announceStart, endInterim, leaveInterim, removeInterim } from "../../src/io/interim.ts";
 import type { GuardEntry } from "../../src/model/operation.ts";
@@ -349,6 +349,27 @@ describe("the daemon's hold on it", () => {
     const list = JSON.parse(readFileSync(join(dir, "guardian.list"), "utf8"));
     expect(list.map(([resource]: [string]) => resource)).toEqual(["b", "c"]);
     expect(list[0][1]).toContain("renewed");
+    guardian.release();
+  });
+
+  test("the list has a start at once, a stop a little later, and is not written for nothing", async () => {
+    vi.useFakeTimers({ toFake: ["setTimeout", "performance"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const guardian = daemon();
+    await guardian.start();
+    const listedAfter = (ms: number) => {
+      vi.advanceTimersByTime(ms);
+      return [...parseGuardList(readFileSync(join(dir, "guardian.list"), "utf8")).keys()];
+    };
+    expect(listedAfter(1_000)).toEqual([]);
+    guardian.update([entry("a")]);
+    expect(listedAfter(1)).toEqual(["a"]);
+    guardian.update([entry("a")], ["b"]);
+    expect(vi.getTimerCount()).toBe(0);
+    vi.advanceTimersByTime(1_000);
+    guardian.update([], ["a"]);
+    expect(listedAfter(50)).toEqual(["a"]);
+    expect(listedAfter(50)).toEqual([]);
     guardian.release();
   });
 
