@@ -3,10 +3,10 @@ import { availableParallelism, loadavg } from "node:os";
 /** A machine with more to do than processors is asked again after this. */
 const BUSY_PAUSE_MS = 5_000;
 
-/** Real work comes in rows, such as the steps of a move: it is over after this … */
+/** Real work comes in bursts, such as the steps of a move: one is over after so long a pause … */
 const CALM_MS = 50;
 
-/** … and where it is never over, a slice is taken so often all the same. */
+/** … and where no such pause comes, a slice runs this often anyway. */
 const WAIT_MAX_MS = 500;
 
 export interface PauseOptions {

@@ -2,7 +2,7 @@
 export type Weight = "light" | "heavy";
 
 /**
- * Does things one at a time, each in a turn of the event loop of its own: what else has to be done comes in
+ * Does things in order, at most one heavy one in each turn of the event loop: what else has to be done comes in
  * between, however many are asked for at once.
  */
 export class Turns {

@@ -70,7 +70,7 @@ export function rewriteFile(path: string, content: string, mode: number): void {
   replaceFile(realpathSync(path), content, { mode: before.mode & 0o777, owner, lasting: true });
 }
 
-/** Does nothing where there is none. In Node.js 20 `rmSync` takes a millisecond for that, while clients may wait. */
+/** As `rmSync` with `force`, for when clients wait: a missing file costs no exception. */
 export function removeFile(path: string): void {
   if (!existsSync(path)) return;
   try {
