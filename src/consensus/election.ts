@@ -1,7 +1,7 @@
 import { becomeLeader } from "./leadership.ts";
 import type { RaftCore } from "./raft-core.ts";
 import type { RaftMessage } from "./raft-types.ts";
-import { FEW_VOTERS, votersDigest } from "./voters.ts";
+import { slownessOf, votersDigest } from "./voters.ts";
 
 /**
  * Elections (Raft §5.2, pre-vote: thesis §9.6). The failure detector starts them, not a random
@@ -28,7 +28,11 @@ export function considerElection(core: RaftCore, awaitsGrants = false): void {
   if (core.hasLiveLeader() || core.role !== "follower" || core.timers.isSet("election")) return;
   const rank = core.candidates().indexOf(core.self);
   if (rank === 0) startPreVote(core, awaitsGrants);
-  else core.timers.set("election", core.now + rank * core.options.rankStepMs * patience(core));
+  else
+    core.timers.set(
+      "election",
+      core.now + rank * core.options.rankStepMs * slownessOf(core.voters),
+    );
 }
 
 /** The leader is gone: tell the first in rank, answer who asked too early, stand if it is us. */
@@ -42,7 +46,7 @@ export function onLeaderLost(core: RaftCore): void {
   if (deferred !== undefined && deferred.term > core.term) told.add(deferred.from);
   if (first !== undefined && first !== core.self) told.add(first);
   for (const name of told) grantPreVote(core, name, core.term + 1);
-  considerElection(core, patience(core) > 1);
+  considerElection(core, slownessOf(core.voters) > 1);
 }
 
 function grantPreVote(core: RaftCore, to: string, term: number): void {
@@ -68,12 +72,10 @@ export function onElectionTimer(core: RaftCore): void {
 function armRetry(core: RaftCore): void {
   const rank = Math.max(0, core.candidates().indexOf(core.self));
   const { electionTimeoutMs, rankStepMs } = core.options;
-  core.timers.set("election", core.now + (electionTimeoutMs + rank * rankStepMs) * patience(core));
-}
-
-/** A candidate asks every voter, and so does each further one that does not wait for it. */
-function patience(core: RaftCore): number {
-  return Math.max(1, core.voters.length / FEW_VOTERS);
+  core.timers.set(
+    "election",
+    core.now + (electionTimeoutMs + rank * rankStepMs) * slownessOf(core.voters),
+  );
 }
 
 export function startPreVote(core: RaftCore, awaitsGrants = false): void {
@@ -186,7 +188,7 @@ export function onPreVote(core: RaftCore, from: string, m: PreVote): void {
 
 /** Among many voters, who has asked first has its chance. Once in a term: it may be unable to win. */
 function giveWay(core: RaftCore, term: number): void {
-  if (patience(core) === 1 || core.role !== "follower" || core.gaveWayIn === term) return;
+  if (slownessOf(core.voters) === 1 || core.role !== "follower" || core.gaveWayIn === term) return;
   core.gaveWayIn = term;
   armRetry(core);
 }

@@ -1,13 +1,11 @@
 import { assert } from "../core/assert.ts";
+import { heartbeatGap } from "./heartbeat-gap.ts";
 import type { RaftCore } from "./raft-core.ts";
 import { advanceCommit, broadcast, isReplicated, progressOf } from "./replication.ts";
 import { wantedVoters } from "./voter-changes.ts";
 import { ABSENT_VOTES, findVoter, isSafeStep, nextVoterStep, type VoterSet } from "./voters.ts";
 
 /** What a leader does beside replicating: its first entry, lease, voter changes, handing over. */
-
-/** A leader with nothing to replicate is silent for so many heartbeats; well below `leaderSilenceMs`. */
-const QUIET_HEARTBEATS = 4;
 
 export function becomeLeader(core: RaftCore): void {
   core.role = "leader";
@@ -70,11 +68,8 @@ export function onHeartbeatTimer(core: RaftCore): void {
   armHeartbeat(core);
 }
 
-/** Between followers that have everything a heartbeat only says who leads: it may take its time. */
 function armHeartbeat(core: RaftCore): void {
-  const { heartbeatMs, leaseMs } = core.options;
-  const isQuiet = leaseMs === 0 && isReplicated(core);
-  core.timers.set("heartbeat", core.now + (isQuiet ? QUIET_HEARTBEATS : 1) * heartbeatMs);
+  core.timers.set("heartbeat", core.now + heartbeatGap(core, isReplicated(core)));
 }
 
 /** When the lease ends: the latest moment that a quorum is known to have heard us, plus its length. */

@@ -1,4 +1,5 @@
 import { assert } from "../core/assert.ts";
+import { heartbeatGap } from "./heartbeat-gap.ts";
 import { newProgress, type Progress } from "./progress.ts";
 import { entryRemoval, snapshotWrite } from "./raft-codec.ts";
 import type { RaftCore } from "./raft-core.ts";
@@ -78,7 +79,7 @@ export function replicateTo(core: RaftCore, name: string): void {
  * only slow must not get it twice: it would be slower still.
  */
 function hasten(core: RaftCore): void {
-  const at = core.now + core.options.heartbeatMs;
+  const at = core.now + heartbeatGap(core, false);
   if ((core.timers.deadline("heartbeat") ?? at) > at) core.timers.set("heartbeat", at);
 }
 

@@ -40,8 +40,13 @@ export type VoterSet = readonly Voter[];
  */
 export const ABSENT_VOTES = "*";
 
-/** The times of an election are made for so many voters. */
+/** The times of elections and heartbeats are made for so many voters. */
 export const FEW_VOTERS = 8;
+
+/** How many times as long it takes to ask all of these, and to read their answers. */
+export function slownessOf(voters: VoterSet): number {
+  return Math.max(1, voters.length / FEW_VOTERS);
+}
 
 /** Half votes per vote. */
 export const HALVES = 2;

@@ -36,6 +36,29 @@ describe("leading", () => {
     expect(raft.isReady(simulation.now + 400)).toBe(true);
   });
 
+  test.each([
+    [3, 500],
+    [16, 1_000],
+    [64, 2_000],
+  ])("of %i voters, where some lag, it asks again after %i ms", (count, gapMs) => {
+    const nodes = Array.from({ length: count }, (_, i) => ({ name: `n${10 + i}`, votes: 1 }));
+    const others = nodes.slice(1).map(({ name }) => name);
+    const bench = new Bench(optionsOf("n10", { rules: { nodes, quorum: PLAIN_QUORUM } }));
+    bench.hear(...others);
+    const granted = { term: 1, granted: true, leader: "", lastIndex: 0, lastTerm: 0 };
+    for (const kind of ["pre-vote-reply", "vote-reply"]) {
+      for (const name of others) bench.receive(name, { ...granted, kind, disk: name });
+      bench.sync();
+    }
+    expect(bench.takeSent("append")).toHaveLength(others.length);
+    const sentAt = (now: number) => {
+      bench.now = now;
+      bench.step({ kind: "tick" });
+      return bench.takeSent("append").length;
+    };
+    expect([sentAt(gapMs - 1), sentAt(gapMs)]).toEqual([0, others.length]);
+  });
+
   test("proposals elsewhere, too early or too many are refused, not lost", () => {
     const refusal = (bench: Bench) =>
       bench.other.find((output) => output.kind === "proposal-result");
