@@ -8,10 +8,10 @@ import {
   saysTheSame,
 } from "../model/peer.ts";
 import { AdvertWriter } from "../wire/advert-memory.ts";
-import type { Heard } from "../wire/message.ts";
+import type { Advert, Heard } from "../wire/message.ts";
 import type { Endpoint, MessagingContext } from "./messaging-context.ts";
 import type { RemotePeer } from "./remote-peer.ts";
-import { actorsOf, leads, listenersOf, roundMs } from "./sentries.ts";
+import { actorsOf, leads, listenersOf, roundMs, sentriesToPace } from "./sentries.ts";
 
 /** Changed content goes out at once, but no closer to the last such news than this share … */
 const MIN_GAP_SHARE = 0.25;
@@ -57,6 +57,8 @@ export class Advertiser {
   #nextAt: Instant | undefined;
   /** Steps are kept by going no earlier than this. */
   #notBefore = Number.NEGATIVE_INFINITY;
+  /** The number of the advertisement that was last kept step with. */
+  #pacedBy: number | undefined;
   #goodbyesLeft: number | undefined;
   readonly #writer = new AdvertWriter();
   /** Whom we hear, as last said: the same list while it is the same. */
@@ -81,12 +83,15 @@ export class Advertiser {
     if (isNews) this.#context.contentChanged = true;
   }
 
-  /** An advertisement of that peer has just been taken up, which says it comes each `intervalMs`. */
-  keepStep(peer: string, intervalMs: Millis): void {
+  /** An advertisement of that peer has just been taken up. */
+  keepStep(peer: string, { intervalMs, sequence, duty }: Advert): void {
     const { now } = this.#context;
     if (this.#nextAt === undefined || this.#goodbyesLeft !== undefined) return;
     if (intervalMs < STEP_FLOOR_MS || intervalMs !== this.#context.intervalMs) return;
     if (this.#context.firstUp() !== peer) return;
+    // Sentries get each twice (rule 8 of `sentries.ts`), and may read the second late.
+    if (duty === "sentry" && sequence === this.#pacedBy) return;
+    this.#pacedBy = sequence;
     const pull = STEP_PULL_SHARE * intervalMs;
     const ahead = this.#nextAt - now;
     // A timer that fires in the same moment as the first is heard costs no wake-up of its own.
@@ -200,6 +205,8 @@ export class Advertiser {
     const what = this.#goodbyesLeft === undefined ? news : "last";
     const isForAll = this.#isRound() || !this.#context.isQuiet || this.#isForAll || what === "last";
     this.#isForAll = false;
+    const ahead = sentriesToPace(this.#context);
+    if (ahead.length > 0) this.#context.sendToEach(ahead, advert.type, advert.bytes);
     if (isForAll) this.#context.broadcast(advert.type, advert.bytes, what);
     else this.#sendToListeners(advert.type, advert.bytes);
   }

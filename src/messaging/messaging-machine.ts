@@ -331,7 +331,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     const wasWatching = peer.status === "up" && peer.duty === "sentry";
     if (peer.status === "unknown") this.#pace.met(advert);
     this.#lifecycle.advert(peer, advert);
-    this.#advertiser.keepStep(peer.name, advert.intervalMs);
+    this.#advertiser.keepStep(peer.name, advert);
     if (this.#context.isQuiet && !wasWatching && advert.duty === "sentry")
       this.#advertiser.tell([peer]);
   }

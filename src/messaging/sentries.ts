@@ -24,6 +24,8 @@ import type { RemotePeer } from "./remote-peer.ts";
  * 5. So a cut between two living nodes has both speak for themselves, and a third that hears both.
  * 6. All are sentries while a node is heard that takes no part, such as one of an earlier release.
  * 7. A sentry tells of a single loss at once only those that act on it. The others learn it within the interval.
+ * 8. The first node tells the other sentries before all. They advertise in step with it (`advertiser.ts`), so a quiet
+ *    node is woken once for all of them, even where nodes wait for each other's processors.
  */
 
 /** One watches the other. If both fail together, others step in before anybody is missed. */
@@ -66,6 +68,13 @@ export function actorsOf({ peers }: MessagingContext): RemotePeer[] {
   return [...peers.values()].filter(
     ({ status, duty, advert }) => status === "up" && (duty !== "quiet" || !advert?.isBystander),
   );
+}
+
+/** Rule 8. Many are sentries only in trouble, or beside an earlier release: then it would only add frames. */
+export function sentriesToPace(context: MessagingContext): readonly RemotePeer[] {
+  if (!context.config.hasSentries || context.isQuiet || context.firstUp() !== undefined) return [];
+  const others = sentriesOf(context);
+  return others.length <= SENTRIES ? others : [];
 }
 
 /** By its own word. */

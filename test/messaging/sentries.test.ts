@@ -102,6 +102,17 @@ test("what a node reads does not grow with the cluster, but for the sentries", (
   expect(readEachInterval(30)).toBeLessThan(3);
 });
 
+test("the first node tells the other sentry before all, and nobody else twice", () => {
+  const net = calmNet();
+  const heard: string[] = [];
+  net.wiretap = ({ from, isByGroup }, to) => {
+    if (from.address === net.addressOf(0, 0)) heard.push(isByGroup ? "group" : to);
+  };
+  net.run(3 * INTERVAL_MS);
+  const interval = [net.addressOf(1, 0), "group"];
+  expect(heard).toEqual([...interval, ...interval, ...interval]);
+});
+
 test("the DC watches all by itself, and takes the place of the second sentry", () => {
   const net = calmNet();
   net.post("h", { kind: "advertise", body: body({ dc: "h", quorate: true }) });
