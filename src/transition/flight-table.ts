@@ -120,7 +120,7 @@ export class FlightTable {
   }
 
   /**
-   * Of the ready actions of a lane, the first ones that are enough to fill it; all of them if one might take over
+   * Of the ready actions of a lane, the first ones that are enough to fill it, and those that might take over
    * a left-over, which needs no room. `isFree`: nothing outside this table holds it back.
    */
   worthTrying(
@@ -131,16 +131,18 @@ export class FlightTable {
     const [first] = lane;
     if (first?.kind !== "resource") return lane;
     const flights = this.#byLane.of(laneOf(first));
-    if (flights.some(({ graphId }) => graphId === undefined)) return lane;
+    const leftOvers = flights.filter(({ graphId }) => graphId === undefined);
+    const left = new Set(leftOvers.map(({ action }) => action.resource));
     let room = this.#room(first, limits);
-    if (lane.length > MANY && room < Math.min(BATCH, 4 * flights.length) && isLight(first))
-      return [];
+    const isBatched = lane.length > MANY && isLight(first) && left.size === 0;
+    if (isBatched && room < Math.min(BATCH, 4 * flights.length)) return [];
     let end = 0;
     for (; room > 0 && end < lane.length; end++) {
       const action = lane[end]!;
       if (isFree(action) && !isMigration(action) && !this.isHeld(action)) room--;
     }
-    return lane.slice(0, end);
+    if (left.size === 0) return lane.slice(0, end);
+    return lane.filter(({ resource }, at) => at < end || left.has(resource));
   }
 
   /** How many more of its lane the limits allow, that of the node and that of the cluster as a whole. */

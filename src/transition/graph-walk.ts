@@ -15,6 +15,7 @@ export class GraphWalk {
   readonly #missing = new Map<number, number>();
   /** Ready actions by lane, each in the order of `byUrgency`. */
   readonly #ready = new Map<string, PlanAction[]>();
+  #isWanted: (action: PlanAction) => boolean = () => true;
   #open = 0;
 
   constructor(actions: readonly PlanAction[]) {
@@ -40,6 +41,7 @@ export class GraphWalk {
   }
 
   #makeReady(action: PlanAction): void {
+    if (!this.#isWanted(action)) return;
     this.#states.set(action.id, "ready");
     const lane = this.#laneOf(action);
     lane.splice(lane.findLastIndex((other) => byUrgency(other, action) < 0) + 1, 0, action);
@@ -64,6 +66,19 @@ export class GraphWalk {
    */
   ready(choose = (lane: readonly PlanAction[]) => lane): readonly PlanAction[] {
     return [...this.#ready.values()].flatMap((lane) => choose(lane)).sort(byUrgency);
+  }
+
+  get hasReady(): boolean {
+    return [...this.#ready.values()].some((lane) => lane.length > 0);
+  }
+
+  /** Other actions wait for good from now on. Each call may only want fewer than the one before. */
+  narrow(isWanted: (action: PlanAction) => boolean): void {
+    this.#isWanted = isWanted;
+    for (const [name, lane] of this.#ready) {
+      for (const action of lane) if (!isWanted(action)) this.#states.set(action.id, "waiting");
+      this.#ready.set(name, lane.filter(isWanted));
+    }
   }
 
   action(id: number): PlanAction | undefined {

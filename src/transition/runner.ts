@@ -259,11 +259,11 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
     const transition = this.#transition;
     if (transition === undefined) return;
     transition.abortedFromOutside ||= fromOutside;
-    if (transition.abortPriority !== undefined) {
-      transition.abortPriority = Math.max(transition.abortPriority, priority);
-      return;
-    }
+    const before = transition.abortPriority;
+    if (before !== undefined && priority <= before) return;
     transition.abortPriority = priority;
+    transition.walk.narrow((action) => mayStart(transition, action));
+    if (before !== undefined) return;
     transition.abortReason = reason;
     const waitingFor = this.#flights.all().map((flight) => describeAction(flight.action));
     this.#outputs.push({ kind: "aborted", transitionId: transition.id, reason, waitingFor });
@@ -286,16 +286,14 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
     for (const owed of this.#owed.splice(0)) this.#handOutOwed(now, owed);
     const transition = this.#transition;
     if (transition === undefined) return;
-    const isFree = (action: PlanAction) =>
-      mayStart(transition, action) && !this.#superseded.isToWait(action);
+    const isFree = (action: PlanAction) => !this.#superseded.isToWait(action);
     const choose = (lane: readonly PlanAction[]) =>
-      this.#flights
-        .worthTrying(lane, transition.limits, isFree)
-        .filter((action) => mayStart(transition, action));
+      this.#flights.worthTrying(lane, transition.limits, isFree);
     let progress = true;
     while (progress) {
       progress = false;
       for (const action of transition.walk.ready(choose)) {
+        // One before it may have failed at once.
         if (!mayStart(transition, action)) continue;
         progress = this.#tryStart(now, transition, action) || progress;
       }
@@ -380,7 +378,7 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
   #finishIfDone(transition: Transition): void {
     if (this.#flights.hasOwn()) return;
     const { walk, abortPriority } = transition;
-    if (walk.ready().some((action) => mayStart(transition, action))) return;
+    if (walk.hasReady) return;
     if (!walk.isDone && abortPriority === undefined) {
       this.#note("error", "graph-stalled", `transition ${transition.id} waits for itself`);
     }

@@ -24,6 +24,7 @@ export class SupersededWork {
 
   /** A newer plan begins: all that is in flight of this one is left to it. */
   leave(transition: Transition | undefined, flights: readonly Flight[]): void {
+    transition?.walk.narrow((action) => outlivesAbort(transition, action));
     for (const flight of flights) {
       if (flight.graphId === undefined) continue;
       const action = transition?.walk.action(flight.graphId);
@@ -101,15 +102,12 @@ function workOf({ operation, resource, node }: PlanAction): string {
 function followUps(transition: Transition): readonly SupersededAction[] {
   const { walk } = transition;
   const found: SupersededAction[] = [];
-  const owed = () => walk.ready().filter((action) => outlivesAbort(transition, action));
-  let ready = owed();
-  while (ready.length > 0) {
-    for (const action of ready) {
+  while (walk.hasReady) {
+    for (const action of walk.ready()) {
       walk.start(action.id);
       if (action.kind === "pseudo") walk.complete(action.id);
       else found.push({ transition, action });
     }
-    ready = owed();
   }
   return found;
 }

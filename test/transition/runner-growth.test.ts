@@ -46,3 +46,34 @@ test("of many probes a node gets a batch at a time, also while one of them hangs
   expect(batches.slice(0, 10)).toEqual(Array(10).fill(12));
   expect(batches.reduce((sum, sent) => sum + sent, 16)).toBe(actions.length);
 });
+
+/** The work of 40 answers to a transition of so many probes, after it was aborted or another has taken its place. */
+function workAfter(count: number, what: "abort" | "another plan"): number {
+  const probes = (from: number) =>
+    Array.from({ length: count - from }, (_, id) =>
+      parseAction(`${id} monitor r${from + id} node${(from + id) % 4}`),
+    );
+  const limits = { batchLimit: 0, nodeLimit: 10, migrationLimit: 0 };
+  const start = { kind: "start", term: 1, limits } as const;
+  const runner = new TransitionRunner();
+  runner.step(0, { ...start, plan: planOf(probes(0)), transitionId: 1 });
+  const flights = runner.inFlight();
+  expect(flights).toHaveLength(40);
+  if (what === "abort") runner.step(0, { kind: "abort", reason: "a node was lost" });
+  else runner.step(0, { ...start, plan: planOf(probes(40)), transitionId: 2 });
+  const work = workOf("/src/transition/", () => {
+    for (const { key, action } of flights) {
+      runner.step(0, { kind: "done", key, node: action.node ?? "", ok: true });
+    }
+  });
+  expect(runner.inFlight()).toHaveLength(what === "abort" ? 0 : 40);
+  return work;
+}
+
+test.each(["abort", "another plan"] as const)(
+  "after %s an answer looks at each action that waits once or twice at most",
+  (what) => {
+    const more = workAfter(2_200, what) - workAfter(200, what);
+    expect(more / 40 / 2_000).toBeLessThan(what === "abort" ? 0.5 : 3);
+  },
+);
