@@ -90,6 +90,8 @@ export class Driver {
   #timerAt: Instant = Number.POSITIVE_INFINITY;
   #beaconAt: Instant = Number.NEGATIVE_INFINITY;
   #soon: NodeJS.Immediate | undefined;
+  /** Time taken since other callbacks were last let in. */
+  #turnMs: Millis = 0;
   #isTickQueued = false;
   #draining = false;
   #stopped = false;
@@ -123,7 +125,8 @@ export class Driver {
   #drain(): void {
     if (this.#stopped || this.#queue.length === 0) return;
     this.#draining = true;
-    const end = this.#world.now() + TURN_MS;
+    const begin = this.#world.now();
+    const end = begin + TURN_MS - this.#turnMs;
     try {
       this.#step({ kind: "clock", wall: this.#world.wall() });
       do {
@@ -135,13 +138,16 @@ export class Driver {
     } finally {
       this.#draining = false;
     }
-    if (this.#queue.length > 0) this.#drainSoon();
+    // Results come as a row of microtasks, and nothing is sent before the last one.
+    this.#turnMs += this.#world.now() - begin;
+    if (this.#queue.length > 0 || this.#turnMs >= TURN_MS) this.#drainSoon();
     this.#arm();
   }
 
   #drainSoon(): void {
     this.#soon ??= setImmediate(() => {
       this.#soon = undefined;
+      this.#turnMs = 0;
       this.#drain();
     });
   }

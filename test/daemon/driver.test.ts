@@ -33,6 +33,7 @@ test("a deadline that passes during another input gets its tick", () => {
 test("reports wait for the end of the turn, and a tick behind them says how far peers were heard", () => {
   const { clock, taken, driver } = driven();
   driver.push(REPORT);
+  vi.advanceTimersByTime(1);
   clock.now = 100;
   vi.advanceTimersToNextTimer();
   driver.pushSoon([REPORT]);
@@ -50,4 +51,12 @@ test("a long queue is taken in turns, between which other callbacks run", () => 
   });
   vi.advanceTimersByTime(10);
   expect([takenBefore, taken.length]).toEqual([1, 3]);
+});
+
+test("inputs that come in a row, each to an empty queue, are taken in turns too", () => {
+  const { taken, driver } = driven();
+  for (let i = 0; i < 3; i++) driver.push(REPORT);
+  expect(taken).toHaveLength(1);
+  vi.advanceTimersByTime(10);
+  expect(taken).toHaveLength(3);
 });
