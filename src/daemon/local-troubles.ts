@@ -60,6 +60,7 @@ export class LocalTroubles {
   #keys: StatusWarning | undefined;
   #groups: StatusWarning | undefined;
   #monitoring: StatusWarning | undefined;
+  #pace: StatusWarning | undefined;
   #forwarding: readonly StatusWarning[] = [];
   #others: ReadonlyMap<string, readonly string[]> = new Map();
 
@@ -99,6 +100,14 @@ export class LocalTroubles {
   peerHeard(): void {
     this.#frames.clear();
     this.#groupless.clear();
+  }
+
+  /** Nodes advertise so many times as rarely as the definition says. */
+  pace(stretch: number): void {
+    const message = `a loss is noticed ${stretch} times as late for now: many nodes have just started, or their machines are too busy`;
+    const hint =
+      "this ends by itself; if it lasts or returns, give the nodes more processor time, or raise messaging: { advert-interval: … }";
+    this.#pace = stretch > 1 ? this.#warning("PACE_SLOWED", "warn", message, hint) : undefined;
   }
 
   /** Writing state fails, or (undefined) succeeds again. */
@@ -153,7 +162,7 @@ export class LocalTroubles {
 
   warnings(at: WallTime): readonly StatusWarning[] {
     const frames = [...this.#frames.values()].filter((each) => at - each.at < FRAMES_CEASE_MS);
-    const own = [this.#storage, this.#keys, this.#groups, this.#monitoring].filter(
+    const own = [this.#storage, this.#keys, this.#groups, this.#monitoring, this.#pace].filter(
       (each) => each !== undefined,
     );
     const told = frames.map(({ warning }) => warning);

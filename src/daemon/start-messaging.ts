@@ -38,6 +38,7 @@ export function startMessaging(
         interim.heard();
         troubles.peerHeard();
       }
+      for (const event of news) if (event.kind === "pace") troubles.pace(event.stretch);
       driver.pushSoon(news.map((event) => ({ kind: "peer", event })));
     },
     onStart: () => {
