@@ -7,7 +7,7 @@ const QUIET_HEARTBEATS = 4;
 
 /**
  * The time until a leader's next heartbeat. Between followers that have everything it only says who leads, and may
- * take its time. So it does among many: one of them mostly lags, and to ask all again would make more of them lag.
+ * take its time. It does among many voters too: one usually lags, and asking all again would make more of them lag.
  */
 export function heartbeatGap({ options, voters }: RaftCore, isReplicated: boolean): Millis {
   const { heartbeatMs, leaseMs } = options;

@@ -102,9 +102,9 @@ export class LocalTroubles {
     this.#groupless.clear();
   }
 
-  /** Nodes advertise so many times as rarely as the definition says. */
+  /** The interval in use is so many times that of the definition. */
   pace(stretch: number): void {
-    const message = `a loss is noticed ${stretch} times as late for now: many nodes have just started, or their machines are too busy`;
+    const message = `a loss is noticed ${stretch} times as late as usual: many nodes have just started, or their machines are too busy`;
     const hint =
       "this ends by itself; if it lasts or returns, give the nodes more processor time, or raise messaging: { advert-interval: … }";
     this.#pace = stretch > 1 ? this.#warning("PACE_SLOWED", "warn", message, hint) : undefined;
