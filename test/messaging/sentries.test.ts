@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import type { MessagingInput } from "../../src/messaging/messaging-machine.ts";
 import { interimSpeaker } from "./interim-speaker.ts";
 import { body, MessagingNet, type NetOptions } from "./messaging-net.ts";
 
@@ -111,6 +112,25 @@ test("the first node tells the other sentry before all, and nobody else twice", 
   net.run(3 * INTERVAL_MS);
   const interval = [net.addressOf(1, 0), "group"];
   expect(heard).toEqual([...interval, ...interval, ...interval]);
+});
+
+test("the other sentry stays in step with the first, though it reads the copy for all late", () => {
+  const net = calmNet();
+  const sentAt = new Map<string, number>();
+  let copyForAll: MessagingInput | undefined;
+  net.wiretap = (frame, to) => {
+    if (to !== "group") return;
+    sentAt.set(frame.from.address, net.now);
+    if (frame.from.address !== net.addressOf(0, 0)) return;
+    copyForAll = { ...frame, isByGroup: true };
+    net.deafToGroup.add("b");
+  };
+  net.runUntil(net.now + INTERVAL_MS, () => copyForAll !== undefined).run(30);
+  net.deafToGroup.clear();
+  net.input("b", copyForAll!);
+  net.run(INTERVAL_MS);
+  const [first, second] = [0, 1].map((index) => sentAt.get(net.addressOf(index, 0))!);
+  expect(Math.abs(second! - first!)).toBeLessThan(1);
 });
 
 test("the DC watches all by itself, and takes the place of the second sentry", () => {
