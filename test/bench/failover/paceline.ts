@@ -2,6 +2,7 @@ import { Lab } from "../../support/lab.ts";
 import { until } from "../../support/lab-commands.ts";
 import type { LabNode } from "../../support/lab-node.ts";
 import { Prober, startEchoes } from "../../support/prober.ts";
+import { hasUsualPace } from "../usual-pace.ts";
 import { type Case, nodeNames, outagesByCut } from "./cuts.ts";
 
 export const VIP = "10.77.0.100";
@@ -93,11 +94,9 @@ export async function settledOwner(lab: Lab, prober: Prober): Promise<string> {
   return await until(
     "the cluster has settled",
     async () => {
-      const report = await lab.nodes[0]?.status();
-      const nodes = (report?.["nodes"] ?? []) as { state: string }[];
-      const transition = report?.["transition"] as { state: string } | undefined;
-      if (nodes.length === 0 || nodes.some((node) => node.state !== "online")) return undefined;
-      if (transition?.state !== "idle") return undefined;
+      const report = await lab.nodes[0]?.report();
+      if (report?.transition.state !== "idle" || !hasUsualPace(report)) return undefined;
+      if (report.nodes.some(({ state }) => state !== "online")) return undefined;
       return await onlyHolder(lab, prober);
     },
     60_000,

@@ -8,6 +8,7 @@ import { summarize, table } from "../bench-table.ts";
 import { nodeNames } from "../failover/cuts.ts";
 import { definitionFor } from "../failover/paceline.ts";
 import { costOf } from "../idle/process-cost.ts";
+import { hasUsualPace } from "../usual-pace.ts";
 
 /**
  * Many real daemons on one machine, all started at once: how long until all are online and all resources run, what
@@ -20,7 +21,7 @@ const { values } = parseArgs({
     /** Addresses, each a resource. */
     resources: { type: "string", default: "1" },
     runs: { type: "string", default: "5" },
-    /** Seconds between forming and measuring: daemons warm up in that time. */
+    /** Seconds between the usual pace and measuring: daemons warm up in that time. 0: at once after forming. */
     settle: { type: "string", default: "30" },
     /** Seconds of calm before each cut, in which the DC plans for the loss of each node. */
     calm: { type: "string", default: "3" },
@@ -81,8 +82,9 @@ function addresses(): string {
 async function* measure(lab: Lab): AsyncGenerator<string> {
   const begin = performance.now();
   for (const node of lab.nodes) node.start();
-  await settledHolders(lab);
+  await settledHolders(lab, () => true);
   yield ((performance.now() - begin) / 1000).toFixed(1);
+  if (Number(values.settle) > 0) await settledHolders(lab);
   await sleep(Number(values.settle) * 1000);
   const pids = lab.nodes.map((node) => node.pid ?? 0);
   const idleFrom = performance.now();
@@ -126,8 +128,8 @@ function logged(lab: Lab, event: string, from: number): LabLogEntry[] {
   return entries.filter((entry) => entry.event === event && Date.parse(entry.time) >= from);
 }
 
-/** Where each resource runs, once all nodes are online and nothing is left to do. */
-async function settledHolders(lab: Lab): Promise<string[]> {
+/** Where each resource runs, once all nodes are online, nothing is left to do, and the report is as wanted. */
+async function settledHolders(lab: Lab, isWanted = hasUsualPace): Promise<string[]> {
   let dc = "node1";
   const holders = async () => {
     // The status of many resources is work for the DC.
@@ -135,7 +137,7 @@ async function settledHolders(lab: Lab): Promise<string[]> {
     const report = await lab.node(dc).report();
     // Another node waits for the DC's answer less long than a busy DC may take.
     dc = report?.dc ?? dc;
-    if (report?.transition.state !== "idle") return undefined;
+    if (report?.transition.state !== "idle" || !isWanted(report)) return undefined;
     if (report.nodes.some(({ state }) => state !== "online")) return undefined;
     const { resources } = report;
     return (
