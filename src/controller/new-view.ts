@@ -4,10 +4,9 @@ import type { View } from "../membership/view.ts";
 import { tellOlder } from "./definition/definition-gossip.ts";
 import { settleDepartures } from "./fencing/departures.ts";
 import { memberCame } from "./fencing/fencing-withdrawal.ts";
-import type { LeaveSequence } from "./leadership/leave-sequence.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { noteTakeovers } from "./peers/release-time.ts";
-import { awaitReturn, settleRestarts } from "./peers/restart-grace.ts";
+import { awaitReturn, excuseLoss, settleRestarts, unlessAnnounced } from "./peers/restart-grace.ts";
 import { noteReunions } from "./peers/short-reunions.ts";
 import { leftActiveOn } from "./planning/left-active.ts";
 
@@ -17,14 +16,14 @@ export function fromMembership(parts: NodeParts, outputs: readonly MembershipOut
   for (const output of outputs) {
     if (output.kind === "view") newView(parts, output.view);
     else if (output.kind === "advertise") parts.peers.advert.setView(output.viewId, output.quorate);
-    else
-      node.out.push(output.kind === "note" ? asHeardHere(parts.leadership.leave, output) : output);
+    else node.out.push(output.kind === "note" ? asHeardHere(parts, output) : output);
   }
 }
 
 /** That the others have gone from its view is no news to who said goodbye, and no warning. */
-function asHeardHere(leave: LeaveSequence, told: Note): Note {
-  return leave.saidGoodbye ? { ...told, level: "debug" } : told;
+function asHeardHere({ leadership, peers }: NodeParts, told: Note): Note {
+  if (leadership.leave.saidGoodbye) return { ...told, level: "debug" };
+  return unlessAnnounced(peers.restarts, told);
 }
 
 function newView(parts: NodeParts, view: View): void {
@@ -49,7 +48,9 @@ function newView(parts: NodeParts, view: View): void {
     if (lost.reason === "left") {
       node.events.add("cib", { kind: "peer-dismissed", node: lost.node, why: "left" });
     }
+    const isExcused = excuseLoss(node, peers.restarts, lost);
     if (lost.reason === "restarted") awaitReturn(node, peers.restarts, lost.node, lost.incarnation);
+    if (isExcused) continue;
     const active = leftActiveOn(node, status, lost.node).map(({ resource }) => resource);
     node.incidents.lost(lost, node.wall(), node.now, active);
   }

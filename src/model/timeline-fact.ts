@@ -18,6 +18,8 @@ export type TimelineFact =
     }
   /** `active`: the resources that still run there. */
   | { readonly code: "NODE_LEFT"; readonly node: string; readonly active: readonly string[] }
+  /** As announced: a `NODE_LOST` follows if it is not back in time. */
+  | { readonly code: "NODE_RESTARTS"; readonly node: string }
   | { readonly code: "NODE_BACK"; readonly node: string; readonly downMs: Millis }
   | ({ readonly code: "DECIDED"; readonly transition: number } & FirstChanges)
   /** A node started it by itself, as the DC had told it beforehand, for that node was lost. */

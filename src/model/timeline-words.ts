@@ -31,6 +31,7 @@ const WORDS: Words<TimelineFact> = {
   },
   NODE_LEFT: ({ node, active }) =>
     `${node} left ${active.length === 0 ? "cleanly" : `and still runs ${active.join(", ")}`}`,
+  NODE_RESTARTS: ({ node }) => `${node} restarts its daemon, and leaves its resources running`,
   NODE_BACK: ({ node, downMs }) =>
     `${node} is back: it went down about ${spanText(downMs)} ago, without leaving the cluster`,
   DECIDED: ({ transition, ...changes }) => `transition ${transition}: ${changesWords(changes)}`,

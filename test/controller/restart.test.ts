@@ -33,6 +33,32 @@ function told(outputs: readonly NodeOutput[]): { to: string; message: NodeMessag
   );
 }
 
+const advert = {
+  priority: 100,
+  viewId: "1@node2",
+  dc: "",
+  term: 0,
+  quorate: true,
+  definitionVersion: 0,
+  activeDigest: "",
+  load: 0,
+};
+const at = 0;
+
+function up(node: string, incarnation: number): NodeInput[] {
+  const heard = { node, incarnation, advert, at } as const;
+  const hears = ["node1", "node2", "node3"].filter((name) => name !== node);
+  return [
+    { kind: "peer", event: { kind: "peer-up", ...heard } },
+    { kind: "peer", event: { kind: "peer-advert", ...heard, hears } },
+  ];
+}
+
+function down(node: string, reason: "restarted" | "silent", incarnation = 7): NodeInput {
+  const event = { kind: "peer-down", node, incarnation, reason, lastHeard: 0, at } as const;
+  return { kind: "peer", event };
+}
+
 const exitOf = (outputs: readonly NodeOutput[]) => outputs.find(({ kind }) => kind === "exit");
 
 describe("a daemon that is to end and leave its resources running", () => {
@@ -65,33 +91,65 @@ describe("a node that says it will be back soon", () => {
   });
 });
 
+describe("the absence of a node that said it would be back", () => {
+  const announced = from("node2", { t: "back-soon", forMs: 10_000 });
+
+  /** What is told of losses from 200 ms on: warnings, and the timeline. */
+  function story(...inputs: [number, NodeInput | NodeInput[]][]): string[] {
+    const step = newNode();
+    for (const input of [...up("node2", 7), ...up("node3", 7)]) step(10, input);
+    step(100, { kind: "tick" });
+    step(150, announced);
+    const outputs = inputs.flatMap(([now, some]) => [some].flat().flatMap((it) => step(now, it)));
+    return outputs.flatMap((output) => {
+      if (output.kind === "timeline") return `${output.entry.phase}: ${output.entry.message}`;
+      const isLoss = output.kind === "note" && output.event === "member-lost";
+      return isLoss ? `${output.level}: ${output.message}` : [];
+    });
+  }
+
+  const tick: NodeInput = { kind: "tick" };
+  const NOTED = "note: node2 restarts its daemon, and leaves its resources running";
+  const AWAY = ["info: node2 is away while its daemon restarts", NOTED];
+  const LOST = ["fault: last heartbeat of node2", "detection: node2 is lost (silent)"];
+
+  test("is no fault and no warning if it is back in time", () => {
+    const back = [...up("node2", 8), ...up("node3", 7)];
+    expect(story([200, down("node2", "silent")], [2_000, back], [11_000, tick])).toEqual(AWAY);
+  });
+
+  test("nor if it is back before it was missed", () => {
+    const back = [down("node2", "restarted"), ...up("node2", 8)];
+    expect(story([200, back], [300, tick], [11_000, tick])).toEqual([
+      "info: node2 has restarted its daemon",
+      NOTED,
+    ]);
+  });
+
+  test("becomes an incident when its time is over, once", () => {
+    const gone: [number, NodeInput] = [200, down("node2", "silent")];
+    expect(story(gone, [10_149, tick])).toEqual(AWAY);
+    expect(story(gone, [10_150, tick], [11_000, tick])).toEqual([...AWAY, ...LOST]);
+  });
+
+  test("or when this node loses quorum, and waits no longer", () => {
+    const lines = story([200, down("node2", "silent")], [900, down("node3", "silent")]);
+    expect(lines.slice(-2)).toEqual(LOST);
+  });
+
+  test("does not excuse another node, nor its own next loss", () => {
+    expect(story([200, down("node3", "silent")])).toContain("detection: node3 is lost (silent)");
+    const lines = story(
+      [200, down("node2", "silent")],
+      [2_000, up("node2", 8)],
+      [2_100, tick],
+      [3_000, down("node2", "silent", 8)],
+    );
+    expect(lines).toEqual([...AWAY, "warn: node2 is lost: it is silent", ...LOST]);
+  });
+});
+
 describe("a node whose daemon crashed and was heard again in a later life", () => {
-  const advert = {
-    priority: 100,
-    viewId: "1@node2",
-    dc: "",
-    term: 0,
-    quorate: true,
-    definitionVersion: 0,
-    activeDigest: "",
-    load: 0,
-  };
-  const at = 0;
-
-  function up(node: string, incarnation: number): NodeInput[] {
-    const heard = { node, incarnation, advert, at } as const;
-    const hears = ["node1", "node2", "node3"].filter((name) => name !== node);
-    return [
-      { kind: "peer", event: { kind: "peer-up", ...heard } },
-      { kind: "peer", event: { kind: "peer-advert", ...heard, hears } },
-    ];
-  }
-
-  function down(node: string, reason: "restarted" | "silent"): NodeInput {
-    const event = { kind: "peer-down", node, incarnation: 7, reason, lastHeard: 0, at } as const;
-    return { kind: "peer", event };
-  }
-
   function overdueAt(reason: "restarted" | "silent", isBack: boolean): number | undefined {
     const step = newNode();
     for (const input of [...up("node2", 7), ...up("node3", 7)]) step(10, input);

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { afterEach, describe, expect, test } from "vitest";
+import type { AvailabilityReport } from "../../src/monitoring/availability.ts";
 import { Lab } from "../support/lab.ts";
 import { canMakeNamespaces, until } from "../support/lab-commands.ts";
 import type { LabNode } from "../support/lab-node.ts";
@@ -63,6 +64,7 @@ describe.skipIf(!usable)("daemons are restarted, resources stay", { timeout: 180
     const owner = (await holders(nodes))[0] as LabNode;
     await prober.awaitNode(owner.name);
     prober.forgetLongest();
+    const begin = Date.now();
     const marks = nodes.map((node) => readFileSync(node.logFile, "utf8").length);
     for (const node of nodes) {
       await node.restart();
@@ -75,6 +77,15 @@ describe.skipIf(!usable)("daemons are restarted, resources stay", { timeout: 180
       expect(since).not.toMatch(/"operation":"(start|stop)"/);
       expect(since).not.toContain('"event":"guardian-acted"');
     }
+    const restarted = async () => {
+      const entries = (await owner.ask({ method: "timeline", limit: 1_000 })) ?? [];
+      const notes = entries.filter(({ fact }) => fact?.code === "NODE_RESTARTS");
+      return new Set(notes.map(({ node }) => node)).size === count;
+    };
+    await until("the timeline tells of each restart", restarted);
+    const { stdout } = await owner.paceline("report", "--json");
+    const { incidents } = JSON.parse(stdout) as AvailabilityReport;
+    expect(incidents.filter(({ from }) => from >= begin)).toEqual([]);
     // As long as one answer takes on a busy machine: the address was never down.
     expect(await prober.longestGapMs()).toBeLessThan(1_000);
     expect(new Set(prober.answers.map((answer) => answer.node))).toEqual(new Set([owner.name]));
@@ -95,6 +106,10 @@ describe.skipIf(!usable)("daemons are restarted, resources stay", { timeout: 180
       return holder !== undefined && holder !== owner ? holder : undefined;
     });
     expect(others).toContain(taken);
+    await until("the timeline has it as a failover", async () => {
+      const { stdout } = await taken.paceline("report", "--json");
+      return (JSON.parse(stdout) as AvailabilityReport).failovers > 0;
+    });
     owner.start();
     await settled(nodes);
   });

@@ -1,7 +1,7 @@
-import { note } from "../../core/note.ts";
+import { type Note, note } from "../../core/note.ts";
 import { earliest } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
-import type { View } from "../../membership/view.ts";
+import type { LostNode, View } from "../../membership/view.ts";
 import type { LeaveSequence } from "../leadership/leave-sequence.ts";
 import type { NodeFacts } from "../node-facts.ts";
 import type { ThisNode } from "../this-node.ts";
@@ -23,6 +23,8 @@ import type { ThisNode } from "../this-node.ts";
  *    A coordinator that was not there when the node announced it learns it from the members.
  * 4. If somebody does not confirm, the daemon ends all the same, without a promise: it is a crash
  *    then, its guardian acts as after one, and the others take over.
+ * 5. To be away as announced is no fault: nobody is alerted, and nothing counts as down. It becomes an incident when
+ *    the wait ends without the node. If its guardian had to act meanwhile, the next daemon records that itself.
  */
 const AWAITED_MS: Millis = 10_000;
 
@@ -38,6 +40,14 @@ const CONFIRM_MS: Millis = 1_000;
 const RETURN_INTERVALS = 5;
 const RETURN_LEAST_MS: Millis = 1_000;
 
+interface AwaitedNode {
+  /** The one that ends. */
+  readonly incarnation: number;
+  readonly until: Instant;
+  /** It told this node so itself. */
+  readonly isAnnounced?: boolean;
+}
+
 /** What a node knows of restarts: its own, and those of others. */
 export class Restarts {
   /** Who has to confirm yet; undefined: this node does not restart. */
@@ -45,8 +55,10 @@ export class Restarts {
   askedUntil: Instant | undefined;
   /** Somebody was asked. */
   isAwaited = false;
-  /** Nodes that said they would be back, the incarnation in which they said so, and until when to wait. */
-  readonly awaited = new Map<string, { readonly incarnation: number; readonly until: Instant }>();
+  /** Nodes that will be back. */
+  readonly awaited = new Map<string, AwaitedNode>();
+  /** Rule 5: losses that are not in the timeline so far. */
+  readonly excused = new Map<string, LostNode>();
 
   nextDeadline(): Instant | undefined {
     return earliest([this.askedUntil, ...[...this.awaited.values()].map(({ until }) => until)]);
@@ -69,7 +81,7 @@ export function awaitNode(node: ThisNode, restarts: Restarts, name: string, forM
   const incarnation = node.incarnations.get(name);
   if (incarnation === undefined) return;
   const wait = Math.min(AWAITED_MAX_MS, Math.max(0, forMs));
-  restarts.awaited.set(name, { incarnation, until: node.now + wait });
+  restarts.awaited.set(name, { incarnation, until: node.now + wait, isAnnounced: true });
   node.tell(name, { t: "back-soon-noted" });
   const message = `${name} restarts its daemon and leaves its resources running: nothing is planned until it is back, for ${wait / 1000} s at most`;
   node.out.push(note("info", "restart-awaited", message, { node: name, ms: wait }));
@@ -110,6 +122,33 @@ export function awaitReturn(
   restarts.awaited.set(name, { incarnation, until: node.now + wait });
 }
 
+/** Rule 5. False: this loss was not announced. */
+export function excuseLoss(node: ThisNode, restarts: Restarts, lost: LostNode): boolean {
+  const awaited = restarts.awaited.get(lost.node);
+  if (awaited?.isAnnounced !== true || awaited.incarnation !== lost.incarnation) return false;
+  if (lost.reason === "left") return false;
+  restarts.excused.set(lost.node, lost);
+  node.incidents.restarts(lost.node, node.wall());
+  return true;
+}
+
+/** What the membership says of a loss that was announced is no warning. */
+export function unlessAnnounced({ awaited }: Restarts, told: Note): Note {
+  if (told.event !== "member-lost" || told.level !== "warn") return told;
+  const name = String(told.fields?.["node"]);
+  if (awaited.get(name)?.isAnnounced !== true) return told;
+  return { ...told, level: "info", message: `${name} is away while its daemon restarts` };
+}
+
+/** Rule 5: who is no longer waited for is back, or lost after all. */
+function endExcuses(node: ThisNode, { awaited, excused }: Restarts): void {
+  for (const [name, lost] of excused) {
+    if (awaited.has(name)) continue;
+    excused.delete(name);
+    if (!node.members().has(name)) node.incidents.lost(lost, node.wall(), node.now);
+  }
+}
+
 /** A member knows that this node restarts. */
 export function restartNoted(node: ThisNode, restarts: Restarts, from: string): void {
   if (restarts.asked?.delete(from) === true) endIfConfirmed(node, restarts);
@@ -126,13 +165,14 @@ export function tickRestarts(node: ThisNode, restarts: Restarts): void {
     node.out.push(note("warn", "restart-overdue", message, { node: name }));
     node.events.add("coordinator", { kind: "replan", reason: message });
   }
+  endExcuses(node, restarts);
 }
 
 /**
  * The view has changed: who is back in a later incarnation is no longer waited for. Nor is anybody once this node
  * has lost quorum with others: these may go on, together with the one that is back among them.
  */
-export function settleRestarts(node: NodeFacts, restarts: Restarts, { lost, quorum }: View): void {
+export function settleRestarts(node: ThisNode, restarts: Restarts, { lost, quorum }: View): void {
   const { awaited } = restarts;
   const isCutOff = lost.some(({ node: name, reason }) => reason !== "left" && !awaited.has(name));
   if (isCutOff && !quorum.quorate) awaited.clear();
@@ -140,6 +180,7 @@ export function settleRestarts(node: NodeFacts, restarts: Restarts, { lost, quor
   for (const [name, { incarnation }] of [...awaited]) {
     if ((members.get(name) ?? 0) > incarnation) awaited.delete(name);
   }
+  endExcuses(node, restarts);
 }
 
 /** Rule 3: somebody restarts. */

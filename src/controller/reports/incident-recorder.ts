@@ -59,6 +59,11 @@ export class IncidentRecorder {
     this.#publish(this.timeline.seen(wall, "detection", fact, { node }));
   }
 
+  /** That node is out of the view, as it had announced. */
+  restarts(node: string, wall: WallTime): void {
+    this.#publish(this.timeline.seen(wall, "note", { code: "NODE_RESTARTS", node }, { node }));
+  }
+
   /** This node leaves: if all leave at once, nobody else is there to record it. */
   leaves(node: string, wall: WallTime, active: readonly string[]): void {
     const fact = { code: "NODE_LEFT", node, active } as const;
