@@ -3,8 +3,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { getPriority, setPriority } from "node:os";
 
 /**
- * Takes from agents what only the daemon is to have: real-time scheduling, a negative nice value,
- * protection from the OOM killer. A service that an agent starts would keep them for its life.
+ * Takes from agents and scripts what only the daemon is to have: real-time scheduling, a negative nice value,
+ * protection from the OOM killer. A service that one of them starts would keep them for its life.
  */
 export class ProcessCalmer {
   readonly #inheritsRealTime: boolean;

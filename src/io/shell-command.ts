@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import type { Millis } from "../core/units.ts";
+import { ProcessCalmer } from "./process-calmer.ts";
 import { killGroup } from "./process-group.ts";
 
 export interface ShellOptions {
@@ -12,18 +13,25 @@ export interface ShellOptions {
   readonly isShown?: boolean;
 }
 
-/** Runs a command that people wrote, with a shell; rejects unless it ends with 0 in time. */
+/** The shell waits here until it has been calmed: what it had started by then would not be. */
+const GATE = "read -r _; exec </dev/null; ";
+
+/** Runs a command that people wrote, with a shell and as an ordinary process; rejects unless it ends with 0 in time. */
 export function runShell(
   command: string,
   { env = {}, args = [], timeoutMs, isShown = false }: ShellOptions,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
-    const child = spawn("/bin/sh", ["-c", command, "sh", ...args], {
+    const calmer = new ProcessCalmer();
+    const [file, ...words] = calmer.program("/bin/sh", ["-c", GATE + command, "sh", ...args]);
+    const child = spawn(file, words, {
       cwd: "/",
       env: { PATH: process.env["PATH"] ?? "/usr/bin:/bin", LANG: "C.UTF-8", ...env },
       detached: true,
-      stdio: isShown ? ["ignore", 2, 2] : "ignore",
+      stdio: isShown ? ["pipe", 2, 2] : ["pipe", "ignore", "ignore"],
     });
+    if (child.pid !== undefined) calmer.calm(child.pid);
+    child.stdin?.on("error", () => undefined).end("\n");
     const timer = setTimeout(() => {
       killGroup(child.pid);
       reject(new Error(`${command} did not end within ${timeoutMs} ms and was killed`));

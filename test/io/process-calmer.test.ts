@@ -3,6 +3,7 @@ import { getPriority, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { AgentExecutor } from "../../src/io/agent-executor.ts";
+import { runShell } from "../../src/io/shell-command.ts";
 
 const isRoot = process.getuid?.() === 0;
 if (!isRoot) console.log("what agents must not inherit is not tested: not root");
@@ -74,3 +75,19 @@ test.skipIf(!isRoot)("an address is started and stopped with the daemon's priori
   expect(await ranWith("vip", "start")).toMatch(/^-5 /);
   expect(await ranWith("vip", "start", true)).toMatch(/^-5 /);
 });
+
+test.skipIf(!isRoot)(
+  "nor does what an alert or notify script starts at once inherit them",
+  async () => {
+    const file = join(dir, "said");
+    // Without a pause, and with nothing to read.
+    const command = '(echo $(nice) $(cat /proc/self/oom_score_adj -) "$1") >"$2"';
+    setPriority(-5);
+    try {
+      await runShell(command, { args: ["MASTER", file], timeoutMs: 10_000 });
+    } finally {
+      setPriority(nice);
+    }
+    expect(readFileSync(file, "utf8")).toBe("0 0 MASTER\n");
+  },
+);
