@@ -126,10 +126,11 @@ describe("the absence of a node that said it would be back", () => {
     ]);
   });
 
-  test("becomes an incident when its time is over, once", () => {
+  test("becomes an incident when its guardian stops its resources, once", () => {
     const gone: [number, NodeInput] = [200, down("node2", "silent")];
-    expect(story(gone, [10_149, tick])).toEqual(AWAY);
-    expect(story(gone, [10_150, tick], [11_000, tick])).toEqual([...AWAY, ...LOST]);
+    expect(story(gone, [6_149, tick])).toEqual(AWAY);
+    expect(story(gone, [6_150, tick])).toEqual([...AWAY, ...LOST]);
+    expect(story(gone, [6_150, tick], [11_000, tick])).toEqual([...AWAY, ...LOST]);
   });
 
   test("or when this node loses quorum, and waits no longer", () => {

@@ -24,7 +24,7 @@ import type { ThisNode } from "../this-node.ts";
  * 4. If somebody does not confirm, the daemon ends all the same, without a promise: it is a crash
  *    then, its guardian acts as after one, and the others take over.
  * 5. To be away as announced is no fault: nobody is alerted, and nothing counts as down. It becomes an incident when
- *    the wait ends without the node. If its guardian had to act meanwhile, the next daemon records that itself.
+ *    its guardian acts, or when the wait ends sooner without the node.
  */
 const AWAITED_MS: Millis = 10_000;
 
@@ -44,8 +44,8 @@ interface AwaitedNode {
   /** The one that ends. */
   readonly incarnation: number;
   readonly until: Instant;
-  /** It told this node so itself. */
-  readonly isAnnounced?: boolean;
+  /** Until when its resources run on, if it told this node so itself. */
+  readonly guardedUntil?: Instant;
 }
 
 /** What a node knows of restarts: its own, and those of others. */
@@ -58,10 +58,11 @@ export class Restarts {
   /** Nodes that will be back. */
   readonly awaited = new Map<string, AwaitedNode>();
   /** Rule 5: losses that are not in the timeline so far. */
-  readonly excused = new Map<string, LostNode>();
+  readonly excused = new Map<string, { readonly lost: LostNode; readonly until: Instant }>();
 
   nextDeadline(): Instant | undefined {
-    return earliest([this.askedUntil, ...[...this.awaited.values()].map(({ until }) => until)]);
+    const waits = [...this.awaited.values(), ...this.excused.values()];
+    return earliest([this.askedUntil, ...waits.map(({ until }) => until)]);
   }
 }
 
@@ -81,7 +82,8 @@ export function awaitNode(node: ThisNode, restarts: Restarts, name: string, forM
   const incarnation = node.incarnations.get(name);
   if (incarnation === undefined) return;
   const wait = Math.min(AWAITED_MAX_MS, Math.max(0, forMs));
-  restarts.awaited.set(name, { incarnation, until: node.now + wait, isAnnounced: true });
+  const guardedUntil = node.now + GUARDED_MS;
+  restarts.awaited.set(name, { incarnation, until: node.now + wait, guardedUntil });
   node.tell(name, { t: "back-soon-noted" });
   const message = `${name} restarts its daemon and leaves its resources running: nothing is planned until it is back, for ${wait / 1000} s at most`;
   node.out.push(note("info", "restart-awaited", message, { node: name, ms: wait }));
@@ -125,9 +127,9 @@ export function awaitReturn(
 /** Rule 5. False: this loss was not announced. */
 export function excuseLoss(node: ThisNode, restarts: Restarts, lost: LostNode): boolean {
   const awaited = restarts.awaited.get(lost.node);
-  if (awaited?.isAnnounced !== true || awaited.incarnation !== lost.incarnation) return false;
+  if (awaited?.guardedUntil === undefined || awaited.incarnation !== lost.incarnation) return false;
   if (lost.reason === "left") return false;
-  restarts.excused.set(lost.node, lost);
+  restarts.excused.set(lost.node, { lost, until: awaited.guardedUntil });
   node.incidents.restarts(lost.node, node.wall());
   return true;
 }
@@ -136,14 +138,14 @@ export function excuseLoss(node: ThisNode, restarts: Restarts, lost: LostNode): 
 export function unlessAnnounced({ awaited }: Restarts, told: Note): Note {
   if (told.event !== "member-lost" || told.level !== "warn") return told;
   const name = String(told.fields?.["node"]);
-  if (awaited.get(name)?.isAnnounced !== true) return told;
+  if (awaited.get(name)?.guardedUntil === undefined) return told;
   return { ...told, level: "info", message: `${name} is away while its daemon restarts` };
 }
 
-/** Rule 5: who is no longer waited for is back, or lost after all. */
+/** Rule 5: by then it is back, or lost after all. */
 function endExcuses(node: ThisNode, { awaited, excused }: Restarts): void {
-  for (const [name, lost] of excused) {
-    if (awaited.has(name)) continue;
+  for (const [name, { lost, until }] of excused) {
+    if (awaited.has(name) && node.now < until) continue;
     excused.delete(name);
     if (!node.members().has(name)) node.incidents.lost(lost, node.wall(), node.now);
   }
