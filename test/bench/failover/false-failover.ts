@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startHogs } from "../../support/hogs.ts";
 import { Lab } from "../../support/lab.ts";
@@ -12,9 +13,11 @@ export interface FalseFailovers {
   readonly moves: number;
   /** A daemon believed another one dead, by the logs. */
   readonly verdicts: readonly string[];
-  /** … or would have, had its host not answered. */
+  /** A daemon was silent while its host answered: it was waited for, in time or in vain. */
   readonly stalls: readonly string[];
   readonly longestGapMs: number;
+  /** For so long the processors of this virtual machine, all added up, wanted to run and were not let. */
+  readonly stolenMs: number;
   /** Of a keepalived with the same interval, on the same machine at the same time; undefined: not run. */
   readonly peerTakeovers: number | undefined;
 }
@@ -44,6 +47,7 @@ export async function falseFailovers(options: {
     await settledOwner(lab, prober);
     const answers = prober.answers.length;
     const from = Date.now();
+    const stolenBefore = stolenMs();
     prober.forgetLongest();
     const underLoad = async (): Promise<undefined> => {
       stopHogs = startHogs(options.hogs);
@@ -56,13 +60,22 @@ export async function falseFailovers(options: {
       peerTakeovers,
       moves: prober.answers.length - answers,
       verdicts: lab.nodes.flatMap((node) => logged(node, "member-lost", from)),
-      stalls: lab.nodes.flatMap((node) => logged(node, "peer-stalled", from)),
+      stalls: lab.nodes.flatMap((node) => [
+        ...logged(node, "peer-stalled", from),
+        ...logged(node, "host-answers", from),
+      ]),
+      stolenMs: stolenMs() - stolenBefore,
       longestGapMs: await prober.longestGapMs(),
     };
   } finally {
     stopHogs();
     lab.close();
   }
+}
+
+/** The eighth number of the first line, in hundredths of a second (proc_stat(5)). */
+function stolenMs(): number {
+  return 10 * Number(readFileSync("/proc/stat", "latin1").split(/\s+/)[8]);
 }
 
 function logged(node: LabNode, wanted: string, from: number): string[] {

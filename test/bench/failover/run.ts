@@ -108,10 +108,10 @@ async function watchForFalseFailovers(minutes: number): Promise<void> {
   const interval = Number(values["false-failover-interval"]);
   const hogs = Number(values.hogs);
   const found = await falseFailovers({ interval, nodes: 3, minutes, hogs, peer: values.peer });
-  const { moves, verdicts, stalls, longestGapMs, peerTakeovers } = found;
+  const { moves, verdicts, stalls, longestGapMs, stolenMs, peerTakeovers } = found;
   const load = loadavg()[0]?.toFixed(1);
   process.stdout.write(
-    `${minutes} minutes without a fault, 3 nodes, ${interval} ms, ${hogs} hogs, load average ${load}:\n` +
+    `${minutes} minutes without a fault, 3 nodes, ${interval} ms, ${hogs} hogs, load average ${load}, ${(stolenMs / 1000).toFixed(1)} s stolen:\n` +
       `  ${moves} moves of the address, ${verdicts.length} false verdicts, the client waited ${longestGapMs.toFixed(0)} ms at most\n`,
   );
   for (const line of [...verdicts, ...stalls].sort()) process.stdout.write(`  ${line}\n`);
