@@ -2,6 +2,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
 import { OutageProbe, type ProbeTarget } from "../../src/io/outage-probe.ts";
+import { until } from "../support/lab-commands.ts";
 
 /** A server that answers with this status, by both kinds of probe. */
 async function serve(status: () => number) {
@@ -32,6 +33,8 @@ test("the time without an answer is measured, and that requests were lost", asyn
     for (const probe of probes) probe.reset();
     const closed = performance.now();
     await close();
+    // An answer may still be on its way: it has arrived when later requests have been refused.
+    await until("requests are lost", async () => probes.every(({ outage }) => outage.lost > 1));
     for (const probe of probes) expect(await probe.answers(400)).toBe(false);
     await reopen();
     for (const probe of probes) expect(await probe.answers(10_000)).toBe(true);
