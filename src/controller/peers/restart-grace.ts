@@ -23,8 +23,8 @@ import type { ThisNode } from "../this-node.ts";
  *    A coordinator that was not there when the node announced it learns it from the members.
  * 4. If somebody does not confirm, the daemon ends all the same, without a promise: it is a crash
  *    then, its guardian acts as after one, and the others take over.
- * 5. To be away as announced is no fault: nobody is alerted, and nothing counts as down. It becomes an incident when
- *    its guardian acts, or when the wait ends sooner without the node.
+ * 5. An announced absence opens no incident, and nothing counts as down. It becomes one after `GUARDED_MS`, or
+ *    when the wait ends sooner without the node.
  */
 const AWAITED_MS: Millis = 10_000;
 
