@@ -1,9 +1,9 @@
-import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startHogs } from "../../support/hogs.ts";
 import { Lab } from "../../support/lab.ts";
 import type { LabNode } from "../../support/lab-node.ts";
 import { Prober, startEchoes } from "../../support/prober.ts";
+import { stolenMs } from "../stolen-time.ts";
 import { nodeNames } from "./cuts.ts";
 import { keepalivedTakeovers } from "./keepalived.ts";
 import { definitionFor, settledOwner } from "./paceline.ts";
@@ -71,11 +71,6 @@ export async function falseFailovers(options: {
     stopHogs();
     lab.close();
   }
-}
-
-/** The eighth number of the first line, in hundredths of a second (proc_stat(5)). */
-function stolenMs(): number {
-  return 10 * Number(readFileSync("/proc/stat", "latin1").split(/\s+/)[8]);
 }
 
 function logged(node: LabNode, wanted: string, from: number): string[] {

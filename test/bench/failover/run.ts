@@ -4,6 +4,7 @@ import { startHogs } from "../../support/hogs.ts";
 import { canMakeNamespaces } from "../../support/lab-commands.ts";
 import { havePacemaker } from "../../support/pacemaker-lab.ts";
 import { summarize, table } from "../bench-table.ts";
+import { countStolen } from "../stolen-time.ts";
 import type { Case } from "./cuts.ts";
 import { pacemakerOutages } from "./failover-pacemaker.ts";
 import { falseFailovers } from "./false-failover.ts";
@@ -59,6 +60,7 @@ const rows: string[][] = [
     "paceline min/median/max ms",
     "keepalived min/median/max ms",
     "ratio",
+    "stolen s",
   ],
 ];
 for (const interval of values.intervals.split(",").filter(Boolean).map(Number)) {
@@ -90,6 +92,7 @@ type Outages = (wanted: Case) => Promise<number[]>;
 
 /** Measures ours and the peer's; another row of the table. */
 async function compare(name: string, wanted: Case, ours: Outages, theirs: Outages): Promise<void> {
+  const stolen = countStolen();
   const own = summarize(await ours(wanted));
   const peer = values.peer ? summarize(await theirs(wanted)) : undefined;
   const row = [
@@ -99,6 +102,7 @@ async function compare(name: string, wanted: Case, ours: Outages, theirs: Outage
     own.text,
     peer?.text ?? "not run",
     peer === undefined ? "-" : (own.median / peer.median).toFixed(2),
+    stolen(),
   ];
   rows.push(row);
   process.stdout.write(`${row.join("  |  ")}\n`);

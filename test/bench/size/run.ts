@@ -8,6 +8,7 @@ import { summarize, table } from "../bench-table.ts";
 import { nodeNames } from "../failover/cuts.ts";
 import { definitionFor } from "../failover/paceline.ts";
 import { costOf } from "../idle/process-cost.ts";
+import { countStolen } from "../stolen-time.ts";
 import { hasUsualPace } from "../usual-pace.ts";
 
 /**
@@ -45,6 +46,7 @@ const rows = [
     "idle % of a core each",
     "nodes falsely lost",
     "detection to first start ms",
+    "stolen s",
   ],
 ];
 for (const count of values.nodes.split(",").map(Number)) {
@@ -80,6 +82,7 @@ function addresses(): string {
 }
 
 async function* measure(lab: Lab): AsyncGenerator<string> {
+  const stolen = countStolen();
   const begin = performance.now();
   for (const node of lab.nodes) node.start();
   await settledHolders(lab, () => true);
@@ -101,7 +104,8 @@ async function* measure(lab: Lab): AsyncGenerator<string> {
   );
   const times: number[] = [];
   while (times.length < Number(values.runs)) times.push(await firstStartMs(lab));
-  if (times.length > 0) yield summarize(times).text;
+  yield times.length > 0 ? summarize(times).text : "-";
+  yield stolen();
 }
 
 function isSilence(entry: LabLogEntry): boolean {
