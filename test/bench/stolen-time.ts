@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 
 /**
- * For so long since its start the processors of this virtual machine, all added up, wanted to run and were not let:
+ * Processor time that the host has withheld from this virtual machine since its boot, over all processors:
  * the eighth number of the first line, in hundredths of a second (proc_stat(5)).
  */
 export function stolenMs(): number {
