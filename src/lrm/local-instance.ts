@@ -21,6 +21,8 @@ export interface RecurringMonitor {
   nextAt: Instant;
   /** What its last run gave; undefined before the first. */
   last: { readonly rc: number; readonly status: number } | undefined;
+  /** Its last run missed an address, which the node may put up again: the next one decides. */
+  hasMissed?: boolean;
 }
 
 /** What an instance is to run next. */

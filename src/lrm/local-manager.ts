@@ -30,7 +30,7 @@ import { LocalRecords } from "./local-records.ts";
 import { Looks } from "./looks.ts";
 import { type AgentEnvironment, agentCommand } from "./ocf-environment.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
-import { outcomeNote } from "./outcome-note.ts";
+import { outcomeNote, type RunEnd, repeatNote } from "./outcome-note.ts";
 import { RecurringMonitors } from "./recurring-monitors.ts";
 import { checkedOutcome, requestProblem } from "./request-check.ts";
 import { StepOutputs } from "./step-outputs.ts";
@@ -345,8 +345,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     instance.wake();
     if (run.overdue) return;
     const recorded = this.#active.believed(run.request, checkedOutcome(run.request, outcome));
-    this.#finish(instance, run, recorded, outcome.reason === "not-started");
-    this.#outputs.say(outcomeNote(run.request, recorded, outcome));
+    this.#finish(instance, run, recorded, outcome);
   }
 
   /** Runs whose end the executor should have reported by now. */
@@ -368,31 +367,33 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
       this.#outputs.action({ kind: "kill", runId: run.runId });
       const exitReason = `did not end within ${timeoutMs} ms, and could not be killed`;
       const outcome = { rc: OCF.genericError, status: EXECUTION.timeout, exitReason };
-      this.#finish(instance, run, outcome, false);
-      this.#outputs.say(outcomeNote(run.request, outcome, { stderr: "", durationMs: timeoutMs }));
+      this.#finish(instance, run, outcome, { stderr: "", durationMs: timeoutMs });
     }
   }
 
-  #finish(
-    instance: LocalInstance,
-    run: AgentRun,
-    outcome: RecordedOutcome,
-    neverRan: boolean,
-  ): void {
-    this.#active.ended(run.request, outcome, neverRan);
+  #finish(instance: LocalInstance, run: AgentRun, outcome: RecordedOutcome, end: RunEnd): void {
+    this.#active.ended(run.request, outcome, end.reason === "not-started");
     if (!this.#active.has(run.request.resource)) instance.dropRestores();
     this.#emitActive();
-    if (this.#looks.looksAgain(instance, run, this.#now)) return;
+    const isRepeated = this.#looks.looksAgain(instance, run, this.#now);
+    const counts = isRepeated || this.#record(instance, run, outcome);
+    this.#outputs.say((counts ? outcomeNote : repeatNote)(run.request, outcome, end));
+  }
+
+  /** False: the result of a recurring operation does not count. */
+  #record(instance: LocalInstance, run: AgentRun, outcome: RecordedOutcome): boolean {
     for (const each of this.#looks.dueAfter(run.request)) this.#look(each);
+    if (run.monitor !== undefined) {
+      const doubt = () => this.#looks.doubt(instance, run.request, outcome, this.#environment);
+      return this.#monitors.finish(this.#now, instance, run, outcome, doubt);
+    }
     if (run.isLook) this.#looks.finish(instance, run, outcome);
-    else if (run.monitor !== undefined) {
-      const isOpen = () => this.#looks.isInDoubt(instance, run.request);
-      this.#monitors.finish(this.#now, instance, run, outcome, isOpen);
-    } else {
+    else {
       const record = this.#records.recordEnd(run, outcome, true);
       if (!run.own) this.#answers.reply(run.request, record);
       for (const same of instance.takeRepeats(run.asked)) this.#answers.reply(same, record);
     }
     if (this.#emergency.ended(run.request, outcome)) this.#reportEmergency();
+    return true;
   }
 }

@@ -1,12 +1,14 @@
 import type { Instant } from "../core/units.ts";
-import { isActiveCode } from "../model/exit-code.ts";
+import { EXECUTION, isActiveCode, OCF } from "../model/exit-code.ts";
 import type { OperationRequest } from "../model/operation.ts";
 import type { ActiveResources } from "./active-resources.ts";
+import { agentAddresses } from "./guard-entries.ts";
 import type { InstanceTable } from "./instance-table.ts";
 import type { AgentRun, LocalInstance, QueuedOperation } from "./local-instance.ts";
 import type { LocalRecords } from "./local-records.ts";
+import type { AgentEnvironment } from "./ocf-environment.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
-import type { RecurringMonitors } from "./recurring-monitors.ts";
+import type { Doubt, RecurringMonitors } from "./recurring-monitors.ts";
 
 /**
  * The node looks by itself whether something that was started is still there, with the parameters of
@@ -49,11 +51,22 @@ export class Looks {
     return others.filter((each) => this.#instances.find(each)?.isStopping !== true);
   }
 
+  /** Why a failed monitor may say nothing about its resource. */
+  doubt(
+    instance: LocalInstance,
+    request: OperationRequest,
+    outcome: RecordedOutcome,
+    { watchesLinks }: AgentEnvironment,
+  ): Doubt | undefined {
+    if (this.#isShared(instance, request)) return "shared";
+    return watchesLinks?.() === true && missesAddress(request, outcome) ? "address" : undefined;
+  }
+
   /**
    * Whether a monitor that finds nothing may just have seen the end of another resource, which claims the
    * same: a look tells once that has stopped. So it is where a resource was given another name.
    */
-  isInDoubt(instance: LocalInstance, request: OperationRequest): boolean {
+  #isShared(instance: LocalInstance, request: OperationRequest): boolean {
     if (instance.isLookedAt) return true;
     const others = this.#active.sharers(request);
     return others.some((each) => this.#instances.find(each)?.isStopping === true);
@@ -80,4 +93,11 @@ export class Looks {
     instance.queue.unshift({ request: asked, callId, own, eligibleAt: now });
     return true;
   }
+}
+
+/** The agent vip reports a generic error where only some of its addresses are missing. */
+function missesAddress({ agent, params }: OperationRequest, outcome: RecordedOutcome): boolean {
+  if (outcome.status !== EXECUTION.done) return false;
+  const { length } = agentAddresses(agent, params);
+  return outcome.rc === OCF.notRunning ? length > 0 : outcome.rc === OCF.genericError && length > 1;
 }

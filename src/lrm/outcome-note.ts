@@ -8,11 +8,15 @@ import { hasFailed } from "./operation-history.ts";
 
 const STDERR_MAX = 1_000;
 
+/** How the agent's process ended; without a reason, its end was never reported. */
+export type RunEnd = Pick<AgentOutcome, "stderr" | "durationMs"> &
+  Partial<Pick<AgentOutcome, "reason">>;
+
 /** What there is to tell of a run; nothing of a recurring one that went well. */
 export function outcomeNote(
   request: OperationRequest,
   recorded: RecordedOutcome,
-  outcome: Pick<AgentOutcome, "stderr" | "durationMs">,
+  outcome: RunEnd,
 ): Note | undefined {
   const { resource, operation, intervalMs } = request;
   const failed = hasFailed(request, recorded);
@@ -39,6 +43,15 @@ export function outcomeNote(
   const done = words === undefined ? `${operation} of ${resource} done` : `${resource} ${words}`;
   // Each instance is notified of the steps of all others: not worth a line.
   return tell(operation === "notify" ? "debug" : "info", `${done} in ${took}`);
+}
+
+/** For a recurring run whose failure does not count. */
+export function repeatNote(request: OperationRequest, recorded: RecordedOutcome): Note | undefined {
+  if (!hasFailed(request, recorded)) return undefined;
+  const { resource, operation, intervalMs } = request;
+  const words = `${operation} of ${resource} is repeated before its result counts: ${describeRecorded(recorded)}`;
+  const fields = { resource, operation, rc: recorded.rc, intervalMs };
+  return note("info", "operation-repeated", words, fields);
 }
 
 function probed(resource: string, recorded: RecordedOutcome): string {

@@ -9,6 +9,13 @@ import { hasFailed } from "./operation-history.ts";
 /** Until a monitor runs again whose result did not count. */
 const AGAIN_MS: Millis = 1_000;
 
+/** Why a failed run may say nothing about its resource. */
+export type Doubt =
+  /** Another resource claims the same, and its end may be all that the run saw. */
+  | "shared"
+  /** An address is missing. The node puts it up again, but may learn of the loss only after the monitor. */
+  | "address";
+
 /** The recurring operations of the instances: how they begin and end, and what of them is answered. */
 export class RecurringMonitors {
   readonly #records: LocalRecords;
@@ -58,33 +65,38 @@ export class RecurringMonitors {
     return true;
   }
 
-  /** `isInDoubt`: a failure may be about something else, and does not count. */
+  /** False: the result does not count, and the operation runs again soon. */
   finish(
     now: Instant,
     instance: LocalInstance,
     run: AgentRun,
     outcome: RecordedOutcome,
-    isInDoubt: () => boolean,
-  ): void {
+    doubtOf: () => Doubt | undefined,
+  ): boolean {
     const { request, monitor } = run;
     const label = monitorLabel(request.operation, request.intervalMs);
     // It was cancelled or replaced while its agent ran.
-    if (monitor === undefined || instance.monitors.get(label) !== monitor) return;
+    if (monitor === undefined || instance.monitors.get(label) !== monitor) return true;
     if (instance.isRestoring()) {
       // It found the address missing, which is about to be put up again.
       monitor.nextAt = now;
-      return;
+      return false;
     }
-    if (hasFailed(request, outcome) && isInDoubt()) {
-      monitor.nextAt = now + Math.min(request.intervalMs, AGAIN_MS);
-      return;
+    const doubt = hasFailed(request, outcome) ? doubtOf() : undefined;
+    const isRepeated = doubt === "shared" || (doubt === "address" && monitor.hasMissed !== true);
+    monitor.hasMissed = doubt === "address";
+    if (isRepeated) {
+      monitor.nextAt =
+        now + (doubt === "shared" ? Math.min(request.intervalMs, AGAIN_MS) : AGAIN_MS);
+      return false;
     }
     const { last } = monitor;
     const same = last?.rc === outcome.rc && last.status === outcome.status;
     monitor.last = { rc: outcome.rc, status: outcome.status };
     monitor.nextAt = now + request.intervalMs;
-    if (same && !hasFailed(request, outcome)) return;
+    if (same && !hasFailed(request, outcome)) return true;
     const record = this.#records.recordEnd(run, outcome, !same);
     this.#answers.reply(request, record);
+    return true;
   }
 }

@@ -55,6 +55,64 @@ describe("an address that is put up again", () => {
   });
 });
 
+describe("a monitor that misses an address before the node has noticed", () => {
+  const vip = { class: "ocf", provider: "paceline", type: "vip" };
+  const theirs = { class: "ocf", provider: "heartbeat", type: "IPaddr2" };
+  const one = { agent: vip, params: { ip: "fd78::100/64" } };
+  const two = { agent: vip, params: { ip: "10.0.0.100/24 10.0.0.101/24" } };
+
+  /** Its monitor is running for the second time. */
+  function monitored(resource: object, isWatched = true): Bench {
+    const environment = { ocfRoot: "/usr/lib/ocf", watchesLinks: () => isWatched };
+    const bench = new Bench({ environment });
+    bench.execute("start", resource);
+    bench.done("web.start", 0);
+    bench.execute("monitor/10000", resource);
+    bench.done("web.monitor", 0);
+    bench.pass(10_000);
+    return bench;
+  }
+
+  test.each([
+    ["its only one", one, 7],
+    ["one of two", two, 1],
+    ["that of IPaddr2", { agent: theirs, params: { ip: "10.0.0.100" } }, 7],
+  ])("has not failed where %s is back a second later, each time", (_, resource, rc) => {
+    const bench = monitored(resource);
+    for (let times = 0; times < 2; times++) {
+      expect(bench.done("web.monitor", rc)).toEqual([]);
+      expect(bench.outputs).toMatchObject([{ level: "info", event: "operation-repeated" }]);
+      expect(bench.step(restore)).toEqual(["run web.start"]);
+      bench.done("web.start", 0);
+      expect(bench.pass(1_000)).toEqual(["run web.monitor"]);
+      expect(bench.done("web.monitor", 0)).toEqual([]);
+      bench.pass(10_000);
+    }
+    expect(bench.attributes()).toEqual({});
+  });
+
+  test("has failed where it is still missing then, and is not repeated early again", () => {
+    const bench = monitored(one);
+    const failed = ["result web.monitor/10000 rc=7 status=0"];
+    bench.done("web.monitor", 7);
+    bench.pass(1_000);
+    expect(bench.done("web.monitor", 7)).toEqual(failed);
+    expect(bench.pass(9_999)).toEqual([]);
+    bench.pass(1);
+    expect(bench.done("web.monitor", 7)).toEqual(failed);
+  });
+
+  test.each([
+    ["nobody watches the interfaces", one, 7, false],
+    ["the resource has no address", {}, 7, true],
+    ["the address is there, and something else is wrong", one, 1, true],
+  ])("has failed at once where %s", (_, resource, rc, isWatched) => {
+    expect(monitored(resource, isWatched).done("web.monitor", rc)).toEqual([
+      `result web.monitor/10000 rc=${rc} status=0`,
+    ]);
+  });
+});
+
 describe("an address that is up though it was not started", () => {
   const doubt = { kind: "doubt", resource: "web" } as const;
 

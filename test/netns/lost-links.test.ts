@@ -144,7 +144,8 @@ properties: { fencing-enabled: false }
 defaults: { resource: { resource-stickiness: 100 } }
 resources:
   vip: { agent: vip, params: { ip: ${VIP}/24 } }
-  vip6: { agent: vip, params: { ip: "${VIP6}/64" } }
+  # So often that it misses a removed address before the node has noticed.
+  vip6: { agent: vip, params: { ip: "${VIP6}/64" }, operations: { monitor: { interval: 10ms } } }
   work: { agent: dummy, meta: { harmless-twice: true } }
   all: { group: [vip, vip6, work] }
 `;
