@@ -13,6 +13,12 @@ const WATCH = "ip -o monitor link address & exec >&- 2>&-; read -r _; kill $!";
 
 const READ_ALL = "ip -o link show && ip -o address show";
 
+/**
+ * Addresses changed while the kernel listed them, and others may be missing (rtnl_dump_filter_l in iproute2's
+ * lib/libnetlink.c).
+ */
+const INTERRUPTED = "Dump was interrupted";
+
 const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /**
@@ -99,7 +105,7 @@ export class NetworkWatch {
     this.#failures = 0;
     const lines = (this.#rest + text).split("\n");
     this.#rest = lines.pop()!;
-    const changes = lines.map(readIpLine).filter((line) => line !== undefined);
+    const changes = ipLines(lines);
     if (this.#held !== undefined) this.#held.push(...changes);
     else for (const each of changes) this.#table.apply(each);
     this.#tellSoon();
@@ -109,21 +115,24 @@ export class NetworkWatch {
     if (this.#held !== undefined || this.#closed) return;
     this.#held = [];
     const options = { cwd: "/", env: { PATH }, maxBuffer: OUTPUT_MAX, encoding: "latin1" } as const;
-    execFile("/bin/sh", ["-c", READ_ALL], options, (error, output) => {
+    execFile("/bin/sh", ["-c", READ_ALL], options, (error, output, complaints) => {
       const held = this.#held ?? [];
       this.#held = undefined;
       if (this.#closed) return;
-      if (error === null) {
-        this.#table.replace(
-          output
-            .split("\n")
-            .map(readIpLine)
-            .filter((line) => line !== undefined),
-        );
-      }
+      if (error === null) this.#takeAll(output, !complaints.includes(INTERRUPTED));
       for (const each of held) this.#table.apply(each);
       if (error === null || this.#told !== "") this.#tell();
     });
+  }
+
+  /** An interrupted list proves what is there, but not what is gone. */
+  #takeAll(output: string, isWhole: boolean): void {
+    const lines = ipLines(output.split("\n"));
+    if (isWhole) this.#table.replace(lines);
+    else {
+      for (const each of lines) this.#table.apply(each);
+      this.#after("again", AGAIN_MS, () => this.#readAll());
+    }
   }
 
   #tellSoon(): void {
@@ -151,6 +160,10 @@ export class NetworkWatch {
     timer.unref();
     this.#timers.set(name, timer);
   }
+}
+
+function ipLines(lines: readonly string[]): IpLine[] {
+  return lines.map(readIpLine).filter((line) => line !== undefined);
 }
 
 /** By default an address on lo is reached through any interface (arp_ignore in Documentation/networking/ip-sysctl.rst). */

@@ -95,21 +95,28 @@ describe.skipIf(!canMakeNamespaces())("a real host", () => {
     removeNamespace(namespace);
   });
 
-  test("every change is seen, and nothing is left of the watch when its owner is killed", async () => {
-    ip("netns", "add", namespace);
-    const on = (...args: string[]) => ip("-n", namespace, ...args);
-    on("link", "add", "eth0", "type", "veth", "peer", "name", "eth1");
+  /** Starts a watch, by the command `before` if there is one; gives the states that it has told so far. */
+  function watch(...before: string[]): () => NetworkState[] {
     const printer = join(ROOT, "dist-test/test/support/network-printer.js");
-    child = spawn("ip", ["netns", "exec", namespace, process.execPath, printer]);
+    child = spawn("ip", ["netns", "exec", namespace, ...before, process.execPath, printer]);
     let text = "";
     child.stdout?.setEncoding("utf8").on("data", (more: string) => {
       text += more;
     });
+    return () =>
+      text
+        .split("\n")
+        .slice(0, -1)
+        .map((line) => JSON.parse(line));
+  }
+
+  test("every change is seen, and nothing is left of the watch when its owner is killed", async () => {
+    ip("netns", "add", namespace);
+    const on = (...args: string[]) => ip("-n", namespace, ...args);
+    on("link", "add", "eth0", "type", "veth", "peer", "name", "eth1");
+    const states = watch();
     const seen = (what: string, test: (state: NetworkState) => boolean) =>
-      until(what, async () => {
-        const last = text.split("\n").at(-2);
-        return last !== undefined && test(JSON.parse(last) as NetworkState);
-      });
+      until(what, async () => states().slice(-1).some(test));
     const eth0 = (state: NetworkState) => state.interfaces.find(({ name }) => name === "eth0");
     await seen("the first state", (state) => eth0(state)?.isUp === false);
     on("link", "set", "eth0", "up");
@@ -124,7 +131,27 @@ describe.skipIf(!canMakeNamespaces())("a real host", () => {
     on("addr", "flush", "dev", "eth0");
     await seen("it is gone", (state) => eth0(state)?.addresses.includes("10.9.0.1/24") === false);
     expect(pidsIn(namespace).length).toBe(3);
-    child.kill("SIGKILL");
+    child?.kill("SIGKILL");
     await until("all have ended", async () => pidsIn(namespace).length === 0);
+  });
+
+  test("an interrupted list takes no address away, and is read again", async () => {
+    ip("netns", "add", namespace);
+    ip("-n", namespace, "addr", "add", "10.9.0.1/32", "dev", "lo");
+    // The second list of addresses is empty, and the third has one more.
+    const standIn = `#!/bin/sh
+PATH=\${PATH#*:}
+[ "$*" = "-o address show" ] && echo >>$0.count && case $(wc -l <$0.count) in
+2) echo "Dump was interrupted and may be inconsistent." >&2; exit ;;
+3) echo "1: lo    inet 10.9.0.3/32 scope global lo" ;;
+esac
+exec ip "$@"`;
+    // ip-netns(8): the command has a mount namespace of its own.
+    const script = `mount -t tmpfs none /usr/local/sbin && cd /usr/local/sbin &&
+      printf '%s\\n' "$0" >ip && chmod +x ip && exec "$@"`;
+    const states = watch("sh", "-c", script, standIn);
+    const addresses = () => states().map(({ interfaces }) => interfaces[0]?.addresses.join());
+    await until("the third list", async () => addresses().at(-1)?.includes("10.9.0.3") === true);
+    expect(addresses()).toEqual(["10.9.0.1/32", "10.9.0.1/32,10.9.0.3/32"]);
   });
 });

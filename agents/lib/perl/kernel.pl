@@ -6,12 +6,16 @@ use warnings;
 my ($AF_INET, $AF_INET6, $AF_NETLINK, $SOCK_RAW) = (2, 10, 16, 3);
 my ($ERROR, $DONE, $NEW_ADDRESS, $DELETE_ADDRESS, $GET_ADDRESS, $GET_ROUTE) = (2, 3, 20, 21, 22, 26);
 my ($REQUEST, $ACK, $DUMP, $EXCLUSIVE, $CREATE) = (0x1, 0x4, 0x300, 0x200, 0x400);
+my $DUMP_INTERRUPTED = 0x10;
 my ($IFA_ADDRESS, $IFA_LOCAL, $IFA_LABEL, $IFA_BROADCAST, $IFA_CACHEINFO) = (1, 2, 3, 4, 6);
 my ($RTA_DST, $RTA_OIF, $RTN_UNICAST) = (1, 4, 1);
 my ($IFA_F_NODAD, $FOREVER) = (0x02, 0xffffffff);
 my ($GET_NAME, $GET_INDEX, $GET_FLAGS) = (0x8910, 0x8933, 0x8913);
 my ($IFF_LOOPBACK, $IFF_POINTOPOINT, $IFF_NOARP) = (0x8, 0x10, 0x80);
-my ($EEXIST, $ENODEV, $EADDRNOTAVAIL) = (17, 19, 99);
+my ($EINTR, $EEXIST, $ENODEV, $EADDRNOTAVAIL) = (4, 17, 19, 99);
+
+# An address that so many interrupted lists lack is not there, as in agents/lib/vip-places.
+my $LISTS_MAX = 8;
 
 socket(my $kernel, $AF_NETLINK, $SOCK_RAW, 0) or die "no rtnetlink: $!\n";
 my $sequence = 0;
@@ -47,15 +51,29 @@ sub delete_address {
 
 # All addresses: BYTES => [[INDEX, PREFIX, POSITION]...]. Nothing if they can't be read.
 sub all_addresses {
+	my $listed = listed_addresses() or return undef;
 	my %found;
 	my $position = 0;
-	my $error = request($GET_ADDRESS, $DUMP, pack('C4 L', (0) x 5), sub {
-		my ($body) = @_;
+	for my $body (@$listed) {
 		my (undef, $prefix, undef, undef, $index) = unpack('C4 L', $body);
 		my %of = attributes(substr($body, 8));
 		push @{ $found{ $of{$IFA_LOCAL} // $of{$IFA_ADDRESS} } }, [$index, $prefix, $position++];
-	});
-	return $error ? undef : \%found;
+	}
+	return \%found;
+}
+
+# The kernel hands a long list over in parts. If addresses change in between, it may skip others, which were there all
+# the time, and says so (NLM_F_DUMP_INTR in include/uapi/linux/netlink.h). Where no list is whole, all of them count.
+sub listed_addresses {
+	my (@all, %seen);
+	for (1 .. $LISTS_MAX) {
+		my @list;
+		my $error = request($GET_ADDRESS, $DUMP, pack('C4 L', (0) x 5), sub { push @list, @_ });
+		return \@list unless $error;
+		return undef if $error != $EINTR;
+		push @all, grep { !$seen{$_}++ } @list;
+	}
+	return \@all;
 }
 
 # The interface by which others reach an address; empty if there is none, or the address is up here.
@@ -125,21 +143,23 @@ sub after {
 }
 
 # request TYPE FLAGS BODY [EACH]: EACH gets the body of every answer. One that is no dump and wants no
-# acknowledgement has a single answer.
+# acknowledgement has a single answer. A dump that was interrupted is read to its end, and gives EINTR.
 sub request {
 	my ($type, $flags, $body, $each) = @_;
 	$sequence++;
+	my $is_whole = 1;
 	my $header = pack('L S S L L', 16 + length $body, $type, $REQUEST | $flags, $sequence, 0);
 	defined send($kernel, $header . $body, 0) or return $! + 0;
 	while (1) {
 		defined recv($kernel, my $answers, 65536, 0) or return $! + 0;
 		while (length $answers >= 16) {
-			my ($size, $kind, undef, $number) = unpack('L S S L', $answers);
+			my ($size, $kind, $marks, $number) = unpack('L S S L', $answers);
 			my $answer = substr($answers, 16, $size - 16);
 			$answers = after($answers, $size);
 			next if $number != $sequence;
 			return -unpack('l', $answer) if $kind == $ERROR;
-			return 0 if $kind == $DONE;
+			$is_whole = 0 if $marks & $DUMP_INTERRUPTED;
+			return $is_whole ? 0 : $EINTR if $kind == $DONE;
 			$each->($answer) if $each;
 			return 0 unless $flags & ($DUMP | $ACK);
 		}
