@@ -1,3 +1,4 @@
+import { isIPv6, SocketAddress } from "node:net";
 import type { GuardEntry } from "../model/operation.ts";
 import { type AgentPaths, lookUpAgent } from "./agent-lookup.ts";
 
@@ -22,8 +23,15 @@ export function guardWords(
     .filter(([name]) => SHELL_NAME.test(name))
     .map(([name, value]) => `${name}=${value}`);
   const seconds = String(Math.max(1, Math.ceil(entry.timeoutMs / 1000)));
-  const words = [seconds, entry.resource, entry.addresses.join(" ")];
+  const words = [seconds, entry.resource, entry.addresses.map(asListed).join(" ")];
   return [...words, ...assignments, "--", ...program].map(quoted).join(" ");
+}
+
+/** `ADDRESS` or `ADDRESS%INTERFACE`, spelt as by inet_ntop(3), which ip(8) uses too: the guardian compares text. */
+function asListed(word: string): string {
+  return word.replace(/^[^%]+/, (address) =>
+    isIPv6(address) ? new SocketAddress({ address, family: "ipv6" }).address : address,
+  );
 }
 
 /** A word for the shell, on one line: newlines are spelled by the guardian's variable `nl`. */

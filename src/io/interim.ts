@@ -8,7 +8,7 @@ import { replaceFile } from "./whole-file.ts";
  * 1. A running daemon leaves frames in its run directory, sealed beforehand (`interimFrames`).
  * 2. When it dies without a word, its guardian has them sent (agents/lib/bash/interim-speaker), round by
  *    round, for as long as it leaves alone what ran here. So nobody takes over before the addresses
- *    are down here: the guardian falls silent first, acts, and then the peers miss the node.
+ *    are down here: the guardian removes them, falls silent, and then the peers miss the node.
  * 3. A daemon that starts announces it before it does anything else. The guardian waits for it, while that
  *    process is there and frames are left, some seconds. So the peers go on counting on this node, and
  *    find its resources running when the new daemon speaks for itself.

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
@@ -86,6 +86,28 @@ export function pathWith(directory: string, commands: readonly string[]): string
     symlinkSync(stdout.trim(), join(directory, command));
   }
   return directory;
+}
+
+/**
+ * A search path with a stand-in for ip(8). It runs the command `before` at each call, and answers the first
+ * `interrupted` calls with nothing but ip's warning of an interrupted list.
+ */
+export function standInIp(directory: string, { interrupted = 0, before = ":" }): string {
+  const bin = join(directory, "bin");
+  mkdirSync(bin, { recursive: true });
+  writeFileSync(join(bin, "left"), `${interrupted}\n`);
+  const script = `#!/bin/sh
+ip=$(PATH=\${PATH#*:} command -v ip)
+[ "$1" = netns ] && exec "$ip" "$@"
+${before}
+read -r left <${bin}/left
+[ "$left" = 0 ] && exec "$ip" "$@"
+echo $((left - 1)) >${bin}/left
+"$ip" "$@" >/dev/null
+echo "Dump was interrupted and may be inconsistent." >&2
+`;
+  writeFileSync(join(bin, "ip"), script, { mode: 0o755 });
+  return `${bin}:${process.env["PATH"]}`;
 }
 
 /** Runs ip(8) with these arguments; what it prints. */

@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { standInIp } from "./sandbox.ts";
 import { SKIPPED, VipLab } from "./vip-lab.ts";
 
 describe.skipIf(SKIPPED !== undefined)("another program changes addresses all the time", () => {
@@ -36,21 +36,8 @@ describe.skipIf(SKIPPED !== undefined)("the agent gets interrupted lists of addr
   const lab = new VipLab(false);
   const params = { ip: "10.9.0.100/24", nic: "eth0" };
 
-  /** With an ip(8) whose first answers are empty and say so. */
   function interrupted(times: number, given: Record<string, string> = params) {
-    const dir = `${lab.sandbox.dir}/bin`;
-    mkdirSync(dir, { recursive: true });
-    writeFileSync(`${dir}/left`, `${times}\n`);
-    const script = `#!/bin/sh
-ip=$(PATH=\${PATH#*:} command -v ip)
-read -r left <${dir}/left
-[ "$left" = 0 ] || [ "$1" = netns ] && exec "$ip" "$@"
-echo $((left - 1)) >${dir}/left
-"$ip" "$@" >/dev/null
-echo "Dump was interrupted and may be inconsistent." >&2
-`;
-    writeFileSync(`${dir}/ip`, script, { mode: 0o755 });
-    return { ...given, PATH: `${dir}:${process.env["PATH"]}` };
+    return { ...given, PATH: standInIp(lab.sandbox.dir, { interrupted: times }) };
   }
 
   test("a start and a monitor look again", async () => {
