@@ -12,6 +12,7 @@ import type { DrillResult } from "../model/drill-result.ts";
 import { describeExitCode } from "../model/exit-code.ts";
 import type { AgentCommand, AgentOutcome } from "../model/operation.ts";
 import { IncidentTurns } from "./incident-turns.ts";
+import { type EndedRun, WatchedRuns } from "./watched-runs.ts";
 
 /** Something to tell of. The variables are Pacemaker's (Pacemaker Explained, "Alerts"). */
 export interface AlertEvent {
@@ -50,7 +51,7 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
   readonly #node: WatchedNode;
   readonly #self: string;
   readonly #tell: AlertListener;
-  readonly #runs = new Map<number, AgentCommand>();
+  readonly #runs = new WatchedRuns();
   /** The last exit code of each recurring monitor: the same code again sends no alert. */
   readonly #monitored = new Map<string, number | undefined>();
   readonly #turns = new IncidentTurns();
@@ -82,20 +83,17 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
 
   step(now: Instant, input: NodeInput): readonly NodeOutput[] {
     const outputs = this.#node.step(now, input);
-    for (const output of outputs) this.#overhear(output);
+    const ended = this.#runs.follow(input, outputs);
+    for (const output of outputs) {
+      if (output.kind === "definition") this.#alerts = output.definition?.alerts ?? this.#alerts;
+    }
     // Without alerts there is nothing to look for.
-    if (this.#alerts.length > 0) this.#look(input, outputs);
+    if (this.#alerts.length > 0) this.#look(ended, outputs);
     return outputs;
   }
 
-  #overhear(output: NodeOutput): void {
-    if (output.kind === "run") this.#runs.set(output.command.runId, output.command);
-    if (output.kind !== "definition") return;
-    this.#alerts = output.definition?.alerts ?? this.#alerts;
-  }
-
-  #look(input: NodeInput, outputs: readonly NodeOutput[]): void {
-    if (input.kind === "agent-done") this.#ended(input.runId, input.outcome);
+  #look(ended: EndedRun | undefined, outputs: readonly NodeOutput[]): void {
+    if (ended !== undefined) this.#ended(ended);
     for (const output of outputs) {
       if (output.kind === "timeline") this.#incident(output.entry);
       if (output.kind === "note" && output.event === KEPT_HERE) this.#kept(output);
@@ -128,11 +126,8 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
     }
   }
 
-  #ended(runId: number, outcome: AgentOutcome): void {
-    const command = this.#runs.get(runId);
-    this.#runs.delete(runId);
-    if (command === undefined || SILENT.has(command.action) || outcome.reason === "cancelled")
-      return;
+  #ended({ command, outcome }: EndedRun): void {
+    if (SILENT.has(command.action)) return;
     if (command.isRetry === true && !(command.action === "start" && outcome.rc === 0)) return;
     const interval = command.env[META_INTERVAL] ?? "0";
     if (command.action === "monitor") {

@@ -6,6 +6,7 @@ import { interfaceFaultName, readInterfaceFault } from "../model/interface-fault
 import type { NotifySettings, NotifyState } from "../model/notify-settings.ts";
 import type { AgentCommand, AgentOutcome } from "../model/operation.ts";
 import type { WatchedNode } from "./alert-watch.ts";
+import { type EndedRun, WatchedRuns } from "./watched-runs.ts";
 
 /** What became of a resource on this node. */
 export interface NotifyChange {
@@ -46,7 +47,7 @@ export class NotifyWatch implements WatchedNode {
   readonly #node: WatchedNode;
   readonly #tell: NotifyPorts["tell"];
   readonly #told: Map<string, NotifyState>;
-  readonly #runs = new Map<number, AgentCommand>();
+  readonly #runs = new WatchedRuns();
   readonly #conditions = new Map<string, Condition>();
   #settings: readonly NotifySettings[];
   /** No longer defined, and not yet stopped here. */
@@ -74,13 +75,13 @@ export class NotifyWatch implements WatchedNode {
 
   step(now: Instant, input: NodeInput): readonly NodeOutput[] {
     const outputs = this.#node.step(now, input);
-    if (input.kind === "agent-done") this.#ended(input.runId, input.outcome);
+    const ended = this.#runs.follow(input, outputs);
+    if (ended !== undefined) this.#ended(ended);
     this.#isLeaving ||=
       (input.kind === "shutdown" && input.mode === "leave") ||
       (input.kind === "request" && input.request.method === "leave");
     const kept = new Set<string>();
     for (const output of outputs) {
-      if (output.kind === "run") this.#runs.set(output.command.runId, output.command);
       if (output.kind === "definition" && output.definition !== undefined) {
         this.#define(output.definition.notify ?? []);
       }
@@ -148,10 +149,7 @@ export class NotifyWatch implements WatchedNode {
     }
   }
 
-  #ended(runId: number, outcome: AgentOutcome): void {
-    const command = this.#runs.get(runId);
-    this.#runs.delete(runId);
-    if (command === undefined || outcome.reason === "cancelled") return;
+  #ended({ command, outcome }: EndedRun): void {
     const { resource } = command;
     const condition = conditionAfter(command, outcome, this.#conditions.get(resource));
     if (condition !== undefined) this.#conditions.set(resource, condition);

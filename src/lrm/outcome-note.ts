@@ -8,6 +8,9 @@ import { hasFailed } from "./operation-history.ts";
 
 const STDERR_MAX = 1_000;
 
+/** The event of the note that a failed run does not count. */
+export const REPEATED = "operation-repeated";
+
 /** How the agent's process ended; without a reason, its end was never reported. */
 export type RunEnd = Pick<AgentOutcome, "stderr" | "durationMs"> &
   Partial<Pick<AgentOutcome, "reason">>;
@@ -51,7 +54,7 @@ export function repeatNote(request: OperationRequest, recorded: RecordedOutcome)
   const { resource, operation, intervalMs } = request;
   const words = `${operation} of ${resource} is repeated before its result counts: ${describeRecorded(recorded)}`;
   const fields = { resource, operation, rc: recorded.rc, intervalMs };
-  return note("info", "operation-repeated", words, fields);
+  return note("info", REPEATED, words, fields);
 }
 
 function probed(resource: string, recorded: RecordedOutcome): string {

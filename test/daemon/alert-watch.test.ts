@@ -1,8 +1,13 @@
+import { setImmediate } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import type { NodeInput, NodeOutput } from "../../src/controller/node-io.ts";
 import { keptNote } from "../../src/controller/planning/kept-resources.ts";
+import { note } from "../../src/core/note.ts";
 import { type AlertEvent, AlertWatch, type WatchedNode } from "../../src/daemon/alert-watch.ts";
+import { REPEATED } from "../../src/lrm/outcome-note.ts";
 import { TURNS } from "../../src/model/alert-selection.ts";
 import type { AttributeRecord, Cib, FencingRecord } from "../../src/model/cib.ts";
 import type { AlertSettings } from "../../src/model/definition.ts";
@@ -43,7 +48,13 @@ class Overheard {
     this.#watch.step(0, input);
   }
 
-  run(runId: number, action: string, interval: string, outcome: Partial<AgentOutcome>): void {
+  run(
+    runId: number,
+    action: string,
+    interval: string,
+    outcome: Partial<AgentOutcome>,
+    ...said: NodeOutput[]
+  ): WeakRef<object> {
     const command = {
       runId,
       action,
@@ -55,7 +66,8 @@ class Overheard {
     };
     this.step({ kind: "tick" }, { kind: "run", command });
     const whole = { rc: 0, reason: "exited", stdout: "", stderr: "", durationMs: 12, ...outcome };
-    this.step({ kind: "agent-done", runId, outcome: whole as AgentOutcome });
+    this.step({ kind: "agent-done", runId, outcome: whole as AgentOutcome }, ...said);
+    return new WeakRef(command);
   }
 }
 
@@ -95,6 +107,26 @@ test("what this node ran: changes always, probes never, monitors when their answ
     "stop 1 4 did not end in time",
   ]);
   expect(node.told[0]).toMatchObject({ kind: "resource", node: "n1", rsc: "db", exec_time: "12" });
+});
+
+test("a monitor whose failure does not count sends no alert", () => {
+  const node = new Overheard();
+  node.members = ["n1"];
+  node.run(1, "monitor", "10000", {});
+  node.run(2, "monitor", "10000", { rc: 7 }, note("info", REPEATED, "it is repeated"));
+  node.run(3, "monitor", "10000", {});
+  expect(node.told).toEqual([]);
+});
+
+test("a run that has ended is not kept in memory, also where no alert is defined", async () => {
+  const node = new Overheard([]);
+  const command = node.run(1, "monitor", "10000", {});
+  // The target of a WeakRef lives until the end of the job that made it.
+  await setImmediate();
+  setFlagsFromString("--expose-gc");
+  runInNewContext("gc")();
+  expect(command.deref()).toBeUndefined();
+  node.step({ kind: "tick" });
 });
 
 test("who keeps what was active twice tells of it as of a start", () => {

@@ -2,8 +2,10 @@ import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import type { NodeInput, NodeOutput } from "../../src/controller/node-io.ts";
 import { keptNote } from "../../src/controller/planning/kept-resources.ts";
+import { note } from "../../src/core/note.ts";
 import type { WatchedNode } from "../../src/daemon/alert-watch.ts";
 import { NotifyWatch } from "../../src/daemon/notify-watch.ts";
+import { REPEATED } from "../../src/lrm/outcome-note.ts";
 import type { Definition } from "../../src/model/definition.ts";
 import { type NotifyState, notifyArguments } from "../../src/model/notify-settings.ts";
 import type { AgentOutcome } from "../../src/model/operation.ts";
@@ -71,14 +73,14 @@ class Notified {
     this.step({ kind: "tick" }, { kind: "definition", definition: next, ...facts });
   }
 
-  run(resource: string, action: string, rc: number, interval = "0"): void {
+  run(resource: string, action: string, rc: number, interval = "0", ...said: NodeOutput[]): void {
     const runId = ++this.#runs;
     const agent = { class: "ocf", provider: "paceline", type: "dummy" };
     const env = { OCF_RESKEY_CRM_meta_interval: interval };
     const command = { runId, action, resource, agent, env, params: {}, timeoutMs: 1000 };
     this.step({ kind: "tick" }, { kind: "run", command });
     const outcome: AgentOutcome = { rc, reason: "exited", stdout: "", stderr: "", durationMs: 1 };
-    this.step({ kind: "agent-done", runId, outcome });
+    this.step({ kind: "agent-done", runId, outcome }, ...said);
   }
 }
 
@@ -98,6 +100,14 @@ test("a resource that starts, fails, starts again and stops", () => {
   expect(node.told).toEqual(
     (["BACKUP", "MASTER", "FAULT", "BACKUP", "MASTER", "BACKUP"] as const).map(vip),
   );
+});
+
+test("a monitor whose failure does not count runs no script", () => {
+  const node = new Notified();
+  node.run("vip", "start", 0);
+  node.run("vip", "monitor", 7, "2000", note("info", REPEATED, "it is repeated"));
+  node.run("vip", "monitor", 0, "2000");
+  expect(node.told).toEqual([vip("MASTER")]);
 });
 
 /** Attributes change with what checks and interfaces tell. */
