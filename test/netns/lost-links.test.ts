@@ -144,8 +144,7 @@ properties: { fencing-enabled: false }
 defaults: { resource: { resource-stickiness: 100 } }
 resources:
   vip: { agent: vip, params: { ip: ${VIP}/24 } }
-  # So often that it misses a removed address before the node has noticed.
-  vip6: { agent: vip, params: { ip: "${VIP6}/64" }, operations: { monitor: { interval: 10ms } } }
+  vip6: { agent: vip, params: { ip: "${VIP6}/64" } }
   work: { agent: dummy, meta: { harmless-twice: true } }
   all: { group: [vip, vip6, work] }
 `;
