@@ -375,8 +375,8 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     this.#active.ended(run.request, outcome, end.reason === "not-started");
     if (!this.#active.has(run.request.resource)) instance.dropRestores();
     this.#emitActive();
-    const isRepeated = this.#looks.looksAgain(instance, run, this.#now);
-    const counts = isRepeated || this.#record(instance, run, outcome);
+    const isProbedAnew = this.#looks.looksAgain(instance, run, this.#now);
+    const counts = isProbedAnew || this.#record(instance, run, outcome);
     this.#outputs.say((counts ? outcomeNote : repeatNote)(run.request, outcome, end));
   }
 
