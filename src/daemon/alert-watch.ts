@@ -11,6 +11,7 @@ import type { AlertSettings } from "../model/definition.ts";
 import type { DrillResult } from "../model/drill-result.ts";
 import { describeExitCode } from "../model/exit-code.ts";
 import type { AgentCommand, AgentOutcome } from "../model/operation.ts";
+import { EndedFencings } from "./ended-fencings.ts";
 import { IncidentTurns } from "./incident-turns.ts";
 import { type EndedRun, WatchedRuns } from "./watched-runs.ts";
 
@@ -35,9 +36,6 @@ const META_INTERVAL = "OCF_RESKEY_CRM_meta_interval";
 /** Runs that look at things and change nothing. */
 const SILENT: ReadonlySet<string> = new Set(["meta-data", "validate-all", "announce", "notify"]);
 
-/** Outcomes of fencings that did not happen: no alert. */
-const NOT_TOLD: readonly FencingRecord["outcome"][] = ["pending", "withdrawn"];
-
 /** Timeline phases that begin and end an incident. */
 const PHASES: ReadonlySet<string> = new Set(["fault", "stable"]);
 
@@ -55,9 +53,9 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
   /** The last exit code of each recurring monitor: the same code again sends no alert. */
   readonly #monitored = new Map<string, number | undefined>();
   readonly #turns = new IncidentTurns();
+  readonly #fencings: EndedFencings;
   #alerts: readonly AlertSettings[];
   #members: ReadonlySet<string>;
-  #fenced: ReadonlySet<FencingRecord>;
   /** The attributes last reported, transient or permanent; undefined: no alert is about them. */
   #attributes: ReadonlyMap<string, string> | undefined;
 
@@ -73,7 +71,7 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
     this.#tell = tell;
     this.#members = new Set([self]);
     const { cib } = node.observe();
-    this.#fenced = new Set(cib.fencing);
+    this.#fencings = new EndedFencings(cib.fencing);
     this.#attributes = this.#attributesNow(cib);
   }
 
@@ -82,14 +80,21 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
   }
 
   step(now: Instant, input: NodeInput): readonly NodeOutput[] {
+    if (input.kind === "clock") this.#fencings.clock(input.wall);
     const outputs = this.#node.step(now, input);
     const ended = this.#runs.follow(input, outputs);
     for (const output of outputs) {
-      if (output.kind === "definition") this.#alerts = output.definition?.alerts ?? this.#alerts;
+      if (output.kind === "definition") this.#configure(output.definition?.alerts ?? this.#alerts);
     }
     // Without alerts there is nothing to look for.
     if (this.#alerts.length > 0) this.#look(ended, outputs);
     return outputs;
+  }
+
+  #configure(alerts: readonly AlertSettings[]): void {
+    // What ended while nobody was to be told is no news.
+    if (this.#alerts.length === 0) this.#fencings.take(this.#node.observe().cib.fencing);
+    this.#alerts = alerts;
   }
 
   #look(ended: EndedRun | undefined, outputs: readonly NodeOutput[]): void {
@@ -100,7 +105,9 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
     }
     const { view, cib } = this.#node.observe();
     if (view !== undefined) this.#nodes(view.members);
-    this.#fencing(cib.fencing);
+    for (const record of this.#fencings.take(cib.fencing)) {
+      this.#say("fencing", fencingVariables(record));
+    }
     this.#attributeChanges(cib);
   }
 
@@ -158,15 +165,6 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
 
   #nodeChanged(node: string, desc: string): void {
     this.#say("nodes", { kind: "node", node, desc });
-  }
-
-  #fencing(records: readonly FencingRecord[]): void {
-    if (records.every((record) => this.#fenced.has(record))) return;
-    for (const record of records) {
-      if (this.#fenced.has(record) || NOT_TOLD.includes(record.outcome) || record.over) continue;
-      this.#say("fencing", fencingVariables(record));
-    }
-    this.#fenced = new Set(records);
   }
 
   #incident(entry: TimelineEntry): void {

@@ -71,6 +71,12 @@ class Overheard {
   }
 }
 
+function committed(version: number, alerts: string): NodeOutput {
+  const text = `cluster: c\nnodes: { n1: 10.0.0.1, n2: 10.0.0.2 }\nresources: { ip: { agent: vip, params: { ip: 10.0.0.9/24 } } }\n${alerts}`;
+  const { definition } = loadDefinition(text, { inForce: true });
+  return { kind: "definition", text, definition, version, isCurrent: true };
+}
+
 test("nodes that come and go", () => {
   const node = new Overheard();
   node.step({ kind: "tick" });
@@ -167,6 +173,63 @@ test("fencing, once it has ended", () => {
   ]);
 });
 
+const FAILED: FencingRecord = {
+  id: "1",
+  target: "n2",
+  action: "off",
+  requestedBy: "n1",
+  reason: "lost",
+  startedAt: 4_000,
+  finishedAt: 5_000,
+  outcome: "failed",
+};
+
+function fencedBy({ told }: Overheard): (string | undefined)[] {
+  return told.filter(({ kind }) => kind === "fencing").map(({ node }) => node);
+}
+
+test("a fencing from before this daemon's start is not reported when the state is read", () => {
+  const node = new Overheard();
+  node.step({ kind: "clock", wall: 9_000 });
+  node.fencing = [FAILED];
+  node.step({ kind: "tick" });
+  node.step({ kind: "clock", wall: 20_000 });
+  node.fencing = [FAILED, { ...FAILED, id: "2", target: "n3", finishedAt: 10_000 }];
+  node.step({ kind: "tick" });
+  expect(fencedBy(node)).toEqual(["n3"]);
+});
+
+test("a fencing is reported though the clock was set back", () => {
+  const node = new Overheard();
+  node.step({ kind: "clock", wall: 9_000 });
+  node.step({ kind: "clock", wall: 3_000 });
+  node.fencing = [FAILED];
+  node.step({ kind: "tick" });
+  expect(fencedBy(node)).toEqual(["n2"]);
+});
+
+test("a fencing is reported once, also when a snapshot replaces the state", () => {
+  const node = new Overheard();
+  node.fencing = [FAILED];
+  node.step({ kind: "tick" });
+  node.fencing = structuredClone(node.fencing);
+  node.step({ kind: "tick" });
+  expect(fencedBy(node)).toEqual(["n2"]);
+  node.fencing = [{ ...FAILED, outcome: "confirmed-by-operator", finishedAt: 6_000 }];
+  node.step({ kind: "tick" });
+  expect(fencedBy(node)).toEqual(["n2", "n2"]);
+});
+
+test("the first alert that is added gets no earlier fencings", () => {
+  const node = new Overheard([]);
+  node.fencing = [FAILED];
+  node.step({ kind: "tick" });
+  node.step({ kind: "tick" }, committed(2, "alerts: { a: { command: /bin/true } }\n"));
+  node.fencing = [FAILED, { ...FAILED, id: "2", target: "n3" }];
+  node.step({ kind: "tick" });
+  expect(fencedBy(node)).toEqual(["n3"]);
+});
+
 test("attributes of this node, transient and kept, when they change; only where they are selected", () => {
   const select = new Map([["select", "attributes"]]);
   for (const alerts of [[TELL], [TELL, { ...TELL, options: select }]]) {
@@ -238,11 +301,6 @@ test("the result of a drill, by the node that recorded it", () => {
 
 test("a new definition may add an alert, and take the last one away", () => {
   const node = new Overheard([]);
-  const committed = (version: number, alerts: string): NodeOutput => {
-    const text = `cluster: c\nnodes: { n1: 10.0.0.1, n2: 10.0.0.2 }\nresources: { ip: { agent: vip, params: { ip: 10.0.0.9/24 } } }\n${alerts}`;
-    const { definition } = loadDefinition(text, { inForce: true });
-    return { kind: "definition", text, definition, version, isCurrent: true };
-  };
   node.step({ kind: "tick" });
   expect(node.told).toEqual([]);
   node.step({ kind: "tick" }, committed(2, "alerts: { a: { command: /bin/true } }\n"));

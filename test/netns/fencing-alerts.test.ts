@@ -1,0 +1,58 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, describe, expect, test } from "vitest";
+import { Lab } from "../support/lab.ts";
+import { canMakeNamespaces, until } from "../support/lab-commands.ts";
+import type { LabNode } from "../support/lab-node.ts";
+
+const usable = canMakeNamespaces();
+if (!usable) console.warn("skipped: alerts of fencing (this user may make no namespaces)");
+
+const DEFINITION = `cluster: told
+nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
+properties: { fencing-enabled: false }
+resources: { a: { agent: dummy } }
+alerts:
+  tell:
+    command: 'echo "$CRM_alert_kind $CRM_alert_node" >>/run/resource-agents/told'
+    select: [fencing, attributes]
+`;
+
+describe.skipIf(!usable)("alerts of fencing", { timeout: 120_000 }, () => {
+  let lab: Lab;
+  afterEach(() => lab.close());
+
+  function toldBy(node: LabNode): string[] {
+    const file = join(node.agentRunDir, "told");
+    return existsSync(file) ? readFileSync(file, "utf8").trimEnd().split("\n") : [];
+  }
+
+  async function sees(node: LabNode, online: number): Promise<void> {
+    const isSeen = async () => {
+      const report = await node.report();
+      if (report?.transition.state !== "idle") return false;
+      return report.nodes.filter(({ state }) => state === "online").length === online;
+    };
+    await until(`${node.name} sees ${online} nodes`, isSeen, 60_000);
+  }
+
+  test("a daemon that restarts does not report an earlier fencing again", async () => {
+    lab = new Lab({ nodes: ["node1", "node2", "node3"], definition: DEFINITION });
+    const node = lab.node("node1");
+    for (const each of lab.nodes) each.start();
+    await sees(node, 3);
+    await lab.node("node3").crash();
+    await sees(node, 2);
+    const confirmed = await node.paceline("fence", "confirm", "node3", "--yes");
+    expect(confirmed.code, confirmed.stderr).toBe(0);
+    await until("the fencing is told", async () => toldBy(node).includes("fencing node3"));
+    await node.restart();
+    await sees(node, 2);
+    // Alerts run in order: once this one has, so have all before it.
+    const mark = { action: "set", scope: "transient", name: "mark", value: "1" } as const;
+    await node.ask({ method: "attribute", ...mark });
+    await until("the mark is told", async () => toldBy(node).includes("attribute node1"));
+    expect(toldBy(node)).toEqual(["fencing node3", "attribute node1"]);
+  });
+});
