@@ -47,6 +47,8 @@ export interface NodeBelief {
   readonly follows: string | undefined;
   readonly view: View | undefined;
   readonly cib: Cib;
+  /** The CIB has caught up since the start: until then its changes may be old ones, read again. */
+  readonly isCibCurrent: boolean;
   /** As the coordinator: nothing is left to do. */
   readonly settled: boolean;
 }
@@ -87,6 +89,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
       follows: coordinatorOf(node),
       view: node.view,
       cib: node.cib,
+      isCibCurrent: parts.definition.store.isCurrent,
       settled: parts.planning.coordinator.settled,
     };
   }

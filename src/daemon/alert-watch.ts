@@ -5,12 +5,13 @@ import type { Machine } from "../core/machine.ts";
 import type { Note } from "../core/note.ts";
 import type { Instant } from "../core/units.ts";
 import { isAbout, TURNS } from "../model/alert-selection.ts";
-import type { Cib, FencingRecord } from "../model/cib.ts";
+import type { FencingRecord } from "../model/cib.ts";
 import type { TimelineEntry } from "../model/control.ts";
 import type { AlertSettings } from "../model/definition.ts";
 import type { DrillResult } from "../model/drill-result.ts";
 import { describeExitCode } from "../model/exit-code.ts";
 import type { AgentCommand, AgentOutcome } from "../model/operation.ts";
+import { ChangedAttributes } from "./changed-attributes.ts";
 import { EndedFencings } from "./ended-fencings.ts";
 import { IncidentTurns } from "./incident-turns.ts";
 import { type EndedRun, WatchedRuns } from "./watched-runs.ts";
@@ -26,7 +27,7 @@ export type AlertListener = (alerts: readonly AlertSettings[], event: AlertEvent
 
 /** What is watched: a node's machine. */
 export interface WatchedNode extends Machine<NodeInput, NodeOutput> {
-  observe(): Pick<NodeBelief, "view" | "cib">;
+  observe(): Pick<NodeBelief, "view" | "cib" | "isCibCurrent">;
   /** Its own transient attributes. */
   attributes(): Readonly<Record<string, string>>;
 }
@@ -54,10 +55,9 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
   readonly #monitored = new Map<string, number | undefined>();
   readonly #turns = new IncidentTurns();
   readonly #fencings: EndedFencings;
+  readonly #attributes: ChangedAttributes;
   #alerts: readonly AlertSettings[];
   #members: ReadonlySet<string>;
-  /** The attributes last reported, transient or permanent; undefined: no alert is about them. */
-  #attributes: ReadonlyMap<string, string> | undefined;
 
   constructor(
     node: WatchedNode,
@@ -70,9 +70,9 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
     this.#alerts = alerts;
     this.#tell = tell;
     this.#members = new Set([self]);
-    const { cib } = node.observe();
-    this.#fencings = new EndedFencings(cib.fencing);
-    this.#attributes = this.#attributesNow(cib);
+    this.#fencings = new EndedFencings(node.observe().cib.fencing);
+    this.#attributes = new ChangedAttributes(self);
+    this.#attributeChanges();
   }
 
   nextDeadline(): Instant | undefined {
@@ -92,8 +92,13 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
   }
 
   #configure(alerts: readonly AlertSettings[]): void {
-    // What ended while nobody was to be told is no news.
-    if (this.#alerts.length === 0) this.#fencings.take(this.#node.observe().cib.fencing);
+    // What happened while nobody was to be told is no news.
+    if (this.#alerts.length === 0) {
+      const { view, cib } = this.#node.observe();
+      if (view !== undefined) this.#members = new Set(view.members);
+      this.#fencings.take(cib.fencing);
+      this.#attributes.take(undefined);
+    }
     this.#alerts = alerts;
   }
 
@@ -108,26 +113,16 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
     for (const record of this.#fencings.take(cib.fencing)) {
       this.#say("fencing", fencingVariables(record));
     }
-    this.#attributeChanges(cib);
+    this.#attributeChanges();
   }
 
-  /** Undefined if no alert is about attributes: reading them costs time in every step. */
-  #attributesNow(cib: Cib): ReadonlyMap<string, string> | undefined {
-    if (!this.#alerts.some((alert) => isAbout(alert, "attributes"))) return undefined;
-    const kept = (cib.attributes ?? []).flatMap(({ node, name, value }) =>
-      node === this.#self ? [[name, value] as const] : [],
-    );
-    return new Map([...kept, ...Object.entries(this.#node.attributes())]);
-  }
-
-  #attributeChanges(cib: Cib): void {
-    const before = this.#attributes;
-    const now = this.#attributesNow(cib);
-    this.#attributes = now;
-    if (before === undefined || now === undefined) return;
-    for (const name of new Set([...before.keys(), ...now.keys()])) {
-      const value = now.get(name) ?? "";
-      if (value === (before.get(name) ?? "")) continue;
+  #attributeChanges(): void {
+    // Reading them costs time in every step.
+    const isWanted = this.#alerts.some((alert) => isAbout(alert, "attributes"));
+    const sight = isWanted
+      ? { ...this.#node.observe(), transient: this.#node.attributes() }
+      : undefined;
+    for (const [name, value] of this.#attributes.take(sight)) {
       const variables = { attribute_name: name, attribute_value: value };
       this.#say("attributes", { kind: "attribute", node: this.#self, ...variables });
     }

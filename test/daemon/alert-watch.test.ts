@@ -23,6 +23,7 @@ class Overheard {
   fencing: FencingRecord[] = [];
   kept: AttributeRecord[] = [];
   attributes: Record<string, string> = {};
+  isCibCurrent = true;
   #next: NodeOutput[] = [];
   readonly #watch: AlertWatch;
 
@@ -35,7 +36,8 @@ class Overheard {
         ({
           view: { members: this.members },
           cib: { fencing: this.fencing, attributes: this.kept },
-        }) as unknown as { view: undefined; cib: Cib },
+          isCibCurrent: this.isCibCurrent,
+        }) as unknown as { view: undefined; cib: Cib; isCibCurrent: boolean },
     };
     this.#watch = new AlertWatch(node, "n1", alerts, (_, event) => {
       this.subjects.push(event.subject);
@@ -254,6 +256,24 @@ test("attributes of this node, transient and kept, when they change; only where 
   }
 });
 
+test("permanent attributes that are read again after a start are no changes", () => {
+  const node = new Overheard([{ ...TELL, options: new Map([["select", "attributes"]]) }]);
+  node.members = ["n1"];
+  node.isCibCurrent = false;
+  node.step({ kind: "tick" });
+  const racked = (value: string) => {
+    node.kept = [{ node: "n1", name: "rack", value }];
+    node.step({ kind: "tick" });
+  };
+  node.attributes = { ping: "100" };
+  racked("old");
+  node.isCibCurrent = true;
+  racked("newer");
+  racked("changed");
+  const rows = node.told.map((told) => `${told["attribute_name"]}=${told["attribute_value"]}`);
+  expect(rows).toEqual(["ping=100", "rack=changed"]);
+});
+
 test("incidents that this node recorded, at their begin and their end", () => {
   const node = new Overheard();
   node.members = ["n1"];
@@ -304,7 +324,10 @@ test("a new definition may add an alert, and take the last one away", () => {
   node.step({ kind: "tick" });
   expect(node.told).toEqual([]);
   node.step({ kind: "tick" }, committed(2, "alerts: { a: { command: /bin/true } }\n"));
-  expect(node.subjects).toEqual(["nodes"]);
+  expect(node.told).toEqual([]);
+  node.members = ["n1", "n2", "n3"];
+  node.step({ kind: "tick" });
+  expect(node.told).toEqual([{ kind: "node", node: "n3", desc: "member" }]);
   node.step({ kind: "tick" }, committed(3, ""));
   node.members = ["n1"];
   node.step({ kind: "tick" });

@@ -15,7 +15,7 @@ properties: { fencing-enabled: false }
 resources: { a: { agent: dummy } }
 alerts:
   tell:
-    command: 'echo "$CRM_alert_kind $CRM_alert_node" >>/run/resource-agents/told'
+    command: 'echo "$CRM_alert_kind \${CRM_alert_attribute_name:-$CRM_alert_node}" >>/run/resource-agents/told'
     select: [fencing, attributes]
 `;
 
@@ -37,7 +37,7 @@ describe.skipIf(!usable)("alerts of fencing", { timeout: 120_000 }, () => {
     await until(`${node.name} sees ${online} nodes`, isSeen, 60_000);
   }
 
-  test("a daemon that restarts does not report an earlier fencing again", async () => {
+  test("a daemon that restarts does not report an earlier fencing or attribute again", async () => {
     lab = new Lab({ nodes: ["node1", "node2", "node3"], definition: DEFINITION });
     const node = lab.node("node1");
     for (const each of lab.nodes) each.start();
@@ -47,12 +47,15 @@ describe.skipIf(!usable)("alerts of fencing", { timeout: 120_000 }, () => {
     const confirmed = await node.paceline("fence", "confirm", "node3", "--yes");
     expect(confirmed.code, confirmed.stderr).toBe(0);
     await until("the fencing is told", async () => toldBy(node).includes("fencing node3"));
+    const rack = { action: "set", scope: "permanent", name: "rack", value: "a" } as const;
+    await node.ask({ method: "attribute", ...rack });
+    await until("the rack is told", async () => toldBy(node).includes("attribute rack"));
     await node.restart();
     await sees(node, 2);
     // Alerts run in order: once this one has, so have all before it.
     const mark = { action: "set", scope: "transient", name: "mark", value: "1" } as const;
     await node.ask({ method: "attribute", ...mark });
-    await until("the mark is told", async () => toldBy(node).includes("attribute node1"));
-    expect(toldBy(node)).toEqual(["fencing node3", "attribute node1"]);
+    await until("the mark is told", async () => toldBy(node).includes("attribute mark"));
+    expect(toldBy(node)).toEqual(["fencing node3", "attribute rack", "attribute mark"]);
   });
 });
