@@ -1,4 +1,5 @@
 import type { ChildProcess } from "node:child_process";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Lab } from "./lab.ts";
 import { ROOT } from "./lab-commands.ts";
@@ -18,6 +19,7 @@ export class PresenceWatcher {
   readonly #children = new Map<string, ChildProcess>();
 
   constructor(lab: Lab, address: string) {
+    if (!existsSync(WATCH)) throw new Error(`${WATCH} is missing: run npm run build:tools`);
     this.#lab = lab;
     this.#address = address;
     for (const node of lab.nodes) this.#watch(node);
