@@ -7,6 +7,7 @@ import { IPMI_PASSWORD, IpmiSim } from "../support/ipmi-sim.ts";
 import { Lab } from "../support/lab.ts";
 import { ROOT, run, until } from "../support/lab-commands.ts";
 import type { LabNode } from "../support/lab-node.ts";
+import { endAllInCommand } from "../support/power-cut.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/linbit/drbd";
 const ADDRESS = "10.77.0.100";
@@ -81,7 +82,7 @@ export class DrbdLab {
           address: BMC_ADDRESS,
           port: 9000 + node.index,
           namespace: this.lab.switchNamespace,
-          onOff: `for pid in $(ip netns pids ${node.namespace}); do kill -9 $pid; done`,
+          onOff: endAllInCommand(node.namespace),
         }),
     );
     for (const sim of this.#sims) sim.start();

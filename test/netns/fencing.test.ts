@@ -5,6 +5,7 @@ import { haveIpmi, IPMI_PASSWORD, IpmiSim } from "../support/ipmi-sim.ts";
 import { Lab } from "../support/lab.ts";
 import { canMakeNamespaces, until } from "../support/lab-commands.ts";
 import type { LabNode } from "../support/lab-node.ts";
+import { endAllInCommand } from "../support/power-cut.ts";
 
 const VIP = "10.77.0.100";
 const BMC_ADDRESS = "10.78.0.200";
@@ -35,7 +36,7 @@ ${devices.join("")}resources:
 function powerCut(node: LabNode): string {
   const { namespace } = node;
   return (
-    `for pid in $(ip netns pids ${namespace}); do kill -9 $pid; done; ` +
+    `${endAllInCommand(namespace)}; ` +
     `ip -n ${namespace} addr del ${VIP}/24 dev eth0 2>/dev/null; true`
   );
 }

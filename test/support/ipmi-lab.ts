@@ -5,6 +5,7 @@ import { IPMI_PASSWORD, IpmiSim } from "./ipmi-sim.ts";
 import { Lab } from "./lab.ts";
 import { until } from "./lab-commands.ts";
 import type { LabNode } from "./lab-node.ts";
+import { endAllInCommand } from "./power-cut.ts";
 
 export interface IpmiLabOptions {
   readonly nodes: number;
@@ -209,7 +210,7 @@ function powerCut(node: LabNode, vip: string, otherSupply: string | undefined): 
   const { namespace } = node;
   const guard = otherSupply === undefined ? "" : `[ "$(cat '${otherSupply}')" = 1 ] || `;
   return (
-    `${guard}{ for pid in $(ip netns pids ${namespace}); do kill -9 $pid; done; ` +
+    `${guard}{ ${endAllInCommand(namespace)}; ` +
     `ip -n ${namespace} addr del ${vip}/24 dev eth0 2>/dev/null; ` +
     `rm -rf '${node.agentRunDir}'/*; true; }`
   );

@@ -5,10 +5,10 @@ import { type ControlClient, connectControl } from "../../src/io/control-client.
 import type { ControlMethod, ControlRequest, ControlResults } from "../../src/model/control.ts";
 import type { StatusReport } from "../../src/model/status-report.ts";
 import type { Lab } from "./lab.ts";
-import { pidsIn, ROOT, run } from "./lab-commands.ts";
+import { ROOT, run } from "./lab-commands.ts";
 import { nodeFlagsOf } from "./node-flags.ts";
 import { emptyDirectory, OwnHost } from "./own-host.ts";
-import { tryKill } from "./process-tree.ts";
+import { endAllIn } from "./power-cut.ts";
 
 const DAEMON = join(ROOT, "dist/daemon/main.js");
 /** Where agents keep pid files and the like (HA_RSCTMP). */
@@ -154,10 +154,7 @@ export class LabNode {
 
   /** As a power cut does: every process of the node ends at once, and its addresses go. */
   async crash(): Promise<void> {
-    // First all stand still: else the guardian sees the daemon end, and has somebody speak for it who is not listed.
-    for (const signal of ["SIGSTOP", "SIGKILL"] as const) {
-      for (const pid of pidsIn(this.namespace)) tryKill(pid, signal);
-    }
+    endAllIn(this.namespace);
     await this.#end("SIGKILL");
     for (const link of this.linkNumbers) {
       const own = `10.${77 + link}.0.${this.index}`;

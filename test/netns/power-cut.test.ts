@@ -1,0 +1,31 @@
+import { once } from "node:events";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { Lab } from "../support/lab.ts";
+import { canMakeNamespaces, pidsIn, run, until } from "../support/lab-commands.ts";
+import { endAllIn, endAllInCommand } from "../support/power-cut.ts";
+
+const usable = canMakeNamespaces();
+if (!usable) console.warn("skipped: the lab's power cut (this user may make no namespaces)");
+
+/** Only some cuts fall on the start of a process. */
+const ROUNDS = 20;
+
+const STARTS_SERVICES = "for i in $(seq 3000); do sleep 600 & sleep 0.001; done; wait";
+
+describe.skipIf(!usable)("the lab's power cut", { retry: 0 }, () => {
+  test.each([
+    ["by a test", async (namespace: string) => endAllIn(namespace)],
+    ["by a controller", (namespace: string) => run("sh", ["-c", endAllInCommand(namespace)])],
+  ])("%s leaves no process of a node that is just starting some", async (_, cut) => {
+    const lab = new Lab({ nodes: ["node1"], definition: "" });
+    onTestFinished(() => lab.close());
+    const { namespace } = lab.node("node1");
+    for (let round = 0; round < ROUNDS; round++) {
+      const starter = lab.spawn(namespace, "sh", ["-c", `echo; ${STARTS_SERVICES}`]);
+      await once(starter.stdout!, "data");
+      await cut(namespace);
+      const isEmpty = async () => pidsIn(namespace).length === 0;
+      await expect(until("all have ended", isEmpty, 10_000)).resolves.toBe(true);
+    }
+  });
+});
