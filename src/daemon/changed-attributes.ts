@@ -17,7 +17,10 @@ export class ChangedAttributes {
     this.#self = self;
   }
 
-  /** Names and new values since the last call; one that is gone has the empty value. Undefined: nobody looks for now. */
+  /**
+   * Names and new values since the last call; one that is gone has the empty value. Without a sight (no alert selects
+   * attributes) the last one is forgotten.
+   */
   take(sight: AttributeSight | undefined): (readonly [string, string])[] {
     const last = this.#last;
     this.#last = sight && { ...sight, transient: { ...sight.transient } };
