@@ -10,6 +10,7 @@ import { type Cut, setCuts } from "../support/lab-switch.ts";
 import { type Overlap, overlaps } from "../support/presence.ts";
 import { PresenceWatcher } from "../support/presence-watcher.ts";
 import type { DrilledCluster, DrilledRound, Served } from "./drill.ts";
+import type { Evidence } from "./drill-evidence.ts";
 import { type DrillFault, type DrillRound, describeFault, drillRounds } from "./drill-faults.ts";
 import { ARBITER, type DrillKind, kindLines } from "./drill-kinds.ts";
 
@@ -72,6 +73,14 @@ export class DrillCluster implements DrilledCluster {
     return {
       overlaps: overlaps(this.#watcher.presences, now()),
       twice: takenLocks(readFileSync(this.#journal, "utf8")),
+    };
+  }
+
+  records(): Evidence {
+    return {
+      "holder-journal": readFileSync(this.#journal, "utf8").trimEnd(),
+      "power-orders": this.#lab.journal().join("\n"),
+      address: this.#watcher.presences.map((presence) => JSON.stringify(presence)).join("\n"),
     };
   }
 

@@ -1,10 +1,9 @@
-import { cpSync, mkdirSync } from "node:fs";
-import { join } from "node:path";
 import { type Random, SeededRandom } from "../../src/core/random.ts";
 import type { TakenLock } from "../support/holder-agent.ts";
 import type { LabNode } from "../support/lab-node.ts";
 import type { Overlap } from "../support/presence.ts";
 import { DrillCluster } from "./drill-cluster.ts";
+import { type Evidence, evidenceOf } from "./drill-evidence.ts";
 import type { DrillKind } from "./drill-kinds.ts";
 import { ServiceCluster } from "./service-cluster.ts";
 
@@ -22,6 +21,8 @@ export interface DrilledCluster {
   rounds(count: number, random: Random): readonly DrilledRound[];
   /** The times at which the address was up on two nodes, and the lock was found taken. */
   findings(): { readonly overlaps: readonly Overlap[]; readonly twice: readonly TakenLock[] };
+  /** What was written down beside the daemons' logs. */
+  records?(): Evidence;
   close(): void;
 }
 
@@ -49,14 +50,14 @@ export interface DrillResult {
   readonly lockTakenMs: readonly (number | undefined)[];
   /** What must not be: two owners, or no service. Empty: passed. */
   readonly problems: readonly string[];
+  /** Empty without problems. */
+  readonly evidence: Evidence;
 }
 
 export interface DrillOptions {
   readonly kind: DrillKind;
   readonly seed: number;
   readonly rounds: number;
-  /** Where the logs of a cluster go in which something was wrong. */
-  readonly keepIn?: string;
   readonly say?: (line: string) => void;
 }
 
@@ -68,6 +69,7 @@ export async function runDrill(options: DrillOptions): Promise<DrillResult> {
   const problems: string[] = [];
   const cluster: DrilledCluster =
     kind.services === true ? new ServiceCluster(kind) : new DrillCluster(kind);
+  let evidence: Evidence = {};
   let overlapMs: number[] = [];
   let lockTakenMs: (number | undefined)[] = [];
   try {
@@ -98,16 +100,11 @@ export async function runDrill(options: DrillOptions): Promise<DrillResult> {
     problems.push(
       `${rounds.at(-1) ?? "start"}: ${error instanceof Error ? error.message : String(error)}`,
     );
+  }
+  try {
+    if (problems.length > 0) evidence = { ...evidenceOf(cluster.nodes), ...cluster.records?.() };
   } finally {
-    if (problems.length > 0 && options.keepIn !== undefined)
-      keepLogs(cluster, options.keepIn, kind, seed);
     cluster.close();
   }
-  return { kind: kind.name, seed, rounds, healMs, overlapMs, lockTakenMs, problems };
-}
-
-function keepLogs(cluster: DrilledCluster, directory: string, kind: DrillKind, seed: number): void {
-  const place = join(directory, `${kind.name}-${seed}`);
-  mkdirSync(place, { recursive: true });
-  for (const node of cluster.nodes) cpSync(node.logFile, join(place, `${node.name}.log`));
+  return { kind: kind.name, seed, rounds, healMs, overlapMs, lockTakenMs, problems, evidence };
 }

@@ -2,6 +2,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { runDrill } from "./drill.ts";
+import { keepEvidence } from "./drill-evidence.ts";
 import { DRILL_KINDS } from "./drill-kinds.ts";
 
 const USAGE = `usage: npm run drills -- [--rounds N] [--seed S] [--kind NAME] [--each N] [--minutes N]
@@ -45,13 +46,12 @@ async function main(): Promise<number> {
     number,
     number,
   ];
-  const keepIn = join(tmpdir(), "paceline-drills");
   const until = Date.now() + Number(values.minutes) * 60_000;
   const totals = { rounds: 0, failed: 0, healMs: [] as number[] };
   for (let seed = first; totals.rounds < rounds && Date.now() < until; seed++) {
     const kind = kinds[seed % kinds.length]!;
     print(`${kind.name}, seed ${seed}`);
-    const result = await runDrill({ kind, seed, rounds: each, keepIn, say: print });
+    const result = await runDrill({ kind, seed, rounds: each, say: print });
     totals.rounds += result.rounds.length;
     totals.healMs.push(...result.healMs);
     if (result.overlapMs.length + result.lockTakenMs.length > 0) {
@@ -63,6 +63,8 @@ async function main(): Promise<number> {
     for (const problem of result.problems) print(`  FAILED ${problem}`);
     if (result.problems.length === 0) continue;
     totals.failed++;
+    const keepIn = join(tmpdir(), "paceline-drills", `${kind.name}-${seed}`);
+    keepEvidence(result.evidence, keepIn);
     print(
       `  logs in ${keepIn}; replay: npm run drills -- --kind ${kind.name} --seed ${seed} --rounds 1 --each ${each}`,
     );
