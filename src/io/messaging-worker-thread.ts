@@ -199,8 +199,8 @@ class MessagingThread {
     const events = this.#untold.splice(0);
     if (events.length === 0) return;
     this.#toldAt = performance.now();
-    if (!this.#isBystander && events.some(({ kind }) => kind === "peer-down"))
-      this.#priority.raise();
+    const losses = events.filter(({ kind }) => kind === "peer-down");
+    this.#priority.lost(losses.length, this.#isBystander);
     const transfer: TransferListItem[] = [];
     const detachedEvents = events.map((event) => {
       if (event.kind !== "message") return event;

@@ -11,7 +11,12 @@ export class TakeoverPriority {
   #timer: NodeJS.Timeout | undefined;
   #before: number | undefined;
 
-  raise(): void {
+  /** It is about to be told of so many losses. A bystander acts on no single one, but with more it may be cut off. */
+  lost(nodes: number, isBystander: boolean): void {
+    if (nodes > (isBystander ? 1 : 0)) this.#raise();
+  }
+
+  #raise(): void {
     try {
       // On Linux a priority belongs to a thread (setpriority(2), BUGS), and the first has the id of the process.
       const before = getPriority(process.pid);
