@@ -1,9 +1,10 @@
+import { readFileSync } from "node:fs";
 import { setPriority } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { Lab } from "../../support/lab.ts";
 import { canMakeNamespaces, until } from "../../support/lab-commands.ts";
-import type { LabLogEntry } from "../../support/lab-node.ts";
+import type { LabLogEntry, LabNode } from "../../support/lab-node.ts";
 import { summarize, table } from "../bench-table.ts";
 import { nodeNames } from "../failover/cuts.ts";
 import { definitionFor } from "../failover/paceline.ts";
@@ -13,7 +14,8 @@ import { hasUsualPace } from "../usual-pace.ts";
 
 /**
  * Many real daemons on one machine, all started at once: how long until all are online and all resources run, what
- * each costs when idle, and how long from the detection of a loss to the first start.
+ * each costs when idle, how long from the detection of a loss to the first start, and how long the node that is cut
+ * off needs to let go.
  */
 const { values } = parseArgs({
   options: {
@@ -46,6 +48,8 @@ const rows = [
     "idle % of a core each",
     "nodes falsely lost",
     "detection to first start ms",
+    "cut to last stop ms",
+    "its main thread's processor ms",
     "stolen s",
   ],
 ];
@@ -102,9 +106,11 @@ async function* measure(lab: Lab): AsyncGenerator<string> {
         .map(({ message }) => message),
     ).size,
   );
-  const times: number[] = [];
-  while (times.length < Number(values.runs)) times.push(await firstStartMs(lab));
-  yield times.length > 0 ? summarize(times).text : "-";
+  const cuts: Cut[] = [];
+  while (cuts.length < Number(values.runs)) cuts.push(await cutOff(lab));
+  for (const figure of ["firstStartMs", "lastStopMs", "mainThreadMs"] as const) {
+    yield cuts.length > 0 ? summarize(cuts.map((cut) => cut[figure])).text : "-";
+  }
   yield stolen();
 }
 
@@ -112,19 +118,41 @@ function isSilence(entry: LabLogEntry): boolean {
   return entry["reason"] === "silent";
 }
 
-/** Cuts a node off that runs something. From when the first successor missed it to the first start; Infinity: no standing order. */
-async function firstStartMs(lab: Lab): Promise<number> {
+interface Cut {
+  /** From when the first successor missed the node; Infinity: there was no standing order. */
+  readonly firstStartMs: number;
+  /** Of the node itself, from the cut; Infinity: it stopped nothing. */
+  readonly lastStopMs: number;
+  /** What it computed while it was cut off: that does not depend on how long it waits for its neighbours. */
+  readonly mainThreadMs: number;
+}
+
+/** Cuts a node off that runs something. */
+async function cutOff(lab: Lab): Promise<Cut> {
   const victim = lab.node((await settledHolders(lab)).at(-1) ?? "");
   await sleep(Number(values.calm) * 1000);
+  const ranMs = mainThreadRanMs(victim);
   const cutAt = Date.now();
   lab.setCable(victim, false, 0);
   // Reading the logs would take a core from the takeover.
   await sleep(2_000 + 4 * Number(values.interval));
+  const mainThreadMs = mainThreadRanMs(victim) - ranMs;
   lab.setCable(victim, true, 0);
   const starts = logged(lab, "standing-order", cutAt);
-  if (starts.length === 0) return Number.POSITIVE_INFINITY;
   const missedAt = Math.min(...starts.map((entry) => Number(entry["missedAt"])));
-  return Math.min(...starts.map(({ time }) => Date.parse(time))) - missedAt;
+  const startedAt = Math.min(...starts.map(({ time }) => Date.parse(time)));
+  const stop = victim.logEntries().findLast((entry) => entry["operation"] === "stop");
+  const lastStopMs = Date.parse(stop?.time ?? "") - cutAt;
+  return {
+    firstStartMs: starts.length > 0 ? startedAt - missedAt : Number.POSITIVE_INFINITY,
+    lastStopMs: lastStopMs >= 0 ? lastStopMs : Number.POSITIVE_INFINITY,
+    mainThreadMs,
+  };
+}
+
+/** The first figure is its time on a processor, in nanoseconds (Linux, Documentation/scheduler/sched-stats.rst). */
+function mainThreadRanMs({ pid }: LabNode): number {
+  return Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/schedstat`, "utf8"), 10) / 1e6;
 }
 
 function logged(lab: Lab, event: string, from: number): LabLogEntry[] {
