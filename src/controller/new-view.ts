@@ -1,5 +1,5 @@
 import type { Note } from "../core/note.ts";
-import type { MembershipOutput } from "../membership/membership.ts";
+import type { MembershipOutput } from "../membership/membership-io.ts";
 import type { View } from "../membership/view.ts";
 import { tellOlder } from "./definition/definition-gossip.ts";
 import { settleDepartures } from "./fencing/departures.ts";

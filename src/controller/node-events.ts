@@ -6,7 +6,7 @@ import type { FencerInput } from "../fencing/fence-types.ts";
 import type { SelfFenceInput } from "../fencing/self-fence.ts";
 import type { ChecksInput } from "../lrm/health-checks.ts";
 import type { LocalInput } from "../lrm/local-events.ts";
-import type { MembershipInput } from "../membership/membership.ts";
+import type { MembershipInput } from "../membership/membership-io.ts";
 import type { ArbitrationInput } from "../membership/split-arbitration.ts";
 import type { CibCommand, CibResult } from "../model/cib.ts";
 import { Proposals } from "./definition/proposals.ts";

@@ -27,6 +27,8 @@ export type NodeInput =
   /** A reading of the wall clock; given before other inputs, whenever it may have moved. */
   | { readonly kind: "clock"; readonly wall: WallTime }
   | { readonly kind: "peer"; readonly event: PeerEvent }
+  /** Several peers have fallen silent, with their links; see `joined-losses.ts`. */
+  | { readonly kind: "losses"; readonly events: readonly PeerEvent[] }
   /** The `persist` of that token is on the disk. */
   | { readonly kind: "stored"; readonly token: number }
   | { readonly kind: "store-failed"; readonly token: number; readonly message: string }

@@ -12,7 +12,7 @@ import { hostLoad } from "./node-load.ts";
 import { decodeMessage } from "./node-message.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { clockRead, diskWorks } from "./peers/node-trust.ts";
-import { peerEvent } from "./peers/view-changes.ts";
+import { peerEvent, peersLost } from "./peers/view-changes.ts";
 import { asOf, ownAttribute } from "./requests/attribute-requests.ts";
 
 /** Hands what the driver tells to the part that it is for. */
@@ -29,6 +29,9 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
         if (input.event.kind === "self-paused") parts.standing.held.paused();
         peerEvent(node, parts.peers, parts.definition, parts.fencing, input.event);
       }
+      break;
+    case "losses":
+      peersLost(node, parts.peers, parts.definition, parts.fencing, input.events);
       break;
     case "stored":
       diskWorks(node, parts.peers.trust, parts.planning.member, input.token);

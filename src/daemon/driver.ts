@@ -1,4 +1,5 @@
 import type { CheckResult, CheckRun } from "../balancing/balancer-events.ts";
+import { takeNext } from "../controller/joined-losses.ts";
 import type { NodeInput, NodeOutput, StoredWrite } from "../controller/node-io.ts";
 import type { Machine } from "../core/machine.ts";
 import type { Note } from "../core/note.ts";
@@ -130,7 +131,7 @@ export class Driver {
     try {
       this.#step({ kind: "clock", wall: this.#world.wall() });
       do {
-        const input = this.#queue.shift()!;
+        const input = takeNext(this.#queue)!;
         if (input.kind === "tick") this.#isTickQueued = false;
         this.#step(input);
         if (this.#stopped) return;

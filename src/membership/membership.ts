@@ -1,5 +1,4 @@
-import type { Machine, Tick } from "../core/machine.ts";
-import type { Note } from "../core/note.ts";
+import type { Machine } from "../core/machine.ts";
 import { earliest, Timers } from "../core/timers.ts";
 import type { Instant, Millis } from "../core/units.ts";
 import type { QuorumSettings } from "../model/definition.ts";
@@ -7,6 +6,7 @@ import { leavesOut, type PeerEvent } from "../model/peer.ts";
 import { heardElsewhere } from "./heard-elsewhere.ts";
 import { chooseWord, dcOfMost } from "./hub-choice.ts";
 import { type HeardPeer, LinkMatrix } from "./link-matrix.ts";
+import type { MembershipInput, MembershipOptions, MembershipOutput } from "./membership-io.ts";
 import { contactWith, type PeerContact } from "./peer-contact.ts";
 import { judgeQuorum, type QuorumVerdict, type TieBreakVerdict } from "./quorum.ts";
 import { type LostNode, peersBeside, type View, type ViewPeer } from "./view.ts";
@@ -19,6 +19,8 @@ import {
   type ViewWord,
 } from "./view-id.ts";
 import { viewNotes } from "./view-notes.ts";
+
+type Departure = Pick<LostNode, "reason" | "lastHeard">;
 
 /**
  * Turns what messaging tells of peers into a view: who is in, whether it has quorum, and why.
@@ -42,46 +44,6 @@ import { viewNotes } from "./view-notes.ts";
  *    view keeps its members no matter which other nodes turn up.
  * 4. Safety does not rest on any of this: elections need a quorum of votes whatever the views say.
  */
-export interface MembershipOptions {
-  readonly self: string;
-  readonly incarnation: number;
-  readonly nodes: readonly { readonly name: string; readonly votes: number }[];
-  readonly quorum: QuorumSettings;
-  /** How long a joining node waits for others to join in the same view. */
-  readonly formDelayMs: Millis;
-  /** … and the first of them at least so long, where nodes take that long to meet. Default 0. */
-  readonly meetingMs?: Millis;
-  /** How long two living nodes may not hear each other before one is left out. Default 500. */
-  readonly graceMs?: Millis;
-}
-
-export type MembershipInput =
-  | Tick
-  | { readonly kind: "peer"; readonly event: PeerEvent }
-  | {
-      readonly kind: "rules";
-      readonly nodes: MembershipOptions["nodes"];
-      readonly quorum: QuorumSettings;
-    }
-  /** Votes that do not count at present, by the leader's committed decision. */
-  | { readonly kind: "excused"; readonly nodes: readonly string[] }
-  /** That node is certain not to act until it is seen again. */
-  | {
-      readonly kind: "dismissed";
-      readonly node: string;
-      readonly why?: "fenced" | "left" | "tie-break" | "operator";
-    }
-  | { readonly kind: "tie-break"; readonly verdict: TieBreakVerdict };
-
-export type MembershipOutput =
-  | Note
-  /** Members or quorum changed. */
-  | { readonly kind: "view"; readonly view: View }
-  /** To be said in the advertisements. */
-  | { readonly kind: "advertise"; readonly viewId: string; readonly quorate: boolean };
-
-type Departure = Pick<LostNode, "reason" | "lastHeard">;
-
 export class Membership implements Machine<MembershipInput, MembershipOutput> {
   readonly #self: string;
   readonly #formDelayMs: Millis;
@@ -210,6 +172,9 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
         return;
       case "peer":
         this.#onPeer(now, input.event);
+        return;
+      case "losses":
+        for (const event of input.events) this.#onPeer(now, event);
         return;
       case "rules":
         this.#nodes = input.nodes;
@@ -392,5 +357,6 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
  */
 function knownAt(now: Instant, input: MembershipInput): Instant {
   if (input.kind === "peer") return Math.min(now, input.event.at);
+  if (input.kind === "losses") return Math.min(now, Math.max(...input.events.map(({ at }) => at)));
   return input.kind === "tick" ? (input.heardUntil ?? now) : Number.NEGATIVE_INFINITY;
 }

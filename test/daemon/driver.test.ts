@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { NodeInput } from "../../src/controller/node-io.ts";
 import { Driver, type World } from "../../src/daemon/driver.ts";
+import type { PeerEvent } from "../../src/model/peer.ts";
 
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());
@@ -59,4 +60,30 @@ test("inputs that come in a row, each to an empty queue, are taken in turns too"
   expect(taken).toHaveLength(1);
   vi.advanceTimersByTime(10);
   expect(taken).toHaveLength(3);
+});
+
+const peer = (event: PeerEvent): NodeInput => ({ kind: "peer", event });
+const link = (node: string, up: boolean) => ({ kind: "link", node, link: 0, up, at: 0 }) as const;
+const down = (node: string, reason: "silent" | "left" | "restarted" | "stuck" = "silent") =>
+  ({ kind: "peer-down", node, incarnation: 1, reason, lastHeard: 0, at: 0 }) as const;
+
+test("losses that wait in a row are taken as one, though they were told one by one", () => {
+  const { taken, driver } = driven();
+  const events = ["a", "b", "c"].flatMap((node) => [link(node, false), down(node)]);
+  for (const event of events) driver.pushSoon([peer(event)]);
+  driver.pushSoon([REPORT, peer(down("d"))]);
+  vi.advanceTimersByTime(10);
+  expect(taken).toEqual([{ kind: "losses", events }, REPORT, peer(down("d"))]);
+});
+
+test.for<[string, PeerEvent[]]>([
+  ["a single loss with its link", [link("a", false), down("a")]],
+  ["losses with a link that works again between them", [down("a"), link("b", true), down("c")]],
+  ["goodbyes", [down("a", "left"), down("b", "left")]],
+  ["a loss, a restart and a hang", [down("a"), down("b", "restarted"), down("c", "stuck")]],
+])("taken one by one: %s", ([, events]) => {
+  const { taken, driver } = driven();
+  driver.pushSoon(events.map(peer));
+  vi.advanceTimersByTime(10);
+  expect(taken).toEqual(events.map(peer));
 });

@@ -1,4 +1,5 @@
-import { Membership, type MembershipOutput } from "../../src/membership/membership.ts";
+import { Membership } from "../../src/membership/membership.ts";
+import type { MembershipOutput } from "../../src/membership/membership-io.ts";
 import type { QuorumSettings } from "../../src/model/definition.ts";
 import type { AdvertBody } from "../../src/model/peer.ts";
 import { quorumWords } from "../../src/model/quorum-words.ts";

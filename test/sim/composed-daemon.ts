@@ -1,3 +1,4 @@
+import { takeNext } from "../../src/controller/joined-losses.ts";
 import type { NodeInput, NodeOutput } from "../../src/controller/node-io.ts";
 import type { Machine } from "../../src/core/machine.ts";
 import type { Note } from "../../src/core/note.ts";
@@ -34,7 +35,10 @@ export type MessagingLayer = Machine<
 
 export type NodeLayer = Machine<NodeInput, NodeOutput>;
 
-export type DaemonInput = Exclude<NodeInput, { kind: "peer" }> | Datagram | KnockAnswered;
+export type DaemonInput =
+  | Exclude<NodeInput, { kind: "peer" | "losses" }>
+  | Datagram
+  | KnockAnswered;
 export type DaemonOutput = Exclude<NodeOutput, { kind: "messaging" }> | Transmit | Knock;
 
 /** As the real driver: how often the main thread tells the messaging thread that it lives. */
@@ -119,17 +123,20 @@ export class ComposedDaemon implements Machine<DaemonInput, DaemonOutput> {
   ): void {
     const outs = this.#cut.step(now, input);
     this.#messagingDue = this.messaging.nextDeadline();
+    const told: NodeInput[] = [];
     for (const output of outs) {
       if (output.kind === "transmit" || output.kind === "knock" || output.kind === "note")
         outputs.push(output);
       else if (output.kind !== "join-group" && output.kind !== "hopeless") {
-        queue.push({ layer: "node", input: { kind: "peer", event: output } });
+        told.push({ kind: "peer", event: output });
       }
     }
+    while (told.length > 0) queue.push({ layer: "node", input: takeNext(told)! });
   }
 
   #stepNode(now: Instant, input: NodeInput, queue: Work[], outputs: DaemonOutput[]): void {
     if (input.kind === "peer") this.onPeerEvent(input.event);
+    if (input.kind === "losses") for (const event of input.events) this.onPeerEvent(event);
     const outs = this.node.step(now, input);
     this.#nodeDue = this.node.nextDeadline();
     this.nodeSteps++;

@@ -45,3 +45,29 @@ test.for<[string, (dc: string) => string[]]>([
     }
   },
 );
+
+test("a node that is cut off forms one view for all quiet nodes that it loses, and lets go", {
+  timeout: 120_000,
+}, () => {
+  const resources = Array.from({ length: 10 }, (_, i) => `  r${i + 1}: { agent: dummy }\n`);
+  const define = (names: readonly string[]) =>
+    smallDefinition(names, { resources: resources.join(""), fencing: "" });
+  const { cluster } = smallCluster(1, profileOf("calm", 10), define);
+  cluster.startAll();
+  cluster.runFor(8_000);
+  const alone = cluster.host("node7");
+  expect(alone.world.active().size).toBe(1);
+  const before = cluster.trace.lines().length;
+  const others = cluster.hosts.map(({ name }) => name).filter((name) => name !== alone.name);
+  cluster.network.partition([[alone.name], others], cluster.links);
+  cluster.runFor(3_000);
+  const told = cluster.trace
+    .lines()
+    .slice(before)
+    .filter((line) => / node7 {2,}/.test(line));
+  expect(told.filter((line) => line.includes("is lost: it is silent"))).toHaveLength(9);
+  const votes = told.flatMap((line) => /quorum: (?:no )?quorum: (\d+) of 10/.exec(line)?.[1] ?? []);
+  // The two sentries are missed first.
+  expect(votes).toEqual(["9", "8", "1"]);
+  expect(alone.world.active().size).toBe(0);
+});

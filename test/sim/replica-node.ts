@@ -65,6 +65,8 @@ export class ReplicaNode implements Machine<NodeInput, NodeOutput> {
         return this.#perform(this.#raft.step(now, { kind: "tick" }));
       case "peer":
         return this.#onPeer(now, input.event);
+      case "losses":
+        return input.events.flatMap((event) => this.#onPeer(now, event));
       case "stored": {
         const held = this.#whenDurable.get(input.token) ?? [];
         this.#whenDurable.delete(input.token);

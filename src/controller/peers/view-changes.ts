@@ -71,6 +71,29 @@ export function peerEvent(
   });
 }
 
+/** As `peerEvent` for each of these, but with a single view after the last. */
+export function peersLost(
+  node: ThisNode,
+  peers: Peers,
+  definition: ClusterDefinition,
+  fencing: FencingState,
+  events: readonly PeerEvent[],
+): void {
+  for (const event of events) {
+    if (event.kind === "link") peers.links.set(event.node, event.link, event.up, node.wall());
+    else peers.heardLast.take(event);
+  }
+  node.out.push({ kind: "changed" });
+  const downs = events.filter(
+    (event) => event.kind === "peer-down" && !isOfFencedIncarnation(node, fencing, event),
+  );
+  const wasOutdated = newerElsewhere(node, peers.membership, definition.force).length > 0;
+  node.events.add("membership", { kind: "losses", events: downs });
+  node.events.later(() => {
+    compareDefinitions(node, peers.membership, definition.force, fencing, wasOutdated);
+  });
+}
+
 /** That peer has worked by the same definition as this node, and still does. */
 function isOfOwnDefinition(
   node: ThisNode,

@@ -1,0 +1,47 @@
+import type { Tick } from "../core/machine.ts";
+import type { Note } from "../core/note.ts";
+import type { Millis } from "../core/units.ts";
+import type { QuorumSettings } from "../model/definition.ts";
+import type { PeerEvent } from "../model/peer.ts";
+import type { TieBreakVerdict } from "./quorum.ts";
+import type { View } from "./view.ts";
+
+export interface MembershipOptions {
+  readonly self: string;
+  readonly incarnation: number;
+  readonly nodes: readonly { readonly name: string; readonly votes: number }[];
+  readonly quorum: QuorumSettings;
+  /** How long a joining node waits for others to join in the same view. */
+  readonly formDelayMs: Millis;
+  /** … and the first of them at least so long, where nodes take that long to meet. Default 0. */
+  readonly meetingMs?: Millis;
+  /** How long two living nodes may not hear each other before one is left out. Default 500. */
+  readonly graceMs?: Millis;
+}
+
+export type MembershipInput =
+  | Tick
+  | { readonly kind: "peer"; readonly event: PeerEvent }
+  /** Several peers are down: one view follows. */
+  | { readonly kind: "losses"; readonly events: readonly PeerEvent[] }
+  | {
+      readonly kind: "rules";
+      readonly nodes: MembershipOptions["nodes"];
+      readonly quorum: QuorumSettings;
+    }
+  /** Votes that do not count at present, by the leader's committed decision. */
+  | { readonly kind: "excused"; readonly nodes: readonly string[] }
+  /** That node is certain not to act until it is seen again. */
+  | {
+      readonly kind: "dismissed";
+      readonly node: string;
+      readonly why?: "fenced" | "left" | "tie-break" | "operator";
+    }
+  | { readonly kind: "tie-break"; readonly verdict: TieBreakVerdict };
+
+export type MembershipOutput =
+  | Note
+  /** Members or quorum changed. */
+  | { readonly kind: "view"; readonly view: View }
+  /** To be said in the advertisements. */
+  | { readonly kind: "advertise"; readonly viewId: string; readonly quorate: boolean };
