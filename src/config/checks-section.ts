@@ -1,6 +1,6 @@
 import { formatDuration } from "../core/written-duration.ts";
 import type { CheckSettings } from "../model/definition.ts";
-import { isIp, parseIp } from "./ip-literal.ts";
+import { isIp, parseIp } from "../model/ip-literal.ts";
 import type { LoadContext } from "./load-context.ts";
 import { MapFields } from "./map-fields.ts";
 import { listHint } from "./value-hints.ts";

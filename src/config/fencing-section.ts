@@ -1,9 +1,9 @@
 import { closest } from "../core/suggestion.ts";
 import type { FencingDevice, FencingSettings } from "../model/definition.ts";
+import { parseIp } from "../model/ip-literal.ts";
 import type { TopologyLevel } from "../model/policy-definition.ts";
 import { DEVICE_OPTIONS, EXEC_PARAMS, IPMI_PARAMS, SSH_PARAMS } from "./fencing-options.ts";
 import { readTopology } from "./fencing-topology.ts";
-import { parseIp } from "./ip-literal.ts";
 import type { LoadContext, WrittenParam } from "./load-context.ts";
 import { MapFields } from "./map-fields.ts";
 import type { NodeSource } from "./nodes-section.ts";

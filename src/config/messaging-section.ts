@@ -1,6 +1,6 @@
 import type { MessagingSettings } from "../model/definition.ts";
+import { isMulticast, isReservedMulticast, parseIp } from "../model/ip-literal.ts";
 import { MAX_FRAME_BYTES } from "../model/peer.ts";
-import { isMulticast, isReservedMulticast, parseIp } from "./ip-literal.ts";
 import type { LoadContext } from "./load-context.ts";
 import { MapFields } from "./map-fields.ts";
 import type { NodeSource } from "./nodes-section.ts";

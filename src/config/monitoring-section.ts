@@ -1,6 +1,6 @@
 import { fitsSocket, SOCKET_PATH_MAX } from "../core/socket-path.ts";
 import type { MonitoringSettings } from "../model/definition.ts";
-import { isLoopback, parseIp } from "./ip-literal.ts";
+import { isLoopback, parseIp } from "../model/ip-literal.ts";
 import type { LoadContext } from "./load-context.ts";
 import { MapFields } from "./map-fields.ts";
 import { quote, readMap } from "./value-readers.ts";

@@ -1,5 +1,5 @@
 import type { MessagingSettings } from "../model/definition.ts";
-import { canonicalIp, isLoopback } from "./ip-literal.ts";
+import { canonicalIp, isLoopback } from "../model/ip-literal.ts";
 import type { LoadContext } from "./load-context.ts";
 import type { NodeSource } from "./nodes-section.ts";
 import type { Span } from "./source-text.ts";

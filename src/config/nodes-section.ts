@@ -1,6 +1,4 @@
 import type { NodeSettings } from "../model/definition.ts";
-import type { PolicyNode } from "../model/policy-definition.ts";
-import { readAttributeSets } from "./attribute-sets.ts";
 import {
   canonicalIp,
   type IpLiteral,
@@ -8,7 +6,9 @@ import {
   isMulticast,
   isUnspecified,
   parseIp,
-} from "./ip-literal.ts";
+} from "../model/ip-literal.ts";
+import type { PolicyNode } from "../model/policy-definition.ts";
+import { readAttributeSets } from "./attribute-sets.ts";
 import type { LoadContext } from "./load-context.ts";
 import { MapFields } from "./map-fields.ts";
 import type { Span } from "./source-text.ts";

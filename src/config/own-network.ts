@@ -1,5 +1,5 @@
+import { isLoopback, isWithin, parseIp } from "../model/ip-literal.ts";
 import type { InterfaceState } from "../model/network-state.ts";
-import { isLoopback, isWithin, parseIp } from "./ip-literal.ts";
 
 /** An address of this host by which it takes other nodes for itself. */
 export interface TakenForOwn {

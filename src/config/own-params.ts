@@ -1,7 +1,7 @@
 import { didYouMean } from "../core/suggestion.ts";
 import { parseBoolean } from "../core/written-boolean.ts";
+import { parsePrefix } from "../model/ip-literal.ts";
 import { type ParameterContent, wantedInstead } from "../model/parameter-content.ts";
-import { parsePrefix } from "./ip-literal.ts";
 import type { LoadContext } from "./load-context.ts";
 import type { ResourceSource } from "./resource-entry.ts";
 import { booleanHint, choiceHint } from "./value-hints.ts";

@@ -1,5 +1,5 @@
 import type { QuorumSettings } from "../model/definition.ts";
-import { isIp, parseIp } from "./ip-literal.ts";
+import { isIp, parseIp } from "../model/ip-literal.ts";
 import type { LoadContext } from "./load-context.ts";
 import { MapFields } from "./map-fields.ts";
 import type { NodeSource } from "./nodes-section.ts";

@@ -1,7 +1,3 @@
-import { plainValue } from "../model/plain-value.ts";
-import type { ResourceDefinition } from "../model/policy-definition.ts";
-import { isLinkLocal, listedAddresses } from "../model/vip-addresses.ts";
-import { agentInsteadOf } from "./fencing-options.ts";
 import {
   canonicalIp,
   type IpLiteral,
@@ -9,7 +5,11 @@ import {
   parseIpWithPrefix,
   parsePrefix,
   roleInNetwork,
-} from "./ip-literal.ts";
+} from "../model/ip-literal.ts";
+import { plainValue } from "../model/plain-value.ts";
+import type { ResourceDefinition } from "../model/policy-definition.ts";
+import { isLinkLocal, listedAddresses } from "../model/vip-addresses.ts";
+import { agentInsteadOf } from "./fencing-options.ts";
 import type { LoadContext } from "./load-context.ts";
 import type { NodeSource } from "./nodes-section.ts";
 import { checkOwnParams } from "./own-params.ts";

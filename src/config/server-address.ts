@@ -1,4 +1,4 @@
-import { formatIp, isLoopback, isMulticast, isUnspecified, parseIp } from "./ip-literal.ts";
+import { formatIp, isLoopback, isMulticast, isUnspecified, parseIp } from "../model/ip-literal.ts";
 import type { LoadContext } from "./load-context.ts";
 import { quote, type Word } from "./value-readers.ts";
 

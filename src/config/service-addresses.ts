@@ -1,6 +1,6 @@
+import { formatIp, parseIpWithPrefix } from "../model/ip-literal.ts";
 import type { AttributeSet } from "../model/rule.ts";
 import { listedAddresses } from "../model/vip-addresses.ts";
-import { formatIp, parseIpWithPrefix } from "./ip-literal.ts";
 import type { LoadContext } from "./load-context.ts";
 import { type ResourceSource, readResource } from "./resource-entry.ts";
 import type { Span } from "./source-text.ts";

@@ -2,11 +2,11 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { canonicalIp, parseIp, parseIpWithPrefix } from "../../src/config/ip-literal.ts";
 import { OWN_PARAMS } from "../../src/config/own-params.ts";
 import { closest, editDistance } from "../../src/core/suggestion.ts";
 import { formatDuration, parseDuration, plainDuration } from "../../src/core/written-duration.ts";
 import { parseMetaData } from "../../src/lrm/ocf-metadata.ts";
+import { canonicalIp, parseIp, parseIpWithPrefix } from "../../src/model/ip-literal.ts";
 import { parseInterval } from "../../src/policy/rules/interval.ts";
 
 describe("durations", () => {

@@ -1,5 +1,5 @@
-import { parseIp } from "../../config/ip-literal.ts";
 import type { InterfaceFault } from "../../model/interface-fault.ts";
+import { parseIp } from "../../model/ip-literal.ts";
 import type { NetworkState } from "../../model/network-state.ts";
 import { isLinkLocal } from "../../model/vip-addresses.ts";
 import type { AddressResource } from "../../policy/address-resources.ts";

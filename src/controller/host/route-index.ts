@@ -1,4 +1,4 @@
-import { networkKey, parseIp } from "../../config/ip-literal.ts";
+import { networkKey, parseIp } from "../../model/ip-literal.ts";
 import type { NetworkState } from "../../model/network-state.ts";
 
 /** A subnet of an interface, or a route. */
