@@ -26,6 +26,7 @@ import { WatchdogDevice } from "../io/watchdog-device.ts";
 import type { ControlReply, ControlRequest } from "../model/control.ts";
 import type { Definition } from "../model/definition.ts";
 import type { Diagnostic } from "../model/diagnostic.ts";
+import type { AlertWatch } from "./alert-watch.ts";
 import { BootWatch } from "./boot-watch.ts";
 import { Driver } from "./driver.ts";
 import { EditedFile } from "./edited-file.ts";
@@ -44,6 +45,7 @@ import { describeDiagnostic, type Preparation, prepare, StartFailure } from "./p
 import { guardianGraceMs, monotonic, RealWorld } from "./real-world.ts";
 import { rehearseSoon } from "./rehearsing.ts";
 import { remembered } from "./remembered.ts";
+import { RunWatch } from "./run-watch.ts";
 import { startMessaging } from "./start-messaging.ts";
 import { TieBreakers } from "./tie-breakers.ts";
 import { VERSION } from "./version.ts";
@@ -129,7 +131,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
     ...promise.taken(monotonic()),
   });
   const { watched, scripts } = overheard(machine, options, prepared.definition, log);
-  const driver = new Driver(watched, world);
+  const driver = new Driver(counted(watched, world), world);
   world.executor = makeExecutor(options, prepared.definition, world);
   world.load = new HostLoad((perCore) => driver.push({ kind: "host-load", perCore }));
   world.watchdogDevice = makeWatchdog(options, driver);
@@ -163,6 +165,11 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
   troubles.nodes(prepared.definition.nodes);
   world.troubles = troubles;
   await announce(prepared, notifier, world, log);
+}
+
+/** The machine, with its operations counted for the metrics. */
+function counted(machine: AlertWatch, world: RealWorld): RunWatch {
+  return new RunWatch(machine, (run) => world.monitoring?.counts.ended(run.command, run.outcome));
 }
 
 /** Reports the start to the log and to systemd. */

@@ -131,7 +131,6 @@ export class RealWorld implements World {
     return new Promise((resolve) => {
       this.#runs.set(command.runId, (outcome) => {
         this.agentFiles?.ended(command, outcome);
-        this.monitoring?.counts.ended(command, outcome);
         resolve(outcome);
       });
       this.executor?.run(command);
