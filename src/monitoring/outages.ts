@@ -2,6 +2,7 @@ import type { Millis, WallTime } from "../core/units.ts";
 import type { TimelineEntry } from "../model/control.ts";
 import type { ResourceReport } from "../model/status-report.ts";
 import { isUnknown } from "../model/status-words.ts";
+import { harmlessCrashes } from "./harmless-crashes.ts";
 
 /** A time in which a service was to be had nowhere. */
 export interface Outage {
@@ -66,6 +67,7 @@ function eventsOf(
     ? { up: ["promote"], down: ["demote"] }
     : { up: ["start", "migrate_from"], down: ["stop"] };
   const sorted = [...timeline].sort((a, b) => a.at - b.at);
+  const harmless = harmlessCrashes(id, sorted);
   const events = sorted.flatMap((entry): ServiceEvent[] => {
     const { at, incident, phase, node = "", resource, operation = "" } = entry;
     const event = { at, node, ...(incident === undefined ? {} : { incident }) };
@@ -75,7 +77,7 @@ function eventsOf(
     }
     if (phase === "stable") return entry.left === true ? [] : [{ ...event, kind: "settled" }];
     const isNode = resource === undefined && phase === "fault" && node !== "";
-    if (isNode) return [{ ...event, kind: "failed" }];
+    if (isNode) return harmless.has(entry) ? [] : [{ ...event, kind: "failed" }];
     if (resource?.replace(/:\d+$/, "") !== id) return [];
     if (phase === "fault") {
       return [{ ...event, kind: kinds.up.includes(operation) ? "unstarted" : "failed" }];

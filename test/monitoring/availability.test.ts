@@ -1,6 +1,7 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { TimelineEntry } from "../../src/model/control.ts";
 import type { ResourceReport } from "../../src/model/status-report.ts";
+import type { Undone } from "../../src/model/timeline-fact.ts";
 import { availabilityReport } from "../../src/monitoring/availability.ts";
 import { sampleReport, sampleResource } from "./sample-report.ts";
 
@@ -95,6 +96,59 @@ test("a failure that nothing had to be done about ends when all is settled", () 
   const fault = { phase: "fault", incident: "a", resource: "vip", operation: "monitor" } as const;
   const stable = entry(1_400, { phase: "stable", incident: "a" });
   expect(seen([begins, entry(1_000, { ...fault, node: "n1" }), stable])?.downMs).toBe(400);
+});
+
+describe("a daemon that crashed and was back before it was missed", () => {
+  const incident = "a";
+  const lostAs = (reason: "restarted" | "silent", afterMs = 1_000, node = "n1") => [
+    entry(afterMs, { phase: "fault", incident, node }),
+    entry(afterMs + 100, {
+      ...{ phase: "detection", incident, node },
+      fact: { code: "NODE_LOST", node, reason },
+    }),
+  ];
+  const crashed = [begins, did(500, "start", "n1"), ...lostAs("restarted")];
+  const settled = entry(1_400, { phase: "stable", incident });
+  const leaving = (left: Undone, more = 0) =>
+    entry(1_400, {
+      ...{ phase: "stable", incident, left: true },
+      fact: { code: "INCOMPLETE", left: [left], more },
+    });
+  const moved = [did(5_000, "stop", "n1"), did(5_300, "start", "n2")];
+
+  test("costs nothing where the resource was found running", () => {
+    expect(seen([...crashed, settled])).toMatchObject({ downMs: 0, outages: 0, plannedMs: 0 });
+  });
+
+  test("nor where another resource is left undone", () => {
+    const other = leaving({ code: "NOT_RUNNING", resource: "db" });
+    expect(seen([...crashed, other, ...moved])).toMatchObject({ downMs: 0, plannedMs: 300 });
+  });
+
+  test("counts from the last heartbeat where the resource had to be started", () => {
+    expect(seen([...crashed, did(1_300, "start", "n1", incident), settled])?.downMs).toBe(300);
+  });
+
+  test.each([
+    leaving({ code: "NOT_RUNNING", resource: "vip" }),
+    leaving({ code: "NOT_RUNNING", resource: "db" }, 1),
+  ])("or where it may be what is left undone", (end) => {
+    expect(seen([...crashed, end, did(5_000, "start", "n1")])?.downMs).toBe(4_000);
+  });
+
+  test("or where the node fell silent as well", () => {
+    expect(seen([...crashed, ...lostAs("silent", 1_200), settled])?.downMs).toBe(400);
+  });
+
+  test("its instance of a clone still serves, unless the node was fenced", () => {
+    const clone = { id: "vip:0", clone: "all" };
+    const both = [did(600, "start", "n2"), ...crashed, settled];
+    const restarted = [did(5_000, "stop", "n2"), did(5_300, "start", "n2")];
+    expect(seen([...both, ...restarted], clone)).toMatchObject({ downMs: 0, plannedMs: 0 });
+    const fenced = entry(1_300, { phase: "fencing", incident, node: "n1" });
+    const row = seen([...both, fenced, ...restarted], { ...clone, nodes: ["n2"] });
+    expect(row).toMatchObject({ downMs: 0, plannedMs: 300 });
+  });
 });
 
 test("a clone serves as long as one instance does", () => {
