@@ -59,8 +59,17 @@ export function parseGuardList(text: string): Map<string, string> {
       (each): each is [string, string] =>
         Array.isArray(each) && typeof each[0] === "string" && typeof each[1] === "string",
     );
-    return new Map(pairs.filter(([, words]) => !words.includes("\n")));
+    const lines = pairs.filter(([, words]) => !words.includes("\n"));
+    return new Map(lines.map(([resource, words]) => [resource, withListedAddresses(words)]));
   } catch {
     return new Map();
   }
+}
+
+/** The list of an earlier release has the addresses, its third word, as the definition spells them. */
+function withListedAddresses(words: string): string {
+  return words.replace(
+    /^('\d+' '[^']*' ')([^']+)/,
+    (_, head: string, addresses: string) => head + addresses.split(" ").map(asListed).join(" "),
+  );
 }

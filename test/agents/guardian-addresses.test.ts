@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { AGENT_PATHS, OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
-import { guardWords } from "../../src/io/guardian-lines.ts";
+import { guardWords, parseGuardList, quoted } from "../../src/io/guardian-lines.ts";
 import { ip, standInIp } from "./sandbox.ts";
 import { SKIPPED, VipLab } from "./vip-lab.ts";
 
@@ -18,8 +18,12 @@ describe.skipIf(SKIPPED !== undefined)("the guardian, without the help of any ag
   function guard(addresses: readonly string[], PATH = process.env["PATH"]): string[] {
     const agent = { class: "ocf", provider: "paceline", type: "missing" };
     const entry = { resource: "r", agent, params: {}, env: {}, timeoutMs: 5_000, addresses };
+    return guardBy(guardWords(entry, AGENT_PATHS), PATH);
+  }
+
+  function guardBy(words: string | undefined, PATH = process.env["PATH"]): string[] {
     const guardian = ["/bin/sh", `${OWN_AGENT_DIR}/lib/guardian`, lab.sandbox.dir, "t", "0"];
-    const input = `set 1 ${guardWords(entry, AGENT_PATHS)}\n`;
+    const input = `set 1 ${words}\n`;
     const options = { input, env: { PATH }, timeout: 20_000, killSignal: "SIGKILL" } as const;
     expect(spawnSync("ip", ["netns", "exec", lab.here, ...guardian], options).status).toBe(0);
     const listed = ip(`-n ${lab.here} -o addr show scope global`);
@@ -42,6 +46,15 @@ describe.skipIf(SKIPPED !== undefined)("the guardian, without the help of any ag
       expect(guard([address])).toEqual(OWN);
     },
   );
+
+  test("knows them also in the list of an earlier release, which has them as they were written", () => {
+    putUp(["fd09::a/64 dev eth0", "fd09::b/64 dev eth0", "10.9.0.100/24 dev eth0"]);
+    const addresses = "FD09::A fd09:0:0:0:0:0:0:000b%eth0 10.9.0.100";
+    const words = ["5", "r", addresses, "x=it's\nFD09::A", "--", "true"].map(quoted).join(" ");
+    const inherited = parseGuardList(JSON.stringify([["r", words]])).get("r");
+    expect(guardBy(inherited)).toEqual(OWN);
+    expect(inherited).toBe(words.replace(addresses, "fd09::a fd09::b%eth0 10.9.0.100"));
+  });
 
   test("takes an address off the interface that is named, or else off all", () => {
     const places = ["10.9.0.10/32", "10.9.0.100/32"];
