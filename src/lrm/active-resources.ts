@@ -1,5 +1,6 @@
 import type { LeftActive } from "../model/cluster-status.ts";
 import { EXECUTION, isActiveCode, OCF } from "../model/exit-code.ts";
+import { formatIp, parseIp } from "../model/ip-literal.ts";
 import type { OperationRequest, StartedResource } from "../model/operation.ts";
 import { asStarted, hasChanged, ownRequest } from "./as-started.ts";
 import { agentAddresses, GuardEntries, guardAddresses } from "./guard-entries.ts";
@@ -246,9 +247,24 @@ interface Active {
   readonly addresses: readonly string[];
 }
 
+/** Every stop compares its addresses with those of all that is active. */
+const CLAIMED = new WeakMap<OperationRequest, readonly string[]>();
+
+/** In one spelling: IPv6 has many for an address. */
+function claimedAddresses(request: OperationRequest): readonly string[] {
+  const claimed =
+    CLAIMED.get(request) ??
+    guardAddresses(request.agent, request.params).map((text) => {
+      const ip = parseIp(text);
+      return ip === undefined ? text : formatIp(ip);
+    });
+  CLAIMED.set(request, claimed);
+  return claimed;
+}
+
 function claimSame(a: OperationRequest, b: OperationRequest): boolean {
-  const [addresses, others] = [a, b].map(({ agent, params }) => guardAddresses(agent, params));
-  if (addresses?.some((each) => others?.includes(each))) return true;
+  const others = claimedAddresses(b);
+  if (claimedAddresses(a).some((each) => others.includes(each))) return true;
   // Agents without parameters may tell their instances apart by name; a unit of systemd is just one.
   const isTold = Object.keys(a.params).length > 0 || a.agent.class !== "ocf";
   return isTold && !hasChanged(a, b);

@@ -215,6 +215,23 @@ describe("two names for one thing", () => {
     },
   );
 
+  test.each(["fd09::a", "FD09::A", "fd09:0:0:0:0:0:0:a", "fd09:0000::000a/64"])(
+    "the stop of fd09::a has the node look at a resource with the address %s",
+    (ip) => {
+      const bench = new Bench();
+      const agent = { class: "ocf", provider: "paceline", type: "vip" };
+      const run = (resource: string, operation: string, params: Record<string, string>) => {
+        bench.execute(operation, { resource, agent, params });
+        bench.done(`${resource}.${operation}`, 0);
+      };
+      run("web", "start", { ip: "fd09::a/64" });
+      run("www", "monitor", { ip });
+      run("web", "stop", { ip: "fd09::a/64" });
+      bench.done("www.monitor", 7);
+      expect(bench.history("www")).toEqual([]);
+    },
+  );
+
   test("two that exchange their addresses", () => {
     const both = (a: string, b: string) =>
       `resources: { a: { agent: vip, params: { ip: ${a} } }, b: { agent: vip, params: { ip: ${b} } } }`;
