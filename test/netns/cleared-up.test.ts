@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { removeDirectory } from "../support/at-end.ts";
 import { haveIpmi } from "../support/ipmi-sim.ts";
+import { hasKeepalived } from "../support/keepalived-lab.ts";
 import { canMakeNamespaces, pidsIn, ROOT, removeNamespace } from "../support/lab-commands.ts";
 import { allPids, tryKill } from "../support/process-tree.ts";
 
@@ -15,6 +16,8 @@ import { allPids, tryKill } from "../support/process-tree.ts";
  */
 const runnable = canMakeNamespaces();
 if (!runnable) console.warn("skipped: what an end in the middle leaves behind (needs root)");
+
+const PEER = hasKeepalived() ? [] : ["--no-peer"];
 
 /** Of what is started, to what is in full swing when the end comes. */
 type InFullSwing = (program: Program) => boolean;
@@ -30,12 +33,12 @@ describe.skipIf(!runnable)("ended in the middle, nothing is left of", { timeout:
   afterEach(() => program.remove());
 
   test.each<[string, NodeJS.Signals, string, string[], InFullSwing]>([
-    ["bench:failover", "SIGTERM", "bench/failover/run.js", [], someDaemonListens],
+    ["bench:failover", "SIGTERM", "bench/failover/run.js", PEER, someDaemonListens],
     [
       "bench:failover with a busy machine",
       "SIGHUP",
       "bench/failover/run.js",
-      ["--false-failover-minutes", "5", "--hogs", "1"],
+      ["--false-failover-minutes", "5", "--hogs", "1", ...PEER],
       ({ processes }) => processes().some((pid) => commandOf(pid).includes("for (;;);")),
     ],
     ["bench:idle", "SIGINT", "bench/idle/run.js", [], somethingRuns],

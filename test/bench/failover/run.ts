@@ -1,6 +1,7 @@
 import { availableParallelism, loadavg } from "node:os";
 import { parseArgs } from "node:util";
 import { startHogs } from "../../support/hogs.ts";
+import { hasKeepalived } from "../../support/keepalived-lab.ts";
 import { canMakeNamespaces } from "../../support/lab-commands.ts";
 import { havePacemaker } from "../../support/pacemaker-lab.ts";
 import { summarize, table } from "../bench-table.ts";
@@ -45,6 +46,13 @@ if (!canMakeNamespaces()) {
   process.stdout.write("needs root: network namespaces cannot be made here\n");
   process.exit(1);
 }
+const intervals = values.intervals.split(",").filter(Boolean).map(Number);
+const isCompared =
+  intervals.length > 0 || values.migrate || values["false-failover-minutes"] !== undefined;
+if (values.peer && isCompared && !hasKeepalived()) {
+  process.stdout.write("keepalived is not installed: install it, or run without it by --no-peer\n");
+  process.exit(1);
+}
 if (values["false-failover-minutes"] !== undefined) {
   await watchForFalseFailovers(Number(values["false-failover-minutes"]));
   process.exit();
@@ -63,7 +71,7 @@ const rows: string[][] = [
     "stolen s",
   ],
 ];
-for (const interval of values.intervals.split(",").filter(Boolean).map(Number)) {
+for (const interval of intervals) {
   for (const nodes of values.nodes.split(",").map(Number)) {
     const wanted = { interval, nodes, runs, settleMs, losesDc: values["lose-dc"] };
     await compare(`${interval} ms`, wanted, pacelineOutages, keepalivedOutages);
