@@ -1,5 +1,5 @@
 import type { LastRun, OperationRecord, ResourceHistory } from "../model/cluster-status.ts";
-import { EXECUTION, OCF } from "../model/exit-code.ts";
+import { EXECUTION, isAsExpected, OCF } from "../model/exit-code.ts";
 import { lastFailureId } from "../model/last-failure.ts";
 import type { OperationRequest } from "../model/operation.ts";
 import type { AgentName } from "../model/policy-definition.ts";
@@ -229,12 +229,7 @@ class ResourceBook {
 export function hasFailed(request: OperationRequest, outcome: RecordedOutcome): boolean {
   if (outcome.status === EXECUTION.cancelled || outcome.status === EXECUTION.pending) return false;
   if (outcome.status !== EXECUTION.done) return true;
-  // Degraded is active with a warning, not a failure (Pacemaker Explained, "OCF return codes").
-  if (outcome.rc === OCF.degraded && request.expectedRc === OCF.success) return false;
-  if (outcome.rc === OCF.degradedPromoted && request.expectedRc === OCF.runningPromoted) {
-    return false;
-  }
-  return outcome.rc !== request.expectedRc;
+  return !isAsExpected(outcome.rc, request.expectedRc);
 }
 
 function copied(request: OperationRequest): Partial<OperationRecord> {

@@ -71,3 +71,10 @@ export function isDegradedCode(rc: number): boolean {
 export function isActiveCode(rc: number): boolean {
   return rc === OCF.success || rc === OCF.runningPromoted || isDegradedCode(rc);
 }
+
+/** Degraded is active with a warning, not a failure (Pacemaker Explained, "OCF return codes"). */
+export function isAsExpected(rc: number, expectedRc: number): boolean {
+  if (rc === OCF.degraded && expectedRc === OCF.success) return true;
+  if (rc === OCF.degradedPromoted && expectedRc === OCF.runningPromoted) return true;
+  return rc === expectedRc;
+}

@@ -1,5 +1,6 @@
 import type { WallTime } from "../core/units.ts";
 import type { TimelineEntry } from "../model/control.ts";
+import { isActiveCode, isAsExpected, OCF } from "../model/exit-code.ts";
 import type { AgentCommand, AgentOutcome } from "../model/operation.ts";
 import type { StatusReport } from "../model/status-report.ts";
 import { incidentsOf } from "./incidents.ts";
@@ -10,9 +11,6 @@ const SILENT: ReadonlySet<string> = new Set(["meta-data", "validate-all", "annou
 
 /** Enough for a thousand resources: what goes beyond is counted without the name of its resource. */
 const RESOURCES_MAX = 1_000;
-
-/** OCF: 0 running, 7 not running, 8 running as promoted; what a monitor may answer, and be right. */
-const PROBE_ANSWERS: readonly (number | undefined)[] = [0, 7, 8];
 
 /**
  * Counts what happens while this daemon runs: its own operations as they end, and incidents and
@@ -44,7 +42,10 @@ export class EventCounts {
     const { expectedRc = 0 } = command;
     const isProbe =
       operation === "monitor" && (command.env["OCF_RESKEY_CRM_meta_interval"] ?? "0") === "0";
-    const isRight = isProbe ? PROBE_ANSWERS.includes(outcome.rc) : outcome.rc === expectedRc;
+    const { rc = OCF.genericError } = outcome;
+    const isRight = isProbe
+      ? isActiveCode(rc) || rc === OCF.notRunning
+      : isAsExpected(rc, expectedRc);
     const result = outcome.reason === "timeout" ? "timeout" : isRight ? "ok" : "failed";
     this.#operations.add({ resource, operation, result });
     this.#durations.add({ resource, operation }, outcome.durationMs);

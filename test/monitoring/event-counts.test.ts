@@ -79,3 +79,26 @@ test("operations are counted by result: a probe that finds nothing is right, a m
   const durations = samplesOf(counts, "paceline_operation_duration_seconds");
   expect(durations["web,monitor_sum"]).toBe(1);
 });
+
+test.each([
+  ["0", 7, 190, "ok"],
+  ["0", 7, 191, "ok"],
+  ["10000", 0, 190, "ok"],
+  ["10000", 8, 191, "ok"],
+  ["10000", 8, 190, "failed"],
+  ["10000", 7, 190, "failed"],
+])(
+  "degraded is active: at interval %s, expected %i, %i is %s",
+  (interval, expectedRc, rc, result) => {
+    const counts = new EventCounts(START);
+    const env = { OCF_RESKEY_CRM_meta_interval: interval };
+    const command = { action: "monitor", resource: "web", env, expectedRc };
+    counts.ended(
+      command as unknown as AgentCommand,
+      { rc, reason: "exited", durationMs: 1 } as AgentOutcome,
+    );
+    expect(samplesOf(counts, "paceline_operations_total")).toEqual({
+      [`web,monitor,${result}`]: 1,
+    });
+  },
+);
