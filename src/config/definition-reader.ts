@@ -15,6 +15,7 @@ import { readDefaults, readProperties, resolveProperties } from "./defaults-sect
 import { isNewerFormat } from "./definition-format.ts";
 import { readDrills } from "./drills-section.ts";
 import { readFencing } from "./fencing-section.ts";
+import { checkInheritedAddresses } from "./inherited-addresses.ts";
 import { findRestartingClones } from "./interleave-checks.ts";
 import type { LoadContext } from "./load-context.ts";
 import { MapFields } from "./map-fields.ts";
@@ -176,6 +177,7 @@ function checkSections(
   checkNodes(context, nodes, sections.nodesSpan);
   checkTransport(context, nodes, messaging.settings, messaging.groupFamily);
   checkResources(context, sections.resources, nodes);
+  checkInheritedAddresses(context, sections);
   checkAddressNumber(context, sections.resources);
   checkNames(context, sections.resources, sections.templates, sections.tags);
   // By the keys as written: what could not be read has been complained of already.

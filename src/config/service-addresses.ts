@@ -8,7 +8,7 @@ import { quote } from "./value-readers.ts";
 import type { YamlEntry, YamlValue } from "./yaml-tree.ts";
 
 /** Agents that put an address up, by type; each has it in the parameter `ip`. */
-const ADDRESS_AGENTS: readonly string[] = ["vip", "IPaddr2", "IPaddr"];
+export const ADDRESS_AGENTS: readonly string[] = ["vip", "IPaddr2", "IPaddr"];
 
 /** Finds the resource that puts an address up, and makes one where there is none. */
 export class ServiceAddresses {
