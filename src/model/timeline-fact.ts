@@ -29,8 +29,11 @@ export type TimelineFact =
       readonly node: string;
       readonly lost: string;
     }
-  /** An agent changed what runs where. */
-  | ({ readonly code: "OPERATION_DONE" } & OperationFact)
+  /**
+   * An agent changed what runs where. `stillOn`: after a stop or demote, a node where the resource, or another
+   * instance of it, stays active or promoted; absent from an older DC.
+   */
+  | ({ readonly code: "OPERATION_DONE"; readonly stillOn?: string } & OperationFact)
   | ({
       readonly code: "OPERATION_FAILED";
       readonly rc: number;

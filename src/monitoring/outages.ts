@@ -21,9 +21,9 @@ export interface ServiceRecord {
 type ServiceEvent = Pick<TimelineEntry, "at" | "incident"> & {
   /**
    * gone: its node has left the cluster, and it was stopped before, if it was there; unstarted: a start failed;
-   * failed: it, or its node, was there and is no more.
+   * failed: it, or its node, was there and is no more; found: it is active there, with or without a start.
    */
-  readonly kind: "up" | "stopped" | "gone" | "unstarted" | "failed" | "settled";
+  readonly kind: "up" | "found" | "stopped" | "gone" | "unstarted" | "failed" | "settled";
   readonly node: string;
 };
 
@@ -68,6 +68,11 @@ function eventsOf(
     : { up: ["start", "migrate_from"], down: ["stop"] };
   const sorted = [...timeline].sort((a, b) => a.at - b.at);
   const harmless = harmlessCrashes(id, sorted);
+  const losses = sorted.filter(
+    (each) =>
+      each.fact?.code === "NODE_LOST" ||
+      (each.fact?.code === "LAST_HEARTBEAT" && !harmless.has(each)),
+  );
   const events = sorted.flatMap((entry): ServiceEvent[] => {
     const { at, incident, phase, node = "", resource, operation = "" } = entry;
     const event = { at, node, ...(incident === undefined ? {} : { incident }) };
@@ -83,9 +88,28 @@ function eventsOf(
       return [{ ...event, kind: kinds.up.includes(operation) ? "unstarted" : "failed" }];
     }
     if (kinds.up.includes(operation)) return [{ ...event, kind: "up" }];
-    return kinds.down.includes(operation) ? [{ ...event, kind: "stopped" }] : [];
+    if (!kinds.down.includes(operation)) return [];
+    const stillOn = entry.fact?.code === "OPERATION_DONE" ? entry.fact.stillOn : undefined;
+    if (stillOn === undefined) return [{ ...event, kind: "stopped" }];
+    const loss = unnoticedLoss(stillOn, at, losses);
+    return [
+      { ...event, node: stillOn, kind: "found" },
+      { ...event, kind: "stopped" },
+      ...(loss === undefined ? [] : [{ ...loss, at, kind: "failed" } as const]),
+    ];
   });
   return events.sort((a, b) => a.at - b.at);
+}
+
+/** The node had fallen silent by that time, but the DC did not know yet. */
+function unnoticedLoss(
+  node: string,
+  at: WallTime,
+  losses: readonly TimelineEntry[],
+): Pick<ServiceEvent, "node" | "incident"> | undefined {
+  const last = losses.findLast((each) => each.node === node && each.at <= at);
+  if (last?.phase !== "fault" || last.incident === undefined) return undefined;
+  return { node, incident: last.incident };
 }
 
 /** By when the others may have missed a node that knows only roughly when it went down. */
@@ -115,7 +139,7 @@ function activeBefore(events: readonly ServiceEvent[], nodes: readonly string[])
   for (const { kind, node, incident = "" } of events.toReversed()) {
     if (kind === "up") recovered.add(incident);
     if (kind === "up" || kind === "unstarted") active.delete(node);
-    if (kind === "stopped") active.add(node);
+    if (kind === "stopped" || kind === "found") active.add(node);
     // What had to be started somewhere for that was here.
     if (kind === "failed" && active.size === 0 && recovered.has(incident)) active.add(node);
   }
@@ -175,8 +199,8 @@ class ServiceWatch {
   }
 
   #move({ kind, node }: ServiceEvent): void {
-    if (kind === "up") {
-      if (!this.#isClone) this.#active.clear();
+    if (kind === "up" || kind === "found") {
+      if (kind === "up" && !this.#isClone) this.#active.clear();
       this.#active.add(node);
       this.#failed.delete(node);
     } else if (kind === "settled") {

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { IncidentRecorder } from "../../src/controller/reports/incident-recorder.ts";
 import { leftUndone } from "../../src/controller/reports/unfinished-work.ts";
 import type { TimelineEntry } from "../../src/model/control.ts";
@@ -182,4 +182,49 @@ test("an entry names the first things left undone, and how many others there are
   recorder.settled(12, left);
   expect(told.at(-1)?.message).toMatch(/: a is blocked, .*e is blocked, 2 more$/);
   expect(told.at(-1)?.fact).toMatchObject({ code: "INCOMPLETE", more: 2 });
+});
+
+describe("the stop of a copy on node2", () => {
+  const twice = ["nodes node1 node2", "is db started node1", "is db started node2"];
+  const resultOf = (operation: string, node: string, rc: number): OperationResult => {
+    const record = { id: "o", callId: 2, intervalMs: 1, operation, rc, status: 0, expectedRc: 0 };
+    return { key: "2", node, resource: "db", record, term: 1 };
+  };
+
+  function stillOn(policy: string, meanwhile?: (recorder: IncidentRecorder) => void): unknown {
+    const told: TimelineEntry[] = [];
+    const recorder = new IncidentRecorder("node1", (entry) => told.push(entry));
+    recorder.planned(planOf([`primitive db multiple-active=${policy}`, ...twice]), 1, 10);
+    meanwhile?.(recorder);
+    recorder.result(resultOf("stop", "node2", 0), 11);
+    const fact = told.at(-1)?.fact;
+    return fact?.code === "OPERATION_DONE" ? fact.stillOn : fact;
+  }
+
+  test("names the node whose copy stays", () => {
+    expect(stillOn("stop_unexpected")).toBe("node1");
+  });
+
+  test.each(["stop_start", "stop_only"])("names none that %s stops as well", (policy) => {
+    expect(stillOn(policy)).toBeUndefined();
+  });
+
+  test("names none where the copy has failed since, or whose node is lost", () => {
+    const fails = (recorder: IncidentRecorder) =>
+      recorder.result(resultOf("monitor", "node1", 7), 10);
+    expect(stillOn("stop_unexpected", fails)).toBeUndefined();
+    const lost = { node: "node1", reason: "silent", incarnation: 1, lastHeard: 0 } as const;
+    expect(stillOn("stop_unexpected", (recorder) => recorder.lost(lost, 10, 10))).toBeUndefined();
+  });
+});
+
+test("the demotion of one of two promoted instances names the other", () => {
+  const told: TimelineEntry[] = [];
+  const recorder = new IncidentRecorder("node1", (entry) => told.push(entry));
+  const set = ["nodes node1 node2", "primitive db", "clone set db promotable=true"];
+  const scores = ["attributes node1 master-db=10", "attributes node2 master-db=5"];
+  recorder.planned(planOf([...set, ...scores, "is db promoted node1 node2"]), 1, 10);
+  const record = { id: "o", callId: 2, intervalMs: 0, operation: "demote", rc: 0, status: 0 };
+  recorder.result({ key: "2", node: "node2", resource: "db", record, term: 1 }, 11);
+  expect(told.at(-1)?.fact).toMatchObject({ stillOn: "node1" });
 });

@@ -151,6 +151,35 @@ describe("a daemon that crashed and was back before it was missed", () => {
   });
 });
 
+describe("a copy that outlasted the loss of its node", () => {
+  const extraStop = (operation: string): TimelineEntry => ({
+    ...did(2_000, operation, "n1"),
+    fact: { code: "OPERATION_DONE", resource: "vip", node: "n1", operation, stillOn: "n2" },
+  });
+
+  test("is down if its node fell silent just before the other copy was stopped", () => {
+    const where = { incident: "b", node: "n2" };
+    const again = [
+      entry(1_900, { ...where, phase: "fault", fact: { code: "LAST_HEARTBEAT", node: "n2" } }),
+      extraStop("stop"),
+      entry(2_200, {
+        ...{ ...where, phase: "detection" },
+        fact: { code: "NODE_LOST", node: "n2", reason: "silent" },
+      }),
+      did(2_300, "start", "n1", "b"),
+    ];
+    const row = seen([begins, ...lost, ...again]);
+    expect(row).toMatchObject({ downMs: 500 + 300, outages: 2, plannedMs: 0 });
+  });
+
+  test("serves while it stays promoted", () => {
+    const row = { id: "vip:0", clone: "set", promotable: true, role: "Promoted" } as const;
+    const twice = [lost[0]!, did(1_500, "promote", "n1", "a"), extraStop("demote")];
+    const moved = [did(5_000, "demote", "n2"), did(5_200, "promote", "n1")];
+    expect(seen([begins, ...twice, ...moved], row)).toMatchObject({ downMs: 500, plannedMs: 200 });
+  });
+});
+
 test("a clone serves as long as one instance does", () => {
   const rows = ["n1", "n2"].map((node, index) =>
     sampleResource({ id: `vip:${index}`, clone: "all", nodes: [node] }),

@@ -9,6 +9,7 @@ import type { Plan } from "../../model/plan.ts";
 import type { HandFact, ServiceFact, TimelineFact, Undone } from "../../model/timeline-fact.ts";
 import type { StandingCause } from "../standing/standing-order.ts";
 import { OperationTimes } from "./operation-times.ts";
+import { StayingCopies } from "./staying-copies.ts";
 import { Timeline } from "./timeline.ts";
 
 /** OCF: a probe that finds nothing running answers 7, and one that finds it running 0 or 8. */
@@ -23,6 +24,7 @@ export class IncidentRecorder {
   /** The last decision, until something follows from it: the same decision again is not recorded. */
   #decided: string | undefined;
   #detectedAt: WallTime = 0;
+  #staying: StayingCopies | undefined;
   /** Keys of starts by standing orders. The same record answers a plan that has asked for the start as well. */
   readonly #startedAlone = new Set<string>();
 
@@ -45,6 +47,7 @@ export class IncidentRecorder {
   ): void {
     this.#decided = undefined;
     const { node, reason } = lost;
+    this.#staying?.lost(node);
     if (reason === "left") {
       // Its own entry may be here before it is out of the view: that is the one to publish then.
       const own = this.timeline.leaveOf(node, lost.incarnation);
@@ -99,6 +102,7 @@ export class IncidentRecorder {
 
   planned(plan: Plan, transitionId: number, wall: WallTime): void {
     this.#startedAt = wall;
+    this.#staying = new StayingCopies(plan);
     // What is wanted and cannot be done, for want of quorum say, is not decided.
     const doable = plan.summary.filter((row) => row.blocked !== true);
     if (doable.length === 0) return;
@@ -137,12 +141,15 @@ export class IncidentRecorder {
     if (record.rc === expected && record.status === 0) {
       if (!isChange(operation)) return;
       this.#decided = undefined;
-      const fact = { code: "OPERATION_DONE", ...where } as const;
+      const stillOn = this.#staying?.after(operation, resource, node);
+      const rest = stillOn === undefined ? {} : { stillOn };
+      const fact = { code: "OPERATION_DONE", ...where, ...rest } as const;
       this.#publish(this.timeline.step(wall, "recovery", fact, where));
       return;
     }
     const isProbe = operation === "monitor" && record.intervalMs === 0;
     if (isProbe) return;
+    this.#staying?.failed(resource, node);
     this.#decided = undefined;
     const { rc, status, exitReason } = record;
     const why = exitReason ? { exitReason } : {};
@@ -153,6 +160,7 @@ export class IncidentRecorder {
   /** `left`: what should run and does not, or is blocked, though nothing more can be done. */
   settled(wall: WallTime, left: readonly Undone[]): void {
     this.#decided = undefined;
+    this.#staying = undefined;
     this.#startedAlone.clear();
     for (const entry of this.timeline.stable(wall, left)) this.#publish(entry);
   }
