@@ -33,6 +33,7 @@ test.each([
     ${hot("hotInMessaging")}
     throw new Error("done");`,
   );
+  // The process ends by itself: the thread's error can arrive before the message that it has started.
   const script = `
     import { MessagingWorker } from "${ROOT}/dist/io/messaging-worker.js";
     const nodes = [{ name: "a", addresses: [] }];
@@ -43,7 +44,7 @@ test.each([
       threadFile: new URL("file://${threadFile}"),
       onEvents() {},
       onStart() { ${hot("hotInMain")} },
-      onFailure(error) { if (error.message !== "done") throw error; process.exit(); },
+      onFailure(error) { if (error.message !== "done") throw error; },
     });`;
   expect(optimizedBy(script)).toEqual(optimized);
 });
