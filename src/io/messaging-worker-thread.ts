@@ -23,6 +23,7 @@ import {
   type ThreadStart,
   type ToThread,
 } from "./messaging-worker-port.ts";
+import { PriorityLender } from "./priority-lender.ts";
 import { TakeoverPriority } from "./takeover-priority.ts";
 import { ThreadOptimizer } from "./thread-optimizer.ts";
 import { goFirst, goRealTime } from "./thread-priority.ts";
@@ -46,7 +47,7 @@ class MessagingThread {
   readonly #trials: TrialAnswerer;
   readonly #commands: ThreadReader;
   readonly #interim = new InterimSealer((frames) => this.#post({ kind: "interim", frames }));
-  readonly #priority = new TakeoverPriority();
+  readonly #priority: TakeoverPriority;
   readonly #optimizer = new ThreadOptimizer();
   readonly #unhang: () => void;
   /** When the pending timer fires; undefined: none is pending. */
@@ -97,6 +98,8 @@ class MessagingThread {
     // Before the first frame: a node that has spoken once is missed when it is late.
     const refusal = goRealTime(collectsAlone);
     if (refusal !== undefined) this.#tell([refusal]);
+    const lender = refusal ? undefined : new PriorityLender((note) => this.#tell([note]));
+    this.#priority = new TakeoverPriority(lender, () => this.#machine.isOneOfFew);
     this.#post({ kind: "started" });
     const send = (link: number, to: Endpoint, bytes: Uint8Array): void =>
       this.#transport.send(link, to, bytes);
@@ -221,7 +224,7 @@ class MessagingThread {
     if (this.#isLeaving && this.#machine.nextDeadline() !== undefined) return;
     this.#isClosed = true;
     clearTimeout(this.#timer);
-    this.#priority.end();
+    this.#priority.close();
     this.#optimizer.close();
     this.#interim.close();
     this.#trials.close();

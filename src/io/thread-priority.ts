@@ -11,8 +11,9 @@ const CHRT_TIMEOUT_MS = 10_000;
 
 /**
  * The lowest real-time priority: enough to go before every ordinary task, which a nice value alone
- * does not where the kernel groups tasks by session. Only the messaging thread gets it, it needs a
- * hundredth of a processor, and only in a process that was started with COLLECT_ALONE.
+ * does not where the kernel groups tasks by session. Only the messaging thread keeps real time, it needs a
+ * hundredth of a processor, and only in a process that was started with COLLECT_ALONE. `priority-lender.ts` puts it
+ * one higher, above a takeover.
  */
 const REAL_TIME_PRIORITY = "1";
 
@@ -52,12 +53,16 @@ export function goRealTime(collectsAlone: boolean): Note | undefined {
   return note("info", "no-real-time", message, { reason });
 }
 
+/** The kernel's id of the calling thread. */
+export function ownThreadId(): string {
+  // Reads "PID/task/TID".
+  return readlinkSync("/proc/thread-self").split("/").at(-1) ?? "";
+}
+
 /** Node itself has no call for it. Returns why it failed. */
 function askKernel(): string | undefined {
   try {
-    // Reads "PID/task/TID".
-    const id = readlinkSync("/proc/thread-self").split("/").at(-1) ?? "";
-    const args = ["--rr", "--pid", REAL_TIME_PRIORITY, id];
+    const args = ["--rr", "--pid", REAL_TIME_PRIORITY, ownThreadId()];
     const { status, stderr, error } = spawnSync("chrt", args, {
       encoding: "utf8",
       timeout: CHRT_TIMEOUT_MS,

@@ -37,6 +37,7 @@ import { PeerLifecycle } from "./peer-lifecycle.ts";
 import { PeerWatch } from "./peer-watch.ts";
 import { helpProbing } from "./probe-helpers.ts";
 import type { PeerLink, PeerTimer, RemotePeer } from "./remote-peer.ts";
+import { isOneOfFew } from "./sentries.ts";
 import { SentryDuty } from "./sentry-duty.ts";
 import { StrangerWatch } from "./stranger-watch.ts";
 
@@ -164,6 +165,10 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
   /** When this changes, they are to be sealed anew. */
   get sharesInterimFrames(): boolean {
     return sharesFrames(this.#context);
+  }
+
+  get isOneOfFew(): boolean {
+    return isOneOfFew(this.#context);
   }
 
   #take(input: MessagingInput): void {

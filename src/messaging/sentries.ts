@@ -70,6 +70,13 @@ export function actorsOf({ peers }: MessagingContext): RemotePeer[] {
   );
 }
 
+/** In a large cluster, few others act on a loss as early as this node: the sentries do first, then those they tell. */
+export function isOneOfFew(context: MessagingContext): boolean {
+  const { config, isQuiet } = context;
+  const others = actorsOf(context).filter(({ duty }) => isQuiet || duty !== "quiet");
+  return config.hasSentries === true && others.length <= 2 * SENTRIES;
+}
+
 /** Rule 8. Many are sentries only in trouble, or beside an earlier release: then it would only add frames. */
 export function sentriesToPace(context: MessagingContext): readonly RemotePeer[] {
   if (!context.config.hasSentries || context.isQuiet || context.firstUp() !== undefined) return [];

@@ -23,10 +23,13 @@ test.skipIf(!mayGoFirst()).for([
   "with $losses losses the main thread goes first: $goesFirst (bystander: $isBystander)",
   ({ losses, isBystander, goesFirst }) => {
     const before = getPriority(process.pid);
-    const priority = new TakeoverPriority();
+    const loans: string[] = [];
+    const lender = { borrow: (loan: string) => loans.push(loan), close() {} };
+    const priority = new TakeoverPriority(lender, () => false);
     priority.lost(losses, isBystander);
     const meanwhile = getPriority(process.pid);
-    priority.end();
+    priority.close();
+    expect(loans).toEqual(goesFirst ? ["behind"] : []);
     expect([meanwhile, getPriority(process.pid)]).toEqual([goesFirst ? -20 : before, before]);
   },
 );

@@ -227,6 +227,10 @@ export class MessagingNet {
     return [...this.#nodes.get(name)!.machine.interimFrames()].at(-1)!;
   }
 
+  isOneOfFew(name: string): boolean {
+    return this.#nodes.get(name)!.machine.isOneOfFew;
+  }
+
   counters(name: string): Readonly<Record<string, number>> {
     return this.#nodes.get(name)!.machine.counters();
   }

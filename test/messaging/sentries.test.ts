@@ -193,6 +193,22 @@ test("a node that acts on a loss is told at once, a bystander with the next adve
   expect(bystander - sentry).toBeLessThan(INTERVAL_MS);
 });
 
+test.each([
+  { actors: "jk", hasSentries: true, few: "abjk" },
+  { actors: "efghijk", hasSentries: true, few: "ab" },
+  { actors: "jk", hasSentries: false, few: "" },
+])(
+  "where $actors act on a loss, $few are the few that go first",
+  ({ actors, hasSentries, few }) => {
+    const net = calmNet({ hasSentries });
+    for (const name of without(actors)) {
+      net.post(name, { kind: "advertise", body: body({ isBystander: true }) });
+    }
+    net.run(2 * ROUND_MS);
+    expect([...`ab${actors}`].filter((name) => net.isOneOfFew(name)).join("")).toBe(few);
+  },
+);
+
 test("all are sentries while a node of an earlier release is there, which misses nobody", () => {
   const net = calmNet();
   net.crash("l");

@@ -31,6 +31,8 @@ const { values } = parseArgs({
     "lose-dc": { type: "boolean", default: false },
     /** So many processes do nothing but compute meanwhile. */
     busy: { type: "string", default: "0" },
+    /** … and each of them has a share of the processors of its own, as another service has. */
+    apart: { type: "boolean", default: false },
     migrate: { type: "boolean", default: true },
     /** How many addresses move at once in a planned migration. */
     addresses: { type: "string", default: "1" },
@@ -57,7 +59,7 @@ if (values["false-failover-minutes"] !== undefined) {
   await watchForFalseFailovers(Number(values["false-failover-minutes"]));
   process.exit();
 }
-const stopHogs = startHogs(Number(values.busy));
+const stopHogs = startHogs(Number(values.busy), values.apart);
 const runs = Number(values.runs);
 const settleMs = Number(values.settle) * 1000;
 const rows: string[][] = [

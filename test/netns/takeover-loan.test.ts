@@ -1,0 +1,41 @@
+import { spawnSync } from "node:child_process";
+import { expect, onTestFinished, test } from "vitest";
+import { Lab } from "../support/lab.ts";
+import { canMakeNamespaces, until } from "../support/lab-commands.ts";
+import { hasRealTime, realTimePriorityOf } from "../support/real-time.ts";
+
+const definition = `cluster: loan
+nodes: { node1: 10.77.0.1, node2: 10.77.0.2 }
+messaging: { key-file: KEYFILE }
+resources:
+  vip: { agent: vip, params: { ip: 10.77.0.100/24 }, prefer: [node1] }
+`;
+
+/**
+ * Halts the second process, and ends once the first is real-time (field 40 of proc(5)). It goes before the borrower,
+ * so it cannot miss the loan.
+ */
+const WATCH = `kill "STOP", $ARGV[1];
+until (do { open(my $stat, "<", "/proc/$ARGV[0]/stat") or die; (split " ", <$stat>)[39] }) {
+  select(undef, undef, undef, 0.002);
+}`;
+
+test.skipIf(!canMakeNamespaces() || !hasRealTime())(
+  "a daemon takes over with real-time priority, and gives it back",
+  async () => {
+    const lab = new Lab({ nodes: ["node1", "node2"], definition });
+    onTestFinished(() => lab.close());
+    const [holder, successor] = [lab.node("node1"), lab.node("node2")];
+    for (const node of lab.nodes) node.start();
+    await until("both are online, and node1 serves", async () => {
+      const isWhole = (await successor.report())?.nodes.every(({ state }) => state === "online");
+      return isWhole === true && (await holder.hasAddress("10.77.0.100"));
+    });
+    expect(realTimePriorityOf(successor.pid)).toBe(0);
+
+    const args = ["--rr", "5", "perl", "-e", WATCH, String(successor.pid), String(holder.pid)];
+    expect(spawnSync("chrt", args, { timeout: 10_000 }).status).toBe(0);
+    await until("node2 serves", () => successor.hasAddress("10.77.0.100"));
+    await until("the loan has ended", async () => realTimePriorityOf(successor.pid) === 0);
+  },
+);
