@@ -57,6 +57,16 @@ test("without fencing the lost node is given time to let go", () => {
   });
 });
 
+test("that time grows with what the lost node has to plan for: a clone counts for each node", () => {
+  const ids = Array.from({ length: 25 }, (_, i) => `r${i}`);
+  const members = Object.fromEntries(ids.map((id) => [id, DB]));
+  const grouped = { db: { ...DB, agent: "systemd:db" }, ...members, all: { group: ids } };
+  const detections = [grouped, { ...grouped, everywhere: { clone: "all" } }].map(
+    (resources) => timesOf(resources).get("db")?.nodeLost.parts[0]?.ms,
+  );
+  expect(detections).toEqual([560, 580]);
+});
+
 test("a member of a group waits for those before it, and so does what is ordered", () => {
   const pair = [
     ["first", "web"],

@@ -25,11 +25,13 @@ interface Calm {
   readonly properties?: string;
   readonly meta?: string;
   readonly nodes?: number;
+  /** Further lines of `resources`. */
+  readonly others?: string;
   readonly wrap?: (node: NodeLayer) => NodeLayer;
 }
 
 /** Nodes that have been calm for long; each runs something, r1 the DC. */
-function calmCluster({ properties = "", meta = "", nodes = 3, ...more }: Calm = {}) {
+function calmCluster({ properties = "", meta = "", nodes = 3, others = "", ...more }: Calm = {}) {
   const runs: Run[] = [];
   let faultAt = 0;
   const missedAt = new Map<string, number>();
@@ -54,7 +56,7 @@ function calmCluster({ properties = "", meta = "", nodes = 3, ...more }: Calm = 
   const { cluster } = smallCluster(
     3,
     profileOf("calm", nodes),
-    (names) => smallDefinition(names, { properties, resources, fencing: "" }),
+    (names) => smallDefinition(names, { properties, resources: resources + others, fencing: "" }),
     { moreCheckers: [watch], ...more },
   );
   cluster.startAll();
@@ -146,6 +148,26 @@ describe("standing orders", () => {
     const { runs = [] } = (explained?.ok === true ? explained.result : {}) as ExplainReport;
     expect(runs.find(({ operation }) => operation === "start")?.standingFor).toBe(dc.name);
   });
+
+  test.each([
+    { isHarmless: false, planningMs: 40 },
+    { isHarmless: true, planningMs: 0 },
+  ])(
+    "with 100 more resources the lost node gets $planningMs ms to plan its stops (harmless twice: $isHarmless)",
+    ({ isHarmless, planningMs }) => {
+      const stopped = (i: number) => `  s${i}: { agent: dummy, meta: { target-role: Stopped } }\n`;
+      const [few = 0, many = 0] = [0, 100].map((length) => {
+        const others = Array.from({ length }, (_, i) => stopped(i)).join("");
+        const meta = `, meta: { harmless-twice: ${isHarmless} }`;
+        const { cluster, dc, startsOfR1 } = calmCluster({ meta, others });
+        dc.powerOff();
+        cluster.runFor(5_000);
+        expect(cluster.hosts.some((host) => host.standingStarts > 0)).toBe(true);
+        return startsOfR1()[0]?.sinceMissedMs;
+      });
+      expect(many - few).toBeCloseTo(planningMs, -1);
+    },
+  );
 
   test.each([3, 5])("of %i nodes each loss ends as it does without them", (nodes) => {
     for (let lost = 1; lost <= nodes; lost++) {

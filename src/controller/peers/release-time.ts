@@ -1,3 +1,4 @@
+import { primitivesIn } from "../../config/imported-devices.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
 import type { Definition } from "../../model/definition.ts";
@@ -10,6 +11,9 @@ import { hasSentries, SENTRY_DELAY_INTERVALS } from "./sentry-choice.ts";
 
 /** Who is left out is decided sooner than that, or never. */
 const DECIDED_WITHIN_INTERVALS = 20;
+
+/** A node that has not planned before needs about so long for so many instances of resources. */
+const PLANNING = { ms: 10, instances: 25 };
 
 /**
  * Without fencing nothing proves that a lost node has let go of what it runs; it can only be given
@@ -26,7 +30,8 @@ const DECIDED_WITHIN_INTERVALS = 20;
  *    after a grace time (`membership.ts`); until then the lost node may run what it does with every
  *    right. So its time begins when no member hears it any more, or it was left out. The same holds
  *    of one that a member hears again, or that only this node has never met.
- * 3. From there both do the same: they plan, and run agents; the one stops, the other starts.
+ * 3. From there the one stops, and the other starts. But the side that goes on has planned beforehand, and the lost
+ *    node has not: it gets the time for its plan too.
  * 4. That makes two at once the exception, for what stops as fast as it starts. It is no proof: a
  *    slow stop, a hung node or an agent that waits for its processor take longer. Fencing is one.
  * 5. Nobody waits where the lost node goes on anyway (`no-quorum-policy: freeze`, or `ignore` unless
@@ -162,12 +167,13 @@ export function noteTakeovers(node: NodeFacts, takeovers: Takeovers, view: View)
   const noticesWithinMs = noticeMs(node.definition);
   const stretch = overloadStretch(nodes.length, node.definition.messaging.advertIntervalMs);
   const witnesses = nodes.filter(({ role }) => role === "witness").map(({ name }) => name);
+  const plansWithinMs = planningMs(node.definition);
   for (const { node: name, reason, lastHeard } of view.lost) {
     // Sentries that cannot follow lengthen the interval, and so the time by which two sides may differ.
     const silentMs = hasSentries(node.definition) ? now - lastHeard : 0;
     const slowMs = Math.min(silentMs, stretch * noticesWithinMs);
     if (reason === "left" || witnesses.includes(name)) takeovers.over(name);
-    else takeovers.lost(name, now, Math.max(noticesWithinMs, slowMs));
+    else takeovers.lost(name, now, Math.max(noticesWithinMs, slowMs) + plansWithinMs);
   }
   const owners = view.elsewhere.filter((name) => !witnesses.includes(name));
   if (view.quorum.quorate && !takeovers.hasMetQuorum) {
@@ -205,11 +211,26 @@ export function nodesStillReleasing(
 export function releaseMs(node: NodeFacts): Millis {
   const { choices } = node.definition;
   const isAwaited = !choices.harmlessTwice && choices.noQuorumPolicy !== "ignore";
-  return isAwaited && givesTime(node) ? noticeMs(node.definition) : 0;
+  return isAwaited && givesTime(node) ? letGoMs(node.definition) : 0;
 }
 
 /** So much later than this node misses another, that one has begun to let go. */
-export function noticeMs(definition: Definition): Millis {
+export function letGoMs(definition: Definition): Millis {
+  return noticeMs(definition) + planningMs(definition);
+}
+
+/** Rule 3. Where nobody waits (rule 6), counting would only delay the first start. */
+function planningMs({ policy, nodes, choices }: Definition): Millis {
+  if (choices.harmlessTwice) return 0;
+  const instances = policy.resources.reduce(
+    (sum, each) => sum + primitivesIn(each).length * (each.kind === "clone" ? nodes.length : 1),
+    0,
+  );
+  return Math.floor(instances / PLANNING.instances) * PLANNING.ms;
+}
+
+/** So much later than this node misses another, that one knows that it must let go. */
+function noticeMs(definition: Definition): Millis {
   const intervals = 1 + UNFENCED_INTERVALS + (hasSentries(definition) ? SENTRY_DELAY_INTERVALS : 0);
   return intervals * definition.messaging.advertIntervalMs;
 }

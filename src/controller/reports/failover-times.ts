@@ -8,7 +8,7 @@ import { operationLimits, type PrimitiveLimits } from "../../policy/operation-li
 import { startOrder } from "../../policy/start-order.ts";
 import { watchdogWait } from "../fencing/fencer-settings.ts";
 import { fencingTimeout } from "../fencing/fencing-priority.ts";
-import { noticeMs } from "../peers/release-time.ts";
+import { letGoMs } from "../peers/release-time.ts";
 
 /** What is known beside the definition; nothing of it where a file is only checked. */
 export interface MeasuredTimes {
@@ -107,7 +107,7 @@ function detectionTime(definition: Definition): Millis {
   const { fencingEnabled, harmlessTwice, noQuorumPolicy } = choices;
   const givesTime = !fencingEnabled && !harmlessTwice && noQuorumPolicy !== "freeze";
   // Without fencing the lost node gets time to release its resources (`release-time.ts`).
-  const releaseMs = givesTime ? noticeMs(definition) : 0;
+  const releaseMs = givesTime ? letGoMs(definition) : 0;
   return Math.round(DETECTION_INTERVALS * messaging.advertIntervalMs + releaseMs);
 }
 
