@@ -33,6 +33,18 @@ export function optimizeSingly(): void {
   setFlagsFromString("--no-turbo-inlining");
 }
 
+/**
+ * For when all is loaded. A takeover takes new ways through optimized code, which V8 then discards. If that code had
+ * left objects out, V8 sweeps the whole heap before it makes them (TranslatedValue::GetValue in
+ * src/deoptimizer/translated-state.cc): 15 to 27 ms before the first start, on a DC with 1000 resources.
+ */
+export function allocateAllObjects(): void {
+  setFlagsFromString("--no-turbo-escape");
+  if (Number.parseInt(process.versions.node, 10) >= 24) {
+    setFlagsFromString("--no-maglev-escape-analysis");
+  }
+}
+
 /** A function is optimized when it has run so many times as much as V8 would wait for. */
 const OPTIMIZER_PATIENCE = 16;
 
