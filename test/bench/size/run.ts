@@ -48,8 +48,10 @@ const rows = [
     "idle % of a core each",
     "nodes falsely lost",
     "detection to first start ms",
+    "cut to first start ms",
     "cut to last stop ms",
     "its main thread's processor ms",
+    "cuts with a false loss",
     "stolen s",
   ],
 ];
@@ -108,9 +110,10 @@ async function* measure(lab: Lab): AsyncGenerator<string> {
   );
   const cuts: Cut[] = [];
   while (cuts.length < Number(values.runs)) cuts.push(await cutOff(lab));
-  for (const figure of ["firstStartMs", "lastStopMs", "mainThreadMs"] as const) {
+  for (const figure of ["firstStartMs", "takeoverMs", "lastStopMs", "mainThreadMs"] as const) {
     yield cuts.length > 0 ? summarize(cuts.map((cut) => cut[figure])).text : "-";
   }
+  yield String(cuts.filter(({ hasFalseLoss }) => hasFalseLoss).length);
   yield stolen();
 }
 
@@ -121,6 +124,10 @@ function isSilence(entry: LabLogEntry): boolean {
 interface Cut {
   /** From when the first successor missed the node; Infinity: there was no standing order. */
   readonly firstStartMs: number;
+  /** The same from the cut, so with the detection. */
+  readonly takeoverMs: number;
+  /** One of the other nodes gave up another. */
+  readonly hasFalseLoss: boolean;
   /** Of the node itself, from the cut; Infinity: it stopped nothing. */
   readonly lastStopMs: number;
   /** What it computed while it was cut off: that does not depend on how long it waits for its neighbours. */
@@ -145,6 +152,10 @@ async function cutOff(lab: Lab): Promise<Cut> {
   const lastStopMs = Date.parse(stop?.time ?? "") - cutAt;
   return {
     firstStartMs: starts.length > 0 ? startedAt - missedAt : Number.POSITIVE_INFINITY,
+    takeoverMs: startedAt - cutAt,
+    hasFalseLoss: logged(lab, "member-lost", cutAt)
+      .filter(isSilence)
+      .some((entry) => ![entry["daemon"], entry["node"]].includes(victim.name)),
     lastStopMs: lastStopMs >= 0 ? lastStopMs : Number.POSITIVE_INFINITY,
     mainThreadMs,
   };
