@@ -130,7 +130,7 @@ export function excuseLoss(node: ThisNode, restarts: Restarts, lost: LostNode): 
   if (awaited?.guardedUntil === undefined || awaited.incarnation !== lost.incarnation) return false;
   if (lost.reason === "left") return false;
   restarts.excused.set(lost.node, { lost, until: awaited.guardedUntil });
-  node.incidents.restarts(lost.node, node.wall());
+  node.incidents.restarts(lost.node, node.wall(), node.members().size === 1);
   return true;
 }
 

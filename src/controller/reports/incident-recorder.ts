@@ -62,9 +62,11 @@ export class IncidentRecorder {
     this.#publish(this.timeline.seen(wall, "detection", fact, { node }));
   }
 
-  /** That node is out of the view, as it had announced. */
-  restarts(node: string, wall: WallTime): void {
-    this.#publish(this.timeline.seen(wall, "note", { code: "NODE_RESTARTS", node }, { node }));
+  /** That node is out of the view, as it had announced. It may be back as DC before a draft is final. */
+  restarts(node: string, wall: WallTime, isOnlyWitness: boolean): void {
+    const fact = { code: "NODE_RESTARTS", node } as const;
+    if (isOnlyWitness) this.witnessed(fact, wall, { node });
+    else this.#publish(this.timeline.seen(wall, "note", fact, { node }));
   }
 
   /** This node leaves: if all leave at once, nobody else is there to record it. */
