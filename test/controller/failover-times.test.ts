@@ -67,6 +67,14 @@ test("that time grows with what the lost node has to plan for: a clone counts fo
   expect(detections).toEqual([560, 580]);
 });
 
+test.each([
+  { clone: "copy", meta: { "clone-max": 100, "clone-node-max": 50, "globally-unique": true } },
+  { bundle: { podman: { image: "web", replicas: 25 } } },
+])("and with instances beyond one for each node: %j", (many) => {
+  const resources = { db: { ...DB, agent: "systemd:db" }, copy: DB, many };
+  expect(timesOf(resources).get("db")?.nodeLost.parts[0]?.ms).toBe(590);
+});
+
 test("a member of a group waits for those before it, and so does what is ordered", () => {
   const pair = [
     ["first", "web"],

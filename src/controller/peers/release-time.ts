@@ -1,4 +1,3 @@
-import { primitivesIn } from "../../config/imported-devices.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
 import type { Definition } from "../../model/definition.ts";
@@ -6,14 +5,12 @@ import { overloadStretch } from "../../model/peer.ts";
 import { isQuorate, type NodeFacts } from "../node-facts.ts";
 import type { CollectedStatus } from "../planning/collected-status.ts";
 import { UNFENCED_INTERVALS } from "./lost-quorum.ts";
+import { planningMs } from "./planning-time.ts";
 import { GUARDED_MS } from "./restart-grace.ts";
 import { hasSentries, SENTRY_DELAY_INTERVALS } from "./sentry-choice.ts";
 
 /** Who is left out is decided sooner than that, or never. */
 const DECIDED_WITHIN_INTERVALS = 20;
-
-/** A node that has not planned before needs about so long for so many instances of resources. */
-const PLANNING = { ms: 10, instances: 25 };
 
 /**
  * Without fencing nothing proves that a lost node has let go of what it runs; it can only be given
@@ -217,16 +214,6 @@ export function releaseMs(node: NodeFacts): Millis {
 /** So much later than this node misses another, that one has begun to let go. */
 export function letGoMs(definition: Definition): Millis {
   return noticeMs(definition) + planningMs(definition);
-}
-
-/** Rule 3. Where nobody waits (rule 6), counting would only delay the first start. */
-function planningMs({ policy, nodes, choices }: Definition): Millis {
-  if (choices.harmlessTwice) return 0;
-  const instances = policy.resources.reduce(
-    (sum, each) => sum + primitivesIn(each).length * (each.kind === "clone" ? nodes.length : 1),
-    0,
-  );
-  return Math.floor(instances / PLANNING.instances) * PLANNING.ms;
 }
 
 /** So much later than this node misses another, that one knows that it must let go. */
