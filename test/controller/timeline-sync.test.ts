@@ -100,6 +100,26 @@ describe("the timeline outlives the DC", () => {
     expect(recorder.timeline.last(9)).toHaveLength(2);
   });
 
+  test.each([
+    { next: "a", isToldByOther: false, origins: ["b/1"] },
+    { next: undefined, isToldByOther: false, origins: ["b/1"] },
+    { next: "a", isToldByOther: true, origins: ["c/1"] },
+    { next: "c", isToldByOther: false, origins: [] },
+  ])(
+    "the first witness keeps a restart of a only where nobody else has it: %j",
+    ({ next, isToldByOther, origins }) => {
+      const first = new IncidentRecorder("b/1", () => undefined);
+      const other = new IncidentRecorder("c/1", () => undefined);
+      first.restarts("a", 1_000, true);
+      other.restarts("a", 1_000, false);
+      if (isToldByOther) first.timeline.merge(other.timeline.last(9));
+      first.timeline.dropDrafts(next);
+      other.timeline.dropDrafts("a");
+      expect(first.timeline.last(9).map(({ origin }) => origin)).toEqual(origins);
+      expect(other.timeline.last(9)).toEqual([]);
+    },
+  );
+
   test("the last word of a node that leaves goes to disk, whoever coordinates by then", () => {
     const b = new Historian("b");
     const stopped = { resource: "vip", operation: "stop", node: "b" };

@@ -130,7 +130,8 @@ export function excuseLoss(node: ThisNode, restarts: Restarts, lost: LostNode): 
   if (awaited?.guardedUntil === undefined || awaited.incarnation !== lost.incarnation) return false;
   if (lost.reason === "left") return false;
   restarts.excused.set(lost.node, { lost, until: awaited.guardedUntil });
-  node.incidents.restarts(lost.node, node.wall(), node.members().size === 1);
+  const witnesses = [...node.members().keys()].filter((name) => name !== lost.node);
+  node.incidents.restarts(lost.node, node.wall(), witnesses.sort()[0] === node.self);
   return true;
 }
 

@@ -62,10 +62,10 @@ export class IncidentRecorder {
     this.#publish(this.timeline.seen(wall, "detection", fact, { node }));
   }
 
-  /** That node is out of the view, as it had announced. It may be back as DC before a draft is final. */
-  restarts(node: string, wall: WallTime, isOnlyWitness: boolean): void {
+  /** That node is out of the view, as it had announced. One witness keeps that for the case that it returns as DC. */
+  restarts(node: string, wall: WallTime, isFirstWitness: boolean): void {
     const fact = { code: "NODE_RESTARTS", node } as const;
-    if (isOnlyWitness) this.witnessed(fact, wall, { node });
+    if (isFirstWitness) this.#publish(this.timeline.seenOnBehalf(wall, fact, node));
     else this.#publish(this.timeline.seen(wall, "note", fact, { node }));
   }
 

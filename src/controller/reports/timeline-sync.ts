@@ -132,7 +132,7 @@ export class TimelineSync {
       return [];
     }
     const tells = coordinator === this.#self;
-    this.#settle(tells);
+    this.#settle(coordinator);
     const targets = tells ? [...members.keys()].sort() : [coordinator];
     const batches = targets
       .filter((to) => to !== this.#self)
@@ -149,7 +149,7 @@ export class TimelineSync {
 
   /** The daemon ends; if it coordinates, its drafts become certain, and otherwise others record the same. */
   end(coordinator: string | undefined): void {
-    this.#settle(coordinator === this.#self);
+    this.#settle(coordinator);
   }
 
   /** Entries that have become certain since the last call. */
@@ -160,9 +160,9 @@ export class TimelineSync {
     return news.filter(({ arrival }) => arrival <= this.#certain).map(({ entry }) => entry);
   }
 
-  #settle(tells: boolean): void {
-    if (tells) this.#timeline.confirmDrafts();
-    else this.#timeline.dropDrafts();
+  #settle(coordinator: string | undefined): void {
+    if (coordinator === this.#self) this.#timeline.confirmDrafts();
+    else this.#timeline.dropDrafts(coordinator);
     this.#certain = this.#timeline.arrivals;
   }
 

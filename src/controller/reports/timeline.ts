@@ -24,6 +24,8 @@ export interface ArrivedEntry {
   readonly entry: TimelineEntry;
   /** No other node records it, so it is never a draft. */
   readonly isWitnessed?: boolean;
+  /** A draft that stays if that node coordinates next. */
+  readonly unseenBy?: string;
 }
 
 /**
@@ -98,6 +100,14 @@ export class Timeline {
     const entry = this.#record({ at, phase: "note", fact, ...where });
     const last = this.#entries.pop()!;
     this.#entries.push({ ...last, isWitnessed: true });
+    return entry;
+  }
+
+  /** A note that a node is away, which that node lacks if it is back as the coordinator before a draft is final. */
+  seenOnBehalf(at: WallTime, fact: TimelineFact, node: string): TimelineEntry {
+    const entry = this.#record({ at, phase: "note", fact, node });
+    const last = this.#entries.pop()!;
+    this.#entries.push({ ...last, unseenBy: node });
     return entry;
   }
 
@@ -184,9 +194,13 @@ export class Timeline {
   }
 
   /** Another node coordinates: its entries remain, and the drafts of this node are dropped. */
-  dropDrafts(): void {
+  dropDrafts(coordinator: string | undefined): void {
     const news = this.#since(this.#confirmed);
-    const kept = news.filter((each) => !this.isOwn(each) || each.isWitnessed === true);
+    const isOnlyRecord = ({ unseenBy, entry }: ArrivedEntry): boolean =>
+      unseenBy !== undefined &&
+      unseenBy === (coordinator ?? unseenBy) &&
+      !news.some((other) => !this.isOwn(other) && other.entry.message === entry.message);
+    const kept = news.filter((each) => !this.isOwn(each) || each.isWitnessed || isOnlyRecord(each));
     if (kept.length < news.length) {
       this.#entries.splice(-news.length, news.length, ...kept);
       const dropped = news.filter((each) => !kept.includes(each));
