@@ -3,6 +3,12 @@ import { availableParallelism, loadavg } from "node:os";
 /** A machine with more to do than processors is asked again after this. */
 const BUSY_PAUSE_MS = 5_000;
 
+/** One that is busy for so long may always be, and needs the work no less … */
+const BUSY_PATIENCE_MS = 120_000;
+
+/** … so it is done there with this share of the time. */
+const BUSY_SHARE = 0.005;
+
 /** Real work comes in bursts, such as the steps of a move: one is over after so long a pause … */
 const CALM_MS = 50;
 
@@ -37,6 +43,8 @@ export function inPauses(
   let total = 0;
   let askAt = 0;
   let slicedAt = performance.now() + options.beginMs;
+  let isSparing = false;
+  const patientUntil = slicedAt + BUSY_PATIENCE_MS;
   const slice = (): void => {
     const begin = performance.now();
     const waitMs = Math.min(workedAt() + CALM_MS, slicedAt + WAIT_MAX_MS) - begin;
@@ -46,7 +54,8 @@ export function inPauses(
     }
     slicedAt = begin;
     if (begin >= askAt) {
-      if (isBusy()) {
+      isSparing = isBusy();
+      if (isSparing && begin < patientUntil) {
         setTimeout(slice, BUSY_PAUSE_MS).unref();
         return;
       }
@@ -63,7 +72,8 @@ export function inPauses(
       return;
     }
     total += used;
-    if (total < options.totalMs) setTimeout(slice, options.pauseMs).unref();
+    const pauseMs = isSparing ? Math.min(used / BUSY_SHARE, BUSY_PAUSE_MS) : options.pauseMs;
+    if (total < options.totalMs) setTimeout(slice, pauseMs).unref();
   };
   setTimeout(slice, options.beginMs).unref();
 }

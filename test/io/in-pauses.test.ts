@@ -42,6 +42,27 @@ test("it waits while the machine has more to do than processors", async () => {
   }
 });
 
+test("on a machine that is always busy it begins after two minutes, and takes a two-hundredth of the time", () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "Date"], now: 0 });
+  let workedMs = 0;
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => Date.now() + workedMs);
+  onTestFinished(() => {
+    clock.mockRestore();
+    vi.useRealTimers();
+  });
+  function* work(): Generator<undefined, void> {
+    for (;;) {
+      workedMs++;
+      yield;
+    }
+  }
+  inPauses(work(), { ...AT_ONCE, isBusy: () => true }, (message) => expect.fail(message));
+  vi.advanceTimersByTime(119_999);
+  expect(workedMs).toBe(0);
+  vi.advanceTimersByTime(60_000);
+  expect(workedMs).toBe(300);
+});
+
 test.each([
   ["until real work has been over for a moment", 200, 250],
   ["not for ever", Number.POSITIVE_INFINITY, 500],
