@@ -94,6 +94,16 @@ export function suspectAfter(intervalMs: Millis, usualMs = Number.POSITIVE_INFIN
   return intervalMs + Math.max(SUSPECT_FLOOR_MS, Math.min(SUSPECT_SHARE * intervalMs, regularMs));
 }
 
+/** Between two pings, if the first is to have a chance to be answered. */
+export function closestSpacing(roundTripMs: Millis = 0): Millis {
+  return Math.max(MIN_PROBE_SPACING_MS, roundTripMs);
+}
+
+/** The conditions between two nodes that are never late. */
+export function punctual(intervalMs: Millis): Partial<Conditions> {
+  return { suspectAfterMs: suspectAfter(intervalMs, 0), peerLatenessMs: 0, ownLatenessMs: 0 };
+}
+
 export function timingOf(conditions: Conditions): DetectorTiming {
   const { intervalMs, skewMs, suspectAfterMs, roundTripMs = 0 } = conditions;
   const probingMs = Math.max(

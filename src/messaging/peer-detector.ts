@@ -1,6 +1,6 @@
 import type { Instant, Millis } from "../core/units.ts";
 import { DecayingPeak } from "./decaying-peak.ts";
-import { type DetectorTiming, suspectAfter, timingOf } from "./detector-timing.ts";
+import { type DetectorTiming, punctual, suspectAfter, timingOf } from "./detector-timing.ts";
 
 /** Weight of the newest advertisement in the share of lost ones. */
 const LOSS_GAIN = 0.05;
@@ -141,10 +141,11 @@ export class PeerDetector {
     return { lossShare: this.#lossShare, latenessMs: this.#lateness.value(now) };
   }
 
-  /** How often it is probed while suspect, and when it is down. */
+  /** How often it is probed while suspect, and when it is down. `isConfirmed`: nobody's lateness is allowed for. */
   deadlines(
     now: Instant,
     surroundings: Surroundings,
+    isConfirmed = false,
   ): { deadAt: Instant; boundAt: Instant; timing: DetectorTiming } {
     const timing = timingOf({
       ...surroundings,
@@ -152,12 +153,13 @@ export class PeerDetector {
       suspectAfterMs: this.#suspectAfterMs,
       peerLatenessMs: this.#lateness.value(now),
       lossShare: this.#lossShare,
+      ...(isConfirmed && punctual(this.intervalMs)),
     });
     const since = this.#silentSince;
     const byOthers = Math.min(this.#heardByOthers + timing.deadAfterMs, since + timing.boundMs);
     return {
       deadAt: Math.max(
-        since + timing.deadAfterMs,
+        (isConfirmed ? this.lastHeard : since) + timing.deadAfterMs,
         byOthers,
         this.#pausedUntil + suspectAfter(this.intervalMs),
       ),

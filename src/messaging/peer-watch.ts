@@ -7,14 +7,9 @@ import { NO_NONCE } from "./interim-frames.ts";
 import { awaitsWordUntil, isGivenUp, isLossy, isVouchedFor, lookoutsOf } from "./lookouts.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import { askHelpers, tellWatchers } from "./probe-helpers.ts";
+import { isConfirmed, isHurried, probeShare, untilNextProbe } from "./probe-pace.ts";
 import type { PeerLink, RemotePeer } from "./remote-peer.ts";
 import { NEWS_INTERVALS, roundMs } from "./sentries.ts";
-
-/**
- * More suspects than this share the pings that so many get: where most peers are silent at once, either nothing
- * reaches them, or the machines can hardly follow, and pings would keep them from it.
- */
-const PROBED_AT_ONCE = 3;
 
 /** A node that is no lookout of a suspect sends one ping where they send so many, unless the link is lossy. */
 const STANDBY_SPACINGS = 4;
@@ -133,7 +128,7 @@ export class PeerWatch {
     if (peer.status === "stuck") this.#armJudge(peer);
     this.#context.contentChanged = true;
     // A sentry that has become deaf must not tell of its first loss as if that were the only one.
-    if (!this.#context.config.hasSentries || this.#probeShare() === 1)
+    if (!this.#context.config.hasSentries || probeShare(this.#context) === 1)
       this.#context.lostPeer = peer;
     this.#context.hearingChanged = true;
     this.#tellForAWhile(peer);
@@ -179,13 +174,13 @@ export class PeerWatch {
     }
     // Where many are late every time, pings would make them later. The time for probing is the longer by that.
     const usualAt = Math.min(suspectAt + timing.latenessMs, (suspectAt + deadAt) / 2);
-    if (this.#context.config.hasSentries && now < usualAt) {
+    if (this.#context.config.hasSentries && now < usualAt && !isHurried(this.#context, peer)) {
       peer.timers.set("judge", usualAt);
       return;
     }
     if (now >= suspectAt && now >= peer.nextProbeAt) {
       this.#probe(peer);
-      peer.nextProbeAt = now + timing.probeSpacingMs * this.#probeShare();
+      peer.nextProbeAt = now + untilNextProbe(this.#context, peer, timing);
     }
     this.#armJudge(peer);
   }
@@ -207,8 +202,16 @@ export class PeerWatch {
   /** That peer hears other nodes than before: it may have given up a suspect. */
   reported(lookout: RemotePeer): void {
     for (const peer of this.#context.peers.values()) {
-      if (peer.lookouts?.includes(lookout) && !lookout.hears.has(peer.name)) this.judge(peer);
+      if (peer.lookouts === undefined || lookout.hears.has(peer.name)) continue;
+      if (isHurried(this.#context, peer)) this.#hurry(peer);
+      else if (peer.lookouts.includes(lookout)) this.judge(peer);
     }
+  }
+
+  #hurry(peer: RemotePeer): void {
+    const pauseMs = untilNextProbe(this.#context, peer, this.#deadlines(peer).timing);
+    peer.nextProbeAt = Math.min(peer.nextProbeAt, this.#context.now + pauseMs);
+    this.judge(peer);
   }
 
   /**
@@ -295,18 +298,11 @@ export class PeerWatch {
   }
 
   #deadlines(peer: RemotePeer): { deadAt: Instant; boundAt: Instant; timing: DetectorTiming } {
-    const found = peer.detector.deadlines(this.#context.now, this.#context.surroundings(peer));
+    const { now } = this.#context;
+    const surroundings = this.#context.surroundings(peer);
+    const found = peer.detector.deadlines(now, surroundings, isConfirmed(this.#context, peer));
     if (!isWaitedFor(this.#context, peer)) return found;
     return { ...found, deadAt: Math.max(found.deadAt, found.boundAt) };
-  }
-
-  /** How much more rarely each suspect is pinged than a single one. */
-  #probeShare(): number {
-    let suspects = 0;
-    for (const { probeRounds } of this.#context.peers.values()) {
-      if (probeRounds !== undefined) suspects++;
-    }
-    return Math.max(1, suspects / PROBED_AT_ONCE);
   }
 
   #probe(peer: RemotePeer): void {
@@ -315,7 +311,7 @@ export class PeerWatch {
     this.#context.ping(peer);
     askHelpers(this.#context, peer, round);
     // A knock takes two sockets: too much where many are silent because the machines can hardly follow.
-    if (this.#probeShare() === 1) knockIfDue(this.#context, peer, round);
+    if (probeShare(this.#context) === 1) knockIfDue(this.#context, peer, round);
   }
 
   #heardOn(peer: RemotePeer, link: PeerLink): void {

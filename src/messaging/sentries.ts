@@ -26,6 +26,9 @@ import type { RemotePeer } from "./remote-peer.ts";
  * 7. A sentry tells of a single loss at once only those that act on it. The others learn it within the interval.
  * 8. The first node tells the other sentries before all. They advertise in step with it (`advertiser.ts`), so a quiet
  *    node is woken once for all of them, even where nodes wait for each other's processors.
+ * 9. A takeover waits for the last sentry, which the news from the first makes later still. So once the others have
+ *    given a quiet node up, the last one allows it only the time of a calm machine. (Lifeguard, Dadgar et al. 2018,
+ *    also shortens a suspicion that others confirm.)
  */
 
 /** One watches the other. If both fail together, others step in before anybody is missed. */
@@ -82,6 +85,13 @@ export function sentriesToPace(context: MessagingContext): readonly RemotePeer[]
   if (!context.config.hasSentries || context.isQuiet || context.firstUp() !== undefined) return [];
   const others = sentriesOf(context);
   return others.length <= SENTRIES ? others : [];
+}
+
+/** Rule 9. */
+export function isLastToJudge(context: MessagingContext, suspect: RemotePeer): boolean {
+  if (context.isQuiet || suspect.duty !== "quiet") return false;
+  const others = sentriesOf(context);
+  return others.length > 0 && others.every(({ hears }) => !hears.has(suspect.name));
 }
 
 /** By its own word. */

@@ -139,6 +139,40 @@ test("the DC watches all by itself, and takes the place of the second sentry", (
   expect(sentriesIn(net.run(1_000))).toBe("ah");
 });
 
+describe("a sentry that has lately been late", () => {
+  function lateNet(): MessagingNet {
+    const net = calmNet();
+    // Its next advertisement is due in 70 ms.
+    net.pause("b", 100);
+    return net.run(300);
+  }
+
+  const silenceOfF = (net: MessagingNet, sentry: string): number => {
+    const { at, lastHeard } = net.told("peer-down", sentry, "f")[0]!;
+    return at - lastHeard;
+  };
+
+  test("follows the verdict of the other at once", () => {
+    const net = lateNet();
+    net.crash("f");
+    expect(silenceOfF(net.run(500), "b")).toBeLessThan(DETECTION_MS + 5);
+  });
+
+  test("takes its time while the other hears the node", () => {
+    const net = lateNet();
+    net.cut("f", "b");
+    expect(silenceOfF(net.run(500), "b")).toBeGreaterThan(DETECTION_MS + 30);
+  });
+
+  test("waits for a stalled daemon whose host answers, though the other has given it up", () => {
+    const net = lateNet();
+    net.post("b", { kind: "configure", config: net.config("b", { waitsForHosts: "all" }) });
+    net.answeringHosts.add("f");
+    net.pause("f", 220);
+    expect(losses(net.run(500))).toEqual(["af"]);
+  });
+});
+
 test("a lost sentry is replaced by the next node", () => {
   const net = calmNet();
   net.crash("b");
