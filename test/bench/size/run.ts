@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { setPriority } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import type { StatusReport } from "../../../src/model/status-report.ts";
 import { Lab } from "../../support/lab.ts";
 import { canMakeNamespaces, until } from "../../support/lab-commands.ts";
 import type { LabLogEntry, LabNode } from "../../support/lab-node.ts";
@@ -34,6 +35,13 @@ const { values } = parseArgs({
 });
 
 const IDLE_MS = 10_000;
+const FIGURES = [
+  "firstStartMs",
+  "takeoverMs",
+  "lastStartMs",
+  "lastStopMs",
+  "mainThreadMs",
+] as const;
 
 if (!canMakeNamespaces()) {
   process.stdout.write("needs root: network namespaces cannot be made here\n");
@@ -49,6 +57,7 @@ const rows = [
     "nodes falsely lost",
     "detection to first start ms",
     "cut to first start ms",
+    "cut to last start ms",
     "cut to last stop ms",
     "its main thread's processor ms",
     "cuts with a false loss",
@@ -110,7 +119,7 @@ async function* measure(lab: Lab): AsyncGenerator<string> {
   );
   const cuts: Cut[] = [];
   while (cuts.length < Number(values.runs)) cuts.push(await cutOff(lab));
-  for (const figure of ["firstStartMs", "takeoverMs", "lastStopMs", "mainThreadMs"] as const) {
+  for (const figure of FIGURES) {
     yield cuts.length > 0 ? summarize(cuts.map((cut) => cut[figure])).text : "-";
   }
   yield String(cuts.filter(({ hasFalseLoss }) => hasFalseLoss).length);
@@ -126,6 +135,8 @@ interface Cut {
   readonly firstStartMs: number;
   /** The same from the cut, so with the detection. */
   readonly takeoverMs: number;
+  /** From the cut until all that it ran has been started elsewhere; Infinity: not while it was cut off. */
+  readonly lastStartMs: number;
   /** One of the other nodes gave up another. */
   readonly hasFalseLoss: boolean;
   /** Of the node itself, from the cut; Infinity: it stopped nothing. */
@@ -136,7 +147,8 @@ interface Cut {
 
 /** Cuts a node off that runs something. */
 async function cutOff(lab: Lab): Promise<Cut> {
-  const victim = lab.node((await settledHolders(lab)).at(-1) ?? "");
+  const holders = await settledHolders(lab, isSteady);
+  const victim = lab.node(holders.at(-1) ?? "");
   await sleep(Number(values.calm) * 1000);
   const ranMs = mainThreadRanMs(victim);
   const cutAt = Date.now();
@@ -150,15 +162,32 @@ async function cutOff(lab: Lab): Promise<Cut> {
   const startedAt = Math.min(...starts.map(({ time }) => Date.parse(time)));
   const stop = victim.logEntries().findLast((entry) => entry["operation"] === "stop");
   const lastStopMs = Date.parse(stop?.time ?? "") - cutAt;
+  const held = holders.filter((name) => name === victim.name).length;
   return {
     firstStartMs: starts.length > 0 ? startedAt - missedAt : Number.POSITIVE_INFINITY,
     takeoverMs: startedAt - cutAt,
+    lastStartMs: startTimes(lab, cutAt)[held - 1] ?? Number.POSITIVE_INFINITY,
     hasFalseLoss: logged(lab, "member-lost", cutAt)
       .filter(isSilence)
       .some((entry) => ![entry["daemon"], entry["node"]].includes(victim.name)),
     lastStopMs: lastStopMs >= 0 ? lastStopMs : Number.POSITIVE_INFINITY,
     mainThreadMs,
   };
+}
+
+/** A link that was cut twice counts as unsteady for a while. The end of that voids the standing orders. */
+function isSteady(report: StatusReport): boolean {
+  return hasUsualPace(report) && report.warnings.every(({ code }) => code !== "INTERFACE_FAULT");
+}
+
+/** How long after that moment each resource was first started, in order. */
+function startTimes(lab: Lab, from: number): number[] {
+  const starts = lab.nodes
+    .flatMap((node) => node.logEntries())
+    .filter((entry) => entry["operation"] === "start" && Date.parse(entry.time) >= from)
+    .map((entry) => [entry["resource"], Date.parse(entry.time) - from] as const)
+    .sort(([, a], [, b]) => b - a);
+  return [...new Map(starts).values()].sort((a, b) => a - b);
 }
 
 /** The first figure is its time on a processor, in nanoseconds (Linux, Documentation/scheduler/sched-stats.rst). */
