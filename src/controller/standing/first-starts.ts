@@ -31,7 +31,10 @@ export function firstStarts(
   return found;
 }
 
-/** No more of them than a transition would begin at once. Those beyond wait for the DC. */
+/**
+ * No more of them than a transition would begin at once. Those beyond wait for the DC's next plan, which costs more than
+ * light starts do: so the load of a node does not hold these back.
+ */
 export function withinLimits(
   starts: ReadonlyMap<string, readonly PlanAction[]>,
   { batchLimit, nodeLimit, nodeLimits }: TransitionLimits,
@@ -40,7 +43,7 @@ export function withinLimits(
   let room = batchLimit > 0 ? batchLimit : Number.POSITIVE_INFINITY;
   for (const [node, actions] of starts) {
     const limit = nodeLimits?.get(node) ?? nodeLimit;
-    const light = actions.filter(isLight).slice(0, limit * LIGHT_PER_HEAVY);
+    const light = actions.filter(isLight).slice(0, nodeLimit * LIGHT_PER_HEAVY);
     const heavy = actions.filter((action) => !isLight(action)).slice(0, limit);
     const taken = [...light, ...heavy].slice(0, Math.min(room, STARTS_MAX));
     room -= taken.length;

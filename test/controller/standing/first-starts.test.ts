@@ -98,3 +98,14 @@ test.each([
   });
   expect([...allowed.values()].map(({ length }) => length)).toEqual(counts);
 });
+
+test.each([
+  [16, 30],
+  [3, 24],
+])("with a node-action-limit of %i a loaded node starts %i of 30 addresses", (nodeLimit, count) => {
+  const agent = { class: "ocf", provider: "paceline", type: "vip" };
+  const addresses = Array.from({ length: 30 }, (_, id) => action(id, { agent }));
+  const nodeLimits = new Map([["node2", 1]]);
+  const limits = { batchLimit: 0, migrationLimit: 0, nodeLimit, nodeLimits };
+  expect(withinLimits(new Map([["node2", addresses]]), limits).get("node2")).toHaveLength(count);
+});
