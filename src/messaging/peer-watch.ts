@@ -9,7 +9,7 @@ import type { MessagingContext } from "./messaging-context.ts";
 import { askHelpers, tellWatchers } from "./probe-helpers.ts";
 import { isConfirmed, isHurried, probeShare, untilNextProbe } from "./probe-pace.ts";
 import type { PeerLink, RemotePeer } from "./remote-peer.ts";
-import { NEWS_INTERVALS, roundMs } from "./sentries.ts";
+import { graceMs, NEWS_INTERVALS, roundMs } from "./sentries.ts";
 
 /** A node that is no lookout of a suspect sends one ping where they send so many, unless the link is lossy. */
 const STANDBY_SPACINGS = 4;
@@ -37,6 +37,7 @@ type DownReason = (PeerEvent & { kind: "peer-down" })["reason"];
 /** Heartbeats, suspicion, probing, death; and the state of each link. */
 export class PeerWatch {
   readonly #context: MessagingContext;
+  #lossAt: Instant = Number.NEGATIVE_INFINITY;
 
   constructor(context: MessagingContext) {
     this.#context = context;
@@ -292,6 +293,7 @@ export class PeerWatch {
     if (peer.isCovered) this.#context.mustSpeak = true;
     // Of a stuck one the links were told to be down, and that it hangs is true no more.
     if (peer.status === "stuck") for (const link of peer.links) link.up = false;
+    this.#lossAt = this.#context.now;
     const hasHost = isStalled(peer);
     this.down(peer, "silent");
     if (hasHost) tellSilentDaemon(this.#context, peer);
@@ -301,8 +303,10 @@ export class PeerWatch {
     const { now } = this.#context;
     const surroundings = this.#context.surroundings(peer);
     const found = peer.detector.deadlines(now, surroundings, isConfirmed(this.#context, peer));
-    if (!isWaitedFor(this.#context, peer)) return found;
-    return { ...found, deadAt: Math.max(found.deadAt, found.boundAt) };
+    const patientUntil = isWaitedFor(this.#context, peer)
+      ? found.boundAt
+      : Math.min(found.boundAt, found.deadAt + graceMs(this.#context, peer, this.#lossAt));
+    return { ...found, deadAt: Math.max(found.deadAt, patientUntil) };
   }
 
   #probe(peer: RemotePeer): void {

@@ -1,4 +1,4 @@
-import type { Millis } from "../core/units.ts";
+import type { Instant, Millis } from "../core/units.ts";
 import type { AdvertBody } from "../model/peer.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { RemotePeer } from "./remote-peer.ts";
@@ -29,6 +29,8 @@ import type { RemotePeer } from "./remote-peer.ts";
  * 9. A takeover waits for the last sentry, which the news from the first makes later still. So once the others have
  *    given a quiet node up, the last one allows it only the time of a calm machine. (Lifeguard, Dadgar et al. 2018,
  *    also shortens a suspicion that others confirm.)
+ * 10. A loss sets all to work at once, which makes nodes late that share processors. So a node that falls silent just
+ *     then gets an interval more. Not if this node hears nobody, or others count on its letting go in time.
  */
 
 /** One watches the other. If both fail together, others step in before anybody is missed. */
@@ -92,6 +94,15 @@ export function isLastToJudge(context: MessagingContext, suspect: RemotePeer): b
   if (context.isQuiet || suspect.duty !== "quiet") return false;
   const others = sentriesOf(context);
   return others.length > 0 && others.every(({ hears }) => !hears.has(suspect.name));
+}
+
+/** Rule 10. `lossAt`: when this node last gave one up. */
+export function graceMs(context: MessagingContext, suspect: RemotePeer, lossAt: Instant): Millis {
+  const { config, peers, intervalMs } = context;
+  if (!config.hasSentries || config.waitsForHosts !== "all") return 0;
+  const sinceMs = suspect.detector.suspectAt - lossAt;
+  if (sinceMs <= 0 || sinceMs > NEWS_INTERVALS * intervalMs) return 0;
+  return [...peers.values()].some(({ detector }) => detector.lastHeard > lossAt) ? intervalMs : 0;
 }
 
 /** By its own word. */
