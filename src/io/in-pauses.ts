@@ -6,8 +6,11 @@ const BUSY_PAUSE_MS = 5_000;
 /** One that is busy for so long may always be, and needs the work no less … */
 const BUSY_PATIENCE_MS = 120_000;
 
-/** … so it is done there with this share of the time. */
-const BUSY_SHARE = 0.005;
+/** … so it is done there with this share of the time, divided by the load: that may be dozens of daemons like this. */
+const BUSY_SHARE = 0.01;
+
+/** The load may fall meanwhile. */
+const SPARING_PAUSE_MAX_MS = 30_000;
 
 /** Real work comes in bursts, such as the steps of a move: one is over after so long a pause … */
 const CALM_MS = 50;
@@ -24,8 +27,8 @@ export interface PauseOptions {
   readonly pauseMs: number;
   /** It ends after so much of it in any case. */
   readonly totalMs: number;
-  /** Whether others need the processors; default: the machine's load. */
-  readonly isBusy?: () => boolean;
+  /** Tasks that want a processor, for each processor; default: the machine's. */
+  readonly load?: () => number;
   /** When this thread last had real work, by `performance.now()`. */
   readonly workedAt?: () => number;
 }
@@ -39,11 +42,11 @@ export function inPauses(
   options: PauseOptions,
   onDefect: (message: string) => void,
 ): void {
-  const { isBusy = isLoaded, workedAt = () => Number.NEGATIVE_INFINITY } = options;
+  const { load = hostLoad, workedAt = () => Number.NEGATIVE_INFINITY } = options;
   let total = 0;
   let askAt = 0;
   let slicedAt = performance.now() + options.beginMs;
-  let isSparing = false;
+  let tasks = 0;
   const patientUntil = slicedAt + BUSY_PATIENCE_MS;
   const slice = (): void => {
     const begin = performance.now();
@@ -54,8 +57,8 @@ export function inPauses(
     }
     slicedAt = begin;
     if (begin >= askAt) {
-      isSparing = isBusy();
-      if (isSparing && begin < patientUntil) {
+      tasks = load();
+      if (tasks > 1 && begin < patientUntil) {
         setTimeout(slice, BUSY_PAUSE_MS).unref();
         return;
       }
@@ -72,13 +75,14 @@ export function inPauses(
       return;
     }
     total += used;
-    const pauseMs = isSparing ? Math.min(used / BUSY_SHARE, BUSY_PAUSE_MS) : options.pauseMs;
+    const pauseMs =
+      tasks > 1 ? Math.min((used * tasks) / BUSY_SHARE, SPARING_PAUSE_MAX_MS) : options.pauseMs;
     if (total < options.totalMs) setTimeout(slice, pauseMs).unref();
   };
   setTimeout(slice, options.beginMs).unref();
 }
 
 /** By the mean of the last minute, as `uptime` shows it (0 where the system has none). */
-function isLoaded(): boolean {
-  return (loadavg()[0] ?? 0) > availableParallelism();
+function hostLoad(): number {
+  return (loadavg()[0] ?? 0) / availableParallelism();
 }

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { inPauses } from "../../src/io/in-pauses.ts";
 
-const AT_ONCE = { beginMs: 0, sliceMs: 1, pauseMs: 0, totalMs: 10_000, isBusy: () => false };
+const AT_ONCE = { beginMs: 0, sliceMs: 1, pauseMs: 0, totalMs: 10_000, load: () => 0 };
 
 test("work is done to its end, slice by slice", async () => {
   let steps = 0;
@@ -26,15 +26,15 @@ test("a defect ends it and is told; nobody else is hit", async () => {
 test("it waits while the machine has more to do than processors", async () => {
   vi.useFakeTimers();
   try {
-    let isBusy = true;
+    let load = 1.5;
     let steps = 0;
     function* work(): Generator<undefined, void> {
       for (; steps < 3; steps++) yield;
     }
-    inPauses(work(), { ...AT_ONCE, isBusy: () => isBusy }, (message) => expect.fail(message));
+    inPauses(work(), { ...AT_ONCE, load: () => load }, (message) => expect.fail(message));
     await vi.advanceTimersByTimeAsync(60_000);
     expect(steps).toBe(0);
-    isBusy = false;
+    load = 1;
     await vi.advanceTimersByTimeAsync(60_000);
     expect(steps).toBe(3);
   } finally {
@@ -42,26 +42,32 @@ test("it waits while the machine has more to do than processors", async () => {
   }
 });
 
-test("on a machine that is always busy it begins after two minutes, and takes a two-hundredth of the time", () => {
-  vi.useFakeTimers({ toFake: ["setTimeout", "Date"], now: 0 });
-  let workedMs = 0;
-  const clock = vi.spyOn(performance, "now").mockImplementation(() => Date.now() + workedMs);
-  onTestFinished(() => {
-    clock.mockRestore();
-    vi.useRealTimers();
-  });
-  function* work(): Generator<undefined, void> {
-    for (;;) {
-      workedMs++;
-      yield;
+test.each([
+  { load: 2, ms: 300 },
+  { load: 20, ms: 30 },
+])(
+  "at a lasting load of $load it begins after two minutes, and takes $ms ms a minute",
+  ({ load, ms }) => {
+    vi.useFakeTimers({ toFake: ["setTimeout", "Date"], now: 0 });
+    let workedMs = 0;
+    const clock = vi.spyOn(performance, "now").mockImplementation(() => Date.now() + workedMs);
+    onTestFinished(() => {
+      clock.mockRestore();
+      vi.useRealTimers();
+    });
+    function* work(): Generator<undefined, void> {
+      for (;;) {
+        workedMs++;
+        yield;
+      }
     }
-  }
-  inPauses(work(), { ...AT_ONCE, isBusy: () => true }, (message) => expect.fail(message));
-  vi.advanceTimersByTime(119_999);
-  expect(workedMs).toBe(0);
-  vi.advanceTimersByTime(60_000);
-  expect(workedMs).toBe(300);
-});
+    inPauses(work(), { ...AT_ONCE, load: () => load }, (message) => expect.fail(message));
+    vi.advanceTimersByTime(119_999);
+    expect(workedMs).toBe(0);
+    vi.advanceTimersByTime(60_000);
+    expect(workedMs).toBe(ms);
+  },
+);
 
 test.each([
   ["until real work has been over for a moment", 200, 250],
