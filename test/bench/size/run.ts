@@ -12,6 +12,7 @@ import { definitionFor } from "../failover/paceline.ts";
 import { costOf } from "../idle/process-cost.ts";
 import { countStolen } from "../stolen-time.ts";
 import { hasUsualPace } from "../usual-pace.ts";
+import { timedCut } from "./timed-cut.ts";
 
 /**
  * Many real daemons on one machine, all started at once: how long until all are online and all resources run, what
@@ -151,8 +152,7 @@ async function cutOff(lab: Lab): Promise<Cut> {
   const victim = lab.node(holders.at(-1) ?? "");
   await sleep(Number(values.calm) * 1000);
   const ranMs = mainThreadRanMs(victim);
-  const cutAt = Date.now();
-  lab.setCable(victim, false, 0);
+  const cutAt = await timedCut(lab, victim, Number(values.interval));
   // Reading the logs would take a core from the takeover.
   await sleep(2_000 + 4 * Number(values.interval));
   const mainThreadMs = mainThreadRanMs(victim) - ranMs;
