@@ -100,7 +100,9 @@ export class OverloadPace {
     const { now, config, self, isQuiet, hearingChanged } = this.#context;
     if (this.#until !== undefined && this.#isMainLoopBusy())
       this.#until = now + BUSY_SPANS * this.#spanMs;
-    if (now >= (this.#until ?? now)) this.#until = undefined;
+    // What it has found as a sentry, as while it was cut off, would delay its own takeovers and show nowhere.
+    const isRelieved = isQuiet && this.#context.hasSettledIn;
+    if (isRelieved || now >= (this.#until ?? now)) this.#until = undefined;
     const slowMs = this.#stretch * config.advertIntervalMs;
     if (hearingChanged) {
       this.#isFollowing = sentriesOf(this.#context).some(

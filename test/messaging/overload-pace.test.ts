@@ -112,6 +112,18 @@ describe("the pace", () => {
     },
   );
 
+  test("of a node that was cut off on a busy machine is that of the sentries once it is quiet again", () => {
+    const net = calmNet();
+    for (const name of NODES)
+      net.post(name, { kind: "advertise", body: body({ quorate: true, dc: "a" }) });
+    net.run(1_000).isolate("f");
+    net.run(1_000).post("f", { kind: "main-alive", waitedShare: 0.9 });
+    net.post("f", { kind: "advertise", body: body({ quorate: true }) });
+    net.heal();
+    expect(paces(net.run(3_000), "f")).toEqual([true, false]);
+    expect(paces(net, "a")).toEqual([]);
+  });
+
   test("follows a sentry that is late again and again, not one that pauses once", () => {
     const net = calmNet();
     // Its next advertisement is due in 70 ms.
