@@ -11,7 +11,7 @@ import { AdvertWriter } from "../wire/advert-memory.ts";
 import type { Advert, Heard } from "../wire/message.ts";
 import type { Endpoint, MessagingContext } from "./messaging-context.ts";
 import type { RemotePeer } from "./remote-peer.ts";
-import { actorsOf, leads, listenersOf, roundMs, sentriesToPace } from "./sentries.ts";
+import { actorsOf, isFollower, leads, listenersOf, roundMs, sentriesToPace } from "./sentries.ts";
 
 /** Changed content goes out at once, but no closer to the last such news than this share … */
 const MIN_GAP_SHARE = 0.25;
@@ -38,6 +38,15 @@ const STEP_FLOOR_MS = 50;
  */
 const STEP_PULL_SHARE = 0.1;
 
+/**
+ * In a large cluster those who are out of step speak with the first node at once, unless they have within this share of
+ * the interval: while one comes nearer, it is woken twice, and a sentry has all woken twice.
+ */
+const FOLLOW_GAP_SHARE = 0.4;
+
+/** … then they wait for its next time, but no more than this share longer: less than makes a regular peer suspect. */
+const FOLLOW_DELAY_SHARE = 0.05;
+
 /** The timer of a quiet node is so late: mostly the first node has woken it by then, and it speaks in that turn. */
 const QUIET_LAG_MS = 3;
 
@@ -55,6 +64,7 @@ export class Advertiser {
   /** When changed content last went out, or is to go out. */
   #newsAt = Number.NEGATIVE_INFINITY;
   #nextAt: Instant | undefined;
+  #sentAt = Number.NEGATIVE_INFINITY;
   /** Steps are kept by going no earlier than this. */
   #notBefore = Number.NEGATIVE_INFINITY;
   /** The number of the advertisement that was last kept step with. */
@@ -92,6 +102,10 @@ export class Advertiser {
     // Sentries get each twice (rule 8 of `sentries.ts`), and may read the second late.
     if (duty === "sentry" && sequence === this.#pacedBy) return;
     this.#pacedBy = sequence;
+    if (isFollower(this.#context)) {
+      this.#follow();
+      return;
+    }
     const pull = STEP_PULL_SHARE * intervalMs;
     const ahead = this.#nextAt - now;
     // A timer that fires in the same moment as the first is heard costs no wake-up of its own.
@@ -99,6 +113,15 @@ export class Advertiser {
       ahead < intervalMs - pull
         ? Math.max(now, Math.min(this.#nextAt, Math.max(this.#notBefore, this.#nextAt - pull)))
         : now + intervalMs + (this.#context.isQuiet ? QUIET_LAG_MS : 0);
+  }
+
+  #follow(): void {
+    const { now, intervalMs, isQuiet } = this.#context;
+    if (now >= this.#sentAt + FOLLOW_GAP_SHARE * intervalMs) this.#nextAt = now;
+    else if (!this.#hasNews) {
+      const latest = this.#sentAt + FOLLOW_DELAY_SHARE * intervalMs;
+      this.#nextAt = Math.min(now + (isQuiet ? QUIET_LAG_MS : 0), latest) + intervalMs;
+    }
   }
 
   /** This node has changed its duty: all are told now. */
@@ -147,6 +170,7 @@ export class Advertiser {
     const wasLate = now - this.#nextAt > intervalMs / 2;
     const base = wasLate ? now : this.#nextAt;
     this.#send();
+    this.#sentAt = now;
     this.#nextAt = base + intervalMs;
     this.#notBefore = this.#nextAt - STEP_PULL_SHARE * intervalMs;
     if (this.#context.isQuiet) this.#nextAt += QUIET_LAG_MS;

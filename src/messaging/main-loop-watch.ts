@@ -46,10 +46,10 @@ export class MainLoopWatch {
   }
 
   #stuck(): void {
-    const { now, config, intervalMs, mainAliveAt, hasSettledIn } = this.#context;
+    const { now, config, intervalMs, mainAliveAt, hasSettledIn, isSlowed } = this.#context;
     // While many start it probably waits for a processor. As a stuck node, and so a sentry, it would make others wait.
     const patienceMs = (config.stuckAfterMs * intervalMs) / config.advertIntervalMs;
-    if (!hasSettledIn && intervalMs > config.advertIntervalMs && now < mainAliveAt + patienceMs) {
+    if (!hasSettledIn && isSlowed && now < mainAliveAt + patienceMs) {
       this.#timers.set("stuck", Math.min(now + config.stuckAfterMs, mainAliveAt + patienceMs));
       return;
     }

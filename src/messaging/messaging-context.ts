@@ -115,6 +115,11 @@ export class MessagingContext {
     this.mainAliveAt = now;
   }
 
+  /** The machines cannot follow, or many nodes are starting. */
+  get isSlowed(): boolean {
+    return this.intervalMs > this.config.advertIntervalMs;
+  }
+
   emit(output: MessagingOutput | undefined): void {
     if (output !== undefined) this.#outputs.push(output);
   }

@@ -11,11 +11,21 @@ const MAX_GAP = 10;
 /** So many advertisements in a row, without a loss, show how late a peer's are. */
 const REGULAR_ADVERTS = 10;
 
+/** A straggler is pinged for at least this share of the interval: three times, and its host is knocked at. */
+const STRAGGLER_PROBE_SHARE = 0.25;
+
 /** What the detector must know beside its own peer. */
 export interface Surroundings {
   readonly skewMs: Millis;
   readonly roundTripMs: Millis | undefined;
   readonly ownLatenessMs: Millis;
+}
+
+export interface Deadlines {
+  readonly deadAt: Instant;
+  /** It is down then, whatever others or its host say. */
+  readonly boundAt: Instant;
+  readonly timing: DetectorTiming;
 }
 
 /**
@@ -33,6 +43,8 @@ export class PeerDetector {
   lastHeard: Instant;
   /** How often it is to be heard. */
   intervalMs: Millis;
+  /** From when it is missed while all others have been heard (`stragglers.ts`). */
+  stragglesSince: Instant | undefined;
   #silentSince: Instant;
   #pausedUntil = Number.NEGATIVE_INFINITY;
   #heardByOthers = Number.NEGATIVE_INFINITY;
@@ -53,7 +65,8 @@ export class PeerDetector {
 
   /** When it becomes suspect if nothing more is heard; it is never down before. */
   get suspectAt(): Instant {
-    return this.#silentSince + this.#suspectAfterMs;
+    const usualAt = this.#silentSince + this.#suspectAfterMs;
+    return Math.min(usualAt, this.stragglesSince ?? usualAt);
   }
 
   get #suspectAfterMs(): Millis {
@@ -63,6 +76,12 @@ export class PeerDetector {
   heard(now: Instant): void {
     this.lastHeard = now;
     this.#silentSince = now;
+    this.stragglesSince = undefined;
+  }
+
+  /** All others have been heard. It is missed no sooner than a punctual peer would be. */
+  straggle(now: Instant): void {
+    this.stragglesSince = Math.max(now, this.lastHeard + suspectAfter(this.intervalMs, 0));
   }
 
   /** It was alive then, by the word of nodes that watched it for this one. */
@@ -118,6 +137,8 @@ export class PeerDetector {
   /** This node did not run for so long: that was no silence of the peer. */
   excuse(now: Instant, ms: Millis): void {
     this.#silentSince = Math.min(now, this.#silentSince + ms);
+    if (this.stragglesSince !== undefined && this.stragglesSince < now)
+      this.stragglesSince = Math.min(now, this.stragglesSince + ms);
   }
 
   /**
@@ -127,6 +148,7 @@ export class PeerDetector {
   relisten(now: Instant, ms: Millis): void {
     this.excuse(now, ms);
     this.#pausedUntil = now;
+    this.stragglesSince = undefined;
     this.#advertAt = undefined;
   }
 
@@ -134,6 +156,7 @@ export class PeerDetector {
   resume(): void {
     this.#advertAt = undefined;
     this.#lossShare = 0;
+    this.stragglesSince = undefined;
   }
 
   /** How regularly its advertisements came lately. */
@@ -142,11 +165,7 @@ export class PeerDetector {
   }
 
   /** How often it is probed while suspect, and when it is down. `isConfirmed`: nobody's lateness is allowed for. */
-  deadlines(
-    now: Instant,
-    surroundings: Surroundings,
-    isConfirmed = false,
-  ): { deadAt: Instant; boundAt: Instant; timing: DetectorTiming } {
+  deadlines(now: Instant, surroundings: Surroundings, isConfirmed = false): Deadlines {
     const timing = timingOf({
       ...surroundings,
       intervalMs: this.intervalMs,
@@ -166,5 +185,15 @@ export class PeerDetector {
       boundAt: since + timing.boundMs,
       timing,
     };
+  }
+
+  /** The same where it may straggle: then it gets `patienceMs` in place of all that is allowed for lateness. */
+  stragglerDeadlines(now: Instant, surroundings: Surroundings, patienceMs: Millis): Deadlines {
+    const usual = this.deadlines(now, surroundings);
+    if (this.stragglesSince === undefined) return usual;
+    const calm = this.deadlines(now, surroundings, true);
+    const probedAt = this.stragglesSince + STRAGGLER_PROBE_SHARE * this.intervalMs;
+    const deadAt = Math.max(calm.deadAt, probedAt) + patienceMs;
+    return { ...calm, deadAt: Math.min(usual.deadAt, deadAt) };
   }
 }

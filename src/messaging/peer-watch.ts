@@ -1,15 +1,17 @@
 import type { Instant, Millis } from "../core/units.ts";
 import type { PeerEvent } from "../model/peer.ts";
 import type { ProbeAnswer } from "../wire/message.ts";
-import { type DetectorTiming, suspectAfter } from "./detector-timing.ts";
+import { suspectAfter } from "./detector-timing.ts";
 import { isStalled, isWaitedFor, knockIfDue, tellSilentDaemon, tellStall } from "./host-knocks.ts";
 import { NO_NONCE } from "./interim-frames.ts";
 import { awaitsWordUntil, isGivenUp, isLossy, isVouchedFor, lookoutsOf } from "./lookouts.ts";
 import type { MessagingContext } from "./messaging-context.ts";
+import type { Deadlines } from "./peer-detector.ts";
 import { askHelpers, tellWatchers } from "./probe-helpers.ts";
-import { isConfirmed, isHurried, probeShare, untilNextProbe } from "./probe-pace.ts";
+import { areManyLate, isConfirmed, isHurried, probeShare, untilNextProbe } from "./probe-pace.ts";
 import type { PeerLink, RemotePeer } from "./remote-peer.ts";
 import { graceMs, NEWS_INTERVALS, roundMs } from "./sentries.ts";
+import { Stragglers } from "./stragglers.ts";
 
 /** A node that is no lookout of a suspect sends one ping where they send so many, unless the link is lossy. */
 const STANDBY_SPACINGS = 4;
@@ -37,10 +39,12 @@ type DownReason = (PeerEvent & { kind: "peer-down" })["reason"];
 /** Heartbeats, suspicion, probing, death; and the state of each link. */
 export class PeerWatch {
   readonly #context: MessagingContext;
+  readonly #stragglers: Stragglers;
   #lossAt: Instant = Number.NEGATIVE_INFINITY;
 
   constructor(context: MessagingContext) {
     this.#context = context;
+    this.#stragglers = new Stragglers(context);
   }
 
   /**
@@ -51,6 +55,7 @@ export class PeerWatch {
     const { now } = this.#context;
     const wasProbing = peer.probeRounds !== undefined;
     if (wasProbing) tellStall(this.#context, peer);
+    this.#stragglers.heard(peer);
     peer.detector.heard(now);
     peer.clearSuspicion();
     const link = peer.links[linkIndex];
@@ -63,6 +68,8 @@ export class PeerWatch {
     }
     // Left where it is, the timer would wake us three times a second and find nothing.
     if (isRegular) this.#armLinks(peer);
+    const straggler = this.#stragglers.find();
+    if (straggler !== undefined) this.#armJudge(straggler);
   }
 
   /** Its interval has become shorter. */
@@ -173,9 +180,9 @@ export class PeerWatch {
       this.#standBy(peer, deadAt, timing.probeSpacingMs, UNVOUCHED_SPACINGS);
       return;
     }
-    // Where many are late every time, pings would make them later. The time for probing is the longer by that.
+    // Where many are late, pings would make them later. The time for probing is the longer by that.
     const usualAt = Math.min(suspectAt + timing.latenessMs, (suspectAt + deadAt) / 2);
-    if (this.#context.config.hasSentries && now < usualAt && !isHurried(this.#context, peer)) {
+    if (now < usualAt && areManyLate(this.#context) && !isHurried(this.#context, peer)) {
       peer.timers.set("judge", usualAt);
       return;
     }
@@ -299,10 +306,12 @@ export class PeerWatch {
     if (hasHost) tellSilentDaemon(this.#context, peer);
   }
 
-  #deadlines(peer: RemotePeer): { deadAt: Instant; boundAt: Instant; timing: DetectorTiming } {
+  #deadlines(peer: RemotePeer): Deadlines {
     const { now } = this.#context;
     const surroundings = this.#context.surroundings(peer);
-    const found = peer.detector.deadlines(now, surroundings, isConfirmed(this.#context, peer));
+    const found = isConfirmed(this.#context, peer)
+      ? peer.detector.deadlines(now, surroundings, true)
+      : peer.detector.stragglerDeadlines(now, surroundings, this.#stragglers.patienceMs);
     const patientUntil = isWaitedFor(this.#context, peer)
       ? found.boundAt
       : Math.min(found.boundAt, found.deadAt + graceMs(this.#context, peer, this.#lossAt));

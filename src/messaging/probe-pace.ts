@@ -22,6 +22,16 @@ export function probeShare({ peers }: MessagingContext): number {
   return Math.max(1, suspects / PROBED_AT_ONCE);
 }
 
+/** In a large cluster, more are overdue than are probed at once, or the machines cannot follow. */
+export function areManyLate({ config, peers, now, isSlowed }: MessagingContext): boolean {
+  if (!config.hasSentries) return false;
+  let late = 0;
+  for (const { status, detector } of peers.values()) {
+    if (status === "up" && now >= detector.suspectAt) late++;
+  }
+  return isSlowed || late > PROBED_AT_ONCE;
+}
+
 /** Rule 9 of `sentries.ts`. Where many are silent, it is more likely that all are late. */
 export function isHurried(context: MessagingContext, suspect: RemotePeer): boolean {
   return isLastToJudge(context, suspect) && probeShare(context) === 1;

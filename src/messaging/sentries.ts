@@ -31,6 +31,7 @@ import type { RemotePeer } from "./remote-peer.ts";
  *    also shortens a suspicion that others confirm.)
  * 10. A loss sets all to work at once, which makes nodes late that share processors. So a node that falls silent just
  *     then gets an interval more. Not if this node hears nobody, or others count on its letting go in time.
+ * 11. A node that alone is missing is not given the time by which all are late (`stragglers.ts`).
  */
 
 /** One watches the other. If both fail together, others step in before anybody is missed. */
@@ -87,6 +88,12 @@ export function sentriesToPace(context: MessagingContext): readonly RemotePeer[]
   if (!context.config.hasSentries || context.isQuiet || context.firstUp() !== undefined) return [];
   const others = sentriesOf(context);
   return others.length <= SENTRIES ? others : [];
+}
+
+/** Rule 8: it speaks when the first node does. That adds frames: too many where all are sentries, or cannot follow. */
+export function isFollower(context: MessagingContext): boolean {
+  if (!context.config.hasSentries || context.isSlowed) return false;
+  return context.isQuiet || sentriesOf(context).length <= SENTRIES;
 }
 
 /** Rule 9. */

@@ -119,6 +119,17 @@ test("the other sentry stays in step with the first, though it reads the copy fo
   expect(Math.abs(second! - first!)).toBeLessThan(1);
 });
 
+test.each([20, 45])("all are in step again two intervals after the first was %i ms late", (ms) => {
+  const net = calmNet();
+  // Its next advertisement is due in 70 ms.
+  net.pause("a", 70 + ms);
+  net.run(3 * INTERVAL_MS);
+  const sentAt: number[] = [];
+  net.wiretap = () => sentAt.push(net.now);
+  net.run(INTERVAL_MS);
+  expect(Math.max(...sentAt) - Math.min(...sentAt)).toBeLessThan(5);
+});
+
 test("the DC watches all by itself, and takes the place of the second sentry", () => {
   const net = calmNet();
   net.post("h", { kind: "advertise", body: body({ dc: "h", quorate: true }) });
