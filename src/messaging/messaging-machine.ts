@@ -301,7 +301,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     this.#lifecycle.incarnation(peer, header.incarnation);
     if (peer.status === "left") return;
     peer.maxVersion = header.maxVersion;
-    this.#watch.heard(peer, link, message.kind === "advert");
+    this.#watch.heard(peer, link, message.kind);
     switch (message.kind) {
       case "advert":
         this.#advert(peer, message);

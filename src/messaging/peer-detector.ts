@@ -37,6 +37,8 @@ export interface Deadlines {
  * 1. Any authentic frame shows that the peer is alive. 2. While suspect, the peer is pinged on every link and
  * asked for through others; their word counts up to the bound, never beyond (a peer that
  * only others hear is no use to us). 3. Time during which this node did not run is no silence.
+ * 4. A regular peer is suspect when its advertisement is missing, whatever messages came since the one before. Else
+ * the DC and its members, which talk twice a second, would miss each other up to an interval later than others.
  */
 export class PeerDetector {
   /** When its last frame arrived. */
@@ -79,9 +81,21 @@ export class PeerDetector {
     this.stragglesSince = undefined;
   }
 
+  /** A message of the peer, which does not put off the moment at which its regular advertisement is missed. */
+  heardMessage(now: Instant): void {
+    const isRegular = this.#usualMs !== undefined && this.#advertAt !== undefined;
+    if (isRegular && now < this.#advertAt! + this.intervalMs) this.lastHeard = now;
+    else this.heard(now);
+  }
+
+  /** As `#silentSince`, with nothing excused. */
+  get #awaitedSince(): Instant {
+    return Math.min(this.lastHeard, this.#silentSince);
+  }
+
   /** All others have been heard. It is missed no sooner than a punctual peer would be. */
   straggle(now: Instant): void {
-    this.stragglesSince = Math.max(now, this.lastHeard + suspectAfter(this.intervalMs, 0));
+    this.stragglesSince = Math.max(now, this.#awaitedSince + suspectAfter(this.intervalMs, 0));
   }
 
   /** It was alive then, by the word of nodes that watched it for this one. */
@@ -178,7 +192,7 @@ export class PeerDetector {
     const byOthers = Math.min(this.#heardByOthers + timing.deadAfterMs, since + timing.boundMs);
     return {
       deadAt: Math.max(
-        (isConfirmed ? this.lastHeard : since) + timing.deadAfterMs,
+        (isConfirmed ? this.#awaitedSince : since) + timing.deadAfterMs,
         byOthers,
         this.#pausedUntil + suspectAfter(this.intervalMs),
       ),

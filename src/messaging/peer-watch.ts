@@ -1,6 +1,6 @@
 import type { Instant, Millis } from "../core/units.ts";
 import type { PeerEvent } from "../model/peer.ts";
-import type { ProbeAnswer } from "../wire/message.ts";
+import type { ProbeAnswer, WireMessage } from "../wire/message.ts";
 import { suspectAfter } from "./detector-timing.ts";
 import { isStalled, isWaitedFor, knockIfDue, tellSilentDaemon, tellStall } from "./host-knocks.ts";
 import { NO_NONCE } from "./interim-frames.ts";
@@ -48,15 +48,17 @@ export class PeerWatch {
   }
 
   /**
-   * An authentic frame of the peer arrived on that link. `isRegular`: it is an advertisement. Between
-   * two of them the judge's timer may stand as it is: if it fires early, it is armed again.
+   * An authentic frame of the peer arrived on that link. Between two advertisements the judge's timer may stand as
+   * it is: if it fires early, it is armed again.
    */
-  heard(peer: RemotePeer, linkIndex: number, isRegular: boolean): void {
+  heard(peer: RemotePeer, linkIndex: number, kind: WireMessage["kind"]): void {
     const { now } = this.#context;
+    const isRegular = kind === "advert";
     const wasProbing = peer.probeRounds !== undefined;
     if (wasProbing) tellStall(this.#context, peer);
     this.#stragglers.heard(peer);
-    peer.detector.heard(now);
+    if (kind === "segment" || kind === "acknowledgement") peer.detector.heardMessage(now);
+    else peer.detector.heard(now);
     peer.clearSuspicion();
     const link = peer.links[linkIndex];
     if (link !== undefined) this.#heardOn(peer, link);

@@ -16,8 +16,8 @@ const DECIDED_WITHIN_INTERVALS = 20;
  * Without fencing nothing proves that a lost node has let go of what it runs; it can only be given
  * the time to.
  *
- * Theory of operation: both sides of a cut count the silence of the other from its last frame, by the
- * same rules. Those last frames lie up to an advertisement interval apart, so the side that must stop
+ * Theory of operation: both sides of a cut count the silence of the other from its last advertisement or a later frame.
+ * Those lie up to an advertisement interval apart, so the side that must stop
  * may notice up to an interval later than the side that goes on, and in two cuts of three does.
  * 1. So the side that goes on plans nothing for one interval after it has lost a node that must let
  *    go, and for as long as that one waits for its quorum to come back (`lost-quorum.ts`). The election and the
