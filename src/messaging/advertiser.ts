@@ -39,12 +39,12 @@ const STEP_FLOOR_MS = 50;
 const STEP_PULL_SHARE = 0.1;
 
 /**
- * In a large cluster those who are out of step speak with the first node at once, unless they have within this share of
- * the interval: while one comes nearer, it is woken twice, and a sentry has all woken twice.
+ * In a large cluster a node advertises as soon as it hears the first one: to come nearer step by step would cost a second
+ * wake-up in each interval. Not if it has advertised within this share of the interval …
  */
 const FOLLOW_GAP_SHARE = 0.4;
 
-/** … then they wait for its next time, but no more than this share longer: less than makes a regular peer suspect. */
+/** … then it puts its next advertisement off, by this share at most: too little to become suspect. */
 const FOLLOW_DELAY_SHARE = 0.05;
 
 /** The timer of a quiet node is so late: mostly the first node has woken it by then, and it speaks in that turn. */

@@ -100,7 +100,7 @@ export class OverloadPace {
     const { now, config, self, isQuiet, hearingChanged } = this.#context;
     if (this.#until !== undefined && this.#isMainLoopBusy())
       this.#until = now + BUSY_SPANS * this.#spanMs;
-    // What it has found as a sentry, as while it was cut off, would delay its own takeovers and show nowhere.
+    // A slow pace kept from its time as a sentry would delay its own takeovers, and `status` would not show it.
     const isRelieved = isQuiet && this.#context.hasSettledIn;
     if (isRelieved || now >= (this.#until ?? now)) this.#until = undefined;
     const slowMs = this.#stretch * config.advertIntervalMs;

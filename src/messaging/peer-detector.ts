@@ -189,14 +189,16 @@ export class PeerDetector {
       ...(isConfirmed && punctual(this.intervalMs)),
     });
     const since = this.#silentSince;
-    const byOthers = Math.min(this.#heardByOthers + timing.deadAfterMs, since + timing.boundMs);
+    // A daemon that stalls has run until its last frame, of whatever kind.
+    const boundAt = Math.max(since, this.lastHeard) + timing.boundMs;
+    const byOthers = Math.min(this.#heardByOthers + timing.deadAfterMs, boundAt);
     return {
       deadAt: Math.max(
         (isConfirmed ? this.#awaitedSince : since) + timing.deadAfterMs,
         byOthers,
         this.#pausedUntil + suspectAfter(this.intervalMs),
       ),
-      boundAt: since + timing.boundMs,
+      boundAt,
       timing,
     };
   }

@@ -25,11 +25,12 @@ export function probeShare({ peers }: MessagingContext): number {
 /** In a large cluster, more are overdue than are probed at once, or the machines cannot follow. */
 export function areManyLate({ config, peers, now, isSlowed }: MessagingContext): boolean {
   if (!config.hasSentries) return false;
+  if (isSlowed) return true;
   let late = 0;
   for (const { status, detector } of peers.values()) {
     if (status === "up" && now >= detector.suspectAt) late++;
   }
-  return isSlowed || late > PROBED_AT_ONCE;
+  return late > PROBED_AT_ONCE;
 }
 
 /** Rule 9 of `sentries.ts`. Where many are silent, it is more likely that all are late. */

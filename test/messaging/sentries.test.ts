@@ -127,6 +127,7 @@ test.each([20, 45])("all are in step again two intervals after the first was %i 
   const sentAt: number[] = [];
   net.wiretap = () => sentAt.push(net.now);
   net.run(INTERVAL_MS);
+  expect(sentAt.length).toBeGreaterThanOrEqual(NODES.length);
   expect(Math.max(...sentAt) - Math.min(...sentAt)).toBeLessThan(5);
 });
 
