@@ -49,6 +49,9 @@ const BOUND_INTERVALS = 3;
 /** … but at 10 ms intervals a single delay of the scheduler must not be the bound. */
 const BOUND_FLOOR_MS = 40;
 
+/** Nodes that advertise in step have all been heard within this share of the interval, though they share processors. */
+export const TURN_SHARE = 0.75;
+
 /** What is known of the way to a peer, and of ourselves. */
 export interface Conditions {
   readonly intervalMs: Millis;
@@ -69,6 +72,8 @@ export interface Conditions {
 export interface DetectorTiming {
   /** What was added for how late either node has lately been. */
   readonly latenessMs: Millis;
+  /** For how long it is asked on a link without losses, between nodes that are never late. */
+  readonly probingMs: Millis;
   /** Between two pings. */
   readonly probeSpacingMs: Millis;
   /** Down, unless another peer has heard it meanwhile. */
@@ -121,5 +126,6 @@ export function timingOf(conditions: Conditions): DetectorTiming {
     deadAfterMs: Math.min(boundMs, suspectAfterMs + widenedMs),
     boundMs,
     latenessMs,
+    probingMs,
   };
 }

@@ -15,6 +15,8 @@ import type { RemotePeer } from "./remote-peer.ts";
  * 4. A node relies only on nodes before it in the ring, so no two wait for each other.
  * 5. A quiet node (`sentries.ts`) is no lookout. Its own are the sentries. On a link without losses it waits for their
  *    next word before it pings: else all quiet nodes would wake up just when a lost sentry is taken over from.
+ * 6. If they cease to vouch without a verdict, it has not asked yet. So its time for asking begins then. Where they have
+ *    fallen silent, that ends when their own does: rule 3 still holds.
  */
 
 /** Up to five nodes, each is a lookout of all others. */
@@ -26,8 +28,24 @@ const VERDICTS = 2;
 /** More than this share of a peer's advertisements was lost lately: one within the last thirty. */
 const LOSSY_SHARE = 0.01;
 
+/** Before a peer is judged: finds its lookouts if it has become suspect, and notes when they fall away (rule 6). */
+export function followLookouts(context: MessagingContext, peer: RemotePeer): void {
+  const { now, isQuiet } = context;
+  if (now >= peer.detector.suspectAt && peer.lookouts === undefined) {
+    peer.lookouts = lookoutsOf(context, peer);
+    if (peer.lookouts.length === 0) context.hearingChanged = true;
+  } else if (isQuiet && peer.lookouts?.length === 0) {
+    // Of two sentries that were silent together, the other may have answered since.
+    peer.lookouts = lookoutsOf(context, peer);
+  }
+  const { lookouts = [] } = peer;
+  if (!isQuiet || lookouts.length === 0 || isVouchedFor(peer, now)) return;
+  const silentAt = Math.max(...lookouts.map(({ detector }) => detector.suspectAt));
+  peer.unvouchedAt ??= Math.min(now, silentAt);
+}
+
 /** Rule 1. None: this node is one of them. */
-export function lookoutsOf(
+function lookoutsOf(
   { peers, self, now, isQuiet }: MessagingContext,
   suspect: RemotePeer,
 ): RemotePeer[] {

@@ -4,7 +4,7 @@ import type { ProbeAnswer, WireMessage } from "../wire/message.ts";
 import { suspectAfter } from "./detector-timing.ts";
 import { isStalled, isWaitedFor, knockIfDue, tellSilentDaemon, tellStall } from "./host-knocks.ts";
 import { NO_NONCE } from "./interim-frames.ts";
-import { awaitsWordUntil, isGivenUp, isLossy, isVouchedFor, lookoutsOf } from "./lookouts.ts";
+import { awaitsWordUntil, followLookouts, isGivenUp, isLossy, isVouchedFor } from "./lookouts.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { Deadlines } from "./peer-detector.ts";
 import { askHelpers, tellWatchers } from "./probe-helpers.ts";
@@ -158,15 +158,9 @@ export class PeerWatch {
   judge(peer: RemotePeer): void {
     const { now } = this.#context;
     const { suspectAt } = peer.detector;
-    const { deadAt, boundAt, timing } = this.#deadlines(peer);
     const { isQuiet } = this.#context;
-    if (now >= suspectAt && peer.lookouts === undefined) {
-      peer.lookouts = lookoutsOf(this.#context, peer);
-      if (peer.lookouts.length === 0) this.#context.hearingChanged = true;
-    } else if (isQuiet && peer.lookouts?.length === 0) {
-      // Of two sentries that were silent together, the other may have answered since.
-      peer.lookouts = lookoutsOf(this.#context, peer);
-    }
+    followLookouts(this.#context, peer);
+    const { deadAt, boundAt, timing } = this.#deadlines(peer);
     if (now < boundAt && isVouchedFor(peer, now)) {
       const wordAt = isQuiet ? awaitsWordUntil(peer, now) : now;
       const until = now < deadAt ? deadAt : boundAt;
@@ -314,9 +308,11 @@ export class PeerWatch {
     const found = isConfirmed(this.#context, peer)
       ? peer.detector.deadlines(now, surroundings, true)
       : peer.detector.stragglerDeadlines(now, surroundings, this.#stragglers.patienceMs);
+    const askedUntil = (peer.unvouchedAt ?? Number.NEGATIVE_INFINITY) + found.timing.probingMs;
+    const gracedUntil = found.deadAt + graceMs(this.#context, peer, this.#lossAt);
     const patientUntil = isWaitedFor(this.#context, peer)
       ? found.boundAt
-      : Math.min(found.boundAt, found.deadAt + graceMs(this.#context, peer, this.#lossAt));
+      : Math.min(found.boundAt, Math.max(gracedUntil, askedUntil));
     return { ...found, deadAt: Math.max(found.deadAt, patientUntil) };
   }
 

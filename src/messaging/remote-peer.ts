@@ -85,6 +85,8 @@ export class RemotePeer {
   hostAnswer: HostAnswer | undefined;
   /** While it is suspect: the peers that probe it instead of this node (`lookouts.ts`). */
   lookouts: readonly RemotePeer[] | undefined;
+  /** When they ceased to vouch for it, which a quiet node had relied on. */
+  unvouchedAt: Instant | undefined;
   /** Peers that asked for it, and until when they want to know. */
   readonly watchers = new Map<string, Instant>();
   sender: ChannelSender | undefined;
@@ -149,6 +151,7 @@ export class RemotePeer {
   clearSuspicion(): void {
     this.probeRounds = undefined;
     this.lookouts = undefined;
+    this.unvouchedAt = undefined;
     this.hostAnswer = undefined;
   }
 
