@@ -102,6 +102,7 @@ export class Advertiser {
     // Sentries get each twice (rule 8 of `sentries.ts`), and may read the second late.
     if (duty === "sentry" && sequence === this.#pacedBy) return;
     this.#pacedBy = sequence;
+    this.#context.calledAt = now;
     if (isFollower(this.#context)) {
       this.#follow();
       return;
@@ -171,6 +172,7 @@ export class Advertiser {
     const base = wasLate ? now : this.#nextAt;
     this.#send();
     this.#sentAt = now;
+    if (this.#context.firstUp() === undefined) this.#context.calledAt = now;
     this.#nextAt = base + intervalMs;
     this.#notBefore = this.#nextAt - STEP_PULL_SHARE * intervalMs;
     if (this.#context.isQuiet) this.#nextAt += QUIET_LAG_MS;

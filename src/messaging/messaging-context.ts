@@ -78,6 +78,8 @@ export class MessagingContext {
   /** The place of this node in the definition. */
   rank = 0;
   priority = DEFAULT_PRIORITY;
+  /** When the first node last advertised, which the others follow; as far as this node can tell. */
+  calledAt: Instant = Number.NEGATIVE_INFINITY;
   /** When our own main loop last spoke. */
   mainAliveAt: Instant;
   /** True while our own main loop has not spoken for long. */

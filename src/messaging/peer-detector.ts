@@ -1,6 +1,12 @@
 import type { Instant, Millis } from "../core/units.ts";
 import { DecayingPeak } from "./decaying-peak.ts";
-import { type DetectorTiming, punctual, suspectAfter, timingOf } from "./detector-timing.ts";
+import {
+  type DetectorTiming,
+  punctual,
+  suspectAfter,
+  TURN_SHARE,
+  timingOf,
+} from "./detector-timing.ts";
 
 /** Weight of the newest advertisement in the share of lost ones. */
 const LOSS_GAIN = 0.05;
@@ -47,6 +53,8 @@ export class PeerDetector {
   intervalMs: Millis;
   /** From when it is missed while all others have been heard (`stragglers.ts`). */
   stragglesSince: Instant | undefined;
+  /** Of a straggler: since when its last frame may have waited to be read. */
+  #arrivedAt: Instant = Number.NEGATIVE_INFINITY;
   #silentSince: Instant;
   #pausedUntil = Number.NEGATIVE_INFINITY;
   #heardByOthers = Number.NEGATIVE_INFINITY;
@@ -90,12 +98,15 @@ export class PeerDetector {
 
   /** As `#silentSince`, with nothing excused. */
   get #awaitedSince(): Instant {
-    return Math.min(this.lastHeard, this.#silentSince);
+    const readAt = Math.min(this.lastHeard, this.#silentSince);
+    return this.stragglesSince === undefined ? readAt : Math.min(readAt, this.#arrivedAt);
   }
 
   /** All others have been heard. It is missed no sooner than a punctual peer would be. */
-  straggle(now: Instant): void {
-    this.stragglesSince = Math.max(now, this.#awaitedSince + suspectAfter(this.intervalMs, 0));
+  straggle(now: Instant, arrivedAt: Instant): void {
+    this.#arrivedAt = arrivedAt;
+    const since = Math.min(this.#awaitedSince, arrivedAt);
+    this.stragglesSince = Math.max(now, since + suspectAfter(this.intervalMs, 0));
   }
 
   /** It was alive then, by the word of nodes that watched it for this one. */
@@ -148,6 +159,13 @@ export class PeerDetector {
     this.#heardByOthers = Math.max(this.#heardByOthers, at);
   }
 
+  /** What another has read of a straggler in the same turn is the frame that this node has too. */
+  get #vouchedAt(): Instant {
+    const turnEnds = this.#arrivedAt + TURN_SHARE * this.intervalMs;
+    const isKnown = this.stragglesSince !== undefined && this.#heardByOthers < turnEnds;
+    return isKnown ? Number.NEGATIVE_INFINITY : this.#heardByOthers;
+  }
+
   /** This node did not run for so long: that was no silence of the peer. */
   excuse(now: Instant, ms: Millis): void {
     this.#silentSince = Math.min(now, this.#silentSince + ms);
@@ -191,7 +209,7 @@ export class PeerDetector {
     const since = this.#silentSince;
     // A daemon that stalls has run until its last frame, of whatever kind.
     const boundAt = Math.max(since, this.lastHeard) + timing.boundMs;
-    const byOthers = Math.min(this.#heardByOthers + timing.deadAfterMs, boundAt);
+    const byOthers = Math.min(this.#vouchedAt + timing.deadAfterMs, boundAt);
     return {
       deadAt: Math.max(
         (isConfirmed ? this.#awaitedSince : since) + timing.deadAfterMs,

@@ -41,6 +41,22 @@ describe("where all nodes have lately been late", () => {
     expect(silenceOf(net.run(500), name)).toBeCloseTo(CALM_DETECTION_MS, -1);
   });
 
+  test.each(["f", "b"])("the time for which the last frame of %s lay unread counts", (name) => {
+    const net = holdUpOften(netThat("all"), NODES);
+    const calledAt = net.now + 1;
+    holdUp(net, NODES, 30);
+    net.crash(name);
+    const { at } = net.run(500).told("peer-down", "a", name)[0]!;
+    expect(at - calledAt).toBeCloseTo(CALM_DETECTION_MS, -1);
+  });
+
+  test("a frame that is read by itself has not lain unread", () => {
+    const net = netThat("all");
+    holdUp(net, ["f"], 10);
+    net.crash("f");
+    expect(silenceOf(net.run(500), "f")).toBeGreaterThanOrEqual(CALM_DETECTION_MS);
+  });
+
   test("the time in which the others were not heard either does not count", () => {
     const net = holdUpOften(netThat("all"), NODES);
     net.pause("f", 85);
