@@ -12,6 +12,9 @@ const REFUSED_MS = 5_000;
 /** Room for the bursts of several peers; the kernel grants what net.core.rmem_max allows. */
 const RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024;
 
+/** Each takes 270 small frames or 90 large ones. More large ones would overflow an interface's usual queue of 1000. */
+const SENDERS_MAX = 8;
+
 /** Used on IPv6 links if the definition names an IPv4 group, and the other way round. */
 const DEFAULT_GROUP = { 4: "239.255.77.1", 6: "ff02::7061:6365" } as const;
 
@@ -57,7 +60,7 @@ export interface LinkProblem {
 }
 
 /**
- * The sockets of one link: one bound to our address, which sends everything and receives unicast,
+ * The sockets of one link: one bound to our address, which sends and receives unicast,
  * and one bound to the group, which only receives. Every failure is reported once and tried again.
  */
 export class UdpLink {
@@ -65,7 +68,8 @@ export class UdpLink {
   readonly #family: 4 | 6;
   readonly #group: string | undefined;
   #sockets: Socket[] = [];
-  #sender: Socket | undefined;
+  /** The first has our port; the others send while it is full. */
+  #senders: Socket[] = [];
   /** Hears the group. */
   #joined: Socket | undefined;
   #retry: NodeJS.Timeout | undefined;
@@ -87,11 +91,29 @@ export class UdpLink {
   }
 
   send(to: Endpoint | "group", bytes: Uint8Array): void {
-    if (this.#sender === undefined) return;
     const address = to === "group" ? this.#group : to.address;
     if (address === undefined) return;
     const port = to === "group" ? this.#options.port : to.port;
-    this.#sender.send(bytes, port, address, this.#onSent);
+    this.#freeSender()?.send(bytes, port, address, this.#onSent);
+  }
+
+  /**
+   * What goes to an address that does not resolve is held for three seconds (RFC 4861 §7.2.2, ARP likewise), and fills
+   * the buffer of its socket (socket(7), SO_SNDBUF). Node.js then queues all that follows (libuv, uv_udp_try_send): pings
+   * for many lost nodes would keep heartbeats from the living ones. A larger buffer is granted only up to
+   * net.core.wmem_max, and peers do not mind from which port a frame comes.
+   */
+  #freeSender(): Socket | undefined {
+    const free = this.#senders.find((socket) => socket.getSendQueueCount() === 0);
+    if (free !== undefined || this.#senders.length === 0) return free;
+    if (this.#senders.length === SENDERS_MAX) return this.#senders[0];
+    const spare = this.#socket(false);
+    this.#senders.push(spare);
+    spare.bind({ address: this.#options.address, port: 0, exclusive: true }, () => {
+      this.#attempt(() => this.#prepareSender(spare));
+    });
+    // None is left if that has failed.
+    return this.#senders.at(-1);
   }
 
   /** Leaving and joining makes the kernel report the membership, which it does else when asked only. */
@@ -119,7 +141,7 @@ export class UdpLink {
     own.bind({ address, port, exclusive: true }, () => {
       this.#attempt(() => {
         this.#prepareSender(own);
-        this.#sender = own;
+        this.#senders = [own];
         if (this.#group === undefined) this.#report(undefined);
       });
     });
@@ -205,7 +227,7 @@ export class UdpLink {
   }
 
   #closeSockets(): void {
-    this.#sender = undefined;
+    this.#senders = [];
     for (const socket of this.#sockets) {
       socket.removeAllListeners();
       // A late error of a socket that is given up must not end the process.
