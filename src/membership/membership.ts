@@ -123,11 +123,11 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
 
   step(now: Instant, input: MembershipInput): readonly MembershipOutput[] {
     this.#outputs = [];
-    const isCalm = this.#timers.takeExpired(now).length === 0 && this.#isUndisputed;
+    this.#knownAt = Math.max(this.#knownAt, knownAt(now, input));
+    const isCalm = this.#timers.takeExpired(this.#knownAt).length === 0 && this.#isUndisputed;
     const isMinor = isCalm && this.#isMinor(input);
     const isOfOutsider = this.#isOfOutsider(input);
     this.#take(now, input);
-    this.#knownAt = Math.max(this.#knownAt, knownAt(now, input));
     this.#matrix.update(this.#knownAt, this.#heard);
     const canWait = isMinor || (isCalm && isOfOutsider && this.#timers.isSet("form"));
     if (!canWait || this.#matrix.needsJudge || !this.#areStillHeard()) this.#form(now);
@@ -352,8 +352,8 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
 }
 
 /**
- * A busy node takes reports late, and the one that mends a pair may wait behind the one that broke it. So pairs age
- * by the times of the reports, and by ticks only as far as no report waits.
+ * A busy node takes reports late: the one that mends a pair may wait behind the one that broke it, and nodes that came
+ * together behind each other. So time passes by the reports, and by ticks only as far as no report waits.
  */
 function knownAt(now: Instant, input: MembershipInput): Instant {
   if (input.kind === "peer") return Math.min(now, input.event.at);

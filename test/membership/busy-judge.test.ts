@@ -60,3 +60,22 @@ test("while a newcomer waits to get in, its words change no view, and a loss cha
   lab.input("a", { kind: "tick" });
   expect(members()).toBe("abce");
 });
+
+test("nodes that came together join together, though their reports are read late", () => {
+  const lab = formed();
+  for (const name of "cde") lab.down(name);
+  lab.run(2_000);
+  const members = () => lab.node("a").machine?.view?.members.join("");
+  const { advert } = lab.node("b");
+  const at = lab.now;
+  const hears = [..."abcde"];
+  for (const node of "cde") {
+    const said = { node, incarnation: 2, advert, at };
+    lab.input("a", { kind: "peer", event: { kind: "peer-up", ...said } });
+    lab.now += 100;
+    lab.input("a", { kind: "peer", event: { kind: "peer-advert", hears, ...said } });
+    expect(members()).toBe("ab");
+  }
+  lab.input("a", { kind: "tick" });
+  expect(members()).toBe("abcde");
+});
