@@ -11,6 +11,9 @@ const LATE_INTERVALS = { within: 30, sum: 8, least: 0.4, most: 3 };
 /** Nor if its main loop waits for a processor so much of the time: the messaging threads go first, and are not late. */
 const STARVED_SHARE = 2 / 3;
 
+/** In a formed cluster that must have lasted so long: a node that comes or goes gives all main loops work for a moment. */
+const STARVED_FOR_MS: Millis = 4_000;
+
 /** It may not if more nodes start within a span than a few cores can take. */
 const STARTS = 16;
 
@@ -34,12 +37,15 @@ export class OverloadPace {
   readonly #context: MessagingContext;
   #delays: { readonly at: Instant; readonly intervals: number }[] = [];
   #startedAt: Instant[] = [];
+  /** When the main loop last said that it gets its processor time. */
+  #servedAt: Instant;
   #isSlow = false;
   #until: Instant | undefined;
   #isFollowing = false;
 
   constructor(context: MessagingContext) {
     this.#context = context;
+    this.#servedAt = context.now;
   }
 
   /** This node ran so much too late. */
@@ -58,8 +64,10 @@ export class OverloadPace {
 
   /** The main loop has waited for a processor for that share of the last seconds. */
   waited(share: number): void {
-    const { config, isQuiet } = this.#context;
+    const { now, config, isQuiet, hasSettledIn } = this.#context;
+    if (share < STARVED_SHARE) this.#servedAt = now;
     if (!config.hasSentries || isQuiet || share < STARVED_SHARE) return;
+    if (hasSettledIn && !this.#isSlow && now < this.#servedAt + STARVED_FOR_MS) return;
     this.#slow("warn", "this machine is so busy that the daemon keeps waiting for a processor");
   }
 

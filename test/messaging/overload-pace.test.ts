@@ -112,12 +112,31 @@ describe("the pace", () => {
     },
   );
 
+  test.each([
+    [3, []],
+    [5, [true, false]],
+  ])(
+    "of a formed cluster, where a sentry keeps waiting for a processor for %i s: %j",
+    (seconds, expected) => {
+      const net = calmNet();
+      for (const name of NODES)
+        net.post(name, { kind: "advertise", body: body({ quorate: true, dc: "a" }) });
+      net.run(1_000).blockMain("a", true);
+      for (let i = 0; i < seconds; i++)
+        net.run(1_000).post("a", { kind: "main-alive", waitedShare: 0.9 });
+      net.blockMain("a", false);
+      expect(paces(net.run(5_000), "k")).toEqual(expected);
+    },
+  );
+
   test("of a node that was cut off on a busy machine is that of the sentries once it is quiet again", () => {
     const net = calmNet();
     for (const name of NODES)
       net.post(name, { kind: "advertise", body: body({ quorate: true, dc: "a" }) });
     net.run(1_000).isolate("f");
-    net.run(1_000).post("f", { kind: "main-alive", waitedShare: 0.9 });
+    net.blockMain("f", true);
+    for (let i = 0; i < 5; i++) net.run(1_000).post("f", { kind: "main-alive", waitedShare: 0.9 });
+    net.blockMain("f", false);
     net.post("f", { kind: "advertise", body: body({ quorate: true }) });
     net.heal();
     expect(paces(net.run(3_000), "f")).toEqual([true, false]);
