@@ -50,6 +50,9 @@ const FOLLOW_DELAY_SHARE = 0.05;
 /** The timer of a quiet node is so late: mostly the first node has woken it by then, and it speaks in that turn. */
 const QUIET_LAG_MS = 3;
 
+/** A quiet node that is due within this share of the interval also advertises when it hears another sentry. */
+const SOON_SHARE = 0.25;
+
 /** Decides when this node advertises, and what. */
 export class Advertiser {
   readonly #context: MessagingContext;
@@ -98,7 +101,12 @@ export class Advertiser {
     const { now } = this.#context;
     if (this.#nextAt === undefined || this.#goodbyesLeft !== undefined) return;
     if (intervalMs < STEP_FLOOR_MS || intervalMs !== this.#context.intervalMs) return;
-    if (this.#context.firstUp() !== peer) return;
+    if (this.#context.firstUp() !== peer) {
+      // The first is late or lost. This node is awake, and its timer would wake it again.
+      const isSoon = this.#nextAt <= now + SOON_SHARE * intervalMs;
+      if (isSoon && duty === "sentry" && this.#context.isQuiet) this.#nextAt = now;
+      return;
+    }
     // Sentries get each twice (rule 8 of `sentries.ts`), and may read the second late.
     if (duty === "sentry" && sequence === this.#pacedBy) return;
     this.#pacedBy = sequence;

@@ -240,9 +240,10 @@ export class PeerWatch {
     this.#armLinks(peer);
   }
 
-  /** Pings the peer to learn the round-trip time, and does so again later. */
+  /** Pings the peer to learn the round-trip time, and does so again later. Of a covered one the first is enough. */
   measure(peer: RemotePeer): void {
-    this.#context.ping(peer);
+    const isKnown = peer.answeredAt >= peer.upAt && peer.links.every(({ answers }) => answers);
+    if (!peer.isCovered || !isKnown) this.#context.ping(peer);
     const pause = MEASURE_SOON_MS[peer.measurements++] ?? MEASURE_EVERY_MS;
     const share = peer.links.some(({ up, answers }) => up && !answers)
       ? 1
