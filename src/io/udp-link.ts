@@ -12,7 +12,7 @@ const REFUSED_MS = 5_000;
 /** Room for the bursts of several peers; the kernel grants what net.core.rmem_max allows. */
 const RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024;
 
-/** Each takes 270 small frames or 90 large ones. More large ones would overflow an interface's usual queue of 1000. */
+/** A socket takes 270 small frames or 90 large ones. More sockets would overflow an interface's usual queue of 1000. */
 const SENDERS_MAX = 8;
 
 /** Used on IPv6 links if the definition names an IPv4 group, and the other way round. */
@@ -106,14 +106,26 @@ export class UdpLink {
   #freeSender(): Socket | undefined {
     const free = this.#senders.find((socket) => socket.getSendQueueCount() === 0);
     if (free !== undefined || this.#senders.length === 0) return free;
-    if (this.#senders.length === SENDERS_MAX) return this.#senders[0];
-    const spare = this.#socket(false);
+    if (this.#senders.length < SENDERS_MAX) this.#openSpare();
+    return this.#senders.at(-1);
+  }
+
+  /** The link works without it, so its failure is not reported. */
+  #openSpare(): void {
+    const forget = (): void => {
+      this.#senders = this.#senders.filter((socket) => socket !== spare);
+      this.#sockets = this.#sockets.filter((socket) => socket !== spare);
+      discard(spare);
+    };
+    const spare = this.#socket(false, forget);
     this.#senders.push(spare);
     spare.bind({ address: this.#options.address, port: 0, exclusive: true }, () => {
-      this.#attempt(() => this.#prepareSender(spare));
+      try {
+        this.#prepareSender(spare);
+      } catch {
+        forget();
+      }
     });
-    // None is left if that has failed.
-    return this.#senders.at(-1);
   }
 
   /** Leaving and joining makes the kernel report the membership, which it does else when asked only. */
@@ -158,7 +170,7 @@ export class UdpLink {
   }
 
   /** `isShared`: several nodes on one host may listen to a group, but each address has one owner. */
-  #socket(isShared: boolean): Socket {
+  #socket(isShared: boolean, onError = (error: Error): void => this.#broken(error)): Socket {
     const { index, onDatagram } = this.#options;
     const socket = createSocket({
       type: this.#family === 4 ? "udp4" : "udp6",
@@ -170,7 +182,7 @@ export class UdpLink {
     socket.on("message", (bytes, { address, port }) =>
       onDatagram(index, { address, port }, bytes, isShared),
     );
-    socket.on("error", (error) => this.#broken(error));
+    socket.on("error", onError);
     this.#sockets.push(socket);
     return socket;
   }
@@ -228,16 +240,7 @@ export class UdpLink {
 
   #closeSockets(): void {
     this.#senders = [];
-    for (const socket of this.#sockets) {
-      socket.removeAllListeners();
-      // A late error of a socket that is given up must not end the process.
-      socket.on("error", () => {});
-      try {
-        socket.close();
-      } catch {
-        // It never came to be bound.
-      }
-    }
+    for (const socket of this.#sockets) discard(socket);
     this.#sockets = [];
     this.#joined = undefined;
   }
@@ -246,6 +249,17 @@ export class UdpLink {
     if (this.#problem !== null && problem?.message === this.#problem?.message) return;
     this.#problem = problem;
     this.#options.onState(this.#options.index, problem);
+  }
+}
+
+function discard(socket: Socket): void {
+  socket.removeAllListeners();
+  // A late error of a socket that is given up must not end the process.
+  socket.on("error", () => {});
+  try {
+    socket.close();
+  } catch {
+    // It never came to be bound.
   }
 }
 

@@ -104,6 +104,11 @@ export function closestSpacing(roundTripMs: Millis = 0): Millis {
   return Math.max(MIN_PROBE_SPACING_MS, roundTripMs);
 }
 
+/** It adds nothing to the time for probing. */
+export function isShortTrip(roundTripMs: Millis, intervalMs: Millis): boolean {
+  return PROBE_ROUND_TRIPS * roundTripMs <= PROBE_SHARE * intervalMs;
+}
+
 /** The conditions between two nodes that are never late. */
 export function punctual(intervalMs: Millis): Partial<Conditions> {
   return { suspectAfterMs: suspectAfter(intervalMs, 0), peerLatenessMs: 0, ownLatenessMs: 0 };

@@ -15,8 +15,8 @@ import type { RemotePeer } from "./remote-peer.ts";
  * 4. A node relies only on nodes before it in the ring, so no two wait for each other.
  * 5. A quiet node (`sentries.ts`) is no lookout. Its own are the sentries. On a link without losses it waits for their
  *    next word before it pings: else all quiet nodes would wake up just when a lost sentry is taken over from.
- * 6. If they cease to vouch without a verdict, it has not asked yet. So its time for asking begins then. Where they have
- *    fallen silent, that ends when their own does: rule 3 still holds.
+ * 6. If the sentries cease to vouch without a verdict, the quiet node has not asked yet, and begins then. Where they have
+ *    fallen silent, it gives the suspect up no later than them: rule 3 still holds.
  */
 
 /** Up to five nodes, each is a lookout of all others. */

@@ -54,7 +54,7 @@ const FRESH_INTERVALS = 1.5;
 /**
  * The kernel holds what goes to an address that it cannot resolve for three seconds (RFC 4861 §7.2.2, ARP
  * likewise), at the expense of the socket's buffer (socket(7), SO_SNDBUF): 270 frames fill it, and a link has
- * only a few. So nodes that are not heard get one frame in this time, all of them together.
+ * only a few sockets. So nodes that are not heard get one frame in this time, all of them together.
  */
 const SEEK_GAP_MS: Millis = 16;
 

@@ -1,7 +1,7 @@
 import type { Instant, Millis } from "../core/units.ts";
 import type { PeerEvent } from "../model/peer.ts";
 import type { ProbeAnswer, WireMessage } from "../wire/message.ts";
-import { suspectAfter } from "./detector-timing.ts";
+import { isShortTrip, suspectAfter } from "./detector-timing.ts";
 import { isStalled, isWaitedFor, knockIfDue, tellSilentDaemon, tellStall } from "./host-knocks.ts";
 import { NO_NONCE } from "./interim-frames.ts";
 import { awaitsWordUntil, followLookouts, isGivenUp, isLossy, isVouchedFor } from "./lookouts.ts";
@@ -240,9 +240,14 @@ export class PeerWatch {
     this.#armLinks(peer);
   }
 
-  /** Pings the peer to learn the round-trip time, and does so again later. Of a covered one the first is enough. */
+  /** Pings the peer to learn the round-trip time, and does so again later. Of a covered one a short one is enough. */
   measure(peer: RemotePeer): void {
-    const isKnown = peer.answeredAt >= peer.upAt && peer.links.every(({ answers }) => answers);
+    const isKnown =
+      peer.links.every(({ answers }) => answers) &&
+      isShortTrip(
+        peer.roundTripMs ?? Number.POSITIVE_INFINITY,
+        this.#context.config.advertIntervalMs,
+      );
     if (!peer.isCovered || !isKnown) this.#context.ping(peer);
     const pause = MEASURE_SOON_MS[peer.measurements++] ?? MEASURE_EVERY_MS;
     const share = peer.links.some(({ up, answers }) => up && !answers)

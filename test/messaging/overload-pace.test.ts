@@ -4,6 +4,9 @@ import { calmNet, INTERVAL_MS, losses, NODES } from "./sentry-net.ts";
 
 const STUCK_AFTER_MS = 3_000;
 
+/** How often the main loop of a daemon reports. */
+const BEACON_MS = 2_500;
+
 describe("the pace", () => {
   const paces = (net: MessagingNet, name: string) =>
     net.told("pace", name).map((e) => e.stretch > 1);
@@ -113,17 +116,17 @@ describe("the pace", () => {
   );
 
   test.each([
-    [3, []],
+    [2.5, []],
     [5, [true, false]],
   ])(
-    "of a formed cluster, where a sentry keeps waiting for a processor for %i s: %j",
+    "of a formed cluster, where a sentry keeps waiting for a processor for %f s: %j",
     (seconds, expected) => {
       const net = calmNet();
       for (const name of NODES)
         net.post(name, { kind: "advertise", body: body({ quorate: true, dc: "a" }) });
       net.run(1_000).blockMain("a", true);
-      for (let i = 0; i < seconds; i++)
-        net.run(1_000).post("a", { kind: "main-alive", waitedShare: 0.9 });
+      for (let ms = 0; ms < seconds * 1_000; ms += BEACON_MS)
+        net.run(BEACON_MS).post("a", { kind: "main-alive", waitedShare: 0.9 });
       net.blockMain("a", false);
       expect(paces(net.run(5_000), "k")).toEqual(expected);
     },
@@ -135,7 +138,8 @@ describe("the pace", () => {
       net.post(name, { kind: "advertise", body: body({ quorate: true, dc: "a" }) });
     net.run(1_000).isolate("f");
     net.blockMain("f", true);
-    for (let i = 0; i < 5; i++) net.run(1_000).post("f", { kind: "main-alive", waitedShare: 0.9 });
+    for (let i = 0; i < 2; i++)
+      net.run(BEACON_MS).post("f", { kind: "main-alive", waitedShare: 0.9 });
     net.blockMain("f", false);
     net.post("f", { kind: "advertise", body: body({ quorate: true }) });
     net.heal();

@@ -24,6 +24,13 @@ test("two quiet nodes that have measured their round trip leave each other alone
   expect(net.told("peer-down", "f", "g")).toHaveLength(1);
 });
 
+test("they measure on while it is long enough to put off a verdict", () => {
+  const net = calmNet({ delayMs: 15 }).run(25_000);
+  const times = sentTo(net, "g");
+  net.run(15_000);
+  expect(times).not.toEqual([]);
+});
+
 test("without the first node, a quiet one advertises when the other sentry wakes it", () => {
   const net = calmNet();
   net.crash("a");
