@@ -61,7 +61,8 @@ export interface LinkProblem {
 
 /**
  * The sockets of one link: one bound to our address, which sends and receives unicast,
- * and one bound to the group, which only receives. Every failure is reported once and tried again.
+ * and one bound to the group, which only receives. Every failure of these is reported once and tried again.
+ * Spare sockets send while the first is full.
  */
 export class UdpLink {
   readonly #options: UdpLinkOptions;

@@ -352,8 +352,8 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
 }
 
 /**
- * A busy node takes reports late: the one that mends a pair may wait behind the one that broke it, and nodes that came
- * together behind each other. So time passes by the reports, and by ticks only as far as no report waits.
+ * A busy node reads reports late. It would take a short cut for a long one, and let nodes that came together join one
+ * by one. So time passes by the times of the reports, and by ticks only as far as no report waits.
  */
 function knownAt(now: Instant, input: MembershipInput): Instant {
   if (input.kind === "peer") return Math.min(now, input.event.at);

@@ -11,7 +11,7 @@ const LATE_INTERVALS = { within: 30, sum: 8, least: 0.4, most: 3 };
 /** Nor if its main loop waits for a processor so much of the time: the messaging threads go first, and are not late. */
 const STARVED_SHARE = 2 / 3;
 
-/** In a formed cluster for two of its reports in a row: a node that comes or goes gives all main loops work for a moment. */
+/** In a formed cluster that must last for two reports: a node that comes or goes keeps all main loops busy for a moment. */
 const STARVED_FOR_MS: Millis = 4_000;
 
 /** It may not if more nodes start within a span than a few cores can take. */

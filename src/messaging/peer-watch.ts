@@ -240,7 +240,7 @@ export class PeerWatch {
     this.#armLinks(peer);
   }
 
-  /** Pings the peer to learn the round-trip time, and does so again later. Of a covered one a short one is enough. */
+  /** Pings the peer to learn the round-trip time, and again later: a covered peer only until that time is short. */
   measure(peer: RemotePeer): void {
     const isKnown =
       peer.links.every(({ answers }) => answers) &&

@@ -41,7 +41,7 @@ describe.runIf(canMakeNamespaces())("frames for addresses that do not resolve", 
     async ({ family, isForGroup }) => {
       lab = new MessagingLab({ nodes: ["a"], family });
       const own = lab.address("a", 0);
-      // The kernel holds them for three times as long.
+      // Three tries of a minute each: the kernel holds the frames for longer than the test waits.
       const setting = `net.ipv${family}.neigh.eth0.retrans_time_ms=60000`;
       execFileSync("ip", ["netns", "exec", lab.namespace("a"), "sysctl", "-q", setting]);
       // A peer on the same host, so that the group is heard here.
