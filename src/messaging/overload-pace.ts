@@ -11,8 +11,11 @@ const LATE_INTERVALS = { within: 30, sum: 8, least: 0.4, most: 3 };
 /** Nor if its main loop waits for a processor so much of the time: the messaging threads go first, and are not late. */
 const STARVED_SHARE = 2 / 3;
 
-/** In a formed cluster that must last for two reports: a node that comes or goes keeps all main loops busy for a moment. */
-const STARVED_FOR_MS: Millis = 4_000;
+/**
+ * In a formed cluster that must last for four reports. A node that goes and comes back keeps the main loops of 64 nodes
+ * on two cores busy for three, and then it is over: a slow pace would only delay the next takeover.
+ */
+const STARVED_FOR_MS: Millis = 9_000;
 
 /** It may not if more nodes start within a span than a few cores can take. */
 const STARTS = 16;

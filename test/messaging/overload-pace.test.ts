@@ -117,7 +117,8 @@ describe("the pace", () => {
 
   test.each([
     [2.5, []],
-    [5, [true, false]],
+    [7.5, []],
+    [10, [true, false]],
   ])(
     "of a formed cluster, where a sentry keeps waiting for a processor for %f s: %j",
     (seconds, expected) => {
@@ -138,7 +139,7 @@ describe("the pace", () => {
       net.post(name, { kind: "advertise", body: body({ quorate: true, dc: "a" }) });
     net.run(1_000).isolate("f");
     net.blockMain("f", true);
-    for (let i = 0; i < 2; i++)
+    for (let i = 0; i < 4; i++)
       net.run(BEACON_MS).post("f", { kind: "main-alive", waitedShare: 0.9 });
     net.blockMain("f", false);
     net.post("f", { kind: "advertise", body: body({ quorate: true }) });
