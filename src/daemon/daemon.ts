@@ -176,7 +176,7 @@ function counted(machine: AlertWatch, world: RealWorld): RunWatch {
 async function announce(
   { node, definition, incarnation }: Preparation,
   notifier: ServiceNotifier,
-  { messenger }: RealWorld,
+  world: RealWorld,
   log: Logger,
 ): Promise<void> {
   log.info(
@@ -184,7 +184,11 @@ async function announce(
     `pacelined ${VERSION} runs as ${node} of cluster ${definition.cluster}`,
   );
   await notifier.notify({ ready: true, status: `node ${node} of ${definition.cluster}` });
-  rehearseSoon({ definition, ...localPlanners() }, () => messenger?.heardAt ?? 0, log);
+  const timing = {
+    workedAt: () => world.messenger?.heardAt ?? 0,
+    isSuccessor: () => world.hasHeldOrders,
+  };
+  rehearseSoon({ definition, ...localPlanners() }, timing, log);
 }
 
 function watchDisk({ storage }: Preparation, troubles: LocalTroubles, driver: Driver): void {

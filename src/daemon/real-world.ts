@@ -1,6 +1,7 @@
 import type { Logger } from "pino";
 import type { CheckResult, CheckRun } from "../balancing/balancer-events.ts";
 import type { NodeOutput, StoredWrite } from "../controller/node-io.ts";
+import { ORDERS_HELD } from "../controller/standing/held-orders.ts";
 import type { Note } from "../core/note.ts";
 import type { Millis, WallTime } from "../core/units.ts";
 import type { DeviceCommand, DeviceOutcome, FenceAgentFacts } from "../fencing/fence-types.ts";
@@ -69,6 +70,8 @@ export class RealWorld implements World {
   readonly #devices = new FenceDeviceRunner();
   readonly #waits = new ProcessorWaits();
   #requestCount = 0;
+  /** This node has held standing orders since its start. */
+  hasHeldOrders = false;
   /** Set once they exist; nothing is performed before. */
   executor: AgentExecutor | undefined;
   messenger: MessagingWorker | undefined;
@@ -247,6 +250,7 @@ export class RealWorld implements World {
     this.#parts.finish(code, reason);
   }
   note(note: Note): void {
+    this.hasHeldOrders ||= note.event === ORDERS_HELD;
     logNote(this.#parts.log, note);
   }
 }

@@ -25,16 +25,27 @@ resources:
   vip: { agent: vip, params: { ip: 192.0.2.100/24 } }
 `;
 
+/** What decides when there is time for it. */
+export interface RehearsalTiming {
+  /** When the main loop last had real work, by `performance.now()`. */
+  readonly workedAt: () => number;
+  /** This node has been given standing orders. */
+  readonly isSuccessor: () => boolean;
+  readonly load?: () => number;
+}
+
 /**
  * Plays the loss of a node through, in the pauses of the main loop, soon after the start: the first
- * takeover is as fast then as the tenth.
+ * takeover is as fast then as the tenth. A successor plays the short stand-in on a busy machine too: there, code that
+ * has never run uses up the loan of real time (`priority-lender.ts`) before the first start.
  */
 export function rehearseSoon(
   options: Omit<RehearsalOptions, "rounds">,
-  workedAt: () => number,
+  { isSuccessor, ...timing }: RehearsalTiming,
   log: Logger,
 ): void {
-  inPauses(rehearsalFor(options), { ...PAUSES, workedAt }, (what) => {
+  const isUrgent = (): boolean => isSuccessor() && !isSmall(options.definition);
+  inPauses(rehearsalFor(options), { ...PAUSES, ...timing, isUrgent }, (what) => {
     const message = `the warm-up, which simulates the loss of a node in memory, hit a bug; the cluster is not affected; please report it: ${what}`;
     logNote(log, note("warn", "rehearsal-failed", message));
   });

@@ -29,6 +29,8 @@ export interface PauseOptions {
   readonly totalMs: number;
   /** Tasks that want a processor, for each processor; default: the machine's. */
   readonly load?: () => number;
+  /** While this holds, the load of the machine is no reason to wait. */
+  readonly isUrgent?: () => boolean;
   /** When this thread last had real work, by `performance.now()`. */
   readonly workedAt?: () => number;
 }
@@ -57,7 +59,7 @@ export function inPauses(
     }
     slicedAt = begin;
     if (begin >= askAt) {
-      tasks = load();
+      tasks = options.isUrgent?.() ? 0 : load();
       if (tasks > 1 && begin < patientUntil) {
         setTimeout(slice, BUSY_PAUSE_MS).unref();
         return;

@@ -23,6 +23,9 @@ import {
   wantsStandingOrders,
 } from "./standing-order.ts";
 
+/** The event of the note by which a node says what it would start. */
+export const ORDERS_HELD = "standing-orders-held";
+
 interface Held {
   readonly id: number;
   readonly orders: StandingOrders;
@@ -190,9 +193,7 @@ function tellHeld(node: ThisNode, held: HeldOrders): void {
     return `${requests.map(({ resource }) => resource).join(", ")} if ${lost} is lost`;
   });
   if (orders.length === 0) return;
-  node.out.push(
-    note("debug", "standing-orders-held", `this node would start ${orders.join("; ")}`),
-  );
+  node.out.push(note("debug", ORDERS_HELD, `this node would start ${orders.join("; ")}`));
 }
 
 /** A coordinator is about to ask for the status: first it learns that this node may start something by itself. */
