@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync } from "node:fs";
+import { close, existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { replaceFile } from "./whole-file.ts";
 
@@ -31,6 +31,7 @@ export class RunFiles {
   /** Whole or not at all. */
   write(name: string, text: string): void {
     const path = this.path(name);
+    const former = holdOpen(path);
     try {
       mkdirSync(dirname(path), { recursive: true, mode: this.#mode });
       replaceFile(path, text);
@@ -38,5 +39,18 @@ export class RunFiles {
       const because = error instanceof Error ? error.message : String(error);
       this.#warn(`${path} can't be written: ${because}`);
     }
+    if (former !== undefined) close(former, () => {});
+  }
+}
+
+/**
+ * A file that is replaced gives its space back when it is closed for the last time (unlink(2)). On a disk mounted with
+ * `discard` that may wait for the device (ext4(5)), and it must not be the main loop that waits.
+ */
+function holdOpen(path: string): number | undefined {
+  try {
+    return existsSync(path) ? openSync(path, "r") : undefined;
+  } catch {
+    return undefined;
   }
 }
