@@ -3,7 +3,13 @@ import type { NodeMachine } from "../controller/node.ts";
 import { endInterim, Interim } from "../io/interim.ts";
 import { logNote } from "../io/log.ts";
 import { MessagingWorker } from "../io/messaging-worker.ts";
-import { allocateAllObjects, keepBytecode, optimizeLate, optimizeSingly } from "../io/v8-flags.ts";
+import {
+  allocateAllObjects,
+  keepBytecode,
+  keepYoungGeneration,
+  optimizeLate,
+  optimizeSingly,
+} from "../io/v8-flags.ts";
 import { FEW_PEERS } from "../model/peer.ts";
 import type { Driver } from "./driver.ts";
 import { DAEMON_EXIT } from "./exit-codes.ts";
@@ -44,6 +50,7 @@ export function startMessaging(
     onStart: () => {
       endInterim(options.runDir);
       keepBytecode();
+      keepYoungGeneration();
       optimizeSingly();
       allocateAllObjects();
       if (prepared.definition.nodes.length - 1 > FEW_PEERS) optimizeLate();

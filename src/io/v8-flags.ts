@@ -45,6 +45,17 @@ export function allocateAllObjects(): void {
   }
 }
 
+/**
+ * For when all is loaded. A thread that makes little garbage would give half of its young generation back after each
+ * collection, and map it anew for the next (Heap::ShouldResizeNewSpace in src/heap/heap.cc). To map memory, the messaging
+ * thread waits for any thread of the daemon that is doing so too (Linux, mmap_lock), and that one for a processor: on a
+ * busy machine for a third of a second. What the flag implies is applied only at the start of a process.
+ * Later versions are left alone: there it also lifts the time limit of a marking step (src/heap/incremental-marking.cc).
+ */
+export function keepYoungGeneration(): void {
+  if (process.versions.node.startsWith("20.")) setFlagsFromString("--predictable");
+}
+
 /** A function is optimized when it has run so many times as much as V8 would wait for. */
 const OPTIMIZER_PATIENCE = 16;
 

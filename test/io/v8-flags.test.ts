@@ -40,3 +40,26 @@ test.each([
     expect(stdout.includes("Materialization")).toBe(makesObjects);
   },
 );
+
+test.runIf(process.versions.node.startsWith("20.")).each([
+  { call: "", shrinks: true },
+  { call: "keepYoungGeneration()", shrinks: false },
+])("after $call, a collection gives young memory back: $shrinks", ({ call, shrinks }) => {
+  const script = `import { getHeapSpaceStatistics } from "node:v8";
+    import { keepYoungGeneration } from "${ROOT}/dist/io/v8-flags.js";
+    ${call};
+    const size = () => getHeapSpaceStatistics().find((space) => space.space_name === "new_space").space_size;
+    let least = Infinity;
+    // V8 goes by the bytes made in a millisecond.
+    for (let i = 0; i < 12; i++) {
+      await new Promise((resolve) => setTimeout(resolve, 100));
+      gc({ type: "minor" });
+      least = Math.min(least, size());
+    }
+    console.log(least / 2 ** 20, Math.random());`;
+  const args = ["--expose-gc", "--max-semi-space-size=1", "--input-type=module", "-e", script];
+  const run = () => execFileSync(process.execPath, args, { encoding: "utf8" }).split(" ");
+  const [[megabytes, random], [, other]] = [run(), run()];
+  expect(Number(megabytes)).toBe(shrinks ? 1 : 2);
+  expect(random).not.toBe(other);
+});
