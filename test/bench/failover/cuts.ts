@@ -25,6 +25,7 @@ const CALM_INTERVALS = 11;
  * it. `owner`: that node, once all is settled.
  */
 export async function outagesByCut(
+  program: string,
   { interval, runs }: Case,
   lab: Lab,
   prober: Prober,
@@ -39,7 +40,7 @@ export async function outagesByCut(
     );
     // At 10 ms a busy machine may make a node look dead for a moment, ours and the peer's.
     if (prober.current !== node.name) {
-      process.stderr.write("the address had moved by itself before a cut: that cut is left out\n");
+      process.stderr.write(`${program} had moved the address before a cut: that cut is left out\n`);
       continue;
     }
     const seen = prober.answers.length;

@@ -25,7 +25,7 @@ export async function pacemakerOutages(options: Case): Promise<number[]> {
     const settled = async () =>
       (await allOnline(lab)) && (await isIdle(lab)) && (await onlyHolder(lab, prober));
     const owner = async () => lab.node(await until("pacemaker has settled", settled, 120_000));
-    return await outagesByCut(options, lab, prober, owner);
+    return await outagesByCut("pacemaker", options, lab, prober, owner);
   } finally {
     lab.close();
   }

@@ -13,7 +13,7 @@ const PORT = 5005;
 /** The same cut on the same namespaces with Debian's keepalived, VRRP version 3. */
 export async function keepalivedOutages(options: Case): Promise<number[]> {
   return await withKeepalived(options, async (lab, prober) => {
-    return await outagesByCut(options, lab, prober, () => first(lab, prober));
+    return await outagesByCut("keepalived", options, lab, prober, () => first(lab, prober));
   });
 }
 

@@ -44,7 +44,7 @@ export async function pacelineOutages(options: Case): Promise<number[]> {
       await node.paceline("resource", "clear", "vip");
       return await owner();
     };
-    return await outagesByCut(options, lab, prober, owner);
+    return await outagesByCut("paceline", options, lab, prober, owner);
   });
 }
 
