@@ -37,7 +37,7 @@ export interface RehearsalTiming {
 /**
  * Plays the loss of a node through, in the pauses of the main loop, soon after the start: the first
  * takeover is as fast then as the tenth. A successor plays the short stand-in on a busy machine too: there, code that
- * has never run uses up the loan of real time (`priority-lender.ts`) before the first start.
+ * has never run may use up the loan of real time (`priority-lender.ts`) before the first start.
  */
 export function rehearseSoon(
   options: Omit<RehearsalOptions, "rounds">,

@@ -12,8 +12,8 @@ const LATE_INTERVALS = { within: 30, sum: 8, least: 0.4, most: 3 };
 const STARVED_SHARE = 2 / 3;
 
 /**
- * In a formed cluster that must last for four reports. A node that goes and comes back keeps the main loops of 64 nodes
- * on two cores busy for three, and then it is over: a slow pace would only delay the next takeover.
+ * Once the cluster has formed, the waiting must last for four reports. A node that goes and comes back keeps the main
+ * loops of 64 nodes on two cores busy for about five seconds: a slow pace after that would only delay the next takeover.
  */
 const STARVED_FOR_MS: Millis = 9_000;
 
