@@ -154,7 +154,7 @@ async function cutOff(lab: Lab): Promise<Cut> {
   const ranMs = mainThreadRanMs(victim);
   const cutAt = await timedCut(lab, victim, Number(values.interval));
   // Reading the logs would take a core from the takeover.
-  await sleep(2_000 + 4 * Number(values.interval));
+  await sleep(2_000 + 4 * Number(values.interval) + 3 * Number(values.resources));
   const mainThreadMs = mainThreadRanMs(victim) - ranMs;
   lab.setCable(victim, true, 0);
   const starts = logged(lab, "standing-order", cutAt);
