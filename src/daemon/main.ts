@@ -1,11 +1,14 @@
-#!/usr/bin/env -S node --single-threaded-gc --max-semi-space-size=2
+#!/usr/bin/env -S node --single-threaded-gc --max-semi-space-size=2 --v8-pool-size=1
 /**
  * The first file of `pacelined` says at once when Node.js is too old for the others. Node.js from 10 on
  * can read it: it has no import statement, so that it is a script as well as a module.
  */
 {
-  // The flags above: COLLECT_ALONE (thread-priority.ts), and a small young generation, without
-  // which the plan of a large cluster takes 20 MB more and no less time.
+  // The flags above:
+  // - COLLECT_ALONE (thread-priority.ts).
+  // - A small young generation, without which the plan of a large cluster takes 20 MB more and no less time.
+  // - One helper thread for V8. To wake one of several, glibc may first wait until those woken before have had
+  //   a processor (__condvar_quiesce_and_switch_g1 in nptl/pthread_cond_common.c). That would hold up a takeover.
   const { node } = process.versions;
   const [major = 0, minor = 0] = node.split(".").map(Number);
   if (major > 20 || (major === 20 && minor >= 12)) void import("./start-daemon.ts");
