@@ -87,6 +87,11 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     return this.#view;
   }
 
+  /** When the nodes that have just been met become members; undefined: none waits. */
+  get joinsAt(): Instant | undefined {
+    return this.#timers.deadline("form");
+  }
+
   /** The version of the definition that each living node says it runs. */
   definitionVersions(): ReadonlyMap<string, number> {
     return new Map([...this.#heard].map(([name, peer]) => [name, peer.advert.definitionVersion]));

@@ -43,7 +43,7 @@ export function coordination(
   if (view.quorum.quorate) {
     return election.leads && election.ready ? { term: election.term, acting: false } : undefined;
   }
-  if (node.now < listening.until) return undefined;
+  if (!listening.isOver) return undefined;
   if (actingOf(node, view) !== node.self) return undefined;
   return { term: Math.max(election.term, member.term), acting: true };
 }
@@ -61,7 +61,7 @@ function isOnlyListening(
 ): boolean {
   const voters = node.definition.nodes.filter((each) => each.votes > 0);
   const isAlone = view.peers.length === 0 && voters.length > 1;
-  if (node.now < listening.until) return !view.quorum.quorate || isAlone;
+  if (!listening.isOver) return !view.quorum.quorate || isAlone;
   return isAlone && view.quorum.quorate && links.isMuteFromBirth;
 }
 

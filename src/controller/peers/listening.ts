@@ -7,7 +7,7 @@ const LISTEN_MS: Millis = 1_000;
 export class Listening {
   readonly #leastMs: Millis;
   readonly #awaitedUntil: Instant | undefined;
-  #hasEnded = false;
+  #isOver = false;
   #until: Instant = Number.POSITIVE_INFINITY;
 
   /** `awaitedUntil`: the others wait for this node until then at least. */
@@ -19,6 +19,14 @@ export class Listening {
   /** Infinity: messaging has not told yet that this node can speak, or that it cannot. */
   get until(): Instant {
     return this.#until;
+  }
+
+  get isOver(): boolean {
+    return this.#isOver;
+  }
+
+  nextDeadline(): Instant | undefined {
+    return this.hasBegun && !this.#isOver ? this.#until : undefined;
   }
 
   get hasBegun(): boolean {
@@ -33,13 +41,22 @@ export class Listening {
 
   /** Nodes that are heard for the first time are members only some intervals later. `at`: when one was. */
   met(at: Instant, now: Instant): void {
-    if (at < this.#until && !this.#hasEnded)
-      this.#until = Math.max(this.#until, now + this.#leastMs);
+    if (at < this.#until && !this.#isOver) this.#until = Math.max(this.#until, now + this.#leastMs);
+  }
+
+  /**
+   * It is over by what has been read, not by the clock: a busy node would act alone beside those that it has heard.
+   * `joinsAt`: when those that it has just met become members.
+   */
+  tick(heardUntil: Instant, joinsAt: Instant | undefined): void {
+    if (this.#isOver || heardUntil < this.#until) return;
+    if (joinsAt === undefined) this.#isOver = true;
+    else this.#until = joinsAt;
   }
 
   /** In a view with quorum: who has been with the others, and may run something, must let go as soon as they are lost. */
   end(now: Instant): void {
-    this.#hasEnded = true;
+    this.#isOver = true;
     this.#until = Math.min(this.#until, now);
   }
 }

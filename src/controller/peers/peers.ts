@@ -78,7 +78,7 @@ export class Peers {
       this.lostQuorum.nextDeadline(now, definition),
       this.arbitration.nextDeadline(),
       this.trust.nextDeadline(),
-      this.listening.until > now ? this.listening.until : undefined,
+      this.listening.nextDeadline(),
     ]);
   }
 }
