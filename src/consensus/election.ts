@@ -17,12 +17,19 @@ type PreVoteReply = Extract<RaftMessage, { kind: "pre-vote-reply" }>;
 type Vote = Extract<RaftMessage, { kind: "vote" }>;
 type VoteReply = Extract<RaftMessage, { kind: "vote-reply" }>;
 
+/** Among many voters, so many of the first by rank answer a candidate that lags by standing at once. */
+const EAGER_RANKS = 3;
+
+/** Among many voters, each election in a row that ends without a leader doubles the wait for the next, up to this. */
+const BACKOFF_MAX = 4;
+
 /** Called whenever something changed that may call for an election, or end one. */
 export function considerElection(core: RaftCore, awaitsGrants = false): void {
   if (core.role === "leader") return;
   if (!core.canStand || core.leaving || !core.hasLiveQuorum()) {
     if (core.role !== "follower") core.becomeFollower(core.term, undefined);
     core.timers.clear("election");
+    core.elections = 0;
     return;
   }
   if (core.hasLiveLeader() || core.role !== "follower" || core.timers.isSet("election")) return;
@@ -69,13 +76,14 @@ export function onElectionTimer(core: RaftCore): void {
   startPreVote(core);
 }
 
+/** On busy machines answers come late, and each further candidate makes them later. */
 function armRetry(core: RaftCore): void {
   const rank = Math.max(0, core.candidates().indexOf(core.self));
   const { electionTimeoutMs, rankStepMs } = core.options;
-  core.timers.set(
-    "election",
-    core.now + (electionTimeoutMs + rank * rankStepMs) * slownessOf(core.voters),
-  );
+  const slowness = slownessOf(core.voters);
+  const backoff = slowness === 1 ? 1 : Math.min(BACKOFF_MAX, 2 ** Math.max(0, core.elections - 1));
+  const waitMs = (electionTimeoutMs + rank * rankStepMs) * slowness * backoff;
+  core.timers.set("election", core.now + waitMs);
 }
 
 export function startPreVote(core: RaftCore, awaitsGrants = false): void {
@@ -86,6 +94,7 @@ export function startPreVote(core: RaftCore, awaitsGrants = false): void {
   core.grantDisks.clear();
   core.granted.add(core.self);
   core.emitRole();
+  if (!awaitsGrants) core.elections += 1;
   armRetry(core);
   for (const [name, early] of [...core.earlyGrants].sort(byName)) {
     if (early.term === core.term + 1 && isBehindUs(core, early)) core.granted.add(name);
@@ -182,7 +191,12 @@ export function onPreVote(core: RaftCore, from: string, m: PreVote): void {
     refusePreVote(core, from);
     // The asker cannot win our vote, but we may have its.
     const free = core.role === "follower" && core.canStand && !core.leaving;
-    if (!upToDate && free && core.hasLiveQuorum()) startPreVote(core);
+    if (upToDate || !free || !core.hasLiveQuorum()) return;
+    // If all did so at once, each would ask each.
+    const isEager =
+      slownessOf(core.voters) === 1 || core.candidates().indexOf(core.self) < EAGER_RANKS;
+    if (isEager) startPreVote(core);
+    else considerElection(core);
   }
 }
 
@@ -247,7 +261,10 @@ export function onVote(core: RaftCore, from: string, m: Vote): void {
     return;
   }
   if (core.role !== "follower") core.becomeFollower(core.term, undefined);
-  if (core.vote === undefined) core.setTerm(core.term, from);
+  if (core.vote === undefined) {
+    core.setTerm(core.term, from);
+    core.elections += 1;
+  }
   // Whom we vote for deserves its chance before we stand.
   armRetry(core);
   core.promise(from, reply);

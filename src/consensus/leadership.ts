@@ -11,6 +11,7 @@ export function becomeLeader(core: RaftCore): void {
   core.role = "leader";
   core.leader = core.self;
   core.ready = false;
+  core.elections = 0;
   core.inSync = true; // Leader completeness (Raft §5.4): its log has everything committed.
   core.timers.clear("election");
   core.timers.clear("silence");

@@ -100,6 +100,8 @@ export class RaftCore {
   snapshotAsked = false;
   /** The term for which it has put off standing itself. */
   gaveWayIn = 0;
+  /** In how many it has stood or voted since it last had a leader. */
+  elections = 0;
 
   readonly #outbox = new Outbox();
   readonly #noted = new Set<string>();
@@ -366,6 +368,7 @@ export class RaftCore {
     if (leader !== undefined) {
       this.earlyGrants.clear();
       this.resigned = undefined;
+      this.elections = 0;
       // The leader of many has more to do, and so would the next one.
       const times = this.voters.length > FEW_VOTERS ? 2 : 1;
       this.timers.set("silence", this.now + times * this.options.leaderSilenceMs);

@@ -177,3 +177,62 @@ describe("among many voters, the first in rank has lost the leader", () => {
     expect(bench.takeSent("pre-vote")).toHaveLength(others.length);
   });
 });
+
+describe("elections that end without a leader", () => {
+  function voterAmong(letters: string, self: string): Bench {
+    const names = [...letters];
+    const rules = { nodes: names.map((name) => ({ name, votes: 1 })), quorum: PLAIN_QUORUM };
+    const bench = new Bench(optionsOf(self, { rules }));
+    bench.hear(...names.filter((name) => name !== self));
+    return bench;
+  }
+
+  /** Lets the time pass until it stands, and says how long that was. */
+  function wait(bench: Bench): number {
+    const from = bench.now;
+    bench.now = bench.raft.nextDeadline()!;
+    bench.step({ kind: "tick" });
+    return bench.now - from;
+  }
+
+  const MANY = "abcdefghijklmnop";
+
+  test.each([
+    ["few", "abc", [400, 400, 400, 400]],
+    ["many", MANY, [800, 1600, 3200, 3200]],
+  ])("are repeated among %s voters after these times", (_name, letters, waits) => {
+    const bench = voterAmong(letters, "a");
+    expect(waits.map(() => wait(bench))).toEqual(waits);
+  });
+
+  test("count for one who has only voted in them, until it has a leader", () => {
+    const bench = voterAmong(MANY, "b");
+    const waitAfterVote = (term: number): number => {
+      bench.receive("a", vote(term));
+      return bench.raft.nextDeadline()! - bench.now;
+    };
+    expect([1, 2].map(waitAfterVote)).toEqual([1000, 2000]);
+    bench.receive("a", { ...HEARTBEAT, term: 2 });
+    bench.receive("a", { kind: "stepped-down", term: 2 });
+    bench.receive("c", { ...HEARTBEAT, term: 3 });
+    bench.receive("c", { kind: "stepped-down", term: 3 });
+    expect(waitAfterVote(4)).toBe(1000);
+  });
+
+  test.each([
+    ["c", true],
+    ["d", false],
+    ["p", false],
+  ])("a first candidate that lags has %s among many stand at once: %s", (self, isAtOnce) => {
+    const bench = voterAmong(MANY, self);
+    const entries = [{ kind: "no-op", index: 1, term: 1 }];
+    bench.receive("o", { ...HEARTBEAT, entries });
+    bench.sync();
+    bench.receive("o", { kind: "stepped-down", term: 1 });
+    const asked = voterAmong(MANY, "a").takeSent("pre-vote")[0]!.body;
+    bench.receive("a", { ...asked, term: 2 });
+    expect(bench.takeSent("pre-vote").length > 0).toBe(isAtOnce);
+    wait(bench);
+    expect(bench.takeSent("pre-vote")).toHaveLength(MANY.length - 1);
+  });
+});
