@@ -220,7 +220,6 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     const parts = this.#parts;
     const { node } = parts;
     this.#tell("membership", tick);
-    parts.peers.listening.tick(tick.heardUntil ?? node.now, parts.peers.membership.joinsAt);
     this.#tell("cib", { kind: "tick" });
     this.#tell("lrm", { kind: "tick" });
     this.#tell("checks", { kind: "tick" });

@@ -42,7 +42,7 @@ export function takeEvent(parts: NodeParts, event: NodeEvent): void {
       fromCib(parts, parts.definition.store.step(now, event.input));
       break;
     case "membership":
-      fromMembership(parts, peers.membership.step(now, event.input));
+      stepMembership(parts, event.input);
       break;
     case "arbitration":
       fromArbitration(node, takeovers, cutOff, arbitration.step(now, event.input));
@@ -103,6 +103,13 @@ export function takeEvent(parts: NodeParts, event: NodeEvent): void {
       event.act();
       break;
   }
+}
+
+function stepMembership(parts: NodeParts, input: MachineInputs["membership"]): void {
+  const { now } = parts.node;
+  const { membership, listening } = parts.peers;
+  fromMembership(parts, membership.step(now, input));
+  if (input.kind === "tick") listening.tick(input.heardUntil ?? now, membership.joinsAt);
 }
 
 /** Tells the others what they lack of the timeline. */
