@@ -192,7 +192,7 @@ export function onPreVote(core: RaftCore, from: string, m: PreVote): void {
     // The asker cannot win our vote, but we may have its.
     const free = core.role === "follower" && core.canStand && !core.leaving;
     if (upToDate || !free || !core.hasLiveQuorum()) return;
-    // If all did so at once, each would ask each.
+    // If all stood at once, each would ask each.
     const isEager =
       slownessOf(core.voters) === 1 || core.candidates().indexOf(core.self) < EAGER_RANKS;
     if (isEager) startPreVote(core);

@@ -100,7 +100,7 @@ export class RaftCore {
   snapshotAsked = false;
   /** The term for which it has put off standing itself. */
   gaveWayIn = 0;
-  /** In how many it has stood or voted since it last had a leader. */
+  /** How many elections it has stood or voted in since it last had a leader. */
   elections = 0;
 
   readonly #outbox = new Outbox();
