@@ -1,5 +1,5 @@
 import { note } from "../core/note.ts";
-import type { Instant } from "../core/units.ts";
+import type { Instant, Millis } from "../core/units.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { RemotePeer } from "./remote-peer.ts";
 
@@ -11,9 +11,12 @@ import type { RemotePeer } from "./remote-peer.ts";
  * 2. If only the unused one is closed, the host runs and the daemon exists. It is given up at the bound, as by VRRP,
  *    or when its port is found closed: what stalls may be killed, and its guardian then takes its addresses down.
  * 3. Without an answer, as behind a firewall, nothing changes. Nothing proves who has answered, so an answer never
- *    counts as a heartbeat, and never beyond the bound.
+ *    counts as a heartbeat, and the wait always ends.
  * 4. The other side may get no answers, and judge sooner. So a node does not wait where that could make it let go too
  *    late (`MessagingConfig.waitsForHosts`).
+ * 5. At short intervals the bound is less than a processor may pause, so the wait has a floor (`stallFloorMs`).
+ *    Not once another node has given the suspect up: the two would count as a broken pair (`link-matrix.ts`), and the
+ *    healthy one might be left out.
  */
 
 /** What a host says to a knock. `no-daemon` holds whatever else it says. */
@@ -67,11 +70,24 @@ export function isWaitedFor(context: MessagingContext, suspect: RemotePeer): boo
   return [...peers.values()].every((peer) => peer === suspect || isInTouch(peer, self, now));
 }
 
+/** Rules 2 and 5: the silence after which that peer and its links are down. */
+export function silenceLimitMs(context: MessagingContext, peer: RemotePeer): Millis {
+  const boundMs = context.boundMs(peer.detector.intervalMs);
+  const { stallFloorMs = 0 } = context.config;
+  if (stallFloorMs <= boundMs || !isWaitedFor(context, peer)) return boundMs;
+  const isGivenUp = [...context.peers.values()].some(
+    (other) => other !== peer && other.status === "up" && !other.hears.has(peer.name),
+  );
+  return isGivenUp ? boundMs : stallFloorMs;
+}
+
 /** That peer is heard again: tells if it would have been given up but for its host. */
-export function tellStall(context: MessagingContext, peer: RemotePeer): void {
+export function endStall(context: MessagingContext, peer: RemotePeer): void {
   if (!isWaitedFor(context, peer)) return;
   const { now } = context;
   if (now < peer.detector.deadlines(now, context.surroundings(peer)).deadAt) return;
+  // Its frames on the other links are not read yet.
+  for (const link of peer.links) if (link.up) link.silentSince = now;
   const ms = Math.round(now - peer.detector.lastHeard);
   const message = `${peer.name} was silent for ${ms} ms, and was waited for because its host answered`;
   context.emit(note("info", "peer-stalled", message, { node: peer.name, ms }));

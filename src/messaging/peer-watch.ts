@@ -2,7 +2,14 @@ import type { Instant, Millis } from "../core/units.ts";
 import type { PeerEvent } from "../model/peer.ts";
 import type { ProbeAnswer, WireMessage } from "../wire/message.ts";
 import { isShortTrip, suspectAfter } from "./detector-timing.ts";
-import { isStalled, isWaitedFor, knockIfDue, tellSilentDaemon, tellStall } from "./host-knocks.ts";
+import {
+  endStall,
+  isStalled,
+  isWaitedFor,
+  knockIfDue,
+  silenceLimitMs,
+  tellSilentDaemon,
+} from "./host-knocks.ts";
 import { NO_NONCE } from "./interim-frames.ts";
 import { awaitsWordUntil, followLookouts, isGivenUp, isLossy, isVouchedFor } from "./lookouts.ts";
 import type { MessagingContext } from "./messaging-context.ts";
@@ -55,7 +62,7 @@ export class PeerWatch {
     const { now } = this.#context;
     const isRegular = kind === "advert";
     const wasProbing = peer.probeRounds !== undefined;
-    if (wasProbing) tellStall(this.#context, peer);
+    if (wasProbing) endStall(this.#context, peer);
     this.#stragglers.heard(peer);
     if (kind === "segment" || kind === "acknowledgement") peer.detector.heardMessage(now);
     else peer.detector.heard(now);
@@ -184,7 +191,9 @@ export class PeerWatch {
     }
     if (now >= suspectAt && now >= peer.nextProbeAt) {
       this.#probe(peer);
-      peer.nextProbeAt = now + untilNextProbe(this.#context, peer, timing);
+      // Beyond the bound it has all those pings to answer when it runs again.
+      const pauseMs = now < boundAt ? untilNextProbe(this.#context, peer, timing) : peer.intervalMs;
+      peer.nextProbeAt = now + pauseMs;
     }
     this.#armJudge(peer);
   }
@@ -224,7 +233,7 @@ export class PeerWatch {
    */
   checkLinks(peer: RemotePeer): void {
     const { now } = this.#context;
-    const bound = this.#context.boundMs(peer.detector.intervalMs);
+    const bound = silenceLimitMs(this.#context, peer);
     for (const link of peer.links) {
       if (!link.up) continue;
       if (now < link.silentSince + bound) {
@@ -317,7 +326,7 @@ export class PeerWatch {
     const askedUntil = (peer.unvouchedAt ?? Number.NEGATIVE_INFINITY) + found.timing.probingMs;
     const gracedUntil = found.deadAt + graceMs(this.#context, peer, this.#lossAt);
     const patientUntil = isWaitedFor(this.#context, peer)
-      ? found.boundAt
+      ? found.boundAt - found.timing.boundMs + silenceLimitMs(this.#context, peer)
       : Math.min(found.boundAt, Math.max(gracedUntil, askedUntil));
     return { ...found, deadAt: Math.max(found.deadAt, patientUntil) };
   }
@@ -358,7 +367,7 @@ export class PeerWatch {
   }
 
   #armLinks(peer: RemotePeer): void {
-    const bound = this.#context.boundMs(peer.detector.intervalMs);
+    const bound = silenceLimitMs(this.#context, peer);
     let earliest: Instant = Number.POSITIVE_INFINITY;
     for (const link of peer.links) {
       if (link.up) earliest = Math.min(earliest, link.silentSince + bound, askAt(peer, link));

@@ -204,6 +204,8 @@ export interface MessagingConfig {
    * all others hear each other.
    */
   readonly waitsForHosts?: "all" | "one";
+  /** … and then at least so long, however short the interval is. */
+  readonly stallFloorMs?: Millis;
   /** The hosts have moved: what is sent from the addresses that nodes had before is not from them. */
   readonly haveMoved?: true;
 }

@@ -12,6 +12,7 @@ const unfenced = (policy = "stop") =>
   `properties: { fencing-enabled: false, no-quorum-policy: ${policy} }`;
 const FENCED =
   "fencing: { devices: { d: { agent: exec, targets: [a, b], params: { off: x, on: x, status: x } } } }";
+const WATCHDOG = "properties: { fencing-enabled: true, fencing-watchdog-timeout: 10s }";
 const ARBITER = "quorum: { arbiter: 10.0.0.9 }";
 
 test.each([
@@ -25,7 +26,20 @@ test.each([
   [undefined, "an arbiter that overrules ignore", [TWO, data(), unfenced("ignore"), ARBITER]],
   [undefined, "a node without which there is no quorum", [HEAVY, data(), unfenced()]],
 ])("%s is waited for with %s", (expected, _, lines) => {
+  expect(patienceWith(lines).waitsForHosts).toBe(expected);
+});
+
+test.each([
+  [300, "addresses only", [THREE, ADDRESS]],
+  [300, "fencing", [TWO, data(), FENCED]],
+  [undefined, "no fencing", [THREE, data(), unfenced()]],
+  [undefined, "a watchdog", [THREE, data(), WATCHDOG]],
+])("the wait has a floor of %s ms with %s", (expected, _, lines) => {
+  expect(patienceWith(lines).stallFloorMs).toBe(expected);
+});
+
+function patienceWith(lines: string[]) {
   const { definition, diagnostics } = loadDefinition(["cluster: c", ...lines, ""].join("\n"));
   expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
-  expect(hostPatience(definition!).waitsForHosts).toBe(expected);
-});
+  return hostPatience(definition!);
+}

@@ -88,6 +88,79 @@ describe("a daemon that stalls while its host answers", () => {
   });
 });
 
+describe("at an interval that is shorter than a processor may pause", () => {
+  function patient(intervalMs: number, links = 1, deaf = "") {
+    const net = new MessagingNet({ nodes: NODES, intervalMs, links });
+    for (const name of NODES) {
+      net.start(name, name === deaf ? {} : { waitsForHosts: "all", stallFloorMs: 300 });
+      net.answeringHosts.add(name);
+    }
+    return net.run(3_001);
+  }
+
+  test.each([
+    { intervalMs: 10, links: 1, stalled: "a" },
+    { intervalMs: 20, links: 1, stalled: "a" },
+    { intervalMs: 20, links: 1, stalled: "ac" },
+    { intervalMs: 10, links: 2, stalled: "a" },
+    { intervalMs: 50, links: 2, stalled: "ac" },
+  ])(
+    "a stall of $stalled costs no member and no link: $intervalMs ms, $links links",
+    ({ intervalMs, links, stalled }) => {
+      const net = patient(intervalMs, links);
+      const before = net.events.length;
+      for (const name of stalled) net.pause(name, 240);
+      net.run(2_000);
+      const told = net.events.slice(before).map((e) => (e.kind === "note" ? e.event : e.kind));
+      expect(new Set(told)).toEqual(new Set(["peer-stalled", "self-paused"]));
+    },
+  );
+
+  test("the wait ends, and takes few pings", () => {
+    const net = patient(10);
+    net.pause("a", 2_000);
+    let pings = 0;
+    net.wiretap = (_, to) => {
+      if (to === net.addressOf(0, 0)) pings++;
+    };
+    net.run(290);
+    // Of two nodes; at their first pace each would send some 190.
+    expect(pings).toBeLessThan(150);
+    net.run(1_000);
+    expect(givenUpAfter(net, "a")).toBeCloseTo(300, 0);
+    expect(net.told("link", "b", "a").at(-1)).toMatchObject({ up: false });
+  });
+
+  test("it ends at VRRP's bound once another node has given the daemon up", () => {
+    const net = patient(20, 1, "c");
+    net.pause("a", 2_000);
+    net.run(1_000);
+    expect(givenUpAfter(net, "a")).toBeLessThan(4 * 20);
+  });
+
+  test("it ends soon after the daemon is killed", () => {
+    const net = patient(20);
+    net.pause("a", 2_000);
+    net.run(100).crash("a");
+    net.run(1_000);
+    expect(givenUpAfter(net, "a")).toBeLessThan(100 + 5 * 20);
+  });
+
+  test("a cable that is cut is noticed as soon as ever", () => {
+    const net = patient(20);
+    net.isolate("a");
+    net.run(1_000);
+    expect(givenUpAfter(net, "a")).toBeLessThan(2 * 20);
+  });
+
+  test("and at the default interval VRRP's bound holds", () => {
+    const net = patient(100);
+    net.pause("a", 2_000);
+    net.run(1_000);
+    expect(givenUpAfter(net, "a")).toBeCloseTo(361, 0);
+  });
+});
+
 describe("nobody waits", () => {
   test.each([
     ["for a cable that is cut", (net: MessagingNet) => net.isolate("a")],

@@ -1,17 +1,30 @@
+import type { Millis } from "../../core/units.ts";
 import type { Definition } from "../../model/definition.ts";
 import type { MessagingConfig } from "../../model/peer.ts";
+import { watchdogWait } from "../fencing/fencer-settings.ts";
 import { isPlainMajority } from "../standing/standing-order.ts";
 import { startsUnfenced } from "./lost-quorum.ts";
 import { arbitrationSettings } from "./tie-breaker-input.ts";
 
 /**
+ * Three default intervals. A shorter interval is for noticing cables and power sooner: it does not shorten the time
+ * for which a virtual processor stands still while its hypervisor fetches a page.
+ */
+const STALL_FLOOR_MS: Millis = 300;
+
+/**
  * For which silent daemons a node may wait while their hosts answer (`messaging/host-knocks.ts`). A node that waits
  * notices later that it is cut off. That does harm only where the others count on its letting go in time
  * (`release-time.ts`); there it waits only for a single node, and only if the rest has quorum without any one.
+ * There, and with a watchdog (`watchdog-times.ts`), the times rest on VRRP's bound, so no node waits beyond it.
  */
-export function hostPatience(definition: Definition): Pick<MessagingConfig, "waitsForHosts"> {
-  if (!countsOnLettingGo(definition)) return { waitsForHosts: "all" };
-  return outlastsAnyNode(definition) ? { waitsForHosts: "one" } : {};
+export function hostPatience(
+  definition: Definition,
+): Pick<MessagingConfig, "waitsForHosts" | "stallFloorMs"> {
+  if (countsOnLettingGo(definition))
+    return outlastsAnyNode(definition) ? { waitsForHosts: "one" } : {};
+  if (watchdogWait(definition) > 0) return { waitsForHosts: "all" };
+  return { waitsForHosts: "all", stallFloorMs: STALL_FLOOR_MS };
 }
 
 function countsOnLettingGo(definition: Definition): boolean {
