@@ -3,6 +3,7 @@ import { startHogs } from "../../support/hogs.ts";
 import { Lab } from "../../support/lab.ts";
 import type { LabNode } from "../../support/lab-node.ts";
 import { Prober, startEchoes } from "../../support/prober.ts";
+import { watchProcessors } from "../processor-pauses.ts";
 import { stolenMs } from "../stolen-time.ts";
 import { nodeNames } from "./cuts.ts";
 import { keepalivedTakeovers } from "./keepalived.ts";
@@ -18,6 +19,8 @@ export interface FalseFailovers {
   readonly longestGapMs: number;
   /** For so long the processors of this virtual machine, all added up, wanted to run and were not let. */
   readonly stolenMs: number;
+  /** For so long a processor ran nothing at all, the longest first. */
+  readonly pausesMs: readonly number[];
   /** Of a keepalived with the same interval, on the same machine at the same time; undefined: not run. */
   readonly peerTakeovers: number | undefined;
 }
@@ -40,11 +43,13 @@ export async function falseFailovers(options: {
   const definition = definitionFor(names, options.interval);
   const lab = new Lab({ nodes: names, definition, logLevel: "info" });
   let stopHogs = (): void => undefined;
+  let endWatch = (): number[] => [];
   try {
     await startEchoes(lab, VIP, PORT);
     for (const node of lab.nodes) node.start();
     const prober = new Prober(lab, VIP, PORT, ASK_EVERY_MS);
     await settledOwner(lab, prober);
+    endWatch = watchProcessors();
     const answers = prober.answers.length;
     const from = Date.now();
     const stolenBefore = stolenMs();
@@ -65,10 +70,12 @@ export async function falseFailovers(options: {
         ...logged(node, "host-answers", from),
       ]),
       stolenMs: stolenMs() - stolenBefore,
+      pausesMs: endWatch(),
       longestGapMs: await prober.longestGapMs(),
     };
   } finally {
     stopHogs();
+    endWatch();
     lab.close();
   }
 }

@@ -122,12 +122,16 @@ async function watchForFalseFailovers(minutes: number): Promise<void> {
   const interval = Number(values["false-failover-interval"]);
   const hogs = Number(values.hogs);
   const found = await falseFailovers({ interval, nodes: 3, minutes, hogs, peer: values.peer });
-  const { moves, verdicts, stalls, longestGapMs, stolenMs, peerTakeovers } = found;
+  const { moves, verdicts, stalls, longestGapMs, stolenMs, pausesMs, peerTakeovers } = found;
   const load = loadavg()[0]?.toFixed(1);
   process.stdout.write(
     `${minutes} minutes without a fault, 3 nodes, ${interval} ms, ${hogs} hogs, load average ${load}, ${(stolenMs / 1000).toFixed(1)} s stolen:\n` +
       `  ${moves} moves of the address, ${verdicts.length} false verdicts, the client waited ${longestGapMs.toFixed(0)} ms at most\n`,
   );
+  if (pausesMs.length > 0) {
+    const longest = pausesMs.slice(0, 10).join(", ");
+    process.stdout.write(`  a processor paused ${pausesMs.length} times, at most ${longest} ms\n`);
+  }
   for (const line of [...verdicts, ...stalls].sort()) process.stdout.write(`  ${line}\n`);
   if (peerTakeovers !== undefined) {
     process.stdout.write(`  keepalived beside it: ${peerTakeovers} times a backup became master\n`);
