@@ -43,7 +43,10 @@ const PROBES_PER_BUDGET = 6;
 /** Closer together, pings would only share the fate of the one before. */
 const MIN_PROBE_SPACING_MS = 2;
 
-/** VRRP: a master is down after three intervals and a skew (RFC 9568 §6.1). Here it is the upper bound. */
+/**
+ * VRRP: a master is down after three intervals and a skew (RFC 9568 §6.1). Here it is the upper bound, except for a
+ * stalled daemon at short intervals (rule 5 of `host-knocks.ts`).
+ */
 const BOUND_INTERVALS = 3;
 
 /** … but at 10 ms intervals a single delay of the scheduler must not be the bound. */

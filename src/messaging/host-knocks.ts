@@ -81,7 +81,7 @@ export function silenceLimitMs(context: MessagingContext, peer: RemotePeer): Mil
   return isGivenUp ? boundMs : stallFloorMs;
 }
 
-/** That peer is heard again: tells if it would have been given up but for its host. */
+/** That peer is heard again. If only its host has saved it, that is logged, and its links start afresh. */
 export function endStall(context: MessagingContext, peer: RemotePeer): void {
   if (!isWaitedFor(context, peer)) return;
   const { now } = context;

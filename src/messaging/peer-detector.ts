@@ -29,7 +29,7 @@ export interface Surroundings {
 
 export interface Deadlines {
   readonly deadAt: Instant;
-  /** It is down then, whatever others or its host say. */
+  /** It is down then, whatever others say. Only its host can put that off (`host-knocks.ts`). */
   readonly boundAt: Instant;
   readonly timing: DetectorTiming;
 }

@@ -191,7 +191,7 @@ export class PeerWatch {
     }
     if (now >= suspectAt && now >= peer.nextProbeAt) {
       this.#probe(peer);
-      // Beyond the bound it has all those pings to answer when it runs again.
+      // Beyond the bound pings are rare: it must answer them all when it runs again.
       const pauseMs = now < boundAt ? untilNextProbe(this.#context, peer, timing) : peer.intervalMs;
       peer.nextProbeAt = now + pauseMs;
     }

@@ -116,6 +116,15 @@ describe("at an interval that is shorter than a processor may pause", () => {
     },
   );
 
+  test("a link on which the daemon is heard again a little later stays up", () => {
+    const net = patient(20, 2);
+    net.pause("a", 240);
+    net.cut("a", "b", 1);
+    net.run(250).heal();
+    net.run(1_000);
+    expect(net.told("link", "b", "a").filter(({ up }) => !up)).toEqual([]);
+  });
+
   test("the wait ends, and takes few pings", () => {
     const net = patient(10);
     net.pause("a", 2_000);

@@ -130,7 +130,7 @@ async function watchForFalseFailovers(minutes: number): Promise<void> {
   );
   if (pausesMs.length > 0) {
     const longest = pausesMs.slice(0, 10).join(", ");
-    process.stdout.write(`  a processor paused ${pausesMs.length} times, at most ${longest} ms\n`);
+    process.stdout.write(`  a processor paused ${pausesMs.length} times; longest: ${longest} ms\n`);
   }
   for (const line of [...verdicts, ...stalls].sort()) process.stdout.write(`  ${line}\n`);
   if (peerTakeovers !== undefined) {
