@@ -11,8 +11,11 @@
   //   a processor (__condvar_quiesce_and_switch_g1 in nptl/pthread_cond_common.c). That would hold up a takeover.
   const { node } = process.versions;
   const [major = 0, minor = 0] = node.split(".").map(Number);
-  if (major > 20 || (major === 20 && minor >= 12)) void import("./start-daemon.ts");
-  else {
+  if (major > 20 || (major === 20 && minor >= 12)) {
+    void import("../io/v8-flags.ts")
+      .then(({ forgetHeapSize }) => forgetHeapSize())
+      .then(() => import("./start-daemon.ts"));
+  } else {
     const found = `this is ${node} (${process.execPath})`;
     process.stderr.write(`pacelined needs Node.js 20.12 or later, ${found}\n`);
     process.exit(100);

@@ -1,6 +1,5 @@
 import { announceStart } from "../io/interim.ts";
 import { bundleFile, runPrecompiled } from "../io/precompiled.ts";
-import { forgetHeapSize } from "../io/v8-flags.ts";
 import { bePrompt } from "./promptness.ts";
 
 /** Calls that run no node. */
@@ -15,7 +14,6 @@ const args = process.argv.slice(2);
 if (!args.some((arg) => NO_NODE.includes(arg))) announceStart(runDirOf(args));
 // Reading the program takes longer than all that follows, and beside busy neighbours far longer.
 bePrompt();
-forgetHeapSize();
 const program = runPrecompiled(bundleFile("daemon")) as typeof import("./command-line.ts");
 await program.runCommandLine();
 

@@ -1,3 +1,5 @@
+// The global would be loaded at its first use, when V8 no longer takes its bytecode (v8-flags.ts).
+import { performance } from "node:perf_hooks";
 import {
   type MessagePort,
   parentPort,

@@ -1,9 +1,11 @@
-import { randomInt } from "node:crypto";
 import { setFlagsFromString } from "node:v8";
 
 /*
  * V8 takes bytecode only while its flags are as they were when it was made (FlagList::Hash in src/flags/flags.cc).
- * That goes for the bytecode of Node's own modules too, so the daemon loads with as few of them as it can.
+ * That goes for the bytecode of Node's own modules too, so the daemon loads with as few of them as it can. A module that
+ * is loaded with other flags is compiled, and once more by the next thread: Node replaces the bytecode that all threads
+ * share (BuiltinLoader::LookupAndCompileInternal in src/node_builtins.cc). So main.ts loads this file first,
+ * and it imports nothing else.
  */
 
 /** The heap has been laid out by the flag in the first line of `pacelined`; only a further thread would read it. */
@@ -18,6 +20,14 @@ export function forgetHeapSize(): void {
  */
 export function compileAlone(isAlone: boolean): void {
   setFlagsFromString(isAlone ? "--no-concurrent-recompilation" : "--concurrent-recompilation");
+}
+
+/**
+ * V8 reads this flag too when it makes a thread (Heap::SetUpSpaces in src/heap/heap.cc). Once that thread is calm, V8
+ * collects its whole heap up to three times in a row, to give a few megabytes back (src/heap/memory-reducer.cc).
+ */
+export function shrinkWhenCalm(shrinks: boolean): void {
+  setFlagsFromString(shrinks ? "--memory-reducer" : "--no-memory-reducer");
 }
 
 /** For when all is loaded. V8 would drop what was not used for a while, and compile it anew in the takeover. */
@@ -68,7 +78,7 @@ const PATIENT_MS = { least: 120_000, most: 600_000 };
  */
 export function optimizeLate(): void {
   setFlagsFromString(optimizerFlag(OPTIMIZER_PATIENCE));
-  const forMs = randomInt(PATIENT_MS.least, PATIENT_MS.most);
+  const forMs = PATIENT_MS.least + Math.random() * (PATIENT_MS.most - PATIENT_MS.least);
   setTimeout(() => setFlagsFromString(optimizerFlag(1)), forMs).unref();
 }
 

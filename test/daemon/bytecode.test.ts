@@ -77,6 +77,28 @@ test("so does its messaging thread, for which other flags are set", () => {
   expect(`${spawnSync(process.execPath, args).stderr}`).toBe("messaging.cjs from bytecode\n");
 });
 
+/** Early releases of Node.js 20 take none with the flag that the daemon needs for real time. */
+const takesOwnBytecode =
+  new Set(
+    [[], ["--single-threaded-gc"]].map(
+      (flags) => `${execFileSync(process.execPath, [...flags, "-p", "v8.cachedDataVersionTag()"])}`,
+    ),
+  ).size === 1;
+
+test.runIf(takesOwnBytecode)("so do the modules of Node.js that it loads first", () => {
+  const env = { ...process.env, NODE_DEBUG_NATIVE: "CODE_CACHE" };
+  const { stderr } = spawnSync(process.execPath, [...nodeFlagsOf(main), main, "--version"], {
+    env,
+  });
+  expect(`${stderr}`).toMatch(/^Code cache of crypto .* is accepted$/m);
+});
+
+test("its XML parser keeps the entities of XML, and has none of HTML", () => {
+  const { XML_ENTITIES } = JSON.parse(readFileSync(join(program, "../entities.json"), "utf8"));
+  expect(XML_ENTITIES).toEqual({ amp: "&", apos: "'", gt: ">", lt: "<", quot: '"' });
+  expect(readFileSync(program).includes("Aacute")).toBe(false);
+});
+
 test.each([
   ["missing", () => undefined],
   ["empty", () => Buffer.alloc(0)],
