@@ -3,14 +3,20 @@ import type { Note } from "../core/note.ts";
 import type { Millis } from "../core/units.ts";
 import type { CutInput } from "../messaging/cut-messaging.ts";
 import type { InterimFrames } from "../messaging/interim-frames.ts";
-import type { MessagingCommand, MessagingConfig, PeerEvent, PeerQuality } from "../model/peer.ts";
+import {
+  FEW_PEERS,
+  type MessagingCommand,
+  type MessagingConfig,
+  type PeerEvent,
+  type PeerQuality,
+} from "../model/peer.ts";
 import type { ClusterKey } from "../wire/cluster-key.ts";
 import { Doorbell } from "./doorbell.ts";
 import { MessagePacker } from "./message-packer.ts";
 import type { FromThread, ThreadStart, ToThread } from "./messaging-worker-port.ts";
 import { COLLECT_ALONE } from "./thread-priority.ts";
 import { ThreadWriter, threadMemory } from "./thread-stream.ts";
-import { compileAlone } from "./v8-flags.ts";
+import { compileAlone, shrinkWhenCalm } from "./v8-flags.ts";
 
 /** A thread that does not end by itself is ended after this. */
 const CLOSE_TIMEOUT_MS = 1000;
@@ -62,6 +68,8 @@ export class MessagingWorker {
     this.#commands = new ThreadWriter(memory, () => queueMicrotask(() => this.#wake()));
     const file = new URL("../bundle/messaging-thread-start.cjs", import.meta.url);
     compileAlone(true);
+    // Many would all do it in the same moment, and at real-time priority: while they form, and after a takeover.
+    shrinkWhenCalm(config.nodes.length - 1 <= FEW_PEERS);
     this.#worker = new Worker(options.threadFile ?? file, {
       workerData,
       name: "messaging",
@@ -69,7 +77,10 @@ export class MessagingWorker {
       resourceLimits: RESOURCE_LIMITS,
     });
     // Not before the thread has read its bytecode, which was made with that flag.
-    this.#worker.once("message", () => compileAlone(false));
+    this.#worker.once("message", () => {
+      compileAlone(false);
+      shrinkWhenCalm(true);
+    });
     this.#worker.on("message", (message: FromThread) => {
       if (message.kind === "interim") options.onInterim?.(message.frames);
       else if (message.kind === "started") options.onStart?.();

@@ -63,3 +63,27 @@ test.runIf(process.versions.node.startsWith("20.")).each([
   expect(Number(megabytes)).toBe(shrinks ? 1 : 2);
   expect(random).not.toBe(other);
 });
+
+test("a calm messaging thread shrinks its heap among few nodes, and not among many", () => {
+  const thread = `import { PerformanceObserver, constants } from "node:perf_hooks";
+    import { parentPort, workerData } from "node:worker_threads";
+    globalThis.kept = Array.from({ length: 50_000 }, (_, i) => ({ i }));
+    parentPort.postMessage({ kind: "started" });
+    const tell = () => parentPort.postMessage({ kind: "interim", frames: workerData.config.nodes.length });
+    setInterval(() => undefined, 100);
+    new PerformanceObserver((list) => {
+      if (list.getEntries().some(({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR)) tell();
+    }).observe({ type: "gc" });`;
+  const script = `import { MessagingWorker } from "${ROOT}/dist/io/messaging-worker.js";
+    const start = (count) => new Promise((onStart) => new MessagingWorker({
+      config: { nodes: Array(count).fill({}) },
+      threadFile: new URL(${JSON.stringify(`data:text/javascript,${encodeURIComponent(thread)}`)}),
+      onStart,
+      onInterim(nodes) { console.log(nodes); process.exit(); },
+      onFailure(error) { throw error; },
+    }));
+    await start(10);
+    await start(9);`;
+  // The thread that was made first would be the first to do it.
+  expect(`${execFileSync(process.execPath, ["--input-type=module", "-e", script])}`).toBe("9\n");
+}, 150_000);
