@@ -26,6 +26,8 @@ const { values } = parseArgs({
     /** Addresses, each a resource. */
     resources: { type: "string", default: "1" },
     runs: { type: "string", default: "5" },
+    /** So many times each cluster is formed; the last is measured further. */
+    starts: { type: "string", default: "1" },
     /** Seconds between the usual pace and measuring: daemons warm up in that time. 0: at once after forming. */
     settle: { type: "string", default: "30" },
     /** Seconds of calm before each cut, in which the DC plans for the loss of each node. */
@@ -66,26 +68,36 @@ const rows = [
   ],
 ];
 for (const count of values.nodes.split(",").map(Number)) {
-  const nodes = nodeNames(count);
-  const lab = new Lab({
-    nodes,
-    definition: definitionFor(nodes, Number(values.interval)) + addresses(),
-  });
   const row = [String(count)];
   try {
-    for await (const cell of measure(lab)) row.push(cell);
+    const formedS: number[] = [];
+    while (formedS.length < Number(values.starts) - 1) formedS.push(await inLab(count, form));
+    await inLab(count, async (lab) => {
+      for await (const cell of measure(lab, formedS)) row.push(cell);
+    });
   } catch (error) {
     row.push(error instanceof Error ? error.message : String(error));
     process.exitCode = 1;
-  } finally {
-    // Else those that are left take over from each one that is removed.
-    for (const node of lab.nodes) node.signal("SIGSTOP");
-    lab.close();
   }
   rows.push(row);
   process.stdout.write(`${row.join("  |  ")}\n`);
 }
 process.stdout.write(`\n${table(rows)}\n`);
+
+async function inLab<Result>(count: number, work: (lab: Lab) => Promise<Result>): Promise<Result> {
+  const nodes = nodeNames(count);
+  const lab = new Lab({
+    nodes,
+    definition: definitionFor(nodes, Number(values.interval)) + addresses(),
+  });
+  try {
+    return await work(lab);
+  } finally {
+    // Else those that are left take over from each one that is removed.
+    for (const node of lab.nodes) node.signal("SIGSTOP");
+    lab.close();
+  }
+}
 
 /** Without stickiness the loss of one node moves nearly all of them. */
 function addresses(): string {
@@ -97,12 +109,20 @@ function addresses(): string {
   return `${lines.join("")}defaults: { resource: { resource-stickiness: 100 } }\n`;
 }
 
-async function* measure(lab: Lab): AsyncGenerator<string> {
-  const stolen = countStolen();
+/** In seconds. */
+async function form(lab: Lab): Promise<number> {
   const begin = performance.now();
   for (const node of lab.nodes) node.start();
   await settledHolders(lab, () => true);
-  yield ((performance.now() - begin) / 1000).toFixed(1);
+  return (performance.now() - begin) / 1000;
+}
+
+/** `earlierS`: how long clusters like this one took to form. */
+async function* measure(lab: Lab, earlierS: readonly number[]): AsyncGenerator<string> {
+  const stolen = countStolen();
+  const formedS = [...earlierS, await form(lab)];
+  const { text, median } = summarize(formedS);
+  yield formedS.length > 1 ? text : median.toFixed(1);
   if (Number(values.settle) > 0) await settledHolders(lab);
   await sleep(Number(values.settle) * 1000);
   const pids = lab.nodes.map((node) => node.pid ?? 0);
