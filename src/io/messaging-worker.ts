@@ -68,7 +68,7 @@ export class MessagingWorker {
     this.#commands = new ThreadWriter(memory, () => queueMicrotask(() => this.#wake()));
     const file = new URL("../bundle/messaging-thread-start.cjs", import.meta.url);
     compileAlone(true);
-    // Many would all do it in the same moment, and at real-time priority: while they form, and after a takeover.
+    // The threads of a large cluster would all shrink at once, at real-time priority, while it forms.
     shrinkWhenCalm(config.nodes.length - 1 <= FEW_PEERS);
     this.#worker = new Worker(options.threadFile ?? file, {
       workerData,
@@ -76,7 +76,7 @@ export class MessagingWorker {
       execArgv: [],
       resourceLimits: RESOURCE_LIMITS,
     });
-    // Not before the thread has read its bytecode, which was made with that flag.
+    // Not before the thread has read its bytecode, which was made after `compileAlone(true)`.
     this.#worker.once("message", () => {
       compileAlone(false);
       shrinkWhenCalm(true);

@@ -4,8 +4,8 @@ import { setFlagsFromString } from "node:v8";
  * V8 takes bytecode only while its flags are as they were when it was made (FlagList::Hash in src/flags/flags.cc).
  * That goes for the bytecode of Node's own modules too, so the daemon loads with as few of them as it can. A module that
  * is loaded with other flags is compiled, and once more by the next thread: Node replaces the bytecode that all threads
- * share (BuiltinLoader::LookupAndCompileInternal in src/node_builtins.cc). So main.ts loads this file first,
- * and it imports nothing else.
+ * share (BuiltinLoader::LookupAndCompileInternal in src/node_builtins.cc). So this file imports only node:v8,
+ * and main.ts loads it first.
  */
 
 /** The heap has been laid out by the flag in the first line of `pacelined`; only a further thread would read it. */

@@ -77,7 +77,7 @@ test("so does its messaging thread, for which other flags are set", () => {
   expect(`${spawnSync(process.execPath, args).stderr}`).toBe("messaging.cjs from bytecode\n");
 });
 
-/** Early releases of Node.js 20 take none with the flag that the daemon needs for real time. */
+/** Not where V8 counts the flag that the daemon needs for real time among those that void bytecode. */
 const takesOwnBytecode =
   new Set(
     [[], ["--single-threaded-gc"]].map(

@@ -85,5 +85,6 @@ test("a calm messaging thread shrinks its heap among few nodes, and not among ma
     await start(10);
     await start(9);`;
   // The thread that was made first would be the first to do it.
-  expect(`${execFileSync(process.execPath, ["--input-type=module", "-e", script])}`).toBe("9\n");
+  const args = ["--input-type=module", "-e", script];
+  expect(`${execFileSync(process.execPath, args, { timeout: 140_000 })}`).toBe("9\n");
 }, 150_000);

@@ -9,7 +9,8 @@ bundle() {
 rm -rf dist/bundle
 # As deep as every source file, so that paths from import.meta.url stay right.
 bundle daemon=src/daemon/command-line.ts messaging=src/io/messaging-worker-thread.ts \
-  messaging-thread-start=src/io/messaging-thread-start.ts --external:./entities --outdir=dist/bundle --out-extension:.js=.cjs --format=cjs \
+  messaging-thread-start=src/io/messaging-thread-start.ts --external:./entities \
+  --outdir=dist/bundle --out-extension:.js=.cjs --format=cjs \
   --define:import.meta.url=ownUrl --banner:js='"use strict"; const ownUrl = require("node:url").pathToFileURL(__filename).href;'
 # In the place of xmldom's lib/entities.js, which takes 20 ms of each start to build the table for HTML. Agents speak XML.
 node -p 'JSON.stringify({ XML_ENTITIES: require("@xmldom/xmldom/lib/entities").XML_ENTITIES })' >dist/bundle/entities.json
