@@ -1,59 +1,33 @@
 import { defineConfig } from "vitest/config";
+import { PURE_SUITES, SUITES, type SuiteName, TIERS } from "./test/tiers.ts";
 
-/** Suites in which real daemons run: they need the machine for themselves, one lab at a time. */
-const HOSTS = [
-  "test/netns/**/*.test.ts",
-  "test/demo/**/*.test.ts",
-  "test/package/one-machine.test.ts",
-];
+const tier = process.env["PACELINE_TIER"] ?? "all";
+const suites = TIERS[tier];
+if (suites === undefined) throw new Error(`test/tiers.ts has no tier "${tier}"`);
 
-/** Databases in a cluster, minutes each: only in `npm run test:agents`. */
-const DATABASES = ["test/databases/**/*.test.ts"];
-const withDatabases = process.env["PACELINE_DATABASES"] === "1";
-
-/** Three bare machines with a package, from installation to purge: only in `npm run test:package`. */
-const PACKAGES = ["test/package/lifecycle.test.ts"];
-const withPackages = process.env["PACELINE_PACKAGES"] === "1";
-
-/** IPVS, in a kernel of its own where this one lacks it: only in `npm run test:ipvs`. */
-const IPVS = ["test/ipvs/**/*.test.ts"];
-const withIpvs = process.env["PACELINE_IPVS"] === "1";
+const NAMES = Object.keys(SUITES) as SuiteName[];
+const filesOf = (suite: SuiteName): string[] => SUITES[suite].map((glob) => `test/${glob}.test.ts`);
 
 export default defineConfig({
   test: {
-    setupFiles: ["test/support/property-seed.ts"],
-    reporters: ["default", "./test/support/second-tries.ts"],
-    testTimeout: 30_000,
-    hookTimeout: 30_000,
-    projects: [
-      {
-        extends: true,
-        test: {
-          name: "core",
-          include: ["test/**/*.test.ts"],
-          exclude: [...HOSTS, ...DATABASES, ...PACKAGES, ...IPVS],
-          sequence: { groupOrder: 1 },
-          // The suite is built for machines with two cores.
-          maxWorkers: 2,
-        },
+    reporters: ["default", "./test/support/run-summary.ts"],
+    projects: suites.map((name, index) => ({
+      test: {
+        name,
+        include: filesOf(name),
+        exclude: NAMES.slice(0, NAMES.indexOf(name)).flatMap(filesOf),
+        sequence: { groupOrder: index + 1 },
+        // The suites are sized for two cores.
+        maxWorkers: name === "release" ? 1 : 2,
+        isolate: !PURE_SUITES.includes(name),
+        setupFiles: ["test/support/property-seed.ts"],
+        globalSetup: ["process", "cluster"].includes(name)
+          ? ["test/support/released-build.ts"]
+          : [],
+        // Timeouts end tests that hang. They are not assertions about speed.
+        testTimeout: 60_000,
+        hookTimeout: 60_000,
       },
-      {
-        extends: true,
-        test: {
-          name: "hosts",
-          include: [
-            ...HOSTS,
-            ...(withDatabases ? DATABASES : []),
-            ...(withPackages ? PACKAGES : []),
-            ...(withIpvs ? IPVS : []),
-          ],
-          sequence: { groupOrder: 2 },
-          maxWorkers: 1,
-          // Real time on a shared machine: once more, and the report says why. What must never
-          // happen has no second try: those suites say `retry: 0`.
-          retry: 1,
-        },
-      },
-    ],
+    })),
   },
 });

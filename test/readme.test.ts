@@ -20,28 +20,30 @@ describe.each(["README.md", ...MANUAL])("%s", (page) => {
     expect(text.split("\n").length).toBeLessThan(150);
   });
 
-  test.runIf(definitions.length > 0)("every definition loads", () => {
-    for (const definition of definitions) {
-      const loaded = loadDefinition(definition);
-      expect(loaded.diagnostics.filter((entry) => entry.severity === "error")).toEqual([]);
-      expect(loaded.definition).toBeDefined();
-    }
-  });
+  if (definitions.length > 0)
+    test("every definition loads", () => {
+      for (const definition of definitions) {
+        const loaded = loadDefinition(definition);
+        expect(loaded.diagnostics.filter((entry) => entry.severity === "error")).toEqual([]);
+        expect(loaded.definition).toBeDefined();
+      }
+    });
 
-  test.runIf(commands.length > 0)("every command and option exists", () => {
-    for (const line of commands) {
-      const [, ...words] = line.split(/\s+/);
-      const groups = "node resource server config agent alert fence import".split(" ");
-      const isGroup = groups.includes(words[0]!);
-      const verbs = words.slice(0, isGroup ? 2 : 1);
-      const program = join(ROOT, "dist/cli/main.js");
-      const help = execFileSync(process.execPath, [program, ...verbs, "--help"], {
-        encoding: "utf8",
-      });
-      expect(help).toContain(`Usage: paceline ${verbs.join(" ")}`);
-      for (const option of line.match(/--[a-z-]+/g) ?? []) expect(help).toContain(option);
-    }
-  });
+  if (commands.length > 0)
+    test("every command and option exists", () => {
+      for (const line of commands) {
+        const [, ...words] = line.split(/\s+/);
+        const groups = "node resource server config agent alert fence import".split(" ");
+        const isGroup = groups.includes(words[0]!);
+        const verbs = words.slice(0, isGroup ? 2 : 1);
+        const program = join(ROOT, "dist/cli/main.js");
+        const help = execFileSync(process.execPath, [program, ...verbs, "--help"], {
+          encoding: "utf8",
+        });
+        expect(help).toContain(`Usage: paceline ${verbs.join(" ")}`);
+        for (const option of line.match(/--[a-z-]+/g) ?? []) expect(help).toContain(option);
+      }
+    });
 
   test("every npm script, file and page that it names exists", () => {
     const scripts = [...text.matchAll(/npm (?:run )?([a-z]+(?::[a-z]+)?)\b/g)]

@@ -84,10 +84,11 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     "views",
     "wire",
   ],
+  tools: ["core", "model", "cli", "daemon", "io", "views"],
 };
 
 /** Only these may touch the outside; of the rest, single files may do single things. */
-const OUTER: readonly string[] = ["io", "daemon", "cli"];
+const OUTER: readonly string[] = ["io", "daemon", "cli", "tools"];
 const NODE_EXCEPTIONS: Readonly<Record<string, string>> = {
   "node:crypto": "wire/ consensus/ cib/ policy/ lrm/ io/ config/",
   "node:util": "views/",
@@ -298,11 +299,20 @@ test("nothing is marked unfinished", () => {
   expect(wrong).toEqual([]);
 });
 
+test("no test is retried, and every skip names what is missing", () => {
+  const forbidden =
+    /\bretry: *[\d{]|\b(test|describe)\.(skip|runIf|todo|only)\b|\.skipIf\((?!\s*lacks\()/;
+  const wrong = [...TESTS, join(ROOT, "vitest.config.ts")].filter((file) =>
+    forbidden.test(readFileSync(file, "utf8")),
+  );
+  expect(wrong.map((file) => relative(ROOT, file))).toEqual([]);
+});
+
 test("the version is said once", () => {
   const manifest = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {
     version: string;
   };
-  const source = readFileSync(join(ROOT, "src/daemon/version.ts"), "utf8");
+  const source = readFileSync(join(ROOT, "src/core/version.ts"), "utf8");
   expect(source).toContain(`"${manifest.version}"`);
 });
 

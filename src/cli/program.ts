@@ -1,8 +1,8 @@
 import { Command } from "commander";
+import { VERSION_WITH_COMMIT } from "../core/version.ts";
 import type { CliContext } from "./cli-context.ts";
 import { EXIT_CODE_HELP, type ExitCode } from "./cli-exit-codes.ts";
 import { commandMaker, prepareCommand } from "./command-maker.ts";
-import { ownVersion } from "./own-version.ts";
 import { addAgentCommands } from "./program-agent.ts";
 import { addAlertCommands } from "./program-alert.ts";
 import { addCheckCommands } from "./program-check.ts";
@@ -30,7 +30,7 @@ export interface ProgramHost {
 export function buildProgram(programHost: ProgramHost): Command {
   const program = new Command("paceline")
     .description("Operates a paceline cluster.")
-    .version(ownVersion())
+    .version(VERSION_WITH_COMMIT)
     .option("--run-dir <dir>", "where the daemon's control socket is (default: /run/paceline)")
     .option("--json", "print JSON for programs")
     .option("--no-color", "no colours (also: NO_COLOR=1)")

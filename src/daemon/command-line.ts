@@ -1,9 +1,9 @@
 import { Command, Option } from "commander";
+import { VERSION_WITH_COMMIT } from "../core/version.ts";
 import type { LogFormat, LogLevel } from "../io/log.ts";
 import { keepBytecode } from "../io/v8-flags.ts";
 import { runDaemon } from "./daemon.ts";
 import { DAEMON_EXIT } from "./exit-codes.ts";
-import { VERSION } from "./version.ts";
 
 const LEVELS: readonly LogLevel[] = ["error", "warn", "info", "debug"];
 const FORMATS: readonly LogFormat[] = ["text", "json"];
@@ -60,7 +60,7 @@ function readOptions(): Options {
 export function daemonProgram(): Command {
   return new Command("pacelined")
     .description("The paceline cluster daemon. Runs in the foreground.")
-    .version(VERSION)
+    .version(VERSION_WITH_COMMIT)
     .option("--config <file>", "the cluster definition", "/etc/paceline/cluster.yaml")
     .option(
       "--node <name>",

@@ -5,6 +5,7 @@ import { primitivesIn } from "../config/imported-devices.ts";
 import { NodeMachine } from "../controller/node.ts";
 import type { NodeOptions } from "../controller/node-parts.ts";
 import { AGENT_CHANGED } from "../controller/retries/retry-surroundings.ts";
+import { VERSION, VERSION_WITH_COMMIT } from "../core/version.ts";
 import { AgentExecutor } from "../io/agent-executor.ts";
 import { AgentFileWatch } from "../io/agent-file-watch.ts";
 import { AGENT_PATHS } from "../io/agent-lookup.ts";
@@ -48,7 +49,6 @@ import { remembered } from "./remembered.ts";
 import { RunWatch } from "./run-watch.ts";
 import { startMessaging } from "./start-messaging.ts";
 import { TieBreakers } from "./tie-breakers.ts";
-import { VERSION } from "./version.ts";
 
 export interface DaemonOptions {
   readonly config: string;
@@ -181,7 +181,7 @@ async function announce(
 ): Promise<void> {
   log.info(
     { event: "started", version: VERSION, incarnation, pid: process.pid },
-    `pacelined ${VERSION} runs as ${node} of cluster ${definition.cluster}`,
+    `pacelined ${VERSION_WITH_COMMIT} runs as ${node} of cluster ${definition.cluster}`,
   );
   await notifier.notify({ ready: true, status: `node ${node} of ${definition.cluster}` });
   const timing = {

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import type { NodeOptions } from "../controller/node-parts.ts";
 import type { Instant } from "../core/units.ts";
+import { VERSION } from "../core/version.ts";
 import { FEW_PEERS } from "../model/peer.ts";
 import { localPlanners, localTimeZone } from "./local-planner.ts";
 import type { Preparation } from "./preparation.ts";
-import { VERSION } from "./version.ts";
 
 /** What a node's machine gets to know of this host and of its state on disk. */
 export function nodeOptions(

@@ -1,11 +1,11 @@
 import type { Logger } from "pino";
 import type { NodeMachine } from "../controller/node.ts";
+import { VERSION } from "../core/version.ts";
 import { AlertSender } from "../io/alert-sender.ts";
 import { NotifyRunner } from "../io/notify-runner.ts";
 import type { Definition } from "../model/definition.ts";
 import { AlertWatch } from "./alert-watch.ts";
 import { NotifyWatch } from "./notify-watch.ts";
-import { VERSION } from "./version.ts";
 
 /** A node's machine, observed to send alerts and run notify scripts. */
 export function overheard(

@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
 import { expect, test } from "vitest";
 import { OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
+import { lacks } from "../support/prerequisites.ts";
 
 const scripts = [OWN_AGENT_DIR, `${OWN_AGENT_DIR}/lib`, `${OWN_AGENT_DIR}/helpers`].flatMap((dir) =>
   readdirSync(dir)
@@ -15,10 +16,7 @@ test.each(scripts)("%s is executable and a script that dash can read", (path) =>
   if (dash.error === undefined) expect(dash.stderr).toBe("");
 });
 
-const hasShellcheck = spawnSync("shellcheck", ["--version"]).status === 0;
-if (!hasShellcheck) console.log("shellcheck is not installed: the agents are not linted");
-
-test.skipIf(!hasShellcheck)("shellcheck finds nothing in the agents", () => {
+test.skipIf(lacks("shellcheck"))("shellcheck finds nothing in the agents", () => {
   const result = spawnSync("shellcheck", ["-s", "dash", ...scripts], { encoding: "utf8" });
   expect(result.stdout).toBe("");
 });

@@ -5,6 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { lacks } from "../support/prerequisites.ts";
 
 const SCRIPTS = join(import.meta.dirname, "../../etc/examples/alerts");
 
@@ -60,10 +61,9 @@ function fileWith(name: string, text: string): string {
   return file;
 }
 
-test("shellcheck finds nothing in the examples", ({ skip }) => {
+test.skipIf(lacks("shellcheck"))("shellcheck finds nothing in the examples", () => {
   const scripts = readdirSync(SCRIPTS).map((name) => join(SCRIPTS, name));
   const result = spawnSync("shellcheck", ["-s", "dash", ...scripts], { encoding: "utf8" });
-  skip(result.error !== undefined, "shellcheck is not installed");
   expect(result.stdout).toBe("");
 });
 

@@ -3,10 +3,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { AGENT_PATHS, OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
 import { guardWords, parseGuardList, quoted } from "../../src/io/guardian-lines.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { ip, standInIp } from "./sandbox.ts";
-import { SKIPPED, VipLab } from "./vip-lab.ts";
+import { VipLab } from "./vip-lab.ts";
 
-describe.skipIf(SKIPPED !== undefined)("the guardian, without the help of any agent", () => {
+describe.skipIf(lacks(NAMESPACES))("the guardian, without the help of any agent", () => {
   const lab = new VipLab(false);
 
   function putUp(places: readonly string[]): void {

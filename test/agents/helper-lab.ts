@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach } from "vitest";
@@ -9,10 +9,8 @@ import { OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
 import { type ControlServer, startControlServer } from "../../src/io/control-server.ts";
 import { HelperPipe } from "../../src/io/helper-pipe.ts";
 import type { ControlReply, ControlRequest } from "../../src/model/control.ts";
-import { ROOT } from "../support/lab-commands.ts";
 
 export const HELPERS = join(OWN_AGENT_DIR, "helpers");
-export const isBuilt = existsSync(join(ROOT, "dist/cli/agent-helper.js"));
 
 /** Asked by a process of their own, or by the daemon itself through its pipe. */
 export const WAYS = [

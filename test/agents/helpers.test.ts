@@ -1,11 +1,11 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, test, vi } from "vitest";
-import { HELPERS, HelperLab, instance, isBuilt, WAYS } from "./helper-lab.ts";
+import { HELPERS, HelperLab, instance, WAYS } from "./helper-lab.ts";
 
 const lab = new HelperLab();
 
-(isBuilt ? describe : describe.skip).each(WAYS)("the helper commands %s", (_, isPiped) => {
+describe.each(WAYS)("the helper commands %s", (_, isPiped) => {
   beforeEach(() => {
     if (isPiped) lab.openPipe();
   });
@@ -150,7 +150,7 @@ const lab = new HelperLab();
 });
 
 describe("the daemon's pipe", () => {
-  test.skipIf(!isBuilt)("carries long answers and odd ones, and many at once", async () => {
+  test("carries long answers and odd ones, and many at once", async () => {
     lab.attributes.set("node1/transient/long", `${"it's long ".repeat(20_000)}%s\n\\ end`);
     lab.attributes.set("node1/transient/short", "$(id) `id`");
     lab.openPipe();
@@ -164,14 +164,11 @@ describe("the daemon's pipe", () => {
     expect(readdirSync(join(lab.runDir, "helpers")).sort()).toEqual(["daemon", "request"]);
   });
 
-  test.skipIf(!isBuilt)(
-    "whoever asked a daemon that is gone learns it from the next one",
-    async () => {
-      lab.openPipe(() => new Promise(() => undefined));
-      const asking = lab.sh("crm_attribute -N node1 -l reboot -q -G -n a");
-      await vi.waitUntil(() => readdirSync(join(lab.runDir, "helpers")).length === 3);
-      lab.openPipe();
-      expect(await asking).toMatchObject({ code: 102, err: "not connected\n" });
-    },
-  );
+  test("whoever asked a daemon that is gone learns it from the next one", async () => {
+    lab.openPipe(() => new Promise(() => undefined));
+    const asking = lab.sh("crm_attribute -N node1 -l reboot -q -G -n a");
+    await vi.waitUntil(() => readdirSync(join(lab.runDir, "helpers")).length === 3);
+    lab.openPipe();
+    expect(await asking).toMatchObject({ code: 102, err: "not connected\n" });
+  });
 });

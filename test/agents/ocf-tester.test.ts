@@ -1,15 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { afterAll, expect, test } from "vitest";
 import { OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
-import { scratchDirectory } from "../support/at-end.ts";
-import { noNamespaces } from "./sandbox.ts";
-
-const isThere = (program: string) => spawnSync("sh", ["-c", `command -v ${program}`]).status === 0;
-
-const missing = isThere("ocf-tester") ? noNamespaces() : "no ocf-tester (Debian: resource-agents)";
-if (missing !== undefined) console.warn(`skipped: our agents under ocf-tester (${missing})`);
-const hasLint = isThere("xmllint");
-if (!hasLint) console.warn("no xmllint: ocf-tester cannot hold the meta-data against its DTD");
+import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const home = scratchDirectory("paceline-ocf-tester");
 afterAll(() => home.remove());
@@ -19,7 +12,7 @@ const WIRE =
   "ip link set lo up && ip link add wire0 type veth peer name wire1 && " +
   'ip link set wire0 up && ip link set wire1 up && exec "$@"';
 
-test.skipIf(missing !== undefined).each([
+test.skipIf(lacks(NAMESPACES, "ocf-tester", "xmllint")).each([
   ["dummy", { state: "dummy" }],
   ["stateful", { state: "stateful", score_unpromoted: "", score_promoted: "" }],
   ["service", { command: "exec sleep 1000", pidfile: "pid", log: "log" }],
@@ -35,8 +28,7 @@ test.skipIf(missing !== undefined).each([
     const args = ["--net", "sh", "-c", WIRE, "sh", ...tester];
     const { stdout, stderr } = spawnSync("unshare", args, { encoding: "utf8", timeout: 60_000 });
     const wrong = `${stdout}${stderr}`.split("\n").filter((line) => /^\* rc=|^Aborting/.test(line));
-    const unread = "* rc=127: Your agent produces meta-data which does not conform to ra-api-1.dtd";
-    expect(wrong).toEqual(hasLint ? [] : [unread]);
+    expect(wrong).toEqual([]);
     expect(stdout).toContain("Beginning tests for");
   },
   60_000,

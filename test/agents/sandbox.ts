@@ -10,15 +10,6 @@ export interface ActionResult {
   readonly stderr: string;
 }
 
-/** Why tests with real addresses can't be run here; undefined if they can. */
-export function noNamespaces(): string | undefined {
-  if (process.getuid?.() !== 0) return "not root";
-  const name = `pclprobe${process.pid}`;
-  if (spawnSync("ip", ["netns", "add", name]).status !== 0) return "no network namespaces";
-  spawnSync("ip", ["netns", "del", name]);
-  return undefined;
-}
-
 /** A directory for the agents' state and, if asked for, two hosts on one wire. */
 export class Sandbox {
   readonly dir = mkdtempSync(join(tmpdir(), "paceline-agents-"));

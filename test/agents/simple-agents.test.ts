@@ -2,6 +2,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
+import { lacks, optional, ROOT_USER } from "../support/prerequisites.ts";
 import { Sandbox, until } from "./sandbox.ts";
 
 let sandbox: Sandbox;
@@ -133,7 +134,7 @@ describe("service, a plain command", () => {
     expect(result.stderr).toContain("ended right after its start");
   });
 
-  test.skipIf(process.getuid?.() !== 0)(
+  test.skipIf(lacks(ROOT_USER))(
     "one that goes into the background is told to stay, and does not go on unseen",
     async () => {
       const own = join(sandbox.dir, "pid");
@@ -202,12 +203,15 @@ describe("service, a plain command", () => {
     expect(codes("service", action, params)).toEqual([rc]);
   });
 
-  test.skipIf(existsSync("/run/systemd/system"))("a unit without systemd says so", () => {
-    const result = sandbox.action("service", "start", { unit: "nginx" });
-    expect(result.rc).toBe(5);
-    expect(result.stderr).toContain("systemd does not run here");
-    expect(codes("service", "monitor stop", { unit: "nginx" })).toEqual([7, 0]);
-  });
+  test.skipIf(lacks(optional("a host without systemd", () => !existsSync("/run/systemd/system"))))(
+    "a unit without systemd says so",
+    () => {
+      const result = sandbox.action("service", "start", { unit: "nginx" });
+      expect(result.rc).toBe(5);
+      expect(result.stderr).toContain("systemd does not run here");
+      expect(codes("service", "monitor stop", { unit: "nginx" })).toEqual([7, 0]);
+    },
+  );
 });
 
 describe("bridges", () => {

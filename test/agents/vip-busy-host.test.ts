@@ -1,9 +1,10 @@
 import { spawn, spawnSync } from "node:child_process";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { standInIp } from "./sandbox.ts";
-import { SKIPPED, VipLab } from "./vip-lab.ts";
+import { VipLab } from "./vip-lab.ts";
 
-describe.skipIf(SKIPPED !== undefined)("another program changes addresses all the time", () => {
+describe.skipIf(lacks(NAMESPACES))("another program changes addresses all the time", () => {
   const lab = new VipLab(true);
 
   /** The kernel lists addresses of a narrower scope first, so each of these shifts all others. */
@@ -32,7 +33,7 @@ describe.skipIf(SKIPPED !== undefined)("another program changes addresses all th
   }, 120_000);
 });
 
-describe.skipIf(SKIPPED !== undefined)("the agent gets interrupted lists of addresses", () => {
+describe.skipIf(lacks(NAMESPACES))("the agent gets interrupted lists of addresses", () => {
   const lab = new VipLab(false);
   const params = { ip: "10.9.0.100/24", nic: "eth0" };
 

@@ -1,9 +1,6 @@
 import { afterEach, beforeEach } from "vitest";
 import { QuickVip, ROUTES_ONLY } from "../../src/io/addresses/quick-vip.ts";
-import { ip, noNamespaces, Sandbox } from "./sandbox.ts";
-
-export const SKIPPED = noNamespaces();
-if (SKIPPED !== undefined) console.log(`agent vip is not tested with real addresses: ${SKIPPED}`);
+import { ip, Sandbox } from "./sandbox.ts";
 
 /** The daemon does most of it without the agent, and has to come to the same results. */
 export const WAYS = [

@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { AGENT_PATHS } from "../../src/io/agent-lookup.ts";
 import { guardWords } from "../../src/io/guardian-lines.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { ip, pathWith, Sandbox, until } from "./sandbox.ts";
-import { SKIPPED, VipLab, WAYS } from "./vip-lab.ts";
+import { VipLab, WAYS } from "./vip-lab.ts";
 
 describe("parameters", () => {
   const wrong = [
@@ -36,7 +37,7 @@ describe("parameters", () => {
   });
 });
 
-describe.skipIf(SKIPPED !== undefined).each(WAYS)("with real addresses, %s", (_, isQuick) => {
+describe.skipIf(lacks(NAMESPACES)).each(WAYS)("with real addresses, %s", (_, isQuick) => {
   const lab = new VipLab(isQuick);
   const { act, run } = lab;
 

@@ -3,7 +3,8 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { testedResource } from "../../src/cli/commands/tested-resource.ts";
-import { scratchDirectory } from "../support/at-end.ts";
+import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
+import { lacks } from "../support/prerequisites.ts";
 import { capture } from "./captured-context.ts";
 import { fakeDaemon, paceline } from "./fake-daemon.ts";
 import { NOW, report, resource, STOPPED } from "./report-fixture.ts";
@@ -36,7 +37,7 @@ test("what goes wrong is told with the agent's reason, and what would come of it
   });
 });
 
-test.skipIf(!existsSync("/usr/lib/ocf/resource.d/heartbeat/Dummy"))(
+test.skipIf(lacks("/usr/lib/ocf/resource.d/heartbeat/Dummy"))(
   "a parameter that the agent does not know is spoken of before it is ignored",
   async () => {
     const { err } = await run("ocf:heartbeat:Dummy fake=x sttae=/tmp/x");

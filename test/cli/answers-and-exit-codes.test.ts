@@ -85,7 +85,7 @@ describe("exit codes", () => {
   });
 
   test("the version is the package's", async () => {
-    expect((await run("--version")).out).toMatch(/^\d+\.\d+\.\d+\n$/);
+    expect((await run("--version")).out).toMatch(/^\d+\.\d+\.\d+ \(.+\)\n$/);
   });
 
   test("no daemon is 3, with what to do", async () => {

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { readCibText } from "../../src/cli/commands/cib-text.ts";
+import { lacks } from "../support/prerequisites.ts";
 
 const CIB = '<cib description="Küche"/>\n';
 let path: string;
@@ -19,13 +20,10 @@ test("a packed CIB is unpacked", () => {
   expect(readCibText(path).text).toBe(CIB);
 });
 
-test.skipIf(spawnSync("bzip2", ["--help"]).error !== undefined)(
-  "so is a pe-input of Pacemaker",
-  () => {
-    writeFileSync(path, spawnSync("bzip2", ["-c"], { input: CIB }).stdout);
-    expect(readCibText(path).text).toBe(CIB);
-  },
-);
+test.skipIf(lacks("bzip2"))("so is a pe-input of Pacemaker", () => {
+  writeFileSync(path, spawnSync("bzip2", ["-c"], { input: CIB }).stdout);
+  expect(readCibText(path).text).toBe(CIB);
+});
 
 test("what a terminal has around it is dropped, and lines keep their numbers", () => {
   const cib = "<cib>\n  <status/>\n</cib>\n";

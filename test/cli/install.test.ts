@@ -17,6 +17,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { packageRoot } from "../../src/cli/commands/install-steps.ts";
+import { lacks } from "../support/prerequisites.ts";
 import { paceline } from "./fake-daemon.ts";
 
 let root: string;
@@ -231,8 +232,6 @@ test("--arbiter puts in place what an arbiter needs, and nothing of a node", asy
 });
 
 describe("the service", () => {
-  const hasVerify = spawnSync("systemd-analyze", ["--version"]).status === 0;
-
   test("names this Node.js, which it would not find by its PATH, and the prefix", async () => {
     await install("--prefix /opt/ha");
     const unit = readFileSync(at("opt/ha/lib/systemd/system/paceline.service"), "utf8");
@@ -299,7 +298,7 @@ describe("the service", () => {
     );
   });
 
-  test.skipIf(!hasVerify).each(["paceline", "paceline-arbiter"])(
+  test.skipIf(lacks("systemd-analyze")).each(["paceline", "paceline-arbiter"])(
     "systemd finds no fault with %s (skipped without systemd-analyze)",
     async (name) => {
       // systemd checks that the programs exist, so they are stood in for by `true`.
@@ -318,8 +317,6 @@ describe("the service", () => {
 });
 
 describe("completion for bash", () => {
-  const hasBash = spawnSync("bash", ["--version"]).status === 0;
-
   /** What bash would offer for a line whose last word is being typed. */
   async function offered(line: string): Promise<string[]> {
     const { out } = await paceline("/nonexistent", "completion bash");
@@ -332,7 +329,7 @@ describe("completion for bash", () => {
     return shown.split("\n").filter((word) => word !== "");
   }
 
-  test.skipIf(!hasBash).each([
+  test.skipIf(lacks("bash")).each([
     ["paceline st", ["status"]],
     ["paceline node st", ["standby"]],
     ["paceline node standby no", ["node1", "node2"]],

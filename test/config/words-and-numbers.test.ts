@@ -1,5 +1,4 @@
 import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { OWN_PARAMS } from "../../src/config/own-params.ts";
@@ -137,7 +136,6 @@ describe("suggestions", () => {
 describe("parameters of our own agents", () => {
   test.each(Object.keys(OWN_PARAMS))("%s: as in its meta-data", (agent) => {
     const path = join(import.meta.dirname, "../../agents", agent);
-    if (!existsSync(path)) return;
     const read = parseMetaData(spawnSync(path, ["meta-data"], { encoding: "utf8" }).stdout);
     const listed = read.ok ? read.metaData.parameters : [];
     const contents = listed.map(({ name, type, choices }) => [name, { type, choices }]);

@@ -6,7 +6,8 @@
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { scratchDirectory, spawnBound } from "../support/at-end.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { scratchDirectory, spawnBound } from "../../src/tools/lab/at-end.ts";
 
 const LEVELS = ["L1", "L2", "L3", "L4"] as const;
 type Level = (typeof LEVELS)[number];
@@ -16,7 +17,6 @@ type Score = Record<Level, number>;
 type Tiers = Record<string, Score>;
 type Differences = Record<string, Record<string, readonly string[] | null>>;
 
-const ROOT = resolve(import.meta.dirname, "../../..");
 const DATA = process.env["PACELINE_CTS"] ?? resolve(ROOT, "../shared/cts");
 const LEVEL_FILE = resolve(ROOT, "test/conformance/level.json");
 

@@ -4,10 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterEach, expect, test } from "vitest";
-import { ROOT, until } from "../support/lab-commands.ts";
-
-const isRoot = process.getuid?.() === 0;
-if (!isRoot) console.log("groups that may use a real daemon are not tried: it takes root");
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 
 let directory: string | undefined;
 let daemon: ChildProcess | undefined;
@@ -27,7 +26,7 @@ nodes: { node1: 127.0.0.41 }
 messaging: { transport: unicast, port: 17811, key-file: ${place}/key }
 ${access}`;
 
-test.skipIf(!isRoot)(
+test.skipIf(lacks(ROOT_USER))(
   "the definition lets groups use the sockets of a real daemon, and takes that back",
   { timeout: 120_000 },
   async () => {

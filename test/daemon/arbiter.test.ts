@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { ArbiterClient } from "../../src/io/arbiter-client.ts";
 import { createKeyFile, readKeyFile } from "../../src/io/key-file.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { scratchDirectory, spawnBound } from "../../src/tools/lab/at-end.ts";
 import type { ClusterKey } from "../../src/wire/cluster-key.ts";
-import { scratchDirectory, spawnBound } from "../support/at-end.ts";
-import { ROOT } from "../support/lab-commands.ts";
 
 const directory = scratchDirectory("paceline-arbiter");
 const file = join(directory.path, "key");

@@ -4,10 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { programFiles } from "../../src/cli/commands/install-steps.ts";
-import { withOwnBytecode } from "../package/bytecode.ts";
-import { type PackagedFile, writeTree } from "../package/staged-tree.ts";
-import { ROOT } from "../support/lab-commands.ts";
-import { nodeFlagsOf } from "../support/node-flags.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { nodeFlagsOf } from "../../src/tools/node-flags.ts";
+import { withOwnBytecode } from "../../src/tools/package/bytecode.ts";
+import { type PackagedFile, writeTree } from "../../src/tools/package/staged-tree.ts";
+import { lacks, optional } from "../support/prerequisites.ts";
 
 /** Loaded before the daemon: says of each script that is made whether V8 took bytecode for it. */
 const WITNESS = `
@@ -50,7 +51,7 @@ function change(file: string, how: (bytes: Buffer) => Buffer | undefined): void 
 }
 
 test("the daemon of a package starts from bytecode", () => {
-  expect(version()).toMatch(/^daemon.cjs from bytecode\n\d+\.\d+\.\d+\n$/);
+  expect(version()).toMatch(/^daemon.cjs from bytecode\n\d+\.\d+\.\d+ \(.+\)\n$/);
 });
 
 test("so does its messaging thread, for which other flags are set", () => {
@@ -85,7 +86,9 @@ const takesOwnBytecode =
     ),
   ).size === 1;
 
-test.runIf(takesOwnBytecode)("so do the modules of Node.js that it loads first", () => {
+test.skipIf(
+  lacks(optional("a V8 whose bytecode is valid with --single-threaded-gc", () => takesOwnBytecode)),
+)("so do the modules of Node.js that it loads first", () => {
   const env = { ...process.env, NODE_DEBUG_NATIVE: "CODE_CACHE" };
   const { stderr } = spawnSync(process.execPath, [...nodeFlagsOf(main), main, "--version"], {
     env,
@@ -106,7 +109,7 @@ test.each([
   ["damaged", (bytes: Buffer) => bytes.fill(0, 100_000, 104_096)],
 ])("it starts from the text where the bytecode is %s", (_, how) => {
   change(`${program}.code`, how);
-  expect(version()).toMatch(/^daemon.cjs from text\n\d+\.\d+\.\d+\n$/);
+  expect(version()).toMatch(/^daemon.cjs from text\n\d+\.\d+\.\d+ \(.+\)\n$/);
 });
 
 test("a text that was changed counts, though its length is the same", () => {
@@ -115,7 +118,7 @@ test("a text that was changed counts, though its length is the same", () => {
 });
 
 test("with source maps Node.js loads it itself", () => {
-  expect(version("--enable-source-maps")).toMatch(/^\d+\.\d+\.\d+\n$/);
+  expect(version("--enable-source-maps")).toMatch(/^\d+\.\d+\.\d+ \(.+\)\n$/);
 });
 
 test("a running daemon of the release before finds what it loads on demand", () => {

@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { ROOT } from "../support/lab-commands.ts";
-import { nodeFlagsOf } from "../support/node-flags.ts";
-import { hasRealTime } from "../support/real-time.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { nodeFlagsOf } from "../../src/tools/node-flags.ts";
+import { lacks, REAL_TIME } from "../support/prerequisites.ts";
 
 /** On its one processor no helper runs unless the main thread waits. */
 const SCRIPT = `const { execFileSync } = require("node:child_process");
@@ -23,7 +23,7 @@ const SCRIPT = `const { execFileSync } = require("node:child_process");
   others.forEach(optimize);
   console.log(waits() - before);`;
 
-test.skipIf(!hasRealTime())("the main thread hands work to V8's helpers without waiting", () => {
+test.skipIf(lacks(REAL_TIME))("the main thread hands work to V8's helpers without waiting", () => {
   const processor = /Cpus_allowed_list:\s+(\d+)/.exec(
     readFileSync("/proc/self/status", "utf8"),
   )![1]!;

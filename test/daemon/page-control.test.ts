@@ -9,6 +9,7 @@ import { PageQuestions } from "../../src/daemon/page-questions.ts";
 import { type MonitoringProblem, MonitoringServer } from "../../src/io/monitoring-server.ts";
 import type { ControlReply, ControlRequest } from "../../src/model/control.ts";
 import { sampleReport } from "../monitoring/sample-report.ts";
+import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 
 const TOKEN = "c2l4dGVlbi1sZXR0ZXJz";
 const STANDBY = { action: "standby", target: "n1" };
@@ -20,7 +21,7 @@ function answer({ method }: ControlRequest): ControlReply {
   return { ok: true, result: method === "what-if" ? report : {} };
 }
 
-describe.skipIf(process.getuid?.() !== 0)("control from the status page", () => {
+describe.skipIf(lacks(ROOT_USER))("control from the status page", () => {
   let directory: string;
   let tokenFile: string;
   let url: string;

@@ -12,6 +12,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { SharedDisk, slotOf } from "../../src/daemon/shared-disk.ts";
 import type { RegisterRequest, TieBreakerAnswer } from "../../src/model/vote-register.ts";
+import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 
 const KEY = { id: 1, secret: new Uint8Array(32).fill(5) };
 const NODES = ["node1", "node2", "node3"];
@@ -53,7 +54,7 @@ describe("the register on a real file", () => {
     expect(existsSync(path)).toBe(false);
   });
 
-  test.runIf(process.getuid?.() === 0)(
+  test.skipIf(lacks(ROOT_USER))(
     "is no plain file below /dev, as one that was made while the device was missing",
     async () => {
       path = `/dev/paceline-test-${process.pid}`;

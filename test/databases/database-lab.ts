@@ -1,9 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { ROOT, run, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { run, until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 
 /** A database with its own programs and the agent of the resource-agents tree. */
 export interface Database {

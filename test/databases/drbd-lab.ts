@@ -2,12 +2,13 @@ import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect } from "vitest";
-import { atEnd } from "../support/at-end.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { atEnd } from "../../src/tools/lab/at-end.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { run, until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { endAllInCommand } from "../../src/tools/lab/power-cut.ts";
 import { IPMI_PASSWORD, IpmiSim } from "../support/ipmi-sim.ts";
-import { Lab } from "../support/lab.ts";
-import { ROOT, run, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
-import { endAllInCommand } from "../support/power-cut.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/linbit/drbd";
 const ADDRESS = "10.77.0.100";

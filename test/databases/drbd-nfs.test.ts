@@ -1,24 +1,22 @@
-import { existsSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { haveIpmi } from "../support/ipmi-sim.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { DrbdLab } from "./drbd-lab.ts";
 
-const missing = [
+const FILES = [
   "/usr/lib/ocf/resource.d/linbit/drbd",
   "/usr/lib/ocf/resource.d/heartbeat/nfsserver",
   "/usr/sbin/exportfs",
   "/dev/loop-control",
-].filter((file) => !existsSync(file));
-const usable = missing.length === 0 && canMakeNamespaces() && haveIpmi();
-if (!usable) console.warn(`skipped: DRBD (${missing.join(", ") || "no namespaces, no IPMI"})`);
+];
 
 let lab: DrbdLab | undefined;
 afterEach(() => lab?.close());
 
-test.skipIf(!usable)(
+test.skipIf(lacks(NAMESPACES, ...FILES, IPMI))(
   "files on DRBD follow its primary, whatever ends",
   async () => {
     lab = new DrbdLab();

@@ -1,20 +1,14 @@
-import { existsSync } from "node:fs";
 import { afterEach, expect, test } from "vitest";
-import { canMakeNamespaces } from "../support/lab-commands.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { DatabaseLab } from "./database-lab.ts";
 import { GALERA } from "./galera.ts";
 
-const missing = [
-  "/usr/lib/galera/libgalera_smm.so",
-  "/usr/lib/ocf/resource.d/heartbeat/galera",
-].filter((file) => !existsSync(file));
-const usable = missing.length === 0 && canMakeNamespaces();
-if (!usable) console.warn(`skipped: Galera (${missing.join(", ") || "no namespaces"})`);
+const FILES = ["/usr/lib/galera/libgalera_smm.so", "/usr/lib/ocf/resource.d/heartbeat/galera"];
 
 let lab: DatabaseLab | undefined;
 afterEach(() => lab?.close());
 
-test.skipIf(!usable)(
+test.skipIf(lacks(NAMESPACES, ...FILES))(
   "Galera keeps what a replica has acknowledged, whatever ends",
   async () => {
     lab = new DatabaseLab(GALERA);

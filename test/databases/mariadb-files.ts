@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Lab } from "../support/lab.ts";
-import type { LabNode } from "../support/lab-node.ts";
+import type { Lab } from "../../src/tools/lab/lab.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { ADDRESS, asClient } from "./database-lab.ts";
 
 /** Each node has an /run/resource-agents of its own: there its files are. */

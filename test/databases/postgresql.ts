@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { appendFileSync, chmodSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import type { LabNode } from "../support/lab-node.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { ADDRESS, asClient, type Database } from "./database-lab.ts";
 
 /** Each node has an /run/resource-agents of its own: there its files are. */

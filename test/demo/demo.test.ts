@@ -4,21 +4,20 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { canMakeNamespaces, ROOT } from "../support/lab-commands.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { lacks, NAMESPACES, optional } from "../support/prerequisites.ts";
 
-const DEMO = join(ROOT, "dist-test/test/demo/demo.js");
+const DEMO = join(ROOT, "dist/tools/demo/demo.js");
 const NOBODY = ["--reuid=65534", "--regid=65534", "--clear-groups"];
 
-const isRoot = process.getuid?.() === 0 && canMakeNamespaces();
-/** The user nobody must be able to read the checkout. */
-const hasNobody =
-  isRoot && spawnSync("setpriv", [...NOBODY, process.execPath, "--check", DEMO]).status === 0;
-const hasUserNamespaces =
-  hasNobody &&
-  spawnSync("setpriv", [...NOBODY, "unshare", "--user", "--map-root-user", "--net", "true"])
-    .status === 0;
-if (!hasNobody)
-  console.warn("skipped: the demo without rights (needs root, setpriv, a readable checkout)");
+const succeedsAsNobody = (...command: string[]) =>
+  spawnSync("setpriv", [...NOBODY, ...command]).status === 0;
+const NOBODY_READS = optional("a checkout and a Node.js that the user nobody can read", () =>
+  succeedsAsNobody(process.execPath, "--check", DEMO),
+);
+const USER_NAMESPACES = optional("a kernel that lets users create namespaces", () =>
+  succeedsAsNobody("unshare", "--user", "--map-root-user", "--net", "true"),
+);
 
 interface Outcome {
   /** The exit code, or the signal of which it died. */
@@ -70,7 +69,7 @@ describe("npm run demo", { timeout: 120_000 }, () => {
     await vi.waitUntil(() => processesOf(home).length === 0, { timeout: 10_000 });
   }
 
-  test.skipIf(!isRoot)("as root: every step of it, as the README shows it", async () => {
+  test.skipIf(lacks(NAMESPACES))("as root: every step of it, as the README shows it", async () => {
     const { end, text } = await demo([]);
     expectWhole(text);
     const printed = withoutFigures(text).map((line) => line.trim());
@@ -79,7 +78,7 @@ describe("npm run demo", { timeout: 120_000 }, () => {
     await expectNothingLeft();
   });
 
-  test.skipIf(!hasUserNamespaces)(
+  test.skipIf(lacks(NAMESPACES, NOBODY_READS, USER_NAMESPACES))(
     "without root: in a user namespace, the whole of it",
     async () => {
       const { end, text } = await demo(["setpriv", ...NOBODY]);
@@ -89,19 +88,22 @@ describe("npm run demo", { timeout: 120_000 }, () => {
     },
   );
 
-  test.skipIf(!hasNobody)("without namespaces either: on loopback, and it says so", async () => {
-    const { end, text } = await demo(["setpriv", ...NOBODY], {
-      // What the program sets before it tries a user namespace: it takes it for tried.
-      PACELINE_DEMO_USER_NAMESPACE: "1",
-    });
-    expect(text).toContain("three daemons on loopback, a dummy resource");
-    expect(text).toMatch(/The daemon of node\d is killed/);
-    expect(text.match(/demo +Started +node\d/g)?.length).toBeGreaterThanOrEqual(2);
-    expect(end, text).toBe(0);
-    await expectNothingLeft();
-  });
+  test.skipIf(lacks(NAMESPACES, NOBODY_READS))(
+    "without namespaces either: on loopback, and it says so",
+    async () => {
+      const { end, text } = await demo(["setpriv", ...NOBODY], {
+        // What the program sets before it tries a user namespace: it takes it for tried.
+        PACELINE_DEMO_USER_NAMESPACE: "1",
+      });
+      expect(text).toContain("three daemons on loopback, a dummy resource");
+      expect(text).toMatch(/The daemon of node\d is killed/);
+      expect(text.match(/demo +Started +node\d/g)?.length).toBeGreaterThanOrEqual(2);
+      expect(end, text).toBe(0);
+      await expectNothingLeft();
+    },
+  );
 
-  test.skipIf(!isRoot)("Ctrl-C in the middle leaves nothing behind", async () => {
+  test.skipIf(lacks(NAMESPACES))("Ctrl-C in the middle leaves nothing behind", async () => {
     const before = namespaces();
     const { end } = await demo([], {}, { at: "is cut", how: ctrlC });
     expect(end).toBe("SIGINT");
@@ -109,27 +111,36 @@ describe("npm run demo", { timeout: 120_000 }, () => {
     expect(namespaces().filter((name) => !before.includes(name) && isOurs(name))).toEqual([]);
   });
 
-  test.skipIf(!hasUserNamespaces)("Ctrl-C without root leaves nothing behind", async () => {
-    const { end } = await demo(["setpriv", ...NOBODY], {}, { at: "is cut", how: ctrlC });
-    expect(end).not.toBe(0);
-    await expectNothingLeft();
-  });
+  test.skipIf(lacks(NAMESPACES, NOBODY_READS, USER_NAMESPACES))(
+    "Ctrl-C without root leaves nothing behind",
+    async () => {
+      const { end } = await demo(["setpriv", ...NOBODY], {}, { at: "is cut", how: ctrlC });
+      expect(end).not.toBe(0);
+      await expectNothingLeft();
+    },
+  );
 
-  test.skipIf(!hasUserNamespaces)("nor does SIGTERM to the first of its processes", async () => {
-    const { end } = await demo(["setpriv", ...NOBODY], {}, { at: "is cut", how: terminate });
-    expect(end).toBe(143);
-    await expectNothingLeft();
-  });
+  test.skipIf(lacks(NAMESPACES, NOBODY_READS, USER_NAMESPACES))(
+    "nor does SIGTERM to the first of its processes",
+    async () => {
+      const { end } = await demo(["setpriv", ...NOBODY], {}, { at: "is cut", how: terminate });
+      expect(end).toBe(143);
+      await expectNothingLeft();
+    },
+  );
 
-  test.skipIf(!hasNobody)("nor does SIGTERM where there are no namespaces", async () => {
-    const { end } = await demo(
-      ["setpriv", ...NOBODY],
-      { PACELINE_DEMO_USER_NAMESPACE: "1" },
-      { at: "is killed", how: terminate },
-    );
-    expect(end).toBe("SIGTERM");
-    await expectNothingLeft();
-  });
+  test.skipIf(lacks(NAMESPACES, NOBODY_READS))(
+    "nor does SIGTERM where there are no namespaces",
+    async () => {
+      const { end } = await demo(
+        ["setpriv", ...NOBODY],
+        { PACELINE_DEMO_USER_NAMESPACE: "1" },
+        { at: "is killed", how: terminate },
+      );
+      expect(end).toBe("SIGTERM");
+      await expectNothingLeft();
+    },
+  );
 });
 
 /** Each section says what it is there to show, and no command of it failed. */

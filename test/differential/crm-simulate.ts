@@ -24,11 +24,6 @@ export interface Outcome {
   readonly order: ActionOrder;
 }
 
-/** Whether there is a crm_simulate to compare with. */
-export function hasCrmSimulate(): boolean {
-  return spawnSync("crm_simulate", ["--version"], { stdio: "ignore" }).status === 0;
-}
-
 /**
  * What crm_simulate makes of a cluster (`flags`: what it is told to change before); undefined where it ends by an assertion of its own or
  * plans something that can never be finished (a loop, a wait for what is not planned).

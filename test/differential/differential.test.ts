@@ -2,7 +2,8 @@ import { describe, expect, test } from "vitest";
 import { readCib } from "../../src/interop/cib-reader.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { simulate } from "../../src/policy/outcome/simulation.ts";
-import { crmOutcome, hasCrmSimulate } from "./crm-simulate.ts";
+import { lacks } from "../support/prerequisites.ts";
+import { crmOutcome } from "./crm-simulate.ts";
 import { ourOutcome } from "./our-outcome.ts";
 import { randomCib } from "./random-cib.ts";
 import { richCib, wideCib } from "./rich-cib.ts";
@@ -29,7 +30,7 @@ function difference(ours: readonly string[], theirs: readonly string[]): string 
   return `extra ${extra.join(", ")}; missing ${missing.join(", ")}`;
 }
 
-describe.skipIf(!hasCrmSimulate())("random clusters end as crm_simulate has them", () => {
+describe.skipIf(lacks("crm_simulate"))("random clusters end as crm_simulate has them", () => {
   test.each(KINDS)(
     `%s: ${COUNT} seeds from ${FIRST}`,
     { timeout: 600_000 },

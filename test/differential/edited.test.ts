@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
-import { crmOutcome, hasCrmSimulate } from "./crm-simulate.ts";
+import { lacks, sharedData } from "../support/prerequisites.ts";
+import { crmOutcome } from "./crm-simulate.ts";
 import { editCib } from "./edited-cib.ts";
 import { differences, ourOutcome } from "./our-outcome.ts";
 
@@ -43,7 +44,7 @@ function compare(seed: number): readonly string[] | undefined {
  * assigns the bundle again while it is being assigned. It then moves containers for nothing, or puts two
  * on a node that may have one.
  */
-describe.skipIf(CASES.length === 0 || !hasCrmSimulate())("edited cases of Pacemaker", () => {
+describe.skipIf(lacks(sharedData("cts"), "crm_simulate"))("edited cases of Pacemaker", () => {
   test(`${COUNT} from ${FIRST}`, { timeout: 3_600_000 }, () => {
     let compared = 0;
     let alike = 0;

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { readCib } from "../../src/interop/cib-reader.ts";
@@ -6,8 +6,8 @@ import { ocfEnvironment } from "../../src/lrm/ocf-environment.ts";
 import type { PlanAction } from "../../src/model/plan.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { agentMeta } from "../../src/transition/requests.ts";
+import { lacks, sharedData } from "../support/prerequisites.ts";
 import { crmEnvironments, type Environments, notification } from "./crm-environment.ts";
-import { hasCrmSimulate } from "./crm-simulate.ts";
 import { randomCib } from "./random-cib.ts";
 import { richCib, wideCib } from "./rich-cib.ts";
 
@@ -96,7 +96,7 @@ function compare(cibs: ReadonlyMap<string, string>): Comparison {
   return { compared, otherPlan: otherPlan!, wrong: wrong! };
 }
 
-describe.skipIf(!hasCrmSimulate())("agents are told what Pacemaker tells them", () => {
+describe.skipIf(lacks("crm_simulate"))("agents are told what Pacemaker tells them", () => {
   test("in random clusters", { timeout: 600_000 }, () => {
     const seeds = Array.from({ length: COUNT }, (_, i) => FIRST + i);
     const cibs = seeds.flatMap((seed): [string, string][] => [
@@ -110,7 +110,7 @@ describe.skipIf(!hasCrmSimulate())("agents are told what Pacemaker tells them", 
     expect(otherPlan.length, otherPlan.join("\n")).toBeLessThan(compared / 50);
   });
 
-  test.skipIf(!existsSync(CASES))("in Pacemaker's own cases", { timeout: 600_000 }, () => {
+  test.skipIf(lacks(sharedData("cts")))("in Pacemaker's own cases", { timeout: 600_000 }, () => {
     const files = readdirSync(CASES).filter((name) => TELLING.test(name));
     const cibs = files.map((name) => [name, readFileSync(join(CASES, name), "utf8")] as const);
     const { compared, otherPlan, wrong } = compare(new Map(cibs));

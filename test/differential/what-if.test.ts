@@ -9,7 +9,8 @@ import type { PolicyDefinition } from "../../src/model/policy-definition.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { simulate } from "../../src/policy/outcome/simulation.ts";
 import { applyWhatIfs } from "../../src/policy/outcome/what-if.ts";
-import { crmOutcome, hasCrmSimulate } from "./crm-simulate.ts";
+import { lacks, sharedData } from "../support/prerequisites.ts";
+import { crmOutcome } from "./crm-simulate.ts";
 import { forCrmSimulate } from "./old-names.ts";
 import { ourPlaces } from "./our-outcome.ts";
 
@@ -117,7 +118,7 @@ function theirs(cib: string, args: readonly string[]): readonly string[] | undef
   return crmOutcome(cib, args)?.places;
 }
 
-describe.skipIf(CASES.length === 0 || !hasCrmSimulate())("what if, beside crm_simulate", () => {
+describe.skipIf(lacks(sharedData("cts"), "crm_simulate"))("what if, beside crm_simulate", () => {
   test(`${CASES.length} real CIBs end alike`, { timeout: 3_600_000 }, () => {
     const differences: string[] = [];
     let compared = 0;

@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import type { Random } from "../../src/core/random.ts";
 import type { StatusReport } from "../../src/model/status-report.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { installHolder, type TakenLock, takenLocks } from "../support/holder-agent.ts";
 import { IpmiLab } from "../support/ipmi-lab.ts";
 import { startArbiter } from "../support/lab-arbiter.ts";
-import { until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
 import { type Cut, setCuts } from "../support/lab-switch.ts";
 import { type Overlap, overlaps } from "../support/presence.ts";
 import { PresenceWatcher } from "../support/presence-watcher.ts";
@@ -29,6 +29,7 @@ export class DrillCluster implements DrilledCluster {
   constructor(kind: DrillKind) {
     this.kind = kind;
     this.#lab = new IpmiLab({
+      intervalMs: 100,
       nodes: kind.nodes,
       more: kindLines(kind),
       resources: "  held: { agent: ocf:paceline:holder }\n",

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { LabNode } from "../support/lab-node.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 
 /** What tells why a drill failed, once its lab is gone: texts by file name. */
 export type Evidence = Readonly<Record<string, string>>;

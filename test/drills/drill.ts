@@ -1,6 +1,6 @@
 import { type Random, SeededRandom } from "../../src/core/random.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import type { TakenLock } from "../support/holder-agent.ts";
-import type { LabNode } from "../support/lab-node.ts";
 import type { Overlap } from "../support/presence.ts";
 import { DrillCluster } from "./drill-cluster.ts";
 import { type Evidence, evidenceOf } from "./drill-evidence.ts";

@@ -1,9 +1,9 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Random } from "../../src/core/random.ts";
-import { Lab } from "../support/lab.ts";
-import { pidsIn, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { pidsIn, until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { installMounter } from "../support/mount-agent.ts";
 import type { DrilledCluster, DrilledRound, Served } from "./drill.ts";
 import type { DrillKind } from "./drill-kinds.ts";

@@ -3,6 +3,7 @@ import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { readCib } from "../../src/interop/cib-reader.ts";
 import { plan } from "../../src/policy/make-plan.ts";
+import { lacks, sharedData } from "../support/prerequisites.ts";
 import { block, type CibParts, cibText, member } from "./cib-parts.ts";
 
 const DUMMY = `class="ocf" provider="heartbeat" type="Dummy"`;
@@ -289,7 +290,7 @@ test("a rule with a condition that nobody knows does not hold", () => {
 const XML = resolve(import.meta.dirname, "../../../shared/cts/xml");
 const CASES = existsSync(XML) ? readdirSync(XML).filter((name) => name.endsWith(".xml")) : [];
 
-describe.skipIf(CASES.length === 0)("Pacemaker's own cases", () => {
+describe.skipIf(lacks(sharedData("cts")))("Pacemaker's own cases", () => {
   /** They are about just that. */
   const WRONG = ["colocation-influence.xml", "order-wrong-kind.xml"];
 

@@ -10,6 +10,7 @@ import {
   type XmlElement,
 } from "../../src/interop/xml-element.ts";
 import { readXml } from "../../src/interop/xml-reader.ts";
+import { lacks } from "../support/prerequisites.ts";
 
 /** Where Debian's pacemaker-cli-utils and Pacemaker itself keep the schemas. */
 const SCHEMAS = "/usr/share/pacemaker";
@@ -65,7 +66,7 @@ class Schemas {
 /** Elements that hold nothing that the readers ask for; `*` is any. */
 const OPAQUE = /^(acls|acl_.*|role|role_ref|read|write|deny|\*) |\*$/;
 
-describe.skipIf(!existsSync(SCHEMAS))("every form that Pacemaker's schemas have is known", () => {
+describe.skipIf(lacks(SCHEMAS))("every form that Pacemaker's schemas have is known", () => {
   const schemas = new Schemas();
   for (const name of existsSync(SCHEMAS) ? readdirSync(SCHEMAS) : []) {
     if (/^(?!crm_mon)[\w-]+(\.\d+)?\.rng$/.test(name)) schemas.read(name);

@@ -2,7 +2,10 @@ import { describe, expect, test } from "vitest";
 import { importCibCommand } from "../../src/cli/commands/import-cib.ts";
 import { importCorosyncCommand } from "../../src/cli/commands/import-corosync.ts";
 import { CIB, COROSYNC } from "./foreign-texts.ts";
-import { ADDRESSES, file, type Import, imported, withoutRemarks } from "./import-trial.ts";
+import { ADDRESSES, type Import, imported, withoutRemarks } from "./import-trial.ts";
+import { inputFiles } from "./input-files.ts";
+
+const { file } = inputFiles();
 
 describe("a corosync.conf", () => {
   test("alone gives nodes, transport and quorum", async () => {

@@ -1,7 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { importCrmCommand } from "../../src/cli/commands/import-text.ts";
 import { CRM } from "./foreign-texts.ts";
-import { ADDRESSES, file, imported } from "./import-trial.ts";
+import { ADDRESSES, imported } from "./import-trial.ts";
+import { inputFiles } from "./input-files.ts";
+
+const { file } = inputFiles();
 
 describe("what crm prints", () => {
   const pair = "node 1: node1\nnode 2: node2\nproperty stonith-enabled=false\n";

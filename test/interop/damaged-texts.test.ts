@@ -8,6 +8,7 @@ import { readHaCf } from "../../src/interop/ha-cf.ts";
 import { readHaresources } from "../../src/interop/haresources.ts";
 import { readPcsConfig } from "../../src/interop/pcs-config.ts";
 import { readPcsJson } from "../../src/interop/pcs-json.ts";
+import { processorMs } from "../support/processor-time.ts";
 import { COROSYNC, CRM, PCS, PCS_FORMER, PCS_JSON } from "./foreign-texts.ts";
 
 /** Cut short, without a stretch in the middle, and with one that belongs elsewhere. */
@@ -47,11 +48,12 @@ test("so is a corosync.conf", () => {
 });
 
 test("what repeats itself thousands of times takes no long time", () => {
-  const started = performance.now();
   const parts = ['"', "'", "\\", "a ", "a=", "(", ": ", "{", "::", "# ", "\t", "primitive a b op "];
-  for (const text of parts.map((part) => part.repeat(20_000))) {
-    for (const [, read] of Object.values(READERS)) read(text);
-    readCorosyncConf(text);
-  }
-  expect(performance.now() - started).toBeLessThan(30_000);
+  const ms = processorMs(() => {
+    for (const text of parts.map((part) => part.repeat(20_000))) {
+      for (const [, read] of Object.values(READERS)) read(text);
+      readCorosyncConf(text);
+    }
+  });
+  expect(ms).toBeLessThan(30_000);
 });

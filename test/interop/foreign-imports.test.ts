@@ -9,7 +9,10 @@ import {
 } from "../../src/cli/commands/import-text.ts";
 import { capture } from "../cli/captured-context.ts";
 import { CIB, COROSYNC, CRM, PCS, PCS_FORMER, PCS_JSON } from "./foreign-texts.ts";
-import { file, type Import, imported, withoutRemarks } from "./import-trial.ts";
+import { type Import, imported, withoutRemarks } from "./import-trial.ts";
+import { inputFiles } from "./input-files.ts";
+
+const { file } = inputFiles();
 
 test("where the addresses come from is said", () => {
   const remarksOf = (read: Import, text: string): string => {

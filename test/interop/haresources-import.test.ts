@@ -1,6 +1,9 @@
 import { expect, test } from "vitest";
 import { importHaresourcesCommand } from "../../src/cli/commands/import-text.ts";
-import { ADDRESSES, file, imported } from "./import-trial.ts";
+import { ADDRESSES, imported } from "./import-trial.ts";
+import { inputFiles } from "./input-files.ts";
+
+const { file } = inputFiles();
 
 test("a haresources becomes groups at home on their nodes, with the ha.cf beside it", async () => {
   file("ha.cf", "auto_failback off\nnode Node1 node2\nping 10.0.0.254\nserial /dev/ttyS0\n");

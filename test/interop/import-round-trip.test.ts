@@ -12,6 +12,7 @@ import { plan } from "../../src/policy/make-plan.ts";
 import { randomCib } from "../differential/random-cib.ts";
 import { richCib, wideCib } from "../differential/rich-cib.ts";
 import { checkScores } from "../policy/plan-checks.ts";
+import { lacks, sharedData } from "../support/prerequisites.ts";
 import { block, cibText, member } from "./cib-parts.ts";
 
 const XML = resolve(import.meta.dirname, "../../../shared/cts/xml");
@@ -58,7 +59,7 @@ function expectSamePlan(cib: string): void {
   if (!isDeepStrictEqual(after, before)) expect(after).toEqual(before);
 }
 
-describe.skipIf(CASES.length === 0)("an imported CIB gives the same plan", () => {
+describe.skipIf(lacks(sharedData("cts")))("an imported CIB gives the same plan", () => {
   test.each(CASES)("%s", { timeout: TIMEOUT_MS }, (name) => {
     expectSamePlan(readFileSync(join(XML, name), "utf8"));
   });

@@ -1,22 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { afterAll, expect } from "vitest";
+import { expect } from "vitest";
 import type { CliContext } from "../../src/cli/cli-context.ts";
 import type { ImportOptions } from "../../src/cli/commands/imported-cluster.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { capture } from "../cli/captured-context.ts";
-
-/** Other managers' files, in a folder of the test file that uses them. */
-const directory = mkdtempSync(join(tmpdir(), "paceline-import-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
-
-export function file(name: string, text: string | Uint8Array): string {
-  const path = join(directory, name);
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, text);
-  return path;
-}
 
 export type Import = (context: CliContext, file: string, options: ImportOptions) => unknown;
 

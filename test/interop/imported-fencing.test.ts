@@ -10,6 +10,7 @@ import type { Definition } from "../../src/model/definition.ts";
 import type { Plan } from "../../src/model/plan.ts";
 import type { PolicyDefinition } from "../../src/model/policy-definition.ts";
 import { plan } from "../../src/policy/make-plan.ts";
+import { lacks, sharedData } from "../support/prerequisites.ts";
 import { block, cibText } from "./cib-parts.ts";
 
 /** Reads a CIB, writes our definition for it, and loads that as a daemon does. */
@@ -172,7 +173,7 @@ function reloaded(policy: PolicyDefinition, devices: Definition["fencing"]["devi
   return definition!.policy;
 }
 
-describe.skipIf(CASES.length === 0)("with devices in place of resources", () => {
+describe.skipIf(lacks(sharedData("cts")))("with devices in place of resources", () => {
   test("the same nodes are fenced in every case", { timeout: 120_000 }, () => {
     let count = 0;
     for (const name of CASES) {

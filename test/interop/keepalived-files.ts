@@ -1,7 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, expect } from "vitest";
+import { expect } from "vitest";
 import {
   type ImportKeepalivedOptions,
   importKeepalivedCommand,
@@ -9,16 +6,7 @@ import {
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import type { Definition } from "../../src/model/definition.ts";
 import { capture } from "../cli/captured-context.ts";
-
-/** Configurations of keepalived's hosts, in a folder of the test file that uses them. */
-export const directory = mkdtempSync(join(tmpdir(), "paceline-keepalived-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
-
-export function file(name: string, text: string | Uint8Array): string {
-  const path = join(directory, name);
-  writeFileSync(path, text);
-  return path;
-}
+import { INPUT_DIRECTORY } from "./input-files.ts";
 
 export const ADDRESS = { address: ["a=10.0.0.1"] };
 export const ADDRESSES = { address: ["a=10.0.0.1", "b=10.0.0.2"] };
@@ -36,7 +24,7 @@ export function importedWhole(
   importKeepalivedCommand(context, files, options);
   const { definition, diagnostics } = loadDefinition(texts.out);
   expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
-  return { text: texts.out.replaceAll(`${directory}/`, ""), definition: definition! };
+  return { text: texts.out.replace(INPUT_DIRECTORY, ""), definition: definition! };
 }
 
 export function instance(priority: number, more = ""): string {

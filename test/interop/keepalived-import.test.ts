@@ -1,5 +1,8 @@
 import { expect, test } from "vitest";
-import { ADDRESS, ADDRESSES, file, imported, instance } from "./keepalived-files.ts";
+import { inputFiles } from "./input-files.ts";
+import { ADDRESS, ADDRESSES, imported, instance } from "./keepalived-files.ts";
+
+const { file } = inputFiles();
 
 test("an address with its priorities", () => {
   const text = imported(

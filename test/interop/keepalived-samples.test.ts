@@ -6,10 +6,11 @@ import { primitivesOf } from "../../src/controller/reports/resource-reports.ts";
 import type { Definition } from "../../src/model/definition.ts";
 import { plainValue } from "../../src/model/plain-value.ts";
 import { plan } from "../../src/policy/make-plan.ts";
+import { lacks, sharedData } from "../support/prerequisites.ts";
 import { imported } from "./keepalived-files.ts";
 
 const SHARED = resolve(import.meta.dirname, "../../../shared/keepalived");
-describe.skipIf(!existsSync(SHARED))("typical configurations", () => {
+describe.skipIf(lacks(sharedData("keepalived")))("typical configurations", () => {
   const files = existsSync(SHARED) ? readdirSync(SHARED) : [];
   const names = files.flatMap((name) => /^(\d.*)\.yaml$/.exec(name)?.[1] ?? []);
 

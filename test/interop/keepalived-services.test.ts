@@ -1,5 +1,8 @@
 import { expect, test } from "vitest";
-import { ADDRESSES, file, importedWhole } from "./keepalived-files.ts";
+import { inputFiles } from "./input-files.ts";
+import { ADDRESSES, importedWhole } from "./keepalived-files.ts";
+
+const { file } = inputFiles();
 
 /** The definition for two hosts with this table, which must have no errors, and the services in it. */
 function imported(table: string) {

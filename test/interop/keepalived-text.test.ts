@@ -3,7 +3,10 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { importKeepalivedCommand } from "../../src/cli/commands/import-keepalived.ts";
 import { capture } from "../cli/captured-context.ts";
-import { ADDRESS, ADDRESSES, directory, file, imported, instance } from "./keepalived-files.ts";
+import { inputFiles } from "./input-files.ts";
+import { ADDRESS, ADDRESSES, imported, instance } from "./keepalived-files.ts";
+
+const { directory, file } = inputFiles();
 
 test("one file with lines for each host, variables and included files", () => {
   mkdirSync(join(directory, "more"), { recursive: true });

@@ -1,6 +1,9 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { ADDRESS, ADDRESSES, file, imported, instance } from "./keepalived-files.ts";
+import { inputFiles } from "./input-files.ts";
+import { ADDRESS, ADDRESSES, imported, instance } from "./keepalived-files.ts";
+
+const { file } = inputFiles();
 
 /** Two hosts that track these scripts; `more`: beside them in the instance. */
 function tracking(...scripts: readonly (readonly [name: string, settings: string] | string)[]) {

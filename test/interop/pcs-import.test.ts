@@ -2,7 +2,10 @@ import { describe, expect, test } from "vitest";
 import { importPcsCommand } from "../../src/cli/commands/import-text.ts";
 import { capture } from "../cli/captured-context.ts";
 import { PCS, PCS_FORMER, PCS_JSON } from "./foreign-texts.ts";
-import { ADDRESSES, file, imported } from "./import-trial.ts";
+import { ADDRESSES, imported } from "./import-trial.ts";
+import { inputFiles } from "./input-files.ts";
+
+const { file } = inputFiles();
 
 describe("what pcs prints", () => {
   test("goes on in the next line where the terminal was too narrow", async () => {

@@ -1,10 +1,11 @@
-import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { findAgent, listAgents, readMetaData } from "../../src/io/agent-catalog.ts";
 import { OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
 import { parseMetaData } from "../../src/lrm/ocf-metadata.ts";
+import { lacks } from "../support/prerequisites.ts";
 
 let dir: string;
 
@@ -79,7 +80,7 @@ describe("agents that don't give their meta-data", () => {
 
 const IPADDR2 = "/usr/lib/ocf/resource.d/heartbeat/IPaddr2";
 
-test.skipIf(!existsSync(IPADDR2))("an agent of the resource-agents tree is read", async () => {
+test.skipIf(lacks(IPADDR2))("an agent of the resource-agents tree is read", async () => {
   const answer = await readMetaData({ class: "ocf", provider: "heartbeat", type: "IPaddr2" });
   const result = parseMetaData("xml" in answer ? answer.xml : answer.error);
   if (!result.ok) throw new Error(result.error);

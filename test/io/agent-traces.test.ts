@@ -10,7 +10,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { AgentExecutor } from "../../src/io/agent-executor.ts";
 import type { AgentCommand, AgentOutcome } from "../../src/model/operation.ts";
-import { scratchDirectory } from "../support/at-end.ts";
+import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
+import { lacks } from "../support/prerequisites.ts";
 
 const SHELL_LIBRARY = "/usr/lib/ocf/lib/heartbeat/ocf-shellfuncs";
 
@@ -80,7 +81,7 @@ test("of each action the newest twenty are kept, and as many failures", async ()
   expect(names.filter((name) => name.endsWith("_monitor.txt"))).toHaveLength(20);
 });
 
-test.skipIf(!existsSync(SHELL_LIBRARY)).each(["bash", "dash"])(
+test.skipIf(lacks(SHELL_LIBRARY)).each(["bash", "dash"])(
   "an agent in %s with resource-agents' shell library tells its steps, and its reason as ever",
   async (shell) => {
     const library = `. ${SHELL_LIBRARY}`;

@@ -8,11 +8,10 @@ import { connectControl } from "../../src/io/control-client.ts";
 import { ControlDoors } from "../../src/io/control-doors.ts";
 import type { ControlRequest } from "../../src/model/control.ts";
 import { CONTROL_SOCKET, READ_SOCKET } from "../../src/wire/control-frame.ts";
+import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 
 /** Groups that every Debian and Red Hat has, and that nobody is in. */
 const [ADMINS, READERS] = ["daemon", "games"];
-const isRoot = process.getuid?.() === 0;
-if (!isRoot) console.log("who may use the control socket is not tried: it takes root");
 
 let runDir: string;
 let doors: ControlDoors;
@@ -63,7 +62,7 @@ async function as(group: string): Promise<string[]> {
 
 const mode = (socket: string) => (statSync(join(runDir, socket)).mode & 0o777).toString(8);
 
-describe.skipIf(!isRoot)("who may talk to the daemon", () => {
+describe.skipIf(lacks(ROOT_USER))("who may talk to the daemon", () => {
   test("root alone, unless the definition says more", () => {
     expect([mode(CONTROL_SOCKET), mode(READ_SOCKET)]).toEqual(["600", "600"]);
   });

@@ -3,10 +3,11 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { DeviceCommand } from "../../src/fencing/fence-types.ts";
 import { FenceDeviceRunner, readMetadata } from "../../src/io/fence-device-runner.ts";
-import { scratchDirectory } from "../support/at-end.ts";
-import { haveIpmi, IPMI_PASSWORD } from "../support/ipmi-sim.ts";
-import { run, until } from "../support/lab-commands.ts";
+import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
+import { run, until } from "../../src/tools/lab/lab-commands.ts";
+import { IPMI_PASSWORD } from "../support/ipmi-sim.ts";
 import { loopbackSim } from "../support/loopback-sim.ts";
+import { IPMI, lacks, ROOT_USER, required } from "../support/prerequisites.ts";
 
 /** No agents in spite of their names: a person's word, and Pacemaker's own stand-ins. */
 const NO_AGENTS = ["fence_ack_manual", "fence_legacy", "fence_watchdog"];
@@ -15,7 +16,6 @@ const installed = existsSync("/usr/sbin")
   ? readdirSync("/usr/sbin").filter((name) => /^fence_[\w-]+$/.test(name))
   : [];
 const agents = installed.filter((name) => !NO_AGENTS.includes(name));
-if (agents.length === 0) console.warn("skipped: real fence agents (the package fence-agents)");
 
 const runner = new FenceDeviceRunner();
 let runs = 0;
@@ -45,49 +45,56 @@ async function metadataOfAll(): Promise<Map<string, string>> {
   return found;
 }
 
-describe.skipIf(agents.length === 0)("every installed fence agent", () => {
-  test("says by its metadata how to fence with it, and it is understood", {
-    timeout: 180_000,
-  }, async () => {
-    const all = await metadataOfAll();
-    const doubtful: string[] = [];
-    for (const [name, metadata] of all) {
-      const { parameters, actions } = readMetadata(metadata);
-      const knowsNode = ["plug", "port", "nodename", "ip", "ipaddr"].some((p) => parameters.has(p));
-      const cutsOff = actions.has("off") || actions.has("reboot");
-      if (!parameters.has("action") || !cutsOff || !actions.has("monitor")) doubtful.push(name);
-      // These two have nothing to do with any one node.
-      const isOfNoNode = ["fence_dummy", "fence_heuristics_ping", "fence_rcd_serial"].includes(
-        name,
-      );
-      if (!knowsNode && !isOfNoNode) doubtful.push(`${name}: which node?`);
-    }
-    expect(doubtful).toEqual([]);
-    const unfencing = [...all].filter(([, text]) => readMetadata(text).unfences);
-    const known = ["fence_scsi", "fence_mpath"].filter((name) => agents.includes(name));
-    for (const name of known) {
-      expect(unfencing.map(([each]) => each)).toContain(name);
-      expect(readMetadata(all.get(name) as string).onTarget, name).toBe(true);
-    }
-    expect(unfencing.map(([name]) => name)).not.toContain("fence_ipmilan");
-  });
+describe.skipIf(lacks(required("fence-agents", () => agents.length > 0)))(
+  "every installed fence agent",
+  () => {
+    test("says by its metadata how to fence with it, and it is understood", {
+      timeout: 180_000,
+    }, async () => {
+      const all = await metadataOfAll();
+      const doubtful: string[] = [];
+      for (const [name, metadata] of all) {
+        const { parameters, actions } = readMetadata(metadata);
+        const knowsNode = ["plug", "port", "nodename", "ip", "ipaddr"].some((p) =>
+          parameters.has(p),
+        );
+        const cutsOff = actions.has("off") || actions.has("reboot");
+        if (!parameters.has("action") || !cutsOff || !actions.has("monitor")) doubtful.push(name);
+        // These two have nothing to do with any one node.
+        const isOfNoNode = ["fence_dummy", "fence_heuristics_ping", "fence_rcd_serial"].includes(
+          name,
+        );
+        if (!knowsNode && !isOfNoNode) doubtful.push(`${name}: which node?`);
+      }
+      expect(doubtful).toEqual([]);
+      const unfencing = [...all].filter(([, text]) => readMetadata(text).unfences);
+      const known = ["fence_scsi", "fence_mpath"].filter((name) => agents.includes(name));
+      for (const name of known) {
+        expect(unfencing.map(([each]) => each)).toContain(name);
+        expect(readMetadata(all.get(name) as string).onTarget, name).toBe(true);
+      }
+      expect(unfencing.map(([name]) => name)).not.toContain("fence_ipmilan");
+    });
 
-  test.skipIf(!agents.includes("fence_scsi"))("facts of those that are installed", async () => {
-    const facts = await runner.facts(["fence_scsi", "fence_dummy", "fence_nowhere"]);
-    expect([...facts]).toEqual([
-      ["fence_scsi", { unfences: true, onTarget: true, powerTimeout: "20" }],
-      ["fence_dummy", { unfences: false, onTarget: false, powerTimeout: "20" }],
-    ]);
-  });
+    test.skipIf(lacks("/usr/sbin/fence_scsi"))("facts of those that are installed", async () => {
+      const facts = await runner.facts(["fence_scsi", "fence_dummy", "fence_nowhere"]);
+      expect([...facts]).toEqual([
+        ["fence_scsi", { unfences: true, onTarget: true, powerTimeout: "20" }],
+        ["fence_dummy", { unfences: false, onTarget: false, powerTimeout: "20" }],
+      ]);
+    });
 
-  test.skipIf(!agents.includes("fence_azure_arm"))("some wait for minutes by default", async () => {
-    const facts = await runner.facts(["fence_azure_arm"]);
-    expect(Number(facts.get("fence_azure_arm")?.powerTimeout)).toBeGreaterThan(60);
-  });
-});
+    test.skipIf(lacks("/usr/sbin/fence_azure_arm"))(
+      "some wait for minutes by default",
+      async () => {
+        const facts = await runner.facts(["fence_azure_arm"]);
+        expect(Number(facts.get("fence_azure_arm")?.powerTimeout)).toBeGreaterThan(60);
+      },
+    );
+  },
+);
 
-const isRoot = process.getuid?.() === 0;
-describe.skipIf(!agents.includes("fence_scsi") || !isRoot)("fence_scsi without corosync", () => {
+describe.skipIf(lacks("/usr/sbin/fence_scsi", ROOT_USER))("fence_scsi without corosync", () => {
   test("knows a node by a key of our own, or the one that is given", {
     timeout: 120_000,
   }, async () => {
@@ -116,7 +123,7 @@ describe.skipIf(!agents.includes("fence_scsi") || !isRoot)("fence_scsi without c
   });
 });
 
-describe.skipIf(!agents.includes("fence_dummy"))("fence_dummy", { timeout: 120_000 }, () => {
+describe.skipIf(lacks("/usr/sbin/fence_dummy"))("fence_dummy", { timeout: 120_000 }, () => {
   test("on, off, and off again, by its protocol", async () => {
     const home = scratchDirectory("paceline-dummy");
     onTestFinished(() => home.remove());
@@ -134,7 +141,7 @@ describe.skipIf(!agents.includes("fence_dummy"))("fence_dummy", { timeout: 120_0
   });
 });
 
-describe.skipIf(!agents.includes("fence_heuristics_ping"))("an agent without status", () => {
+describe.skipIf(lacks("/usr/sbin/fence_heuristics_ping"))("an agent without status", () => {
   test("says by monitor that it works, and nothing of the power", {
     timeout: 120_000,
   }, async () => {
@@ -145,7 +152,7 @@ describe.skipIf(!agents.includes("fence_heuristics_ping"))("an agent without sta
   });
 });
 
-describe.skipIf(!agents.includes("fence_ipmilan") || !haveIpmi())(
+describe.skipIf(lacks("/usr/sbin/fence_ipmilan", IPMI))(
   "fence_ipmilan against ipmi_sim",
   { timeout: 180_000 },
   () => {

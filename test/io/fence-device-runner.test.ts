@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { DeviceCommand } from "../../src/fencing/fence-types.ts";
 import { FenceDeviceRunner } from "../../src/io/fence-device-runner.ts";
-import { haveIpmi, IPMI_PASSWORD } from "../support/ipmi-sim.ts";
+import { IPMI_PASSWORD } from "../support/ipmi-sim.ts";
 import { loopbackSim } from "../support/loopback-sim.ts";
+import { IPMI, lacks } from "../support/prerequisites.ts";
 
 let directory = "";
 let runner: FenceDeviceRunner;
@@ -236,7 +237,7 @@ describe("ipmi without a controller", () => {
   });
 });
 
-describe.skipIf(!haveIpmi())("real ipmitool against ipmi_sim", { timeout: 60_000 }, () => {
+describe.skipIf(lacks(IPMI))("real ipmitool against ipmi_sim", { timeout: 60_000 }, () => {
   test("status, off, off again, on; a password file; wrong password, user and cipher suite", async () => {
     const port = 20_000 + (process.pid % 10_000);
     const params = {

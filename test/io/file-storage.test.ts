@@ -22,6 +22,7 @@ import {
   readJournal,
 } from "../../src/io/state-journal.ts";
 import type { Diagnostic } from "../../src/model/diagnostic.ts";
+import { lacks, optional, required } from "../support/prerequisites.ts";
 
 let base: string;
 let directory: string;
@@ -303,82 +304,88 @@ describe("trouble", () => {
     expect((await stat(join(directory, "state"))).mode & 0o777).toBe(0o600);
   });
 
-  test.skipIf(process.getuid?.() === 0)("a directory that may not be written", async () => {
-    await mkdir(directory, { mode: 0o500 });
-    expect((await diagnosticOf(directory))?.code).toBe("STATE_PERMISSION");
-  });
+  test.skipIf(lacks(optional("a user other than root", () => process.getuid?.() !== 0)))(
+    "a directory that may not be written",
+    async () => {
+      await mkdir(directory, { mode: 0o500 });
+      expect((await diagnosticOf(directory))?.code).toBe("STATE_PERMISSION");
+    },
+  );
 
-  describe.skipIf(!canMount())("on a file system of its own (needs root)", () => {
-    const mount = (...args: string[]) => execFileSync("mount", args, { stdio: "pipe" });
+  describe.skipIf(lacks(required("the right to mount a tmpfs", canMount)))(
+    "on a file system of its own (needs root)",
+    () => {
+      const mount = (...args: string[]) => execFileSync("mount", args, { stdio: "pipe" });
 
-    beforeEach(async () => {
-      await mkdir(directory, { mode: 0o700 });
-      mount("-t", "tmpfs", "-o", "size=2m,mode=700", "tmpfs", directory);
-    });
-
-    afterEach(async () => {
-      for (const storage of opened.splice(0)) await storage.close();
-      execFileSync("umount", [directory]);
-    });
-
-    test("disk full: small writes go on, a big one waits, and nothing is lost", async () => {
-      const { storage } = await openOk(directory, { retryMs: 5 });
-      const problems: (string | undefined)[] = [];
-      const next = () =>
-        new Promise<void>((resolve) => {
-          storage.onTrouble((problem) => {
-            problems.push(problem?.code);
-            resolve();
-          });
-        });
-      await storage.persist([set("before", "1")]);
-      const free = Buffer.alloc(2 * 1024 * 1024);
-      await writeFile(join(directory, "ballast"), free).catch(() => undefined);
-      await storage.persist([set("small", "2")]);
-      expect(problems).toEqual([]);
-      const troubled = next();
-      let isDone = false;
-      const big = storage.persist([set("big", "x".repeat(400_000))]).then(() => {
-        isDone = true;
+      beforeEach(async () => {
+        await mkdir(directory, { mode: 0o700 });
+        mount("-t", "tmpfs", "-o", "size=2m,mode=700", "tmpfs", directory);
       });
-      const after = storage.persist([set("after", "3")]);
-      await troubled;
-      expect(problems).toEqual(["STATE_NO_SPACE"]);
-      expect(isDone).toBe(false);
-      await truncate(join(directory, "ballast"), 0);
-      await Promise.all([big, after]);
-      expect(problems.at(-1)).toBeUndefined();
-      const { values } = await reopen(storage);
-      expect(Object.keys(values).sort()).toEqual(["after", "before", "big", "small"]);
-    });
 
-    test("no room at the start: it is said, and what is written waits for it", async () => {
-      const ballast = join(directory, "ballast");
-      await writeFile(ballast, Buffer.alloc(2 * 1024 * 1024)).catch(() => undefined);
-      const { storage } = await openOk(directory, { retryMs: 5 });
-      expect(storage.problem?.code).toBe("STATE_NO_SPACE");
-      const kept = storage.persist([set("a", "1")]);
-      await truncate(ballast, 0);
-      await kept;
-      expect(storage.problem).toBeUndefined();
-      expect((await reopen(storage)).values).toEqual({ a: "1" });
-    });
+      afterEach(async () => {
+        for (const storage of opened.splice(0)) await storage.close();
+        execFileSync("umount", [directory]);
+      });
 
-    test("a read-only file system at the start: what is there counts, and it is written later", async () => {
-      const first = await openOk();
-      await first.storage.persist([set("a", "1")]);
-      await first.storage.close();
-      opened.splice(0);
-      mount("-o", "remount,ro", directory);
-      const { storage, values } = await openOk(directory, { retryMs: 5 });
-      expect(values).toEqual({ a: "1" });
-      expect(storage.problem?.code).toBe("STATE_READ_ONLY");
-      const kept = storage.persist([set("b", "2")]);
-      mount("-o", "remount,rw", directory);
-      await kept;
-      expect((await reopen(storage)).values).toEqual({ a: "1", b: "2" });
-    });
-  });
+      test("disk full: small writes go on, a big one waits, and nothing is lost", async () => {
+        const { storage } = await openOk(directory, { retryMs: 5 });
+        const problems: (string | undefined)[] = [];
+        const next = () =>
+          new Promise<void>((resolve) => {
+            storage.onTrouble((problem) => {
+              problems.push(problem?.code);
+              resolve();
+            });
+          });
+        await storage.persist([set("before", "1")]);
+        const free = Buffer.alloc(2 * 1024 * 1024);
+        await writeFile(join(directory, "ballast"), free).catch(() => undefined);
+        await storage.persist([set("small", "2")]);
+        expect(problems).toEqual([]);
+        const troubled = next();
+        let isDone = false;
+        const big = storage.persist([set("big", "x".repeat(400_000))]).then(() => {
+          isDone = true;
+        });
+        const after = storage.persist([set("after", "3")]);
+        await troubled;
+        expect(problems).toEqual(["STATE_NO_SPACE"]);
+        expect(isDone).toBe(false);
+        await truncate(join(directory, "ballast"), 0);
+        await Promise.all([big, after]);
+        expect(problems.at(-1)).toBeUndefined();
+        const { values } = await reopen(storage);
+        expect(Object.keys(values).sort()).toEqual(["after", "before", "big", "small"]);
+      });
+
+      test("no room at the start: it is said, and what is written waits for it", async () => {
+        const ballast = join(directory, "ballast");
+        await writeFile(ballast, Buffer.alloc(2 * 1024 * 1024)).catch(() => undefined);
+        const { storage } = await openOk(directory, { retryMs: 5 });
+        expect(storage.problem?.code).toBe("STATE_NO_SPACE");
+        const kept = storage.persist([set("a", "1")]);
+        await truncate(ballast, 0);
+        await kept;
+        expect(storage.problem).toBeUndefined();
+        expect((await reopen(storage)).values).toEqual({ a: "1" });
+      });
+
+      test("a read-only file system at the start: what is there counts, and it is written later", async () => {
+        const first = await openOk();
+        await first.storage.persist([set("a", "1")]);
+        await first.storage.close();
+        opened.splice(0);
+        mount("-o", "remount,ro", directory);
+        const { storage, values } = await openOk(directory, { retryMs: 5 });
+        expect(values).toEqual({ a: "1" });
+        expect(storage.problem?.code).toBe("STATE_READ_ONLY");
+        const kept = storage.persist([set("b", "2")]);
+        mount("-o", "remount,rw", directory);
+        await kept;
+        expect((await reopen(storage)).values).toEqual({ a: "1", b: "2" });
+      });
+    },
+  );
 });
 
 function canMount(): boolean {

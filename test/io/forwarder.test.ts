@@ -3,9 +3,10 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "n
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { ForwardingTable, ServiceForwarding } from "../../src/model/forwarding.ts";
-import { scratchDirectory } from "../support/at-end.ts";
-import { canMakeNamespaces, ROOT } from "../support/lab-commands.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
 import { Answerer } from "../support/line-answerer.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 /** Keeps what it is told, as the kernel would, and notes the ends of services. */
 const IPVSADM = `#!/bin/sh
@@ -33,7 +34,7 @@ afterEach(() => directory.remove());
 
 /** In a network of its own: nothing of this host is changed. */
 function startForwarder(): Answerer<ServiceForwarding[]> {
-  const program = join(ROOT, "dist-test/test/support/forwarder-program.js");
+  const program = join(ROOT, "dist-test/support/forwarder-program.js");
   const args = [process.execPath, program, join(directory.path, "run"), `${tools}:/bin`];
   return new Answerer(spawn("unshare", ["--net", ...args], { stdio: ["pipe", "pipe", "inherit"] }));
 }
@@ -50,7 +51,7 @@ function table(...weights: readonly number[]): ForwardingTable {
   return { services: [{ ...web, ...rest }] };
 }
 
-test.runIf(canMakeNamespaces())(
+test.skipIf(lacks(NAMESPACES))(
   "IPVS forwards what only it can: changed in place, and ended with what others have there untouched",
   async () => {
     const told = () => readFileSync(join(tools, "told"), "utf8");

@@ -11,10 +11,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { createKeyFile, readKeyFile } from "../../src/io/key-file.ts";
+import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 
 const HEX = "0123456789abcdef".repeat(4);
 const BASE64 = Buffer.from(HEX, "hex").toString("base64");
-const isRoot = process.geteuid?.() === 0;
 
 let directory: string;
 let path: string;
@@ -84,7 +84,7 @@ describe("a key file is refused", () => {
     expect(problem().hint).toBe(`chmod 0600 ${path}`);
   });
 
-  test.runIf(isRoot)("of another user, by a daemon that is not root's", () => {
+  test.skipIf(lacks(ROOT_USER))("of another user, by a daemon that is not root's", () => {
     write(`1:${HEX}\n`);
     process.seteuid?.(65_534);
     try {

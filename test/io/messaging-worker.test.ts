@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import { getPriority } from "node:os";
 import { fileURLToPath } from "node:url";
 import { afterEach, describe, expect, test, vi } from "vitest";
@@ -6,7 +5,8 @@ import type { Note } from "../../src/core/note.ts";
 import { MessagingWorker } from "../../src/io/messaging-worker.ts";
 import { COLLECT_ALONE } from "../../src/io/thread-priority.ts";
 import type { MessagingConfig, PeerEvent } from "../../src/model/peer.ts";
-import { nodeFlagsOf } from "../support/node-flags.ts";
+import { nodeFlagsOf } from "../../src/tools/node-flags.ts";
+import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 
 /** Threads run compiled code; `npm test` builds it first. */
 const THREAD = new URL("../../dist/bundle/messaging-thread-start.cjs", import.meta.url);
@@ -85,7 +85,7 @@ function has(started: Started, kind: string): () => boolean {
   return () => started.events.some((event) => event.kind === kind);
 }
 
-describe.runIf(existsSync(THREAD))("the messaging thread", () => {
+describe("the messaging thread", () => {
   test("hears its peer, carries messages, and says when the peer has left", async () => {
     port += 10;
     const [a, b] = [start("a"), start("b")];
@@ -118,7 +118,7 @@ describe.runIf(existsSync(THREAD))("the messaging thread", () => {
     expect(new Set(messages().map(({ at }) => at)).size).toBe(2);
   });
 
-  test.runIf(process.getuid?.() === 0)(
+  test.skipIf(lacks(ROOT_USER))(
     "lets the main thread go first for a moment after a loss",
     async () => {
       port += 10;

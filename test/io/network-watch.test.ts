@@ -4,14 +4,9 @@ import { afterEach, describe, expect, test } from "vitest";
 import { InterfaceTable, readIpLine } from "../../src/io/ip-lines.ts";
 import { readIpv4Routes, readIpv6Routes } from "../../src/io/route-files.ts";
 import type { NetworkState } from "../../src/model/network-state.ts";
-import {
-  canMakeNamespaces,
-  ip,
-  pidsIn,
-  ROOT,
-  removeNamespace,
-  until,
-} from "../support/lab-commands.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { ip, pidsIn, removeNamespace, until } from "../../src/tools/lab/lab-commands.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 describe("lines of ip(8), as iproute2 6.1 prints them", () => {
   const lines = [
@@ -87,7 +82,7 @@ eth0	000200C0	00000000	0001	0	0	0	00FFFFFF	0	0	0
   ]);
 });
 
-describe.skipIf(!canMakeNamespaces())("a real host", () => {
+describe.skipIf(lacks(NAMESPACES))("a real host", () => {
   const namespace = `pcl${process.pid}nw`;
   let child: ChildProcess | undefined;
   afterEach(() => {
@@ -97,7 +92,7 @@ describe.skipIf(!canMakeNamespaces())("a real host", () => {
 
   /** Starts a watch, by the command `before` if there is one; gives the states that it has told so far. */
   function watch(...before: string[]): () => NetworkState[] {
-    const printer = join(ROOT, "dist-test/test/support/network-printer.js");
+    const printer = join(ROOT, "dist-test/support/network-printer.js");
     child = spawn("ip", ["netns", "exec", namespace, ...before, process.execPath, printer]);
     let text = "";
     child.stdout?.setEncoding("utf8").on("data", (more: string) => {

@@ -2,7 +2,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
 import { OutageProbe, type ProbeTarget } from "../../src/io/outage-probe.ts";
-import { until } from "../support/lab-commands.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
 
 /** A server that answers with this status, by both kinds of probe. */
 async function serve(status: () => number) {

@@ -4,10 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { isToken, readPageToken } from "../../src/io/page-token.ts";
+import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 
 const TOKEN = "c2l4dGVlbi1sZXR0ZXJz";
 
-describe.skipIf(process.getuid?.() !== 0)("the token file of the status page", () => {
+describe.skipIf(lacks(ROOT_USER))("the token file of the status page", () => {
   let directory: string;
   let path: string;
 

@@ -4,11 +4,10 @@ import { readFileSync } from "node:fs";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Note } from "../../src/core/note.ts";
 import { PriorityLender } from "../../src/io/priority-lender.ts";
-import { spawnBound } from "../support/at-end.ts";
-import { ROOT } from "../support/lab-commands.ts";
-import { hasRealTime, realTimePriorityIn, realTimePriorityOf } from "../support/real-time.ts";
-
-if (!hasRealTime()) console.warn("skipped: loans of priority (need real-time scheduling and Perl)");
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { spawnBound } from "../../src/tools/lab/at-end.ts";
+import { lacks, REAL_TIME } from "../support/prerequisites.ts";
+import { realTimePriorityIn, realTimePriorityOf } from "../support/real-time.ts";
 
 const THREAD = `
   import { parentPort } from "node:worker_threads";
@@ -71,7 +70,7 @@ const USUAL = { main: 0, keeper: 0, agent: 0, messaging: 2 };
 const BEHIND = { main: 1, keeper: 1, agent: 0, messaging: 2 };
 const AHEAD = { main: 3, keeper: 3, agent: 0, messaging: 4 };
 
-describe.skipIf(!hasRealTime())("a loan of real-time priority", () => {
+describe.skipIf(lacks(REAL_TIME))("a loan of real-time priority", () => {
   test.for([
     ["behind", BEHIND],
     ["ahead", AHEAD],

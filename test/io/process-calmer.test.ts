@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { AgentExecutor } from "../../src/io/agent-executor.ts";
 import { runShell } from "../../src/io/shell-command.ts";
+import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 
 const isRoot = process.getuid?.() === 0;
-if (!isRoot) console.log("what agents must not inherit is not tested: not root");
 
 let dir: string;
 let nice: number;
@@ -56,7 +56,7 @@ async function ranWith(type: string, action: string, spares = false): Promise<st
   }
 }
 
-test.skipIf(!isRoot)(
+test.skipIf(lacks(ROOT_USER))(
   "agents do not inherit the daemon's priority, nor its OOM protection",
   async () => {
     try {
@@ -71,12 +71,15 @@ test.skipIf(!isRoot)(
   },
 );
 
-test.skipIf(!isRoot)("an address is started and stopped with the daemon's priority", async () => {
-  expect(await ranWith("vip", "start")).toMatch(/^-5 /);
-  expect(await ranWith("vip", "start", true)).toMatch(/^-5 /);
-});
+test.skipIf(lacks(ROOT_USER))(
+  "an address is started and stopped with the daemon's priority",
+  async () => {
+    expect(await ranWith("vip", "start")).toMatch(/^-5 /);
+    expect(await ranWith("vip", "start", true)).toMatch(/^-5 /);
+  },
+);
 
-test.skipIf(!isRoot)(
+test.skipIf(lacks(ROOT_USER))(
   "nor does what an alert or notify script starts at once inherit them",
   async () => {
     const file = join(dir, "said");

@@ -1,6 +1,7 @@
 import { getPriority, setPriority } from "node:os";
 import { expect, test } from "vitest";
 import { TakeoverPriority } from "../../src/io/takeover-priority.ts";
+import { lacks, required } from "../support/prerequisites.ts";
 
 /** It takes CAP_SYS_NICE (setpriority(2)), which not every root has. */
 function mayGoFirst(): boolean {
@@ -14,7 +15,7 @@ function mayGoFirst(): boolean {
   }
 }
 
-test.skipIf(!mayGoFirst()).for([
+test.skipIf(lacks(required("the right to raise priorities", mayGoFirst))).for([
   { losses: 0, isBystander: false, goesFirst: false },
   { losses: 1, isBystander: false, goesFirst: true },
   { losses: 1, isBystander: true, goesFirst: false },

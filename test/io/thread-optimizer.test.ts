@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { ROOT } from "../support/lab-commands.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
 
 const home = mkdtempSync(join(tmpdir(), "paceline-optimizer-test-"));
 afterAll(() => rmSync(home, { recursive: true, force: true }));

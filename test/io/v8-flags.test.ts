@@ -1,7 +1,8 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { optimizerFlag } from "../../src/io/v8-flags.ts";
-import { ROOT } from "../support/lab-commands.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { lacks, optional } from "../support/prerequisites.ts";
 
 test("this Node.js knows the flag that makes it optimize late, and has the default that we return to", () => {
   const options = execFileSync(process.execPath, ["--v8-options"], { encoding: "utf8" });
@@ -41,7 +42,7 @@ test.each([
   },
 );
 
-test.runIf(process.versions.node.startsWith("20.")).each([
+test.skipIf(lacks(optional("Node.js 20", () => process.versions.node.startsWith("20.")))).each([
   { call: "", shrinks: true },
   { call: "keepYoungGeneration()", shrinks: false },
 ])("after $call, a collection gives young memory back: $shrinks", ({ call, shrinks }) => {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { OutputTail } from "../../src/io/output-tail.ts";
 import { RunnerPool } from "../../src/io/runner-pool.ts";
-import { ROOT } from "../support/lab-commands.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
 import { ExecutorLab } from "./executor-lab.ts";
 
 const lab = new ExecutorLab();

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { renderDiagnostics } from "../../src/config/render-diagnostics.ts";
 import { isSecretName, maskByForm, maskLine } from "../../src/model/secret-mask.ts";
+import { processorMs } from "../support/processor-time.ts";
 
 test.each([
   ["dsn pgsql://app:Geheim1@db/x failed", "dsn pgsql://app:******@db/x failed"],
@@ -91,8 +92,9 @@ test("a long text is looked through in no time", () => {
     "identified ",
   ]) {
     const text = piece.repeat(50_000 / piece.length);
-    const begun = performance.now();
-    maskLine(text);
-    expect(performance.now() - begun, piece).toBeLessThan(2_000);
+    expect(
+      processorMs(() => maskLine(text)),
+      piece,
+    ).toBeLessThan(2_000);
   }
 });

@@ -1,11 +1,12 @@
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { clusterMetrics } from "../../src/monitoring/cluster-metrics.ts";
 import { EventCounts } from "../../src/monitoring/event-counts.ts";
-import { ROOT, run } from "../support/lab-commands.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { run } from "../../src/tools/lab/lab-commands.ts";
+import { lacks } from "../support/prerequisites.ts";
 import { sampleReport } from "./sample-report.ts";
 
 /** What is ready for Prometheus and Grafana in etc/monitoring fits what the daemons serve. */
@@ -13,18 +14,6 @@ const DIRECTORY = join(ROOT, "etc/monitoring");
 const ALERTS = readFileSync(join(DIRECTORY, "alerts.yml"), "utf8");
 const DASHBOARD = readFileSync(join(DIRECTORY, "grafana-dashboard.json"), "utf8");
 const PAGE = readFileSync(join(ROOT, "src/manual/monitoring.md"), "utf8");
-
-const hasPromtool = canRun("promtool");
-if (!hasPromtool) console.warn("skipped: checking the alert rules (needs promtool: prometheus)");
-
-function canRun(program: string): boolean {
-  try {
-    execFileSync(program, ["--version"], { stdio: "ignore" });
-    return true;
-  } catch {
-    return false;
-  }
-}
 
 function servedNames(): Set<string> {
   const report = sampleReport();
@@ -82,7 +71,7 @@ function wordsOf(line: string): string {
   return line.replace(/^paceline /, "").replace(/ (\{\{|[A-Z]).*$/, "");
 }
 
-test.skipIf(!hasPromtool)("promtool finds nothing wrong with the alert rules", async () => {
+test.skipIf(lacks("promtool"))("promtool finds nothing wrong with the alert rules", async () => {
   const file = join(DIRECTORY, "alerts.yml");
   const checked = await run("promtool", ["check", "rules", "--lint-fatal", file]);
   expect(checked).toMatchObject({ code: 0, stdout: expect.stringContaining("rules found") });

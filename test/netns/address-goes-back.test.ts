@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const VIP = "10.77.0.100";
 const WAIT_MS = 15_000;
@@ -11,13 +12,10 @@ resources:
   vip: { agent: vip, params: { ip: ${VIP}/24 }, prefer: [node1, node2], failback: after ${WAIT_MS}ms }
 `;
 
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: an address goes back (needs namespaces)");
-
 let lab: Lab | undefined;
 afterEach(() => lab?.close());
 
-describe.skipIf(!usable)("an address with preferred nodes", { timeout: 150_000 }, () => {
+describe.skipIf(lacks(NAMESPACES))("an address with preferred nodes", { timeout: 150_000 }, () => {
   test("goes back to the first one after the time that status shows, and not before", async () => {
     lab = new Lab({ nodes: ["node1", "node2"], definition: DEFINITION });
     const [first, second] = [lab.node("node1"), lab.node("node2")];

@@ -3,13 +3,11 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ExplainReport } from "../../src/model/control.ts";
 import type { StatusReport } from "../../src/model/status-report.ts";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { makeTalkingAgent } from "../support/talking-agent.ts";
-
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: finding out about agents (this user may make no namespaces)");
 
 const DEFINITION = `cluster: agents
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2 }
@@ -23,7 +21,7 @@ resources:
   talk: { agent: "ocf:paceline:talking", params: { password: hush-hush } }
 `;
 
-describe.skipIf(!usable)("for those who debug agents", { timeout: 120_000 }, () => {
+describe.skipIf(lacks(NAMESPACES))("for those who debug agents", { timeout: 120_000 }, () => {
   let lab: Lab;
   let node: LabNode;
 

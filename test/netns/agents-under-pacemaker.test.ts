@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import {
   allOnline,
   bootPacemaker,
@@ -11,15 +11,9 @@ import {
   nvpairs,
   within,
 } from "../support/pacemaker-lab.ts";
+import { lacks, NAMESPACES, required } from "../support/prerequisites.ts";
 
 /** Our agents in the hands of another cluster manager: they keep to OCF and know nothing of ours. */
-
-const SKIPPED = !canMakeNamespaces()
-  ? "network namespaces cannot be made here"
-  : havePacemaker()
-    ? undefined
-    : "corosync and pacemaker are not installed";
-if (SKIPPED !== undefined) console.log(`our agents under Pacemaker are not tested: ${SKIPPED}`);
 
 const labs: Lab[] = [];
 afterEach(() => {
@@ -57,7 +51,7 @@ async function rolesOn(node: LabNode): Promise<Record<string, string>> {
   );
 }
 
-test.skipIf(SKIPPED !== undefined)(
+test.skipIf(lacks(NAMESPACES, required("corosync and pacemaker", havePacemaker)))(
   "Pacemaker starts, watches, promotes and stops what our agents run",
   async () => {
     const lab = new Lab({ nodes: ["node1"], definition: "" });

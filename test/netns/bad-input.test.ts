@@ -1,23 +1,22 @@
 import { chmodSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, pidsIn, ROOT, run, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { pidsIn, run, until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { definition, log, NAMES, ONE_DUMMY, report, settled } from "../support/patient-lab.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const GROUP = "239.255.77.1";
 const PORT = "7700";
-const THROWER = join(ROOT, "dist-test/test/support/frame-thrower.js");
+const THROWER = join(ROOT, "dist-test/support/frame-thrower.js");
 
-const NOISE = join(ROOT, "dist-test/test/support/noise-thrower.js");
+const NOISE = join(ROOT, "dist-test/support/noise-thrower.js");
 /** Datagrams a second. */
 const NOISE_RATE = 10_000;
 
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: bad input to real daemons (this user may make no namespaces)");
-
-describe.skipIf(!usable)("bad input to real daemons", { timeout: 120_000 }, () => {
+describe.skipIf(lacks(NAMESPACES))("bad input to real daemons", { timeout: 120_000 }, () => {
   let lab: Lab;
   afterEach(() => lab.close());
 

@@ -1,16 +1,13 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";
 import type { ForwardedService, ForwardingTable } from "../../src/model/forwarding.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { ip, pidsIn, run, until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { BalanceLab, VIP, VIP6 } from "../support/balance-lab.ts";
-import { canMakeNamespaces, ip, pidsIn, ROOT, run, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
-import { canFilterBridges } from "../support/lab-switch.ts";
+import { BRIDGE_FILTER, lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { Prober } from "../support/prober.ts";
-
-const canRun = canMakeNamespaces() && canFilterBridges() && existsSync("/usr/sbin/nginx");
-if (!canRun) console.log("forwarding is not tried: it takes root, nftables and nginx");
 
 let lab: BalanceLab | undefined;
 
@@ -49,7 +46,7 @@ async function setting(node: LabNode, name: string): Promise<string> {
   return (await node.exec("sysctl", "-n", name)).stdout.trim();
 }
 
-test.runIf(canRun)(
+test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx"))(
   "connections are spread by weight, drained without a failure, ended with their server, and outlive the director",
   { timeout: 120_000 },
   async () => {
@@ -103,7 +100,7 @@ test.runIf(canRun)(
   },
 );
 
-test.runIf(canRun)(
+test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx"))(
   "the rules come back when all are flushed, stay while the daemon restarts, and leave nothing behind",
   { timeout: 60_000 },
   async () => {
@@ -139,7 +136,7 @@ test.runIf(canRun)(
   },
 );
 
-test.runIf(canRun)(
+test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx"))(
   "before any check a dead server costs a few connections, and the director itself can serve last",
   { timeout: 60_000 },
   async () => {
@@ -189,7 +186,7 @@ function nearServers({ servers }: BalanceLab): ForwardedService["servers"] {
   }));
 }
 
-test.runIf(canRun)(
+test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx"))(
   "masqueraded connections go on with another director, and again with the first",
   { timeout: 60_000 },
   async () => {
@@ -211,7 +208,7 @@ test.runIf(canRun)(
   },
 );
 
-test.runIf(canRun && existsSync("/usr/sbin/conntrack"))(
+test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx", "/usr/sbin/conntrack"))(
   "a client that keeps sending UDP gets another server when its own is gone",
   { timeout: 60_000 },
   async () => {
@@ -224,7 +221,7 @@ test.runIf(canRun && existsSync("/usr/sbin/conntrack"))(
       weight: 1,
     }));
     for (const { name, address, port } of servers) {
-      const args = [join(ROOT, "dist-test/test/support/udp-echo.js"), address, String(port), name];
+      const args = [join(ROOT, "dist-test/support/udp-echo.js"), address, String(port), name];
       lab.lab.spawn(lab.lab.node(name).namespace, process.execPath, args);
     }
     const echo = { ...service(lab, []), protocol: "udp", port: 5005, servers } as const;
@@ -238,7 +235,7 @@ test.runIf(canRun && existsSync("/usr/sbin/conntrack"))(
   },
 );
 
-test.runIf(canRun)(
+test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx"))(
   "a server that answers by itself gets packets as they are",
   { timeout: 60_000 },
   async () => {
@@ -269,7 +266,7 @@ test.runIf(canRun)(
   },
 );
 
-test.runIf(canRun)(
+test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx"))(
   "a connection that begins while the address is nowhere is served, not refused",
   { timeout: 60_000 },
   async () => {
@@ -290,7 +287,7 @@ test.runIf(canRun)(
   },
 );
 
-test.runIf(canRun)(
+test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx"))(
   "a director without the address still is a router between two networks on one interface",
   { timeout: 60_000 },
   async () => {
@@ -308,7 +305,7 @@ test.runIf(canRun)(
   },
 );
 
-test.runIf(canRun)(
+test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx"))(
   "the port of a connection that a dying server has reset gets another server soon",
   { timeout: 60_000 },
   async () => {

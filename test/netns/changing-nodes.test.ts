@@ -1,12 +1,10 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
-
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: nodes added and taken out (this user may make no namespaces)");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 let lab: Lab | undefined;
 afterEach(() => lab?.close());
@@ -39,7 +37,7 @@ async function inOneView(nodes: readonly LabNode[]): Promise<boolean> {
   });
 }
 
-test.skipIf(!usable).each(["multicast", "unicast"])(
+test.skipIf(lacks(NAMESPACES)).each(["multicast", "unicast"])(
   "a node is taken out, started by mistake, put back, and missed that another was added: %s",
   async (transport) => {
     const definition = (count: number) => definitionOf(transport, count);

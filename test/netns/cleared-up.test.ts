@@ -4,18 +4,17 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { removeDirectory } from "../support/at-end.ts";
-import { haveIpmi } from "../support/ipmi-sim.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { removeDirectory } from "../../src/tools/lab/at-end.ts";
+import { pidsIn, removeNamespace } from "../../src/tools/lab/lab-commands.ts";
+import { allPids, tryKill } from "../../src/tools/lab/process-tree.ts";
 import { hasKeepalived } from "../support/keepalived-lab.ts";
-import { canMakeNamespaces, pidsIn, ROOT, removeNamespace } from "../support/lab-commands.ts";
-import { allPids, tryKill } from "../support/process-tree.ts";
+import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 /**
  * Whoever ends a benchmark, a drill or the demo in the middle finds the machine as it was before: no
  * namespace, no process and no file of it is left.
  */
-const runnable = canMakeNamespaces();
-if (!runnable) console.warn("skipped: what an end in the middle leaves behind (needs root)");
 
 const PEER = hasKeepalived() ? [] : ["--no-peer"];
 
@@ -27,54 +26,58 @@ const somethingRuns: InFullSwing = ({ namespaces }) =>
 const someDaemonListens: InFullSwing = ({ files }) =>
   files().some((name) => name.endsWith("control.sock"));
 
-describe.skipIf(!runnable)("ended in the middle, nothing is left of", { timeout: 60_000 }, () => {
-  let program: Program;
+describe.skipIf(lacks(NAMESPACES))(
+  "ended in the middle, nothing is left of",
+  { timeout: 60_000 },
+  () => {
+    let program: Program;
 
-  afterEach(() => program.remove());
+    afterEach(() => program.remove());
 
-  test.each<[string, NodeJS.Signals, string, string[], InFullSwing]>([
-    ["bench:failover", "SIGTERM", "bench/failover/run.js", PEER, someDaemonListens],
-    [
-      "bench:failover with a busy machine",
-      "SIGHUP",
-      "bench/failover/run.js",
-      ["--false-failover-minutes", "5", "--hogs", "1", ...PEER],
-      ({ processes }) => processes().some((pid) => commandOf(pid).includes("for (;;);")),
-    ],
-    ["bench:idle", "SIGINT", "bench/idle/run.js", [], somethingRuns],
-    ["bench:messaging", "SIGTERM", "bench/messaging/run.js", [], somethingRuns],
-    [
-      "bench:policy",
-      "SIGTERM",
-      "bench/policy/run.js",
-      ["--from", "100"],
-      ({ files, processes }) => files().length > 0 && processes().length > 1,
-    ],
-    ["the drills", "SIGTERM", "drills/run.js", ["--kind", "two-tie-breaker"], someDaemonListens],
-    ["the demo", "SIGHUP", "demo/demo.js", [], someDaemonListens],
-  ])("%s, by %s", async (_, signal, file, args, isInFullSwing) => {
-    program = new Program(file, args);
-    await program.until(isInFullSwing);
-    expect(await program.endedBy(signal)).toBe(signal);
-    await program.expectNothingLeft();
-  });
+    test.each<[string, NodeJS.Signals, string, string[], InFullSwing]>([
+      ["bench failover", "SIGTERM", "bench/failover/run.js", PEER, someDaemonListens],
+      [
+        "bench failover with a busy machine",
+        "SIGHUP",
+        "bench/failover/run.js",
+        ["--false-failover-minutes", "5", "--hogs", "1", ...PEER],
+        ({ processes }) => processes().some((pid) => commandOf(pid).includes("for (;;);")),
+      ],
+      ["bench idle", "SIGINT", "bench/idle/run.js", [], somethingRuns],
+      ["bench messaging", "SIGTERM", "bench/messaging/run.js", [], somethingRuns],
+      [
+        "bench policy",
+        "SIGTERM",
+        "bench/policy/run.js",
+        ["--from", "100"],
+        ({ files, processes }) => files().length > 0 && processes().length > 1,
+      ],
+      ["the drills", "SIGTERM", "drills/run.js", ["--kind", "two-tie-breaker"], someDaemonListens],
+      ["the demo", "SIGHUP", "../dist/tools/demo/demo.js", [], someDaemonListens],
+    ])("%s, by %s", async (_, signal, file, args, isInFullSwing) => {
+      program = new Program(file, args);
+      await program.until(isInFullSwing);
+      expect(await program.endedBy(signal)).toBe(signal);
+      await program.expectNothingLeft();
+    });
 
-  test.skipIf(!haveIpmi())("bench:fencing, by SIGTERM", async () => {
-    program = new Program("bench/fencing/run.js", []);
-    await program.until(({ processes }) =>
-      processes().some((pid) => commandOf(pid).startsWith("ipmi_sim")),
-    );
-    expect(await program.endedBy("SIGTERM")).toBe("SIGTERM");
-    await program.expectNothingLeft();
-  });
+    test.skipIf(lacks(IPMI))("bench fencing, by SIGTERM", async () => {
+      program = new Program("bench/fencing/run.js", []);
+      await program.until(({ processes }) =>
+        processes().some((pid) => commandOf(pid).startsWith("ipmi_sim")),
+      );
+      expect(await program.endedBy("SIGTERM")).toBe("SIGTERM");
+      await program.expectNothingLeft();
+    });
 
-  test("a lab whose program ends by an error that nobody catches", async () => {
-    program = new Program("support/lab-then-error.js", []);
-    expect(await program.ended()).toBe(1);
-    expect(program.text).toContain("nobody catches this");
-    await program.expectNothingLeft();
-  });
-});
+    test("a lab whose program ends by an error that nobody catches", async () => {
+      program = new Program("support/lab-then-error.js", []);
+      expect(await program.ended()).toBe(1);
+      expect(program.text).toContain("nobody catches this");
+      await program.expectNothingLeft();
+    });
+  },
+);
 
 /** A program of ours with a temporary directory of its own, by which all that it starts is known. */
 class Program {
@@ -84,7 +87,7 @@ class Program {
   text = "";
 
   constructor(file: string, args: readonly string[]) {
-    const path = join(ROOT, "dist-test/test", file);
+    const path = join(ROOT, "dist-test", file);
     this.#child = spawn(process.execPath, [path, ...args], {
       env: { ...process.env, TMPDIR: this.#directory },
       stdio: ["ignore", "pipe", "pipe"],

@@ -1,19 +1,18 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
 import { Browser, findBrowser } from "../support/browser.ts";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
+import { lacks, NAMESPACES, required } from "../support/prerequisites.ts";
 
 const program = findBrowser();
-const usable = canMakeNamespaces() && program !== undefined;
-if (!usable) console.warn("skipped: control in a browser (needs namespaces, Debian's chromium)");
 
 const TOKEN = "c2l4dGVlbi1sZXR0ZXJz";
 
 const definition = `cluster: shop
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 properties: { fencing-enabled: false }
 monitoring: { listen: 0.0.0.0:9770, open: true, control: true, token-file: KEYFILE.page }
 resources:
@@ -22,7 +21,12 @@ constraints:
   location: [{ resource: vip, node: node1, score: 50 }]
 `;
 
-describe.skipIf(!usable)("a cluster controlled from its page", () => {
+describe.skipIf(
+  lacks(
+    NAMESPACES,
+    required("Chromium", () => program !== undefined),
+  ),
+)("a cluster controlled from its page", () => {
   let lab: Lab;
   let browser: Browser;
 

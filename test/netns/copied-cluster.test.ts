@@ -1,18 +1,16 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-
-const canRun = canMakeNamespaces();
-if (!canRun) console.log("a copied cluster is not tried: network namespaces cannot be made here");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const VIP = "10.77.0.100";
 
 function definition(first: number, vip: string): string {
   return `cluster: shop
 nodes: { node1: 10.77.0.${first}, node2: 10.77.0.${first + 1} }
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 properties: { fencing-enabled: false, no-quorum-policy: ignore }
 resources:
   vip: { agent: vip, params: { ip: ${vip}/24 } }
@@ -23,7 +21,7 @@ let lab: Lab | undefined;
 
 afterEach(() => lab?.close());
 
-test.runIf(canRun)(
+test.skipIf(lacks(NAMESPACES))(
   "staging made from production starts on the same network: each keeps its nodes and its address",
   { timeout: 120_000 },
   async () => {
@@ -64,7 +62,7 @@ test.runIf(canRun)(
   },
 );
 
-test.runIf(canRun)(
+test.skipIf(lacks(NAMESPACES))(
   "cloned hosts whose file still has the addresses of the originals: they start nothing, and say what to do",
   { timeout: 120_000 },
   async () => {

@@ -1,7 +1,8 @@
 import { expect, onTestFinished, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const COUNT = 500;
 
@@ -20,9 +21,9 @@ async function countOn(...nodes: readonly LabNode[]): Promise<number> {
   return lists.flatMap(({ stdout }) => stdout.match(/\/32/g) ?? []).length;
 }
 
-test.skipIf(!canMakeNamespaces())(
+test.skipIf(lacks(NAMESPACES))(
   "a daemon with 500 addresses is killed: they are down there before another node takes them",
-  { timeout: 120_000, retry: 0 },
+  { timeout: 120_000 },
   async () => {
     const lab = new Lab({ nodes: ["node1", "node2", "node3"], definition });
     onTestFinished(() => lab.close());

@@ -1,12 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterEach, describe, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const VIP = "10.77.0.100";
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: real daemons in namespaces (this user may make none)");
 
 /** Patient enough that a busy machine loses nobody: how fast a loss is noticed is for benches. */
 function definition(names: readonly string[], extra = ""): string {
@@ -22,7 +21,7 @@ resources:
 ${extra}`;
 }
 
-describe.skipIf(!usable)("a cluster of real daemons", { timeout: 120_000 }, () => {
+describe.skipIf(lacks(NAMESPACES))("a cluster of real daemons", { timeout: 120_000 }, () => {
   let lab: Lab;
   afterEach(() => lab.close());
 

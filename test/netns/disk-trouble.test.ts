@@ -10,15 +10,13 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { definition, log, NAMES, ONE_DUMMY, report, settled } from "../support/patient-lab.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: disks of real daemons (this user may make no namespaces)");
-
-describe.skipIf(!usable)("the disk of a real daemon", { timeout: 120_000 }, () => {
+describe.skipIf(lacks(NAMESPACES))("the disk of a real daemon", { timeout: 120_000 }, () => {
   let lab: Lab;
   const mounted: string[] = [];
   afterEach(() => {

@@ -1,21 +1,13 @@
-import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, run, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
-import {
-  buildRelease,
-  FIRST_RELEASE,
-  hasRelease,
-  type ReleasedBuild,
-} from "../support/released-build.ts";
-
-const usable = canMakeNamespaces() && hasRelease(FIRST_RELEASE);
-if (!usable) console.warn("skipped: the first release (no namespaces, or no history)");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { run, until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
+import { EARLIER_RELEASES, GIT_HISTORY, RELEASE_0_1 } from "../support/released-build.ts";
 
 const DEFINITION = `cluster: mixed
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 properties: { fencing-enabled: false }
 resources:
   vip: { agent: vip, params: { ip: 10.77.0.100/24, nic: eth0 } }
@@ -25,98 +17,102 @@ resources:
 /** Six times three daemons start, maybe beside much else. */
 const PATIENCE_MS = 180_000;
 
-/** What an operator of the first release has left in the cluster. */
+/** What an operator of the earlier release has left in the cluster. */
 interface Memory {
   readonly history: readonly { readonly version: number; readonly comment?: string }[];
   readonly override: string | undefined;
   readonly placement: string;
 }
 
-describe.skipIf(!usable)("a cluster that began with the first release", () => {
-  let lab: Lab;
-  let first: ReleasedBuild;
-  beforeAll(async () => {
-    lab = new Lab({ nodes: ["node1", "node2", "node3"], definition: DEFINITION });
-    first = buildRelease(FIRST_RELEASE, join(lab.directory, "first-release"));
-    for (const node of lab.nodes) node.start(first.daemon);
-    await settled();
-  }, 600_000);
-  afterAll(() => lab?.close());
-
-  /** `paceline` of the first release, on a node. */
-  async function formerly(node: LabNode, ...args: string[]) {
-    const command = [process.execPath, first.command, "--run-dir", node.runDir];
-    return await run("ip", ["netns", "exec", node.namespace, ...command, ...args]);
-  }
-
-  async function settled(): Promise<void> {
-    await until(
-      "the nodes are a cluster, and nothing is left to do",
-      async () => {
-        const reports = await Promise.all(lab.nodes.map((node) => node.report()));
-        return reports.every((report) => {
-          const online = report?.nodes.filter(({ state }) => state === "online").length === 3;
-          const serves = report?.resources.every(({ role }) => role === "Started") === true;
-          return online && serves && report?.transition.state === "idle";
-        });
-      },
-      PATIENCE_MS,
-    );
-  }
-
-  async function memory(node: LabNode): Promise<Memory> {
-    const report = await node.report();
-    const history = (await node.ask({ method: "config-history" })) ?? [];
-    const placement = report?.resources.map(({ id, nodes }) => `${id} ${nodes.join()}`) ?? [];
-    return {
-      history: history.map(({ version, comment }) => ({ version, ...(comment && { comment }) })),
-      override: report?.overrides.map(({ id, reason }) => `${id}: ${reason}`).join(),
-      placement: placement.join(", "),
-    };
-  }
-
-  test("is not asked what would come of a change: it would never answer", async () => {
-    const { code, stderr } = await lab.node("node1").paceline("drill", "app", "--yes");
-    expect(code).toBe(1);
-    expect(stderr).toMatch(/the daemon on node\d runs an earlier release[\s\S]*upgrade paceline/);
-  }, 60_000);
-
-  test("is upgraded node by node, keeps all it knows, and takes an old node back", async () => {
-    const [one, , three] = lab.nodes as [LabNode, LabNode, LabNode];
-    const banned = await formerly(one, "resource", "ban", "app", "node3", "--reason", "new disk");
-    expect(banned).toMatchObject({ code: 0 });
-    await settled();
-    const before = await memory(one);
-    expect(before.override).toContain("new disk");
-    const formerStatus = await formerly(one, "status", "--json");
-
-    for (const node of lab.nodes) {
-      await node.endForRestart();
-      node.start();
+describe.skipIf(lacks(NAMESPACES, GIT_HISTORY)).each(EARLIER_RELEASES)(
+  "a cluster that began with $version",
+  (earlier) => {
+    let lab: Lab;
+    beforeAll(async () => {
+      lab = new Lab({ nodes: ["node1", "node2", "node3"], definition: DEFINITION });
+      for (const node of lab.nodes) node.start(earlier.daemon);
       await settled();
-      expect(await memory(node)).toEqual(before);
-      // Either command speaks with either daemon.
-      for (const each of lab.nodes) {
-        expect((await formerly(each, "status")).code).toBe(0);
-        expect((await each.paceline("status")).code).toBe(0);
-      }
-    }
-    const status = JSON.parse((await formerly(one, "status", "--json")).stdout) as unknown;
-    const missing = shapeOf(JSON.parse(formerStatus.stdout)).filter(
-      (field) => !shapeOf(status).includes(field),
-    );
-    expect(missing).toEqual([]);
+    }, 600_000);
+    afterAll(() => lab?.close());
 
-    // Somebody thinks better of it: the state that this release wrote is read by the first.
-    await three.endForRestart();
-    three.start(first.daemon);
-    await settled();
-    expect(await memory(three)).toEqual(before);
-    const cleared = await formerly(three, "resource", "clear", "app");
-    expect(cleared).toMatchObject({ code: 0 });
-    expect((await one.report())?.overrides).toEqual([]);
-  }, 900_000);
-});
+    /** `paceline` of the earlier release, on a node. */
+    async function formerly(node: LabNode, ...args: string[]) {
+      const command = [process.execPath, earlier.command, "--run-dir", node.runDir];
+      return await run("ip", ["netns", "exec", node.namespace, ...command, ...args]);
+    }
+
+    async function settled(): Promise<void> {
+      await until(
+        "the nodes are a cluster, and nothing is left to do",
+        async () => {
+          const reports = await Promise.all(lab.nodes.map((node) => node.report()));
+          return reports.every((report) => {
+            const online = report?.nodes.filter(({ state }) => state === "online").length === 3;
+            const serves = report?.resources.every(({ role }) => role === "Started") === true;
+            return online && serves && report?.transition.state === "idle";
+          });
+        },
+        PATIENCE_MS,
+      );
+    }
+
+    async function memory(node: LabNode): Promise<Memory> {
+      const report = await node.report();
+      const history = (await node.ask({ method: "config-history" })) ?? [];
+      const placement = report?.resources.map(({ id, nodes }) => `${id} ${nodes.join()}`) ?? [];
+      return {
+        history: history.map(({ version, comment }) => ({ version, ...(comment && { comment }) })),
+        override: report?.overrides.map(({ id, reason }) => `${id}: ${reason}`).join(),
+        placement: placement.join(", "),
+      };
+    }
+
+    if (earlier === RELEASE_0_1)
+      test("is not asked what would come of a change: it would never answer", async () => {
+        const { code, stderr } = await lab.node("node1").paceline("drill", "app", "--yes");
+        expect(code).toBe(1);
+        expect(stderr).toMatch(
+          /the daemon on node\d runs an earlier release[\s\S]*upgrade paceline/,
+        );
+      }, 60_000);
+
+    test("is upgraded node by node, keeps all it knows, and takes an old node back", async () => {
+      const [one, , three] = lab.nodes as [LabNode, LabNode, LabNode];
+      const banned = await formerly(one, "resource", "ban", "app", "node3", "--reason", "new disk");
+      expect(banned).toMatchObject({ code: 0 });
+      await settled();
+      const before = await memory(one);
+      expect(before.override).toContain("new disk");
+      const formerStatus = await formerly(one, "status", "--json");
+
+      for (const node of lab.nodes) {
+        await node.endForRestart();
+        node.start();
+        await settled();
+        expect(await memory(node)).toEqual(before);
+        // Either command speaks with either daemon.
+        for (const each of lab.nodes) {
+          expect((await formerly(each, "status")).code).toBe(0);
+          expect((await each.paceline("status")).code).toBe(0);
+        }
+      }
+      const status = JSON.parse((await formerly(one, "status", "--json")).stdout) as unknown;
+      const missing = shapeOf(JSON.parse(formerStatus.stdout)).filter(
+        (field) => !shapeOf(status).includes(field),
+      );
+      expect(missing).toEqual([]);
+
+      // Somebody thinks better of it: the state that this release wrote is read by the earlier one.
+      await three.endForRestart();
+      three.start(earlier.daemon);
+      await settled();
+      expect(await memory(three)).toEqual(before);
+      const cleared = await formerly(three, "resource", "clear", "app");
+      expect(cleared).toMatchObject({ code: 0 });
+      expect((await one.report())?.overrides).toEqual([]);
+    }, 900_000);
+  },
+);
 
 /** All paths of a value with their types; the members of a list count as one. */
 function shapeOf(value: unknown, path = ""): string[] {

@@ -1,14 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { DrillLegs } from "../../src/cli/commands/drill-run.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { IpmiLab } from "../support/ipmi-lab.ts";
-import { haveIpmi } from "../support/ipmi-sim.ts";
-import { canMakeNamespaces } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
+import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
-const usable = canMakeNamespaces() && haveIpmi();
-if (!usable) console.warn("skipped: drills with fencing (needs namespaces, ipmitool, ipmi_sim)");
-
-describe.skipIf(!usable)(
+describe.skipIf(lacks(NAMESPACES, IPMI))(
   "paceline drill --hard where fencing is real",
   { timeout: 120_000 },
   () => {

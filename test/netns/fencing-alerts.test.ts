@@ -1,12 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
-
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: alerts of fencing (this user may make no namespaces)");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const DEFINITION = `cluster: told
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
@@ -19,7 +17,7 @@ alerts:
     select: [fencing, attributes]
 `;
 
-describe.skipIf(!usable)("alerts of fencing", { timeout: 120_000 }, () => {
+describe.skipIf(lacks(NAMESPACES))("alerts of fencing", { timeout: 120_000 }, () => {
   let lab: Lab;
   afterEach(() => lab.close());
 

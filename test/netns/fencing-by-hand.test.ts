@@ -1,17 +1,15 @@
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
+import { pidsIn, until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { BMC_ADDRESS, IpmiLab, ipmiDevice, portOf, statesSeenBy } from "../support/ipmi-lab.ts";
-import { haveIpmi, IPMI_PASSWORD } from "../support/ipmi-sim.ts";
-import { canMakeNamespaces, pidsIn, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
-
-const usable = canMakeNamespaces() && haveIpmi();
-if (!usable) console.warn("skipped: fencing by hand (needs namespaces, ipmi_sim)");
+import { IPMI_PASSWORD } from "../support/ipmi-sim.ts";
+import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const ALL = "node1 online, node2 online, node3 online";
 
-describe.skipIf(!usable)("a person fences", { timeout: 180_000 }, () => {
+describe.skipIf(lacks(NAMESPACES, IPMI))("a person fences", { timeout: 180_000 }, () => {
   let lab: IpmiLab;
   afterEach(() => lab.close());
 
@@ -78,7 +76,7 @@ describe.skipIf(!usable)("a person fences", { timeout: 180_000 }, () => {
   });
 });
 
-describe.skipIf(!usable)("passwords of controllers", { timeout: 120_000 }, () => {
+describe.skipIf(lacks(NAMESPACES, IPMI))("passwords of controllers", { timeout: 120_000 }, () => {
   let lab: IpmiLab;
   afterEach(() => lab.close());
 

@@ -1,16 +1,15 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { haveIpmi, IPMI_PASSWORD, IpmiSim } from "../support/ipmi-sim.ts";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
-import { endAllInCommand } from "../support/power-cut.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { endAllInCommand } from "../../src/tools/lab/power-cut.ts";
+import { IPMI_PASSWORD, IpmiSim } from "../support/ipmi-sim.ts";
+import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const VIP = "10.77.0.100";
 const BMC_ADDRESS = "10.78.0.200";
-const usable = canMakeNamespaces() && haveIpmi();
-if (!usable) console.warn("skipped: real fencing (needs network namespaces, ipmitool, ipmi_sim)");
 
 function definition(passwords: readonly string[]): string {
   const devices = passwords.map(
@@ -24,7 +23,7 @@ function definition(passwords: readonly string[]): string {
   const nodes = passwords.map((_, i) => `node${i + 1}: 10.77.0.${i + 1}`).join(", ");
   return `cluster: fenced
 nodes: { ${nodes} }
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 fencing:
   devices:
 ${devices.join("")}resources:
@@ -41,7 +40,7 @@ function powerCut(node: LabNode): string {
   );
 }
 
-describe.skipIf(!usable)("real IPMI fencing", { timeout: 180_000 }, () => {
+describe.skipIf(lacks(NAMESPACES, IPMI))("real IPMI fencing", { timeout: 180_000 }, () => {
   let lab: Lab;
   let sims: IpmiSim[] = [];
   afterEach(() => {

@@ -1,13 +1,10 @@
 import { chmodSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
-
-const usable = canMakeNamespaces();
-if (!usable)
-  console.warn("skipped: changes of key and definition (this user may make no namespaces)");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const DEFINITION = `cluster: rotating
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
@@ -42,7 +39,7 @@ async function areTogether(nodes: readonly LabNode[]): Promise<boolean> {
   return reports.every((report) => report?.nodes.every(({ state }) => state === "online"));
 }
 
-test.skipIf(!usable)(
+test.skipIf(lacks(NAMESPACES))(
   "the key is changed node by node, and SIGHUP applies the definition: nobody is lost",
   { timeout: 120_000 },
   async () => {
@@ -92,7 +89,7 @@ test.skipIf(!usable)(
   },
 );
 
-test.skipIf(!usable)(
+test.skipIf(lacks(NAMESPACES))(
   "a mistake in the file does not keep a node out that knows the definition in force",
   { timeout: 120_000 },
   async () => {
@@ -119,7 +116,7 @@ test.skipIf(!usable)(
   },
 );
 
-test.skipIf(!usable)(
+test.skipIf(lacks(NAMESPACES))(
   "a restart puts an edited file in force: on one node, and on all at once",
   { timeout: 120_000 },
   async () => {

@@ -3,14 +3,12 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, describe, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: alerts of incidents (this user may make no namespaces)");
-
-describe.skipIf(!usable)("alerts with on: incidents", { timeout: 120_000 }, () => {
+describe.skipIf(lacks(NAMESPACES))("alerts with on: incidents", { timeout: 120_000 }, () => {
   let lab: Lab;
   const directory = mkdtempSync(join(tmpdir(), "paceline-incidents-"));
   const file = join(directory, "told");

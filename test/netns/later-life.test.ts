@@ -2,15 +2,13 @@ import { rmSync } from "node:fs";
 import { afterEach, expect, test } from "vitest";
 import { INCARNATION_KEY } from "../../src/controller/peers/outlived-node.ts";
 import { FileStorage } from "../../src/io/file-storage.ts";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-
-const canRun = canMakeNamespaces();
-if (!canRun) console.log("a later life is not tried: network namespaces cannot be made here");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const DEFINITION = `cluster: clocks
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 properties: { fencing-enabled: false }
 `;
 
@@ -20,7 +18,7 @@ let lab: Lab | undefined;
 
 afterEach(() => lab?.close());
 
-test.runIf(canRun)(
+test.skipIf(lacks(NAMESPACES))(
   "a node installed anew whose clock is a year behind: it starts anew by itself, and is taken in",
   { timeout: 60_000 },
   async () => {

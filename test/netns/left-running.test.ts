@@ -1,16 +1,12 @@
 import { afterEach, describe, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const VIP = "10.77.0.100";
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: what runs on a node that left (needs namespaces)");
 
-/** Far less than the 120 s that a leave may take, and enough for a busy machine. */
-const AT_ONCE_MS = 15_000;
-
-describe.skipIf(!usable)("real daemons that leave", { timeout: 120_000 }, () => {
+describe.skipIf(lacks(NAMESPACES))("real daemons that leave", { timeout: 120_000 }, () => {
   let lab: Lab;
   afterEach(() => lab.close());
 
@@ -37,7 +33,7 @@ describe.skipIf(!usable)("real daemons that leave", { timeout: 120_000 }, () => 
   test("in maintenance: what runs on goes on nowhere else, and starts by itself once its node has booted", async () => {
     const [first, second] = (await start(`cluster: m
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 properties: { fencing-enabled: false }
 resources:
   vip: { agent: vip, params: { ip: ${VIP}/24 } }
@@ -96,14 +92,14 @@ constraints: { location: [ { resource: web, node: node2, score: 50 } ] }
   test("a witness has nothing to move away, and goes at once", async () => {
     const [first, , witness] = (await start(`cluster: t
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: { addresses: [10.77.0.3], role: witness } }
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 properties: { fencing-enabled: false }
 resources:
   vip: { agent: vip, params: { ip: ${VIP}/24 } }
 `)) as [LabNode, LabNode, LabNode];
-    const since = Date.now();
-    await witness.stop();
-    expect(Date.now() - since).toBeLessThan(AT_ONCE_MS);
+    witness.signal("SIGTERM");
+    // A leave that waited for resources would last 120 s.
+    await until("it has ended", async () => !witness.isRunning);
     await until("its leave is seen", async () => {
       const row = (await first.report())?.nodes.find(({ name }) => name === witness.name);
       return row?.state === "offline" && row.detail === "left cleanly";

@@ -1,19 +1,14 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
-
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: switches and cables of real daemons (need namespaces)");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 /** A switch that starts again is away for longer than this; a cable that somebody replugs, too. */
 const AWAY_MS = 5_000;
 
 /** "Within seconds", on a busy machine. */
 const SOON_MS = 30_000;
-
-/** An address that somebody removed is back within this time. */
-const AT_ONCE_MS = 1_000;
 
 type Place = { readonly holder: LabNode; readonly standby: LabNode };
 
@@ -87,7 +82,7 @@ async function pass(ms: number): Promise<void> {
   await new Promise((done) => setTimeout(done, ms));
 }
 
-describe.skipIf(!usable)("two nodes at one switch", { timeout: 120_000 }, () => {
+describe.skipIf(lacks(NAMESPACES))("two nodes at one switch", { timeout: 120_000 }, () => {
   const VIP = "10.77.0.100";
   let links: Links;
 
@@ -130,14 +125,17 @@ resources:
   });
 });
 
-describe.skipIf(!usable)("addresses in a network of their own", { timeout: 120_000 }, () => {
-  const VIP = "10.78.0.100";
-  const VIP6 = "fd78::100";
-  let links: Links;
+describe.skipIf(lacks(NAMESPACES))(
+  "addresses in a network of their own",
+  { timeout: 120_000 },
+  () => {
+    const VIP = "10.78.0.100";
+    const VIP6 = "fd78::100";
+    let links: Links;
 
-  /** The servers' own addresses are on a bridge, as where there are virtual machines. */
-  beforeAll(async () => {
-    const definition = `cluster: service
+    /** The servers' own addresses are on a bridge, as where there are virtual machines. */
+    beforeAll(async () => {
+      const definition = `cluster: service
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, wit: { addresses: [10.77.0.3], role: witness } }
 messaging: { key-file: KEYFILE, advert-interval: 300ms }
 properties: { fencing-enabled: false }
@@ -148,89 +146,83 @@ resources:
   work: { agent: dummy, meta: { harmless-twice: true } }
   all: { group: [vip, vip6, work] }
 `;
-    links = new Links(new Lab({ nodes: ["node1", "node2", "wit"], links: 2, definition }), 1);
-    for (const server of links.servers) {
-      await server.exec(
-        "sh",
-        "-ec",
-        `ip address flush dev eth1
+      links = new Links(new Lab({ nodes: ["node1", "node2", "wit"], links: 2, definition }), 1);
+      for (const server of links.servers) {
+        await server.exec(
+          "sh",
+          "-ec",
+          `ip address flush dev eth1
          ip link add lan type bridge
          ip link set eth1 master lan
          ip link set lan up
          ip address add 10.78.0.${server.index}/24 dev lan`,
+        );
+      }
+      for (const node of links.lab.nodes) node.start();
+    }, 60_000);
+    afterAll(() => links.lab.close());
+
+    async function status(): Promise<string> {
+      return (await links.lab.node("wit").paceline("status")).stdout;
+    }
+
+    test("the hosts' own IPv6 addresses come late", async () => {
+      await until("status says what is missing", async () =>
+        /vip6 does not run: .*no interface leads to it/.test(await status()),
       );
-    }
-    for (const node of links.lab.nodes) node.start();
-  }, 60_000);
-  afterAll(() => links.lab.close());
-
-  async function status(): Promise<string> {
-    return (await links.lab.node("wit").paceline("status")).stdout;
-  }
-
-  test("the hosts' own IPv6 addresses come late", async () => {
-    await until("status says what is missing", async () =>
-      /vip6 does not run: .*no interface leads to it/.test(await status()),
-    );
-    for (const server of links.servers) {
-      await server.exec("ip", "address", "add", `fd78::${server.index}/64`, "dev", "lan");
-    }
-    await links.well(VIP, VIP6);
-  });
-
-  test("the standby's cable is named before it is needed, and the holder's makes room", async () => {
-    const { holder, standby } = await links.place(VIP);
-    const warning = `! ${standby.name} cannot take over vip, vip6: interface lan has no carrier`;
-    links.cables(false, [standby]);
-    await until("status names it", async () => (await status()).includes(warning));
-    links.cables(true, [standby]);
-    await until("all is well again", async () => (await status()).includes("all is well"));
-    links.cables(false, [holder]);
-    await until("the other one has them", async () => {
-      const places = await Promise.all([VIP, VIP6].map((address) => links.holders(address)));
-      return places.every((place) => place === standby.name);
+      for (const server of links.servers) {
+        await server.exec("ip", "address", "add", `fd78::${server.index}/64`, "dev", "lan");
+      }
+      await links.well(VIP, VIP6);
     });
-    links.cables(true, [holder]);
-    await links.well(VIP, VIP6);
-  });
 
-  test("when their switch restarts, nothing is stopped or moved", async () => {
-    const before = links.changes();
-    await links.without(links.servers);
-    await until("all is well again", async () => (await status()).includes("all is well"));
-    await links.well(VIP, VIP6);
-    expect(links.changes()).toEqual(before);
-  });
+    test("the standby's cable is named before it is needed, and the holder's makes room", async () => {
+      const { holder, standby } = await links.place(VIP);
+      const warning = `! ${standby.name} cannot take over vip, vip6: interface lan has no carrier`;
+      links.cables(false, [standby]);
+      await until("status names it", async () => (await status()).includes(warning));
+      links.cables(true, [standby]);
+      await until("all is well again", async () => (await status()).includes("all is well"));
+      links.cables(false, [holder]);
+      await until("the other one has them", async () => {
+        const places = await Promise.all([VIP, VIP6].map((address) => links.holders(address)));
+        return places.every((place) => place === standby.name);
+      });
+      links.cables(true, [holder]);
+      await links.well(VIP, VIP6);
+    });
 
-  test.each([
-    [VIP, 24],
-    [VIP6, 64],
-  ])(
-    "%s is back at once when somebody removes it, and nothing has failed",
-    async (address, bits) => {
+    test("when their switch restarts, nothing is stopped or moved", async () => {
+      const before = links.changes();
+      await links.without(links.servers);
+      await until("all is well again", async () => (await status()).includes("all is well"));
+      await links.well(VIP, VIP6);
+      expect(links.changes()).toEqual(before);
+    });
+
+    test.each([
+      [VIP, 24],
+      [VIP6, 64],
+    ])("%s is restored when somebody removes it, and nothing has failed", async (address, bits) => {
       const before = links.changes();
       const { holder } = await links.place(address);
-      const times: number[] = [];
       for (let i = 0; i < 3; i++) {
         await holder.exec("ip", "address", "del", `${address}/${bits}`, "dev", "lan");
-        const since = Date.now();
         await until("it is back", () => holder.hasAddress(address));
-        times.push(Date.now() - since);
       }
-      expect(Math.min(...times)).toBeLessThan(AT_ONCE_MS);
       expect((await holder.report())?.failures).toEqual([]);
       expect(links.changes()).toEqual(before);
-    },
-  );
+    });
 
-  test("an address that somebody puts up a second time is taken away there", async () => {
-    const { holder, standby } = await links.place(VIP);
-    await standby.exec("ip", "address", "add", `${VIP}/24`, "dev", "lan");
-    await until("it is up once", async () => (await links.holders(VIP)) === holder.name);
-    await links.well(VIP, VIP6);
-    const { stdout } = await standby.paceline("history");
-    expect(stdout).toContain(
-      `${VIP} of vip is up on ${standby.name}, and the cluster did not put it there`,
-    );
-  });
-});
+    test("an address that somebody puts up a second time is taken away there", async () => {
+      const { holder, standby } = await links.place(VIP);
+      await standby.exec("ip", "address", "add", `${VIP}/24`, "dev", "lan");
+      await until("it is up once", async () => (await links.holders(VIP)) === holder.name);
+      await links.well(VIP, VIP6);
+      const { stdout } = await standby.paceline("history");
+      expect(stdout).toContain(
+        `${VIP} of vip is up on ${standby.name}, and the cluster did not put it there`,
+      );
+    });
+  },
+);

@@ -1,16 +1,13 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { cibText } from "../interop/cib-parts.ts";
 import { COROSYNC, CRM, PCS } from "../interop/foreign-texts.ts";
 import { IpmiLab } from "../support/ipmi-lab.ts";
-import { haveIpmi } from "../support/ipmi-sim.ts";
-import { canMakeNamespaces, ROOT } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
 import { commandLines } from "../support/manual-blocks.ts";
-
-const usable = canMakeNamespaces() && haveIpmi();
-if (!usable) console.warn("skipped: the manual's commands (needs namespaces, ipmi_sim)");
+import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 /** Where nobody sits at the terminal, these want to hear that it is meant. */
 const ASKS = /^(config apply|drill|fence (off|confirm))\b/;
@@ -37,42 +34,54 @@ const FILES: Readonly<Record<string, string>> = {
   haresources: "node1 10.0.0.100 nginx\n",
 };
 
-describe.skipIf(!usable)("the manual, typed on a node of a cluster", { timeout: 120_000 }, () => {
-  let lab: IpmiLab;
-  let node: LabNode;
+describe.skipIf(lacks(NAMESPACES, IPMI))(
+  "the manual, typed on a node of a cluster",
+  { timeout: 120_000 },
+  () => {
+    let lab: IpmiLab;
+    let node: LabNode;
 
-  beforeAll(async () => {
-    lab = new IpmiLab({ nodes: 3, boots: true, resources: "  web: { agent: dummy }\n" });
-    node = (await lab.startAll())[2];
-    const definition = await node.paceline("config", "show");
-    writeFileSync(join(node.directory, "cluster.yaml"), definition.stdout);
-    for (const [name, text] of Object.entries(FILES)) {
-      writeFileSync(join(node.directory, name), text);
-    }
-  }, 120_000);
-  afterAll(() => lab.close());
+    beforeAll(async () => {
+      lab = new IpmiLab({ nodes: 3, boots: true, resources: "  web: { agent: dummy }\n" });
+      node = (await lab.startAll())[2];
+      const definition = await node.paceline("config", "show");
+      writeFileSync(join(node.directory, "cluster.yaml"), definition.stdout);
+      for (const [name, text] of Object.entries(FILES)) {
+        writeFileSync(join(node.directory, name), text);
+      }
+    }, 120_000);
+    afterAll(() => lab.close());
 
-  const pages = ["agents", "definition", "networks", "operation", "drills", "pacemaker", "fencing"];
-  test.each(pages)("%s", async (page) => {
-    const manual = readFileSync(join(ROOT, `src/manual/${page}.md`), "utf8");
-    const lines = commandLines(manual).filter((line) => line.startsWith("paceline "));
-    expect(lines.length).toBeGreaterThan(0);
-    for (const line of lines) {
-      const [command = ""] = line.replace("paceline ", "").split(" > ");
-      const words = command.match(/"[^"]*"|\S+/g)!.map((word) => word.replaceAll('"', ""));
-      // The second time, `haresources` is the file and not the command.
-      const args = words.map((word, index) =>
-        index > 1 && (/^cluster\.(yaml|tar\.gz)$/.test(word) || FILES[word] !== undefined)
-          ? join(node.directory, word)
-          : word,
-      );
-      const { code, stdout, stderr } = await node.paceline(
-        ...args,
-        ...(ASKS.test(command) ? ["--yes"] : []),
-      );
-      const finding = FINDINGS[command];
-      if (finding !== undefined) expect(stdout + stderr, line).toMatch(finding);
-      else expect({ line, code }, stderr).toEqual({ line, code: 0 });
-    }
-  });
-});
+    const pages = [
+      "agents",
+      "definition",
+      "networks",
+      "operation",
+      "drills",
+      "pacemaker",
+      "fencing",
+    ];
+    test.each(pages)("%s", async (page) => {
+      const manual = readFileSync(join(ROOT, `src/manual/${page}.md`), "utf8");
+      const lines = commandLines(manual).filter((line) => line.startsWith("paceline "));
+      expect(lines.length).toBeGreaterThan(0);
+      for (const line of lines) {
+        const [command = ""] = line.replace("paceline ", "").split(" > ");
+        const words = command.match(/"[^"]*"|\S+/g)!.map((word) => word.replaceAll('"', ""));
+        // The second time, `haresources` is the file and not the command.
+        const args = words.map((word, index) =>
+          index > 1 && (/^cluster\.(yaml|tar\.gz)$/.test(word) || FILES[word] !== undefined)
+            ? join(node.directory, word)
+            : word,
+        );
+        const { code, stdout, stderr } = await node.paceline(
+          ...args,
+          ...(ASKS.test(command) ? ["--yes"] : []),
+        );
+        const finding = FINDINGS[command];
+        if (finding !== undefined) expect(stdout + stderr, line).toMatch(finding);
+        else expect({ line, code }, stderr).toEqual({ line, code: 0 });
+      }
+    });
+  },
+);

@@ -1,7 +1,8 @@
 import { afterEach, describe, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, run, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { run, until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const COUNT = 300;
 const ADDRESSES = Array.from({ length: COUNT }, (_, i) => `10.77.${1 + (i >> 7)}.${(i & 127) + 1}`);
@@ -18,9 +19,6 @@ resources:
       rules: [from 10.77.1.1 table 77]
   router: { agent: vip, params: { ip: "fe80::1/64", nic: eth0 } }
 `;
-
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: many addresses of one resource (needs namespaces)");
 
 let lab: Lab | undefined;
 afterEach(() => lab?.close());
@@ -39,7 +37,7 @@ async function held({ namespace }: LabNode): Promise<readonly number[]> {
   ];
 }
 
-describe.skipIf(!usable)("a resource with many addresses", { timeout: 150_000 }, () => {
+describe.skipIf(lacks(NAMESPACES))("a resource with many addresses", { timeout: 150_000 }, () => {
   test("moves as one, with its route and its rule, and leaves others alone", async () => {
     lab = new Lab({ nodes: ["node1", "node2"], definition: DEFINITION });
     const nodes = lab.nodes;

@@ -2,8 +2,9 @@ import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { canMakeNamespaces, ROOT } from "../support/lab-commands.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
 import { MessagingLab } from "../support/messaging-lab.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 /** Sends a hundred frames to each of the addresses that are gone, then one to that place. Ends well if it hears that. */
 const SCRIPT = `
@@ -30,7 +31,7 @@ let lab: MessagingLab | undefined;
 
 afterEach(() => lab?.close());
 
-describe.runIf(canMakeNamespaces())("frames for addresses that do not resolve", () => {
+describe.skipIf(lacks(NAMESPACES))("frames for addresses that do not resolve", () => {
   test.each([
     { family: 4, isForGroup: false },
     { family: 4, isForGroup: true },

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect, test } from "vitest";
-import { canMakeNamespaces } from "../support/lab-commands.ts";
 import { type Line, MessagingLab, type MessagingLabOptions } from "../support/messaging-lab.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 let lab: MessagingLab | undefined;
 
@@ -29,7 +29,7 @@ function isDown(node: string, reason: string): (line: Line) => boolean {
   return (line) => line.kind === "peer-down" && line.node === node && line["reason"] === reason;
 }
 
-describe.runIf(canMakeNamespaces())("on real links", () => {
+describe.skipIf(lacks(NAMESPACES))("on real links", () => {
   test("one of two fails and comes back: the peer stays up throughout", async () => {
     const { nodes } = await up({ links: 2 });
     const b = nodes.get("b")!;

@@ -1,19 +1,20 @@
 import { expect, onTestFinished, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const VIP = "10.77.0.100";
 
 /** The monitor runs so often that it mostly misses a removed address before the node has noticed. */
 const definition = `cluster: one
 nodes: { node1: 10.77.0.1 }
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 properties: { fencing-enabled: false }
 resources:
   vip: { agent: vip, params: { ip: ${VIP}/24 }, operations: { monitor: { interval: 10ms } } }
 `;
 
-test.skipIf(!canMakeNamespaces())(
+test.skipIf(lacks(NAMESPACES))(
   "a monitor misses an address that somebody removed: it is restored, and nothing has failed",
   { timeout: 60_000 },
   async () => {

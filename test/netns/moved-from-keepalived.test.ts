@@ -3,14 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
 import { importKeepalivedCommand } from "../../src/cli/commands/import-keepalived.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { capture } from "../cli/captured-context.ts";
-import { hasKeepalived, runKeepalived } from "../support/keepalived-lab.ts";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
-
-const usable = canMakeNamespaces() && hasKeepalived();
-if (!usable) console.warn("skipped: moved from keepalived (needs namespaces and keepalived)");
+import { runKeepalived } from "../support/keepalived-lab.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 /** A pair of proxies, one of resolvers and one of routers, as they are set up everywhere. */
 const CONFIGURATION = `
@@ -111,44 +109,48 @@ afterEach(() => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-describe.skipIf(!usable)("moved from keepalived", { timeout: 230_000 }, () => {
-  test("addresses and notify scripts do the same on failures", async () => {
-    directory = mkdtempSync(join(tmpdir(), "moved-"));
-    const script = (name: string, text: string) =>
-      writeFileSync(join(directory, name), `#!/bin/sh\n${WHO}\n${text}\n`, { mode: 0o755 });
-    script("check", `! test -e ${directory}/$1-fails-on-$n`);
-    script("notify", `echo "$n $1 $2 $3" >> ${directory}/told`);
-    const text = CONFIGURATION.replaceAll("DIR", directory);
-    const links = { nodes: ["node1", "node2"], links: 2 } as const;
+describe.skipIf(lacks(NAMESPACES, "keepalived"))(
+  "moved from keepalived",
+  { timeout: 230_000 },
+  () => {
+    test("addresses and notify scripts do the same on failures", async () => {
+      directory = mkdtempSync(join(tmpdir(), "moved-"));
+      const script = (name: string, text: string) =>
+        writeFileSync(join(directory, name), `#!/bin/sh\n${WHO}\n${text}\n`, { mode: 0o755 });
+      script("check", `! test -e ${directory}/$1-fails-on-$n`);
+      script("notify", `echo "$n $1 $2 $3" >> ${directory}/told`);
+      const text = CONFIGURATION.replaceAll("DIR", directory);
+      const links = { nodes: ["node1", "node2"], links: 2 } as const;
 
-    lab = new Lab({ ...links, definition: "" });
-    const pids = new Map<LabNode, number>();
-    const before = await course(lab, {
-      start: (node) => pids.set(node, runKeepalived(lab!, node, text)),
-      stop: async (node) => {
-        process.kill(pids.get(node)!, "SIGTERM");
-        await until("it has ended", async () => !existsSync(`/proc/${pids.get(node)}`));
-      },
-    });
-    lab.close();
+      lab = new Lab({ ...links, definition: "" });
+      const pids = new Map<LabNode, number>();
+      const before = await course(lab, {
+        start: (node) => pids.set(node, runKeepalived(lab!, node, text)),
+        stop: async (node) => {
+          process.kill(pids.get(node)!, "SIGTERM");
+          await until("it has ended", async () => !existsSync(`/proc/${pids.get(node)}`));
+        },
+      });
+      lab.close();
 
-    const file = join(directory, "keepalived.conf");
-    writeFileSync(file, text);
-    const { context, texts } = capture();
-    const address = ["node1=10.77.0.1", "node2=10.77.0.2"];
-    importKeepalivedCommand(context, [file], { address });
-    // As patient as keepalived: on a busy machine the nodes would lose each other.
-    const messaging = "messaging: { key-file: KEYFILE, advert-interval: 1s }";
-    const definition = `${texts.out}${messaging}\n`;
-    lab = new Lab({ ...links, definition });
-    const after = await course(lab, {
-      start: (node) => node.start(),
-      stop: (node) => node.stop(),
+      const file = join(directory, "keepalived.conf");
+      writeFileSync(file, text);
+      const { context, texts } = capture();
+      const address = ["node1=10.77.0.1", "node2=10.77.0.2"];
+      importKeepalivedCommand(context, [file], { address });
+      // As patient as keepalived: on a busy machine the nodes would lose each other.
+      const messaging = "messaging: { key-file: KEYFILE, advert-interval: 1s }";
+      const definition = `${texts.out}${messaging}\n`;
+      lab = new Lab({ ...links, definition });
+      const after = await course(lab, {
+        start: (node) => node.start(),
+        stop: (node) => node.stop(),
+      });
+      expect(after).toEqual(before);
+      expect(new Set(before.map((each) => JSON.stringify(each))).size).toBe(before.length);
     });
-    expect(after).toEqual(before);
-    expect(new Set(before.map((each) => JSON.stringify(each))).size).toBe(before.length);
-  });
-});
+  },
+);
 
 /** What is where, and what scripts were told last, after each event. */
 async function course({ nodes }: Lab, program: Program): Promise<unknown[]> {

@@ -1,12 +1,10 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, ip, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
-
-const canRun = canMakeNamespaces();
-if (!canRun) console.log("hosts that move are not tried: network namespaces cannot be made here");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { ip, until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const NODES = ["node1", "node2", "node3"];
 const VIP = "10.77.0.100";
@@ -15,7 +13,7 @@ function definition(addresses: readonly number[]): string {
   const nodes = addresses.map((last, i) => `node${i + 1}: 10.77.0.${last}`).join(", ");
   return `cluster: van
 nodes: { ${nodes} }
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 properties: { fencing-enabled: false }
 resources:
   vip: { agent: vip, params: { ip: ${VIP}/24 } }
@@ -54,7 +52,7 @@ async function whole(nodes: readonly LabNode[]): Promise<void> {
   );
 }
 
-test.runIf(canRun).each([
+test.skipIf(lacks(NAMESPACES)).each([
   [2, "node1: 10.77.0.21, node2: 10.77.0.22"],
   [3, "node1: 10.77.0.21, node2: 10.77.0.22, node3: 10.77.0.23"],
 ])(
@@ -81,7 +79,7 @@ test.runIf(canRun).each([
   },
 );
 
-test.runIf(canRun)(
+test.skipIf(lacks(NAMESPACES))(
   "one host gets another address, which the others have applied: it joins by its own file",
   { timeout: 120_000 },
   async () => {
@@ -101,7 +99,7 @@ test.runIf(canRun)(
   },
 );
 
-test.runIf(canRun).each(["multicast", "unicast"])(
+test.skipIf(lacks(NAMESPACES)).each(["multicast", "unicast"])(
   "all other hosts get new addresses while one is down, which knows only the old: it learns them (%s)",
   { timeout: 120_000 },
   async (transport) => {
@@ -130,7 +128,7 @@ test.runIf(canRun).each(["multicast", "unicast"])(
   },
 );
 
-test.runIf(canRun)(
+test.skipIf(lacks(NAMESPACES))(
   "one of two hosts gets another address, and the files on both have it: after a restart they are together",
   { timeout: 120_000 },
   async () => {

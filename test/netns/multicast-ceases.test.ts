@@ -1,17 +1,14 @@
 import { afterEach, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import { canFilterBridges, forgetGroup } from "../support/lab-switch.ts";
-
-const canRun = canMakeNamespaces() && canFilterBridges();
-if (!canRun)
-  console.log("a switch that forgets multicast is not tried: it takes root and nftables");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import { forgetGroup } from "../support/lab-switch.ts";
+import { BRIDGE_FILTER, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const VIP = "10.77.0.100";
 const NODES = ["node1", "node2", "node3"];
 const DEFINITION = `cluster: quiet
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 properties: { fencing-enabled: false }
 resources:
   vip: { agent: vip, params: { ip: ${VIP}/24 } }
@@ -21,7 +18,7 @@ let lab: Lab | undefined;
 
 afterEach(() => lab?.close());
 
-test.runIf(canRun)(
+test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
   "a switch forgets the multicast group: status says so, and the leave of an idle node moves nothing",
   { timeout: 120_000 },
   async () => {

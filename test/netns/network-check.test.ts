@@ -1,17 +1,15 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
-import { canFilterBridges, dropAtSwitch } from "../support/lab-switch.ts";
-
-const canRun = canMakeNamespaces() && canFilterBridges();
-if (!canRun) console.log("the check of the network is not tried: it takes root and nftables");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { dropAtSwitch } from "../support/lab-switch.ts";
+import { BRIDGE_FILTER, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const DEFINITION = `cluster: checked
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 properties: { fencing-enabled: false }
 resources: {}
 `;
@@ -45,88 +43,99 @@ function missing(node: LabNode, name: string, words: RegExp): Promise<string> {
   return until(`${name} is shown as missing: ${words}`, shown, PATIENCE_MS);
 }
 
-describe.skipIf(!canRun)("what is in the way between nodes", { timeout: 400_000 }, () => {
-  test("a firewall that lets nothing in: status leads to the check, and the check to the mend", async () => {
-    const [all, one, two] = threeNodes();
-    const rules = [
-      "add table ip wall",
-      "add chain ip wall in { type filter hook input priority 0; }",
-      "add rule ip wall in udp dport 7700 drop",
-    ];
-    for (const rule of rules) expect(await two.exec("nft", rule)).toMatchObject({ code: 0 });
-    for (const node of all.nodes) node.start();
-    const shown = await missing(one, "node2", /node2 is offline: heard, but does not hear node\d/);
-    expect(shown).toContain("paceline node check node2");
-    const there = await one.paceline("node", "check", "node2");
-    expect(there.code).toBe(1);
-    expect(there.stdout).toMatch(/node2 is up, but UDP port 7700 of 10.77.0.2 is dropped/);
-    expect(there.stdout).toContain("on node2: firewall-cmd --add-port=7700/udp");
-    // It has heard nobody yet, so there is no definition in force.
-    const file = ["--config", two.configFile];
-    const here = await two.paceline("node", "check", "node1", ...file);
-    expect(here.stdout).toMatch(/what node1 sends to UDP port 7700 here is dropped/);
-    expect(await two.exec("nft", "delete table ip wall")).toMatchObject({ code: 0 });
-    await whole(one);
-    expect(await one.paceline("node", "check")).toMatchObject({ code: 0 });
-  });
+describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
+  "what is in the way between nodes",
+  { timeout: 400_000 },
+  () => {
+    test("a firewall that lets nothing in: status leads to the check, and the check to the mend", async () => {
+      const [all, one, two] = threeNodes();
+      const rules = [
+        "add table ip wall",
+        "add chain ip wall in { type filter hook input priority 0; }",
+        "add rule ip wall in udp dport 7700 drop",
+      ];
+      for (const rule of rules) expect(await two.exec("nft", rule)).toMatchObject({ code: 0 });
+      for (const node of all.nodes) node.start();
+      const shown = await missing(
+        one,
+        "node2",
+        /node2 is offline: heard, but does not hear node\d/,
+      );
+      expect(shown).toContain("paceline node check node2");
+      const there = await one.paceline("node", "check", "node2");
+      expect(there.code).toBe(1);
+      expect(there.stdout).toMatch(/node2 is up, but UDP port 7700 of 10.77.0.2 is dropped/);
+      expect(there.stdout).toContain("on node2: firewall-cmd --add-port=7700/udp");
+      // It has heard nobody yet, so there is no definition in force.
+      const file = ["--config", two.configFile];
+      const here = await two.paceline("node", "check", "node1", ...file);
+      expect(here.stdout).toMatch(/what node1 sends to UDP port 7700 here is dropped/);
+      expect(await two.exec("nft", "delete table ip wall")).toMatchObject({ code: 0 });
+      await whole(one);
+      expect(await one.paceline("node", "check")).toMatchObject({ code: 0 });
+    });
 
-  test("large datagrams are dropped: a large definition is applied, status says so, the check finds the size", async () => {
-    const [all, one, two] = threeNodes();
-    for (const node of all.nodes) node.start();
-    await whole(one);
-    const small = await one.paceline("config", "show");
-    const file = join(one.directory, "large.yaml");
-    writeFileSync(file, `${small.stdout}${`# ${"x".repeat(98)}\n`.repeat(3000)}`);
-    dropAtSwitch(all, "ip length > 1000");
-    const applied = await one.paceline("config", "apply", file, "--yes", "--wait", "30s");
-    expect(applied).toMatchObject({ code: 0 });
-    await until("node2 has it", async () => readFileSync(two.configFile, "utf8").length > 300_000);
-    await missing(one, "node2", /datagrams of 1400 bytes do not reach node\d/);
-    const { stdout } = await one.paceline("node", "check", "node2");
-    const [, size] = /max-datagram: (\d+) \} in cluster.yaml/.exec(stdout) ?? [];
-    // Without the headers of IPv4 and UDP.
-    expect(Number(size)).toBeGreaterThan(1000 - 28 - 33);
-    expect(Number(size)).toBeLessThanOrEqual(1000 - 28);
-  });
+    test("large datagrams are dropped: a large definition is applied, status says so, the check finds the size", async () => {
+      const [all, one, two] = threeNodes();
+      for (const node of all.nodes) node.start();
+      await whole(one);
+      const small = await one.paceline("config", "show");
+      const file = join(one.directory, "large.yaml");
+      writeFileSync(file, `${small.stdout}${`# ${"x".repeat(98)}\n`.repeat(3000)}`);
+      dropAtSwitch(all, "ip length > 1000");
+      const applied = await one.paceline("config", "apply", file, "--yes", "--wait", "30s");
+      expect(applied).toMatchObject({ code: 0 });
+      await until(
+        "node2 has it",
+        async () => readFileSync(two.configFile, "utf8").length > 300_000,
+      );
+      await missing(one, "node2", /datagrams of 1400 bytes do not reach node\d/);
+      const { stdout } = await one.paceline("node", "check", "node2");
+      const [, size] = /max-datagram: (\d+) \} in cluster.yaml/.exec(stdout) ?? [];
+      // Without the headers of IPv4 and UDP.
+      expect(Number(size)).toBeGreaterThan(1000 - 28 - 33);
+      expect(Number(size)).toBeLessThanOrEqual(1000 - 28);
+    });
 
-  test("an address with its whole network on lo: both name it, and what they advise mends it", async () => {
-    const [all, one, two] = threeNodes();
-    for (const node of all.nodes) node.start();
-    await whole(one);
-    const added = await two.exec("ip", "address", "add", "10.77.0.99/24", "dev", "lo");
-    expect(added).toMatchObject({ code: 0 });
-    const shown = await missing(two, "node1", /10\.77\.0\.99\/24 on lo makes this host treat/);
-    const there = await two.paceline("node", "check", "node1");
-    const words = "10.77.0.99/24 on lo makes this host treat";
-    expect(there).toMatchObject({ code: 1, stdout: expect.stringContaining(words) });
-    const [, mend = ""] = /32: (ip address del .*)/.exec(shown) ?? [];
-    expect(there.stdout).toContain(mend);
-    expect(await two.exec("sh", "-c", mend)).toMatchObject({ code: 0 });
-    await whole(one);
-    expect(await two.hasAddress("10.77.0.99")).toBe(true);
-    expect((await two.paceline("status")).stdout).not.toContain("10.77.0.99");
-  });
+    test("an address with its whole network on lo: both name it, and what they advise mends it", async () => {
+      const [all, one, two] = threeNodes();
+      for (const node of all.nodes) node.start();
+      await whole(one);
+      const added = await two.exec("ip", "address", "add", "10.77.0.99/24", "dev", "lo");
+      expect(added).toMatchObject({ code: 0 });
+      const shown = await missing(two, "node1", /10\.77\.0\.99\/24 on lo makes this host treat/);
+      const there = await two.paceline("node", "check", "node1");
+      const words = "10.77.0.99/24 on lo makes this host treat";
+      expect(there).toMatchObject({ code: 1, stdout: expect.stringContaining(words) });
+      const [, mend = ""] = /32: (ip address del .*)/.exec(shown) ?? [];
+      expect(there.stdout).toContain(mend);
+      expect(await two.exec("sh", "-c", mend)).toMatchObject({ code: 0 });
+      await whole(one);
+      expect(await two.hasAddress("10.77.0.99")).toBe(true);
+      expect((await two.paceline("status")).stdout).not.toContain("10.77.0.99");
+    });
 
-  test("a daemon that crashed, one that was ended in order, and one with another key", async () => {
-    const [all, one, two] = threeNodes();
-    for (const node of all.nodes) node.start();
-    await whole(one);
-    await two.kill();
-    await missing(one, "node2", /node2 is offline: lost: its daemon crashed/);
-    two.start();
-    await whole(one);
-    await two.stop();
-    await missing(one, "node2", /node2 is offline: left cleanly/);
-    const key = join(two.directory, "other-key");
-    writeFileSync(key, `1:${"6b".repeat(32)}\n`, { mode: 0o600 });
-    const text = readFileSync(two.configFile, "utf8").replace(
-      /key-file: [^ }]+/,
-      `key-file: ${key}`,
-    );
-    writeFileSync(two.configFile, text);
-    two.start();
-    await missing(one, "node2", /node2 is offline: .*heard, but it has a different key/);
-    const { stdout } = await one.paceline("node", "check", "node2");
-    expect(stdout).toContain("node2 has another key");
-  });
-});
+    test("a daemon that crashed, one that was ended in order, and one with another key", async () => {
+      const [all, one, two] = threeNodes();
+      for (const node of all.nodes) node.start();
+      await whole(one);
+      await two.kill();
+      await missing(one, "node2", /node2 is offline: lost: its daemon crashed/);
+      two.start();
+      await whole(one);
+      await two.stop();
+      await missing(one, "node2", /node2 is offline: left cleanly/);
+      const key = join(two.directory, "other-key");
+      writeFileSync(key, `1:${"6b".repeat(32)}\n`, { mode: 0o600 });
+      const text = readFileSync(two.configFile, "utf8").replace(
+        /key-file: [^ }]+/,
+        `key-file: ${key}`,
+      );
+      writeFileSync(two.configFile, text);
+      two.start();
+      await missing(one, "node2", /node2 is offline: .*heard, but it has a different key/);
+      const { stdout } = await one.paceline("node", "check", "node2");
+      expect(stdout).toContain("node2 has another key");
+    });
+  },
+);

@@ -1,15 +1,12 @@
 import { afterEach, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import { canFilterBridges } from "../support/lab-switch.ts";
-
-const canRun = canMakeNamespaces() && canFilterBridges();
-if (!canRun) console.log("a node's own firewall is not tried: it takes root and nftables");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import { BRIDGE_FILTER, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const VIP = "10.77.0.100";
 const DEFINITION = `cluster: walled
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2 }
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 resources:
   vip: { agent: vip, params: { ip: ${VIP}/24 } }
 `;
@@ -18,7 +15,7 @@ let lab: Lab | undefined;
 
 afterEach(() => lab?.close());
 
-test.runIf(canRun)(
+test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
   "a host whose own firewall refuses what it sends takes over nothing, and status names the port and the mend",
   { timeout: 120_000 },
   async () => {

@@ -1,18 +1,16 @@
 import { once } from "node:events";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, pidsIn, run, until } from "../support/lab-commands.ts";
-import { endAllIn, endAllInCommand } from "../support/power-cut.ts";
-
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: the lab's power cut (this user may make no namespaces)");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { pidsIn, run, until } from "../../src/tools/lab/lab-commands.ts";
+import { endAllIn, endAllInCommand } from "../../src/tools/lab/power-cut.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 /** Only some cuts fall on the start of a process. */
 const ROUNDS = 20;
 
 const STARTS_SERVICES = "for i in $(seq 3000); do sleep 600 & sleep 0.001; done; wait";
 
-describe.skipIf(!usable)("the lab's power cut", { retry: 0 }, () => {
+describe.skipIf(lacks(NAMESPACES))("the lab's power cut", () => {
   test.each([
     ["by a test", async (namespace: string) => endAllIn(namespace)],
     ["by a controller", (namespace: string) => run("sh", ["-c", endAllInCommand(namespace)])],

@@ -1,18 +1,16 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { MAX_VERSION } from "../../src/wire/frame-header.ts";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
 import { buildSpeaking, type Spoken } from "../support/other-version.ts";
-
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: builds of several versions (this user may make no namespaces)");
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const DEFINITION = `cluster: mixed
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 properties: { fencing-enabled: false }
 resources:
   vip: { agent: vip, params: { ip: 10.77.0.100/24, nic: eth0 } }
@@ -23,7 +21,7 @@ const NEXT: Spoken = { min: MAX_VERSION, max: MAX_VERSION + 1 };
 /** The one after that no longer speaks ours. */
 const AFTER_NEXT: Spoken = { min: MAX_VERSION + 1, max: MAX_VERSION + 2 };
 
-describe.skipIf(!usable)("versions of the protocol", { timeout: 120_000 }, () => {
+describe.skipIf(lacks(NAMESPACES))("versions of the protocol", { timeout: 120_000 }, () => {
   let lab: Lab;
   afterEach(() => lab.close());
 

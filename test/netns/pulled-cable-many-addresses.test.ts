@@ -1,7 +1,8 @@
 import { expect, onTestFinished, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const COUNT = 1000;
 const PATIENCE_MS = 120_000;
@@ -29,7 +30,7 @@ async function haveEachOnce(nodes: readonly LabNode[]): Promise<boolean> {
   return all.length === COUNT && new Set(all).size === COUNT;
 }
 
-test.skipIf(!canMakeNamespaces())(
+test.skipIf(lacks(NAMESPACES))(
   "a cable is pulled under 1000 addresses: they move, and the log names each once",
   { timeout: 3 * PATIENCE_MS },
   async () => {

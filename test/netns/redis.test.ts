@@ -1,19 +1,14 @@
-import { existsSync } from "node:fs";
 import { afterEach, expect, test } from "vitest";
 import { DatabaseLab } from "../databases/database-lab.ts";
 import { REDIS } from "../databases/redis.ts";
-import { canMakeNamespaces } from "../support/lab-commands.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
-const missing = ["/usr/bin/redis-server", "/usr/lib/ocf/resource.d/heartbeat/redis"].filter(
-  (file) => !existsSync(file),
-);
-const usable = missing.length === 0 && canMakeNamespaces();
-if (!usable) console.warn(`skipped: Redis in a cluster (${missing.join(", ") || "no namespaces"})`);
+const FILES = ["/usr/bin/redis-server", "/usr/lib/ocf/resource.d/heartbeat/redis"];
 
 let lab: DatabaseLab | undefined;
 afterEach(() => lab?.close());
 
-test.skipIf(!usable)(
+test.skipIf(lacks(NAMESPACES, ...FILES))(
   "Redis keeps what a replica has acknowledged, whatever ends",
   async () => {
     lab = new DatabaseLab(REDIS);

@@ -1,15 +1,13 @@
 import { cpSync, rmSync } from "node:fs";
 import { afterEach, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-
-const canRun = canMakeNamespaces();
-if (!canRun) console.log("restored state is not tried: network namespaces cannot be made here");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const NODES = ["node1", "node2", "node3"];
 const DEFINITION = `cluster: vault
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 properties: { fencing-enabled: false }
 resources:
   vip: { agent: vip, params: { ip: 10.77.0.100/24 } }
@@ -20,7 +18,7 @@ let lab: Lab | undefined;
 
 afterEach(() => lab?.close());
 
-test.runIf(canRun)(
+test.skipIf(lacks(NAMESPACES))(
   "a node whose state directory comes from a backup catches up, and counts for the quorum again",
   { timeout: 120_000 },
   async () => {

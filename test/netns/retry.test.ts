@@ -1,12 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ResourceReport } from "../../src/model/status-report.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { FailingAgent } from "../support/failing-agent.ts";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
-
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: what failed is tried again (this user may make no namespaces)");
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const DEFINITION = `cluster: again
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
@@ -23,7 +21,7 @@ resources:
 /** The longest pause, and what a busy machine takes. */
 const PATIENCE_MS = 60_000;
 
-describe.skipIf(!usable)(
+describe.skipIf(lacks(NAMESPACES))(
   "what failed is tried again, on real daemons",
   { timeout: 200_000 },
   () => {

@@ -1,11 +1,9 @@
 import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { afterEach, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import { canFilterBridges, setCuts } from "../support/lab-switch.ts";
-
-const canRun = canMakeNamespaces() && canFilterBridges();
-if (!canRun) console.log("reloaded firewalls are not tried: it takes root and nftables");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import { setCuts } from "../support/lab-switch.ts";
+import { BRIDGE_FILTER, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const DEFINITION = `cluster: reloads
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2 }
@@ -29,7 +27,7 @@ let lab: Lab | undefined;
 
 afterEach(() => lab?.close());
 
-test.runIf(canRun)(
+test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
   "a firewall that is reloaded at each takeover, and cuts the nodes off: they settle",
   { timeout: 120_000 },
   async () => {

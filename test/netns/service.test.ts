@@ -1,10 +1,9 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { BootedContainer, canBootContainers } from "../support/booted-container.ts";
-import { ROOT, until } from "../support/lab-commands.ts";
-
-const usable = canBootContainers();
-if (!usable) console.warn("skipped: the service under systemd (needs root and systemd-nspawn)");
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import { BootedContainer } from "../support/booted-container.ts";
+import { CONTAINERS, lacks } from "../support/prerequisites.ts";
 
 const NODE = "pclservice";
 const FILE = "/etc/paceline/cluster.yaml";
@@ -24,7 +23,7 @@ resources:
 }
 
 /** The steps follow one another, as a service's life does. */
-describe.skipIf(!usable)("the service under systemd", { timeout: 120_000 }, () => {
+describe.skipIf(lacks(CONTAINERS))("the service under systemd", { timeout: 120_000 }, () => {
   const container = new BootedContainer(NODE);
   const show = async (property: string): Promise<string> => {
     const text = await container.must("systemctl", "show", "--value", `-p${property}`, "paceline");

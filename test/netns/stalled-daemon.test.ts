@@ -1,11 +1,8 @@
 import { readFileSync } from "node:fs";
 import { afterEach, describe, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, pidsIn, until } from "../support/lab-commands.ts";
-import { canFilterBridges } from "../support/lab-switch.ts";
-
-const canRun = canMakeNamespaces() && canFilterBridges();
-if (!canRun) console.log("stalled daemons are not tried: it takes root and nftables");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { pidsIn, until } from "../../src/tools/lab/lab-commands.ts";
+import { BRIDGE_FILTER, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const VIP = "10.77.0.100";
 const INTERVAL_MS = 1_000;
@@ -45,35 +42,39 @@ function isHangWatch(pid: number): boolean {
   }
 }
 
-describe.runIf(canRun)("a daemon that stands still", { timeout: 120_000 }, () => {
-  test("keeps its address for as long as under VRRP", async () => {
-    const { holder, other, told } = await started();
-    // It ends a daemon that stands still by a signal; here the signal stands for a stall of any kind.
-    const watch = await until("the hang-watch runs", async () =>
-      pidsIn(holder.namespace).find(isHangWatch),
-    );
-    process.kill(watch, "SIGKILL");
-    holder.signal("SIGSTOP");
-    setTimeout(() => holder.signal("SIGCONT"), STALL_MS);
-    await until("it is judged", async () => told("peer-stalled", "member-lost").length > 0);
-    expect(told("peer-stalled", "member-lost")).toEqual(["peer-stalled"]);
-    expect([await holder.hasAddress(VIP), await other.hasAddress(VIP)]).toEqual([true, false]);
-  });
+describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
+  "a daemon that stands still",
+  { timeout: 120_000 },
+  () => {
+    test("keeps its address for as long as under VRRP", async () => {
+      const { holder, other, told } = await started();
+      // It ends a daemon that stands still by a signal; here the signal stands for a stall of any kind.
+      const watch = await until("the hang-watch runs", async () =>
+        pidsIn(holder.namespace).find(isHangWatch),
+      );
+      process.kill(watch, "SIGKILL");
+      holder.signal("SIGSTOP");
+      setTimeout(() => holder.signal("SIGCONT"), STALL_MS);
+      await until("it is judged", async () => told("peer-stalled", "member-lost").length > 0);
+      expect(told("peer-stalled", "member-lost")).toEqual(["peer-stalled"]);
+      expect([await holder.hasAddress(VIP), await other.hasAddress(VIP)]).toEqual([true, false]);
+    });
 
-  test("or whose port a firewall drops is given up in the end, and the log says that its host answers", async () => {
-    const { other, told } = await started();
-    const rules = "chain in { type filter hook input priority 0; udp dport 7700 drop; }";
-    expect(await other.exec("nft", `table ip wall { ${rules}; }`)).toMatchObject({ code: 0 });
-    await until("it is lost", async () => told("member-lost").length > 0);
-    expect(told("member-lost", "host-answers")).toEqual(["host-answers", "member-lost"]);
-  });
+    test("or whose port a firewall drops is given up in the end, and the log says that its host answers", async () => {
+      const { other, told } = await started();
+      const rules = "chain in { type filter hook input priority 0; udp dport 7700 drop; }";
+      expect(await other.exec("nft", `table ip wall { ${rules}; }`)).toMatchObject({ code: 0 });
+      await until("it is lost", async () => told("member-lost").length > 0);
+      expect(told("member-lost", "host-answers")).toEqual(["host-answers", "member-lost"]);
+    });
 
-  test("a firewall of this host that rejects the knock is no answer of the other", async () => {
-    const { holder, other, told } = await started();
-    const rules = "chain out { type filter hook output priority 0; udp dport 33434 reject; }";
-    expect(await other.exec("nft", `table ip wall { ${rules}; }`)).toMatchObject({ code: 0 });
-    lab.setCable(holder, false);
-    await until("it is lost", async () => told("member-lost").length > 0);
-    expect(told("member-lost", "host-answers")).toEqual(["member-lost"]);
-  });
-});
+    test("a firewall of this host that rejects the knock is no answer of the other", async () => {
+      const { holder, other, told } = await started();
+      const rules = "chain out { type filter hook output priority 0; udp dport 33434 reject; }";
+      expect(await other.exec("nft", `table ip wall { ${rules}; }`)).toMatchObject({ code: 0 });
+      lab.setCable(holder, false);
+      await until("it is lost", async () => told("member-lost").length > 0);
+      expect(told("member-lost", "host-answers")).toEqual(["member-lost"]);
+    });
+  },
+);

@@ -1,11 +1,9 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { StatusReport } from "../../src/model/status-report.ts";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
-
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: standing orders of real daemons (need namespaces)");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 /** Every node has an address, the DC as well: else it would transfer its role to one that has none. */
 const DEFINITION = `cluster: orders
@@ -17,7 +15,7 @@ resources:
   vip3: { agent: vip, params: { ip: 10.77.0.103/24 }, prefer: [node3] }
 `;
 
-describe.skipIf(!usable)("standing orders of real daemons", { timeout: 120_000 }, () => {
+describe.skipIf(lacks(NAMESPACES))("standing orders of real daemons", { timeout: 120_000 }, () => {
   let lab: Lab;
 
   beforeEach(() => {

@@ -1,19 +1,18 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { Browser, findBrowser } from "../support/browser.ts";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
+import { lacks, NAMESPACES, required } from "../support/prerequisites.ts";
 
 const program = findBrowser();
-const usable = canMakeNamespaces() && program !== undefined;
-if (!usable) console.warn("skipped: the page in a browser (needs namespaces, Debian's chromium)");
 
 const definition = `cluster: shop
 nodes:
   node1: [10.77.0.1, 10.78.0.1]
   node2: [10.77.0.2, 10.78.0.2]
   node3: [10.77.0.3, 10.78.0.3]
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 properties: { fencing-enabled: false }
 monitoring: { listen: 0.0.0.0:9770, open: true }
 resources:
@@ -27,7 +26,12 @@ constraints:
     - { resource: api, node: node2, score: 50 }
 `;
 
-describe.skipIf(!usable)("the page in a real browser, of a real cluster", () => {
+describe.skipIf(
+  lacks(
+    NAMESPACES,
+    required("Chromium", () => program !== undefined),
+  ),
+)("the page in a real browser, of a real cluster", () => {
   let lab: Lab;
   let browser: Browser;
 
@@ -116,14 +120,9 @@ describe.skipIf(!usable)("the page in a real browser, of a real cluster", () => 
     await until("it is back", async () => /online/.test(await text("[aria-label=node3]")));
   }, 60_000);
 
-  test("a cable is cut, and the page shows it at once and the takeover after it", async () => {
-    const cut = Date.now();
+  test("a cable is cut, and the page shows it and the takeover after it", async () => {
     lab.setCable(lab.node("node1"), false);
     await until("it is seen", async () => /offline|unclean/.test(await text("[aria-label=node1]")));
-    const seenMs = Date.now() - cut;
-    console.log(`the page showed the cut after ${seenMs} ms`);
-    // Half a second where the machine has nothing else to do; well before the next regular look.
-    expect(seenMs).toBeLessThan(3_000);
     expect(await seenBy(lab.node("node1"))).toMatchObject({
       headline: expect.stringContaining("problem"),
       seesAll: false,

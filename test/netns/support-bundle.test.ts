@@ -1,20 +1,18 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, run, until } from "../support/lab-commands.ts";
-
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: a support bundle of a real cluster (no namespaces)");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { run, until } from "../../src/tools/lab/lab-commands.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const definition = `cluster: shop
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 properties: { fencing-enabled: false }
 resources:
   vip: { agent: vip, params: { ip: 10.77.0.100/24 } }
 `;
 
-describe.skipIf(!usable)("a support bundle of a real cluster", () => {
+describe.skipIf(lacks(NAMESPACES))("a support bundle of a real cluster", () => {
   let lab: Lab;
   beforeAll(async () => {
     lab = new Lab({ nodes: ["node1", "node2", "node3"], definition });

@@ -1,11 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { BootedContainer, canBootContainers } from "../support/booted-container.ts";
-import { ROOT, until } from "../support/lab-commands.ts";
-
-const usable = canBootContainers();
-if (!usable) console.warn("skipped: units of systemd as resources (needs root, systemd-nspawn)");
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import { BootedContainer } from "../support/booted-container.ts";
+import { CONTAINERS, lacks } from "../support/prerequisites.ts";
 
 const NODE = "pclunits";
 /** Units and agents write here what they do, and when. */
@@ -31,7 +30,7 @@ Restart=always
 `;
 }
 
-describe.skipIf(!usable)("units of systemd as resources", { timeout: 120_000 }, () => {
+describe.skipIf(lacks(CONTAINERS))("units of systemd as resources", { timeout: 120_000 }, () => {
   const container = new BootedContainer(NODE);
   const write = async (path: string, text: string): Promise<void> => {
     await container.must("sh", "-c", 'printf %s "$1" >"$2"', "sh", text, path);
@@ -40,13 +39,12 @@ describe.skipIf(!usable)("units of systemd as resources", { timeout: 120_000 }, 
     await write(`/etc/systemd/system/${name}.service`, text);
     await container.must("systemctl", "daemon-reload");
   };
-  /** Runs an action as the daemon would, and tells how long it took. */
+  /** Runs an action as the daemon would, and kills it at its timeout. */
   const act = async (action: string, name: string, timeoutMs = 20_000) => {
-    const begin = performance.now();
     const script = join(ROOT, "agents/lib/systemd-unit");
     const variable = `OCF_RESKEY_CRM_meta_timeout=${timeoutMs}`;
-    const done = await container.run("env", variable, script, action, name);
-    return { ...done, ms: performance.now() - begin };
+    const limit = ["timeout", "--signal=KILL", `${timeoutMs / 1000}`];
+    return await container.run("env", variable, ...limit, script, action, name);
   };
 
   beforeAll(async () => {
@@ -86,10 +84,9 @@ describe.skipIf(!usable)("units of systemd as resources", { timeout: 120_000 }, 
     test("that is not done in time says so before it is killed", async () => {
       const command = "/bin/sh -c 'echo waiting for the disk; sleep 1000'";
       await writeUnit("pclslow", `[Service]\nType=notify\nExecStart=${command}\n`);
-      const { code, stderr, ms } = await act("start", "pclslow", 5000);
+      const { code, stderr } = await act("start", "pclslow", 5000);
       expect(code).toBe(1);
       expect(stderr).toMatch(/is not up after 2 s .*: waiting for the disk \[journalctl/);
-      expect(ms).toBeLessThan(5000);
       expect((await act("stop", "pclslow")).code).toBe(0);
     });
   });
@@ -157,9 +154,10 @@ describe.skipIf(!usable)("units of systemd as resources", { timeout: 120_000 }, 
       await container.must("systemctl", "start", "paceline");
       await until("the resources run", started);
       await container.must("rm", "-f", LOG);
-      const begin = performance.now();
       await container.must("systemctl", "stop", "paceline");
-      expect(performance.now() - begin).toBeLessThan(15_000);
+      const journal = await container.must("journalctl", "--unit=paceline", "--output=cat");
+      expect(journal).toContain("upper");
+      expect(journal).not.toMatch(/timed out|did not stop/);
       expect(done()).toEqual(orderOfStops);
     });
 

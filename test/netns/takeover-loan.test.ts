@@ -1,8 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { expect, onTestFinished, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import { hasRealTime, realTimePriorityOf } from "../support/real-time.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import { lacks, NAMESPACES, REAL_TIME } from "../support/prerequisites.ts";
+import { realTimePriorityOf } from "../support/real-time.ts";
 
 const definition = `cluster: loan
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2 }
@@ -20,7 +21,7 @@ until (do { open(my $stat, "<", "/proc/$ARGV[0]/stat") or die; (split " ", <$sta
   select(undef, undef, undef, 0.002);
 }`;
 
-test.skipIf(!canMakeNamespaces() || !hasRealTime())(
+test.skipIf(lacks(NAMESPACES, REAL_TIME))(
   "a daemon takes over with real-time priority, and gives it back",
   async () => {
     const lab = new Lab({ nodes: ["node1", "node2"], definition });

@@ -1,19 +1,18 @@
 import { readFileSync } from "node:fs";
 import { afterEach, describe, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { startArbiter } from "../support/lab-arbiter.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const VIP = "10.77.0.100";
 const OUTSIDE = "10.77.0.250";
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: tie-breakers between namespaces (this user may make none)");
 
 function definition(quorum: string, more = ""): string {
   return `cluster: tied
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2 }
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 quorum: ${quorum}
 properties: { fencing-enabled: false${more} }
 resources:
@@ -21,7 +20,7 @@ resources:
 `;
 }
 
-describe.skipIf(!usable)("two nodes that lose each other", { timeout: 120_000 }, () => {
+describe.skipIf(lacks(NAMESPACES))("two nodes that lose each other", { timeout: 120_000 }, () => {
   let lab: Lab;
   afterEach(() => lab.close());
 

@@ -2,12 +2,10 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Lab } from "../support/lab.ts";
-import { canMakeNamespaces, until } from "../support/lab-commands.ts";
-import type { LabNode } from "../support/lab-node.ts";
-
-const usable = canMakeNamespaces();
-if (!usable) console.warn("skipped: what status says of real daemons (this user may make none)");
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const definition = (...resources: readonly string[]) => `cluster: truth
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
@@ -17,7 +15,7 @@ resources:
   work: { agent: dummy, meta: { harmless-twice: true } }
 ${resources.map((line) => `  ${line}\n`).join("")}`;
 
-describe.skipIf(!usable)("what is not well is said, by status and by --wait", () => {
+describe.skipIf(lacks(NAMESPACES))("what is not well is said, by status and by --wait", () => {
   let lab: Lab;
   let node: LabNode;
 

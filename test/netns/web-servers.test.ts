@@ -1,13 +1,10 @@
-import { existsSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { canMakeNamespaces } from "../support/lab-commands.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { WebLab, type WebServer, writePage } from "../support/web-lab.ts";
 
 const AGENTS = "/usr/lib/ocf/resource.d/heartbeat";
-const isPossible = canMakeNamespaces();
-/** Two of them in each run, all in `npm run test:agents`. */
-const isThorough = process.env["PACELINE_DATABASES"] === "1";
 
 const NGINX: WebServer = {
   example: "nginx.yaml",
@@ -15,15 +12,6 @@ const NGINX: WebServer = {
   addresses: ["10.77.0.100"],
   places: ["/run", "/var/www/html"],
   program: "nginx",
-  prepare: writePage,
-};
-
-const APACHE: WebServer = {
-  example: "active-active.yaml",
-  nodes: ["node1", "node2", "node3"],
-  addresses: ["10.77.0.101", "10.77.0.102", "10.77.0.103"],
-  places: ["/run", "/var/www/html"],
-  program: "apache2",
   prepare: writePage,
 };
 
@@ -61,15 +49,8 @@ afterEach(() => lab?.close());
 describe.each([
   ["nginx", NGINX, ["/usr/sbin/nginx", `${AGENTS}/nginx`, "/usr/bin/curl"]],
   ["HAProxy", HAPROXY, ["/usr/sbin/haproxy", "/usr/bin/curl"]],
-  ["apache", APACHE, ["/usr/sbin/apache2", `${AGENTS}/apache`, "/usr/bin/curl"]],
-] as const)("%s", (name, server, needed) => {
-  const isWanted = server !== APACHE || isThorough;
-  const missing = needed.filter((file) => !existsSync(file));
-  const usable = isPossible && missing.length === 0 && isWanted;
-  const reason = isWanted ? missing.join(", ") || "no namespaces" : "npm run test:agents has it";
-  if (!usable) console.warn(`skipped: ${name} (${reason})`);
-
-  test.skipIf(!usable)(
+] as const)("%s", (_, server, needed) => {
+  test.skipIf(lacks(NAMESPACES, ...needed))(
     "answers again after the end of the program, of its node and of all",
     async () => {
       lab = new WebLab(server);

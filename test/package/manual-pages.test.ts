@@ -1,7 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { ROOT } from "../support/lab-commands.ts";
-import { manualPages } from "./manual-pages.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { manualPages } from "../../src/tools/package/manual-pages.ts";
+import { lacks } from "../support/prerequisites.ts";
 
 const pages = manualPages(ROOT);
 
@@ -13,7 +14,7 @@ test("there is a page for both programs, the definition, and each page of the ma
   expect(pages.find(({ name }) => name === "cluster.yaml")?.text).toContain("no\\-quorum\\-policy");
 });
 
-test.skipIf(spawnSync("groff", ["--version"]).error !== undefined)("groff formats them", () => {
+test.skipIf(lacks("groff"))("groff formats them", () => {
   for (const { name, text } of pages.filter((page) => !page.text.startsWith(".so "))) {
     const args = ["-k", "-man", "-Tutf8", "-ww", "-P-c", "-P-b", "-P-u"];
     const { stdout, stderr } = spawnSync("groff", args, { input: text, encoding: "utf8" });

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { ROOT } from "../support/lab-commands.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
 
 /** The oldest systemd that packages ask for: RHEL 8 has it. */
 const OLDEST = 239;

@@ -18,14 +18,20 @@ const HARDSHIPS = [
   "bad-weather",
 ] as const;
 
+interface TestedProfile extends Profile {
+  /** `npm run test:full` runs the seeds from 1 to this. */
+  readonly seeds: number;
+}
+
 /**
  * The clusters that are simulated. Without fencing a node that was cut off, or whose daemon died, keeps
  * its resources for a while: such profiles bound the overlap only where nothing of the kind happens.
  * With fencing there is none, ever.
  */
-export const PROFILES: readonly Profile[] = [
+export const PROFILES: readonly TestedProfile[] = [
   {
     name: "calm",
+    seeds: 50,
     nodes: [2, 5],
     kinds: ["resource-dies", "daemon-restart", "bad-weather", "slow-disk"],
     fencing: false,
@@ -35,6 +41,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "power",
+    seeds: 80,
     nodes: [2, 5],
     kinds: ["power-off", "power-cycle", "resource-dies", "slow-disk"],
     fencing: false,
@@ -44,6 +51,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "standing",
+    seeds: 50,
     nodes: [3, 5],
     kinds: ["power-off", "power-off", "power-cycle", "main-blocked", "leave", "resource-dies"],
     fencing: false,
@@ -60,6 +68,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "takeover",
+    seeds: 100,
     nodes: [3, 5],
     opensWith: "holder-lost",
     kinds: ["main-blocked", "slow-disk", "resource-dies"],
@@ -73,6 +82,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "letting-go",
+    seeds: 25,
     nodes: [3, 5],
     kinds: ["isolate", "partition", "firewall"],
     fencing: false,
@@ -84,6 +94,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "many",
+    seeds: 10,
     nodes: [6, 12],
     kinds: [...CRASHES, ...CUTS, "pause", "main-blocked", "bad-weather"],
     fencing: true,
@@ -94,6 +105,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "sentries",
+    seeds: 8,
     nodes: [10, 14],
     kinds: [...CRASHES, ...CUTS, "flapping", ...HARDSHIPS, "leave", "group-forgotten"],
     fencing: true,
@@ -104,6 +116,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "quiet-takeover",
+    seeds: 8,
     nodes: [10, 14],
     opensWith: "holder-lost",
     kinds: ["power-off", "power-cycle", "main-blocked", "leave", "slow-disk", "resource-dies"],
@@ -116,6 +129,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "everything",
+    seeds: 110,
     nodes: [2, 5],
     kinds: [...CRASHES, ...CUTS, ...HARDSHIPS, "resource-dies", "agent-fault"],
     fencing: false,
@@ -125,6 +139,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "fencing",
+    seeds: 160,
     nodes: [2, 5],
     kinds: [...CRASHES, ...CUTS, ...HARDSHIPS, ...DEVICES, "resource-dies"],
     fencing: true,
@@ -134,6 +149,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "writes",
+    seeds: 50,
     nodes: [2, 5],
     kinds: [...CRASHES, ...CUTS, "pause", "main-blocked", "slow-disk", "full-disk"],
     fencing: false,
@@ -144,6 +160,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "disks",
+    seeds: 50,
     nodes: [2, 5],
     kinds: ["disk-lost", "disk-lost", ...CRASHES, ...CUTS, "slow-disk", "full-disk"],
     fencing: false,
@@ -154,6 +171,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "restored",
+    seeds: 50,
     nodes: [3, 5],
     kinds: ["disk-restored", "disk-restored", "resource-dies", "slow-disk", "agent-fault"],
     fencing: false,
@@ -164,6 +182,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "options",
+    seeds: 110,
     nodes: [2, 9],
     kinds: [
       ...CRASHES,
@@ -186,6 +205,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "members",
+    seeds: 60,
     nodes: [3, 6],
     kinds: [...CRASHES, ...CUTS, "pause", "slow-disk", "bad-weather", ...LEAVES, "resource-dies"],
     fencing: true,
@@ -196,6 +216,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "watchdogs",
+    seeds: 75,
     nodes: [2, 9],
     kinds: [
       ...CRASHES,
@@ -219,6 +240,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "service",
+    seeds: 25,
     nodes: [2, 5],
     kinds: [
       "resource-dies",
@@ -241,6 +263,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "carriers",
+    seeds: 25,
     nodes: [2, 5],
     kinds: [
       ...(["cable-out", "cable-out", "switch-restart", "address-taken", "outage"] as const),
@@ -258,6 +281,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "multicast",
+    seeds: 60,
     nodes: [2, 5],
     kinds: ["group-forgotten", "group-forgotten", ...LEAVES, "resource-dies", "power-off"],
     fencing: false,
@@ -267,6 +291,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "copied",
+    seeds: 20,
     nodes: [2, 5],
     kinds: ["power-off", "power-cycle", ...LEAVES, "resource-dies"],
     fencing: false,
@@ -277,6 +302,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "renumbered",
+    seeds: 20,
     nodes: [2, 5],
     kinds: ["renumbered", "renumbered", "power-off", ...LEAVES, "resource-dies"],
     fencing: false,
@@ -286,6 +312,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "datagrams",
+    seeds: 20,
     nodes: [2, 5],
     kinds: ["large-dropped", "large-dropped", "bad-weather", "daemon-restart", "resource-dies"],
     fencing: false,

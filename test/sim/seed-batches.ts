@@ -3,43 +3,16 @@ import { simulateCluster } from "./cluster-simulation.ts";
 import { PROFILES } from "./profiles.ts";
 import { replayCommand } from "./replay.ts";
 
-const BATCH = 25;
-const BATCH_TIMEOUT_MS = 300_000;
+/** `npm test` runs these seeds of each profile. */
+export const FIRST_SEEDS = [1, 2, 3];
 
-/**
- * Tests that simulate the first `count` seeds of a profile; a failure names its seeds. `open` are
- * seeds that are known to fail and not understood yet: each must go on failing, so that the one
- * that is mended is taken off the list.
- */
-export function testSeeds(name: string, count: number, open: readonly number[] = []): void {
-  const profile = PROFILES.find((candidate) => candidate.name === name)!;
-  const batches = Array.from({ length: Math.ceil(count / BATCH) }, (_, i) => 1 + i * BATCH);
-  describe(`profile ${name}`, () => {
-    test.each(batches)(
-      `seeds from %i`,
-      (first) => {
-        const problems: string[] = [];
-        for (let seed = first; seed < Math.min(first + BATCH, count + 1); seed++) {
-          if (open.includes(seed)) continue;
-          try {
-            simulateCluster({ seed, profile, isShort: true });
-          } catch (error) {
-            const replay = replayCommand({ profile: name, seed, isShort: true });
-            problems.push(`${replay}: ${error instanceof Error ? error.message : error}`);
-          }
-        }
-        expect(problems).toEqual([]);
-      },
-      BATCH_TIMEOUT_MS,
-    );
-    for (const seed of open) {
-      test.fails(
-        `open: seed ${seed}`,
-        () => {
-          simulateCluster({ seed, profile, isShort: true });
-        },
-        BATCH_TIMEOUT_MS,
-      );
-    }
+/** One test for each profile and seed. `select` gets the profile's fixed seeds, from 1 up. */
+export function testSeeds(select: (fixed: number[]) => number[]): void {
+  describe.each(PROFILES)("profile $name", { timeout: 300_000 }, (profile) => {
+    const fixed = Array.from({ length: profile.seeds }, (_, index) => index + 1);
+    test.each(select(fixed))("seed %i", (seed) => {
+      const replay = replayCommand({ profile: profile.name, seed, isShort: true });
+      expect(() => simulateCluster({ seed, profile, isShort: true }), replay).not.toThrow();
+    });
   });
 }

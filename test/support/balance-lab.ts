@@ -1,13 +1,14 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ForwardingTable, ServiceForwarding } from "../../src/model/forwarding.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { ip, run, until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import type { WebCount } from "./counting-client.ts";
-import { Lab } from "./lab.ts";
-import { ip, ROOT, run, until } from "./lab-commands.ts";
-import type { LabNode } from "./lab-node.ts";
 import { Answerer } from "./line-answerer.ts";
 
-const SUPPORT = join(ROOT, "dist-test/test/support");
+const SUPPORT = join(ROOT, "dist-test/support");
 
 /** What clients ask, and what the servers have as their gateway: both belong to the director in charge. */
 export const VIP = "10.77.0.100";

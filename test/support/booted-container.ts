@@ -2,9 +2,10 @@ import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_pr
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { atEnd, removeDirectory } from "./at-end.ts";
-import { ROOT, run, until } from "./lab-commands.ts";
-import { nameOf, treeOf, tryKill } from "./process-tree.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { atEnd, removeDirectory } from "../../src/tools/lab/at-end.ts";
+import { run, until } from "../../src/tools/lab/lab-commands.ts";
+import { nameOf, treeOf, tryKill } from "../../src/tools/lab/process-tree.ts";
 
 /** Whether a container with a systemd of its own can be booted here. */
 export function canBootContainers(): boolean {

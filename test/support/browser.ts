@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable, Writable } from "node:stream";
-import { atEnd, removeDirectory, spawnBound } from "./at-end.ts";
+import { atEnd, removeDirectory, spawnBound } from "../../src/tools/lab/at-end.ts";
 
 const PROGRAMS = ["chromium-headless-shell", "chromium"];
 

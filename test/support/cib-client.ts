@@ -1,6 +1,7 @@
 import type { Random } from "../../src/core/random.ts";
 import { ControlError, connectControl } from "../../src/io/control-client.ts";
 import type { ControlMethod, ControlReply, ControlRequest } from "../../src/model/control.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import {
   type DefinitionAnswer,
   type DefinitionCall,
@@ -8,7 +9,6 @@ import {
   type OverrideAnswer,
   type OverrideCall,
 } from "./cib-registers.ts";
-import type { LabNode } from "./lab-node.ts";
 import { CallRecorder } from "./linearizability.ts";
 
 /** What the clients of one test did to the CIB, register by register. */

@@ -1,6 +1,6 @@
 import { chmodSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Lab } from "./lab.ts";
+import type { Lab } from "../../src/tools/lab/lab.ts";
 
 /** An agent named `failing` whose starts and stops fail as long as they are told to. */
 export class FailingAgent {

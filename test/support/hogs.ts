@@ -1,4 +1,4 @@
-import { spawnBound } from "./at-end.ts";
+import { spawnBound } from "../../src/tools/lab/at-end.ts";
 
 /**
  * Starts processes that do nothing but compute; returns how to end them. `areApart`: each has a session of its own, so

@@ -1,6 +1,6 @@
 import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Lab } from "./lab.ts";
+import type { Lab } from "../../src/tools/lab/lab.ts";
 
 /**
  * Puts an agent named `holder` into the lab. It runs a process that holds a lock on a file which all

@@ -1,14 +1,16 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { endAllInCommand } from "../../src/tools/lab/power-cut.ts";
 import { IPMI_PASSWORD, IpmiSim } from "./ipmi-sim.ts";
-import { Lab } from "./lab.ts";
-import { until } from "./lab-commands.ts";
-import type { LabNode } from "./lab-node.ts";
-import { endAllInCommand } from "./power-cut.ts";
 
 export interface IpmiLabOptions {
   readonly nodes: number;
+  /** The advertisement interval; by default a long one, for tests that are not about timing. */
+  readonly intervalMs?: number;
   /** Controllers for each node, each with the power of one supply; default 1. */
   readonly supplies?: 1 | 2;
   /** YAML lines of the whole `fencing:` block; default: one device for each controller. */
@@ -160,7 +162,7 @@ export class IpmiLab {
     });
     return `cluster: fenced
 nodes: { ${nodes.join(", ")} }
-messaging: { key-file: KEYFILE }
+messaging: { key-file: KEYFILE, advert-interval: ${this.#options.intervalMs ?? 500}ms }
 ${more}${this.#options.fencing ?? this.#devices(names)}resources:
   vip: { agent: vip, params: { ip: ${this.vip}/24, nic: eth0 } }
 ${resources}`;

@@ -1,7 +1,7 @@
 import { type ChildProcess, execFileSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { spawnBound } from "./at-end.ts";
+import { spawnBound } from "../../src/tools/lab/at-end.ts";
 
 export const IPMI_PASSWORD = "correct-horse";
 

@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Lab } from "./lab.ts";
-import type { LabNode } from "./lab-node.ts";
+import type { Lab } from "../../src/tools/lab/lab.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 
 const VIP = "10.77.0.100";
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import type { Lab } from "./lab.ts";
-import { ROOT } from "./lab-commands.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import type { Lab } from "../../src/tools/lab/lab.ts";
 
 /** Starts an arbiter in the client's namespace of a lab, with the key of its cluster. */
 export function startArbiter(lab: Lab, listen: string): void {

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
-import type { Lab } from "./lab.ts";
-import type { LabNode } from "./lab-node.ts";
+import type { Lab } from "../../src/tools/lab/lab.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 
 /**
  * Frames of the first node do not reach the second; the other way is another matter. With `percent`

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
 import { startHogs } from "./hogs.ts";
-import { Lab } from "./lab.ts";
-import { until } from "./lab-commands.ts";
 
 /** A program for a test: a lab in full swing, and then an error that nobody catches. */
 const definition = `cluster: doomed

@@ -1,5 +1,5 @@
 import { onTestFinished } from "vitest";
-import { scratchDirectory } from "./at-end.ts";
+import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
 import { IpmiSim } from "./ipmi-sim.ts";
 
 /** A controller on the loopback address that is gone, with its directory, when the test is over. */

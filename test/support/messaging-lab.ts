@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { fileURLToPath } from "node:url";
 import type { MessagingConfig } from "../../src/model/peer.ts";
-import { atEnd } from "./at-end.ts";
-import { ip, removeNamespace } from "./lab-commands.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { atEnd } from "../../src/tools/lab/at-end.ts";
+import { ip, removeNamespace } from "../../src/tools/lab/lab-commands.ts";
 import type { NodeRequest } from "./messaging-node.ts";
 
 /** One line that a node printed: an event of the messaging layer, or an answer. */
@@ -216,10 +216,4 @@ export class MessagingProcess {
   }
 }
 
-const PROGRAM = compiled("test/support/messaging-node.js");
-
-/** A compiled program of `npm run build:tools`; tests run from the sources, programs cannot. */
-function compiled(path: string): string {
-  const here = fileURLToPath(new URL("../..", import.meta.url));
-  return here.endsWith("dist-test/") ? `${here}${path}` : `${here}dist-test/${path}`;
-}
+const PROGRAM = `${ROOT}/dist-test/support/messaging-node.js`;

@@ -3,7 +3,7 @@ import { createInterface } from "node:readline";
 import { pathToFileURL } from "node:url";
 import { MessagingWorker } from "../../src/io/messaging-worker.ts";
 import type { MessagingCommand, MessagingConfig } from "../../src/model/peer.ts";
-import { ROOT } from "./lab-commands.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
 
 /** A request on standard input, one JSON line each. */
 export type NodeRequest =

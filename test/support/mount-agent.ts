@@ -1,6 +1,6 @@
 import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Lab } from "./lab.ts";
+import type { Lab } from "../../src/tools/lab/lab.ts";
 
 /**
  * Puts an agent named `mounted` into the lab: it mounts `device`, a directory, at `directory`. As

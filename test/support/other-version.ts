@@ -1,6 +1,6 @@
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "./lab-commands.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
 
 /** The protocol versions that a build speaks. */
 export interface Spoken {

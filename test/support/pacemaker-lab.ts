@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
-import type { Lab } from "./lab.ts";
-import { pidsIn, run } from "./lab-commands.ts";
-import type { LabNode } from "./lab-node.ts";
+import type { Lab } from "../../src/tools/lab/lab.ts";
+import { pidsIn, run } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 
 /** corosync and pacemaker on the nodes of a lab, each as on a machine of its own. */
 

@@ -1,5 +1,5 @@
-import { until } from "./lab-commands.ts";
-import type { LabNode } from "./lab-node.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 
 export const NAMES = ["node1", "node2", "node3"];
 

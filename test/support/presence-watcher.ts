@@ -1,12 +1,11 @@
 import type { ChildProcess } from "node:child_process";
-import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { Lab } from "./lab.ts";
-import { ROOT } from "./lab-commands.ts";
-import type { LabNode } from "./lab-node.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import type { Lab } from "../../src/tools/lab/lab.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import type { Presence } from "./presence.ts";
 
-const WATCH = join(ROOT, "dist-test/test/support/presence-watch.js");
+const WATCH = join(ROOT, "dist-test/support/presence-watch.js");
 
 /**
  * One process in every node's namespace that notes when an address is really up there. They are
@@ -19,7 +18,6 @@ export class PresenceWatcher {
   readonly #children = new Map<string, ChildProcess>();
 
   constructor(lab: Lab, address: string) {
-    if (!existsSync(WATCH)) throw new Error(`${WATCH} is missing: run npm run build:tools`);
     this.#lab = lab;
     this.#address = address;
     for (const node of lab.nodes) this.#watch(node);

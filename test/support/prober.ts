@@ -1,9 +1,10 @@
 import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
-import type { Lab } from "./lab.ts";
-import { ROOT, run, until } from "./lab-commands.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import type { Lab } from "../../src/tools/lab/lab.ts";
+import { run, until } from "../../src/tools/lab/lab-commands.ts";
 
-const SUPPORT = join(ROOT, "dist-test/test/support");
+const SUPPORT = join(ROOT, "dist-test/support");
 
 export interface Answer {
   /** Monotonic, in milliseconds; comparable with `process.hrtime` of this process. */

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import type { StatusReport } from "../../src/model/status-report.ts";
-import { Lab } from "./lab.ts";
-import { until } from "./lab-commands.ts";
-import type { LabNode } from "./lab-node.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { setCuts } from "./lab-switch.ts";
 
 /** Of one node or of several, by their numbers: "13" is node1 and node3. */
@@ -36,7 +36,7 @@ export function quorumDefinition(options: QuorumDefinition): string {
   });
   return `cluster: quorate
 nodes:
-${lines.join("")}messaging: { key-file: KEYFILE }
+${lines.join("")}messaging: { key-file: KEYFILE, advert-interval: 500ms }
 ${quorum === undefined ? "" : `quorum: { ${quorum} }\n`}properties: { fencing-enabled: false${properties === undefined ? "" : `, ${properties}`} }
 resources:
   vip: { agent: vip, params: { ip: ${QUORUM_VIP}/24, nic: eth0 } }

@@ -1,34 +1,53 @@
-import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, symlinkSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "./lab-commands.ts";
-
-/** The first release: what works with it goes on working. */
-export const FIRST_RELEASE = "86e97f5";
-
-/** A copy without its history, as a package or a shallow clone is, has no earlier releases. */
-export function hasRelease(commit: string): boolean {
-  return spawnSync("git", ["-C", ROOT, "cat-file", "-e", `${commit}:src`]).status === 0;
-}
+import { git, ROOT } from "../../src/tools/build/checkout.ts";
+import { transpile } from "../../src/tools/build/transpile.ts";
 
 export interface ReleasedBuild {
+  readonly version: string;
+  readonly commit: string;
+  readonly directory: string;
   readonly daemon: string;
   readonly command: string;
 }
 
-/** Builds a release from the repository's history; it takes some ten seconds of processor time. */
-export function buildRelease(commit: string, directory: string): ReleasedBuild {
-  mkdirSync(directory, { recursive: true });
-  const wanted = ["src", "agents", "etc", "package.json", "tsconfig.json", "tsconfig.build.json"];
-  const archive = execFileSync("git", ["-C", ROOT, "archive", commit, ...wanted], {
-    maxBuffer: 256 * 1024 * 1024,
-  });
-  execFileSync("tar", ["-x", "-C", directory], { input: archive });
-  symlinkSync(join(ROOT, "node_modules"), join(directory, "node_modules"));
-  // Its types were checked when it was made.
-  const compiler = join(ROOT, "node_modules/typescript/bin/tsc");
-  const args = [compiler, "-p", "tsconfig.build.json", "--noCheck"];
-  execFileSync(process.execPath, args, { cwd: directory });
-  const dist = join(directory, "dist");
-  return { daemon: join(dist, "daemon/main.js"), command: join(dist, "cli/main.js") };
+export const RELEASE_0_1 = releasedBuild("0.1", "86e97f5");
+export const RELEASE_0_2 = releasedBuild("0.2", "1c872c77");
+export const EARLIER_RELEASES = [RELEASE_0_1, RELEASE_0_2];
+
+/** A prerequisite: archives and shallow clones do not contain the earlier releases. */
+export const GIT_HISTORY = {
+  name: "the git history with the earlier releases",
+  isMet: () =>
+    EARLIER_RELEASES.every(({ commit }) => git("cat-file", "-e", `${commit}:src`) !== undefined),
+  isOptional: false,
+};
+
+function releasedBuild(version: string, commit: string): ReleasedBuild {
+  const directory = join(ROOT, "node_modules/.cache/paceline", `release-${commit}`);
+  const daemon = join(directory, "dist/daemon/main.js");
+  return { version, commit, directory, daemon, command: join(directory, "dist/cli/main.js") };
+}
+
+/** Vitest's global setup: builds the earlier releases that are not in the cache yet. */
+export async function setup(): Promise<void> {
+  if (!GIT_HISTORY.isMet()) return;
+  for (const release of EARLIER_RELEASES) {
+    if (!existsSync(release.directory)) await build(release);
+  }
+}
+
+async function build({ commit, directory }: ReleasedBuild): Promise<void> {
+  const work = `${directory}.partial`;
+  rmSync(work, { recursive: true, force: true });
+  mkdirSync(work, { recursive: true });
+  const archive = execFileSync("git", ["-C", ROOT, "archive", commit], { maxBuffer: 2 ** 28 });
+  execFileSync("tar", ["-x", "-C", work], { input: archive });
+  symlinkSync("../../..", join(work, "node_modules"));
+  await transpile(join(work, "src"), join(work, "dist"));
+  // 0.2 bundles its daemon with this script; 0.1 has no bundle.
+  const bundler = join(work, "test/package/bundle.sh");
+  if (existsSync(bundler)) execFileSync(bundler, { cwd: work });
+  renameSync(work, directory);
 }

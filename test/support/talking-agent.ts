@@ -1,6 +1,6 @@
 import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Lab } from "./lab.ts";
+import type { Lab } from "../../src/tools/lab/lab.ts";
 
 /** An agent named `talking` that says what it does, its password too. */
 export function makeTalkingAgent(lab: Lab): void {

@@ -1,10 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { Lab } from "./lab.ts";
-import { pidsIn, ROOT, run, until } from "./lab-commands.ts";
-import type { LabNode } from "./lab-node.ts";
-import { nameOf } from "./process-tree.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { pidsIn, run, until } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { nameOf } from "../../src/tools/lab/process-tree.ts";
 
 /** A program that answers HTTP requests, as an example has it run. */
 export interface WebServer {
@@ -35,7 +36,7 @@ export class WebLab {
     }
     this.lab = new Lab({
       nodes: server.nodes,
-      definition: `${text}\nmessaging: { key-file: KEYFILE }\n`,
+      definition: `${text}\nmessaging: { key-file: KEYFILE, advert-interval: 500ms }\n`,
       ownPlaces: server.places,
     });
     for (const node of this.lab.nodes) server.prepare(node);

@@ -93,7 +93,11 @@ export function programFiles(source: string, home: string): FileStep[] {
     // Commands of theirs, which nobody calls here.
     return steps.filter(({ path }) => !/\/node_modules\/[^/]+\/(bin|man)\//.test(path));
   });
-  return [...files, ...modules, fileStep(join(source, "package.json"), `${home}/package.json`)];
+  const shipped = files.filter(({ path }) => !path.startsWith(`${home}/dist/tools/`));
+  const metadata = ["package.json", "LICENSE"].map((name) =>
+    fileStep(join(source, name), `${home}/${name}`),
+  );
+  return [...shipped, ...modules, ...metadata];
 }
 
 /** The packages that run time needs: dependencies, theirs, and so on. npm keeps them flat. */
@@ -163,8 +167,7 @@ function exampleSteps(source: string): InstallStep[] {
 }
 
 /** Types, source maps, tests, manuals: two thirds of the files, and none is read at run time. */
-const FOR_DEVELOPERS =
-  /\.(d\.[cm]?ts|[cm]?ts|map|flow|tsbuildinfo|yml|zip|html)$|^\.|^(?!LICEN[CS]E).*\.md$/i;
+const FOR_DEVELOPERS = /\.(d\.[cm]?ts|[cm]?ts|map|flow|yml|zip|html)$|^\.|^(?!LICEN[CS]E).*\.md$/i;
 /** What `paceline help` shows. */
 const MANUAL = /\/dist\/manual\/[^/]+\.md$/;
 const FOLDERS_FOR_DEVELOPERS = /^(\.github|benchmarks?|browser|docs|tests?)$/;

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { join } from "node:path";
 
 /** The two programs, by their folders. */
 export type ProgramName = "cli" | "daemon";
@@ -20,10 +20,9 @@ export function startOf(
   return [interpreter, ...flags, `${home}/${file}`].join(" ");
 }
 
-/** A package brings one along, which moves with it. */
+/** The Node.js of a package is installed with the program. Any other stays where it is. */
 function interpreterOf(source: string, home: string): string {
-  const inside = relative(source, process.execPath);
-  return inside.startsWith("..") ? process.execPath : join(home, inside);
+  return process.execPath === join(source, "bin/node") ? join(home, "bin/node") : process.execPath;
 }
 
 const MARK = "# Written by `paceline install`.";

@@ -4,6 +4,7 @@ import { arch, hostname, release } from "node:os";
 import { gzipSync } from "node:zlib";
 import { loadDefinition } from "../../config/load-definition.ts";
 import type { Millis, WallTime } from "../../core/units.ts";
+import { VERSION_WITH_COMMIT } from "../../core/version.ts";
 import type { ControlClient } from "../../io/control-client.ts";
 import { type ArchivedFile, tarArchive } from "../../io/tar-archive.ts";
 import type { ExplainReport, TimelineEntry } from "../../model/control.ts";
@@ -18,7 +19,6 @@ import { timelineView } from "../../views/timeline-view.ts";
 import { type CliContext, printJson, withClient } from "../cli-context.ts";
 import { CliError, shownError } from "../cli-error.ts";
 import { EXIT, type ExitCode } from "../cli-exit-codes.ts";
-import { ownVersion } from "../own-version.ts";
 import { type ClusterLog, clusterLog, logSpan, ownLog } from "./bundle-logs.ts";
 import { DEFAULT_DEFINITION } from "./definition-source.ts";
 
@@ -144,7 +144,7 @@ function versions(status: StatusReport | undefined): string {
     ({ name, version, state }) => `${name}: ${version ?? "version unknown"}, ${state}`,
   );
   return [
-    `paceline ${ownVersion()}, daemon ${status?.version ?? "did not answer"}`,
+    `paceline ${VERSION_WITH_COMMIT}, daemon ${status?.version ?? "did not answer"}`,
     `Node.js ${process.version}, Linux ${release()} ${arch()}, ${distribution()}`,
     ...nodes,
     "",

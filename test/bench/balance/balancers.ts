@@ -2,10 +2,10 @@ import { writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import type { ServiceReport } from "../../../src/model/service-report.ts";
+import { until } from "../../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 import { BalanceLab, GATEWAY, VIP } from "../../support/balance-lab.ts";
 import { startKeepalived } from "../../support/keepalived-lab.ts";
-import { until } from "../../support/lab-commands.ts";
-import type { LabNode } from "../../support/lab-node.ts";
 
 const SERVERS = 3;
 /** Between advertisements, and between checks of a server, of which two in a row must fail. */

@@ -1,12 +1,12 @@
 import { loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { canMakeNamespaces, pidsIn, run, until } from "../../../src/tools/lab/lab-commands.ts";
+import { nameOf } from "../../../src/tools/lab/process-tree.ts";
 import { VIP } from "../../support/balance-lab.ts";
 import type { WebCount } from "../../support/counting-client.ts";
 import { hasKeepalived } from "../../support/keepalived-lab.ts";
-import { canMakeNamespaces, pidsIn, run, until } from "../../support/lab-commands.ts";
 import type { Answerer } from "../../support/line-answerer.ts";
-import { nameOf } from "../../support/process-tree.ts";
 import { table } from "../bench-table.ts";
 import { type Balancer, haproxyBalancer, pacelineBalancer } from "./balancers.ts";
 

@@ -1,10 +1,10 @@
 import { availableParallelism, loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { Lab } from "../../../src/tools/lab/lab.ts";
+import { canMakeNamespaces, until } from "../../../src/tools/lab/lab-commands.ts";
+import type { LabLogEntry, LabNode } from "../../../src/tools/lab/lab-node.ts";
 import { startHogs } from "../../support/hogs.ts";
-import { Lab } from "../../support/lab.ts";
-import { canMakeNamespaces, until } from "../../support/lab-commands.ts";
-import type { LabLogEntry, LabNode } from "../../support/lab-node.ts";
 import { allOnline, bootPacemaker, havePacemaker, within } from "../../support/pacemaker-lab.ts";
 import { table } from "../bench-table.ts";
 

@@ -1,5 +1,5 @@
-import type { Lab } from "../../support/lab.ts";
-import type { LabNode } from "../../support/lab-node.ts";
+import type { Lab } from "../../../src/tools/lab/lab.ts";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 import type { Prober } from "../../support/prober.ts";
 
 export interface Case {

@@ -1,6 +1,6 @@
-import { Lab } from "../../support/lab.ts";
-import { until } from "../../support/lab-commands.ts";
-import type { LabNode } from "../../support/lab-node.ts";
+import { Lab } from "../../../src/tools/lab/lab.ts";
+import { until } from "../../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 import {
   addressPrimitive,
   allOnline,

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { Lab } from "../../../src/tools/lab/lab.ts";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 import { startHogs } from "../../support/hogs.ts";
-import { Lab } from "../../support/lab.ts";
-import type { LabNode } from "../../support/lab-node.ts";
 import { Prober, startEchoes } from "../../support/prober.ts";
 import { watchProcessors } from "../processor-pauses.ts";
 import { stolenMs } from "../stolen-time.ts";

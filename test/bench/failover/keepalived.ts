@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
+import { Lab } from "../../../src/tools/lab/lab.ts";
+import { until } from "../../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 import { startKeepalived } from "../../support/keepalived-lab.ts";
-import { Lab } from "../../support/lab.ts";
-import { until } from "../../support/lab-commands.ts";
-import type { LabNode } from "../../support/lab-node.ts";
 import { Prober, startEchoes } from "../../support/prober.ts";
 import { type Case, nodeNames, outagesByCut } from "./cuts.ts";
 import { definitionFor } from "./paceline.ts";

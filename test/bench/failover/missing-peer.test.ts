@@ -6,7 +6,7 @@ const { measure } = vi.hoisted(() => ({
 }));
 vi.mock("./paceline.ts", () => ({ pacelineOutages: measure, migrateOutages: measure }));
 vi.mock("./false-failover.ts", () => ({ falseFailovers: measure }));
-vi.mock("../../support/lab-commands.ts", async (original) => ({
+vi.mock("../../../src/tools/lab/lab-commands.ts", async (original) => ({
   ...(await original<object>()),
   canMakeNamespaces: (): boolean => true,
 }));
@@ -40,13 +40,13 @@ async function bench(args: readonly string[]): Promise<{ text: string; end: stri
 
 const WITH_PEER = ["--runs=1", "--intervals=", "--false-failover-minutes=1"];
 
-test.each(WITH_PEER)("bench:failover %s says at once that keepalived is missing", async (flag) => {
+test.each(WITH_PEER)("bench failover %s says at once that keepalived is missing", async (flag) => {
   const { text, end } = await bench([flag]);
   expect(end).toBe("exits with 1");
   expect(text).toMatch(/keepalived is not installed.*--no-peer/);
 });
 
-test.each(WITH_PEER)("bench:failover %s measures with --no-peer", async (flag) => {
+test.each(WITH_PEER)("bench failover %s measures with --no-peer", async (flag) => {
   expect(await bench([flag, "--no-peer"])).toEqual({ text: "", end: "measures" });
 });
 

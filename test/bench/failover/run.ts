@@ -1,8 +1,8 @@
 import { availableParallelism, loadavg } from "node:os";
 import { parseArgs } from "node:util";
+import { canMakeNamespaces } from "../../../src/tools/lab/lab-commands.ts";
 import { startHogs } from "../../support/hogs.ts";
 import { hasKeepalived } from "../../support/keepalived-lab.ts";
-import { canMakeNamespaces } from "../../support/lab-commands.ts";
 import { havePacemaker } from "../../support/pacemaker-lab.ts";
 import { summarize, table } from "../bench-table.ts";
 import { countStolen } from "../stolen-time.ts";

@@ -1,6 +1,6 @@
 import type { ChildProcess } from "node:child_process";
-import { spawnBound } from "../../support/at-end.ts";
-import type { LabNode } from "../../support/lab-node.ts";
+import { spawnBound } from "../../../src/tools/lab/at-end.ts";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 
 /** Tells when an address comes up in the namespaces of nodes, by the kernel's own word. */
 export class AddressWatch {

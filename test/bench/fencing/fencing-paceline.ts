@@ -1,5 +1,5 @@
+import { until } from "../../../src/tools/lab/lab-commands.ts";
 import { IpmiLab, statesSeenBy } from "../../support/ipmi-lab.ts";
-import { until } from "../../support/lab-commands.ts";
 import { cutOwner, type Takeover } from "./fencing-run.ts";
 
 /** Where the time went, in milliseconds. */
@@ -15,7 +15,7 @@ export interface Phases extends Takeover {
 
 /** Three nodes with a controller each; the owner is cut off `runs` times. */
 export async function pacelineFencings(runs: number): Promise<Phases[]> {
-  const lab = new IpmiLab({ nodes: 3, boots: true });
+  const lab = new IpmiLab({ intervalMs: 100, nodes: 3, boots: true });
   const results: Phases[] = [];
   try {
     await lab.startAll();

@@ -1,7 +1,7 @@
+import { until } from "../../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 import { BMC_ADDRESS, IpmiLab, portOf } from "../../support/ipmi-lab.ts";
 import { IPMI_PASSWORD } from "../../support/ipmi-sim.ts";
-import { until } from "../../support/lab-commands.ts";
-import type { LabNode } from "../../support/lab-node.ts";
 import {
   addressPrimitive,
   allOnline,

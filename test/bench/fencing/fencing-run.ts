@@ -1,6 +1,6 @@
+import { until } from "../../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 import type { IpmiLab } from "../../support/ipmi-lab.ts";
-import { until } from "../../support/lab-commands.ts";
-import type { LabNode } from "../../support/lab-node.ts";
 import { AddressWatch } from "./address-watcher.ts";
 
 /** One cut, in milliseconds from the cut. */

@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { loadavg } from "node:os";
 import { parseArgs } from "node:util";
-import { scratchDirectory } from "../../support/at-end.ts";
+import { scratchDirectory } from "../../../src/tools/lab/at-end.ts";
+import { canMakeNamespaces } from "../../../src/tools/lab/lab-commands.ts";
 import { haveIpmi, IPMI_PASSWORD, IpmiSim } from "../../support/ipmi-sim.ts";
-import { canMakeNamespaces } from "../../support/lab-commands.ts";
 import { havePacemaker } from "../../support/pacemaker-lab.ts";
 import { summarize, table } from "../bench-table.ts";
 import { pacelineFencings } from "./fencing-paceline.ts";

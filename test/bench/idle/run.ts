@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { Lab } from "../../../src/tools/lab/lab.ts";
+import { canMakeNamespaces, pidsIn, until } from "../../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
+import { treeOf } from "../../../src/tools/lab/process-tree.ts";
 import { hasKeepalived, startKeepalived } from "../../support/keepalived-lab.ts";
-import { Lab } from "../../support/lab.ts";
-import { canMakeNamespaces, pidsIn, until } from "../../support/lab-commands.ts";
-import type { LabNode } from "../../support/lab-node.ts";
 import {
   addressPrimitive,
   allOnline,
@@ -12,7 +13,6 @@ import {
   isIdle,
   within,
 } from "../../support/pacemaker-lab.ts";
-import { treeOf } from "../../support/process-tree.ts";
 import { table } from "../bench-table.ts";
 import { type Cost, costOf } from "./process-cost.ts";
 

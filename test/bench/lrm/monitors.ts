@@ -1,11 +1,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Lab } from "../../support/lab.ts";
-import { ROOT, until } from "../../support/lab-commands.ts";
-import type { LabNode } from "../../support/lab-node.ts";
-import { nodeFlagsOf } from "../../support/node-flags.ts";
-import { treeOf } from "../../support/process-tree.ts";
+import { ROOT } from "../../../src/tools/build/checkout.ts";
+import { Lab } from "../../../src/tools/lab/lab.ts";
+import { until } from "../../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
+import { treeOf } from "../../../src/tools/lab/process-tree.ts";
+import { nodeFlagsOf } from "../../../src/tools/node-flags.ts";
 import { splitTime } from "./daemon-time.ts";
 
 export const MONITOR_HEAD = [

@@ -1,9 +1,11 @@
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { Lab } from "../../support/lab.ts";
-import { canMakeNamespaces, ROOT, until } from "../../support/lab-commands.ts";
-import type { LabNode } from "../../support/lab-node.ts";
+import { ROOT } from "../../../src/tools/build/checkout.ts";
+import { Lab } from "../../../src/tools/lab/lab.ts";
+import { canMakeNamespaces, until } from "../../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
+import { treeOf } from "../../../src/tools/lab/process-tree.ts";
 import {
   allOnline,
   bootPacemaker,
@@ -11,7 +13,6 @@ import {
   isIdle,
   within,
 } from "../../support/pacemaker-lab.ts";
-import { treeOf } from "../../support/process-tree.ts";
 import { table } from "../bench-table.ts";
 import { type SplitTime, splitTime } from "./daemon-time.ts";
 import { MONITOR_HEAD, monitors } from "./monitors.ts";

@@ -7,7 +7,7 @@ import { type Line, MessagingLab } from "../../support/messaging-lab.ts";
  * Measures the messaging layer by itself, in network namespaces: time from a cut cable to the
  * verdict, false alarms with every core loaded, throughput of the channel, and idle cost.
  *
- *     bench:messaging [--intervals 1000,100,50,10] [--rounds 10] [--busy-minutes 1] [--only detection,…]
+ *     bench messaging [--intervals 1000,100,50,10] [--rounds 10] [--busy-minutes 1] [--only detection,…]
  */
 const { values } = parseArgs({
   options: {

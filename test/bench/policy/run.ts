@@ -1,7 +1,7 @@
 /**
  * Measures the policy engine against `crm_simulate -R` on the same generated CIBs, in one run.
  *
- *   npm run bench:policy [-- --family plain --situation initial --from 500 --up-to 1000]
+ *   npm run bench policy [-- --family plain --situation initial --from 500 --up-to 1000]
  *
  * All times are processor time (user and system), so that other work on the machine does not
  * count, also the longest slice: how long a plan in the making keeps the rest of the daemon
@@ -18,9 +18,9 @@
 import { existsSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { scratchDirectory } from "../../support/at-end.ts";
-import { run } from "../../support/lab-commands.ts";
-import { nodeFlagsOf } from "../../support/node-flags.ts";
+import { scratchDirectory } from "../../../src/tools/lab/at-end.ts";
+import { run } from "../../../src/tools/lab/lab-commands.ts";
+import { nodeFlagsOf } from "../../../src/tools/node-flags.ts";
 import { FAMILIES, type Family, SITUATIONS, SIZES, type Situation } from "./cluster-families.ts";
 import { type Measured, type Memory, measure, measureMemory } from "./measure.ts";
 
@@ -130,7 +130,7 @@ async function inChild<T>(job: Job): Promise<T | undefined> {
 }
 
 function daemonFlags(): string[] {
-  return nodeFlagsOf(fileURLToPath(new URL("../../../src/daemon/main.js", import.meta.url)));
+  return nodeFlagsOf(fileURLToPath(new URL("../../../dist/daemon/main.js", import.meta.url)));
 }
 
 /** Undefined where crm_simulate or time is missing. */

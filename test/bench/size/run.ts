@@ -3,9 +3,9 @@ import { setPriority } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import type { StatusReport } from "../../../src/model/status-report.ts";
-import { Lab } from "../../support/lab.ts";
-import { canMakeNamespaces, until } from "../../support/lab-commands.ts";
-import type { LabLogEntry, LabNode } from "../../support/lab-node.ts";
+import { Lab } from "../../../src/tools/lab/lab.ts";
+import { canMakeNamespaces, until } from "../../../src/tools/lab/lab-commands.ts";
+import type { LabLogEntry, LabNode } from "../../../src/tools/lab/lab-node.ts";
 import { summarize, table } from "../bench-table.ts";
 import { nodeNames } from "../failover/cuts.ts";
 import { definitionFor } from "../failover/paceline.ts";
@@ -21,7 +21,7 @@ import { timedCut } from "./timed-cut.ts";
  */
 const { values } = parseArgs({
   options: {
-    nodes: { type: "string", default: "3,8,16" },
+    nodes: { type: "string", default: "3,8,12" },
     interval: { type: "string", default: "100" },
     /** Addresses, each a resource. */
     resources: { type: "string", default: "1" },

@@ -1,6 +1,6 @@
-import type { Lab } from "../../support/lab.ts";
-import { run } from "../../support/lab-commands.ts";
-import type { LabNode } from "../../support/lab-node.ts";
+import type { Lab } from "../../../src/tools/lab/lab.ts";
+import { run } from "../../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 
 /** Above all that a daemon has or borrows. Where it is refused, the cut is made without. */
 const PRIORITY = 10;

@@ -1,0 +1,22 @@
+/** Builds `src` into `dist`; with `--tests`, also the programs in `test` into `dist-test`. */
+import { cpSync, rmSync, writeFileSync } from "node:fs";
+import { parseArgs } from "node:util";
+import { currentCommit, ROOT } from "./checkout.ts";
+import { bundleDaemon, precompileDaemon } from "./daemon-bundle.ts";
+import { thirdPartyLicenses } from "./licenses.ts";
+import { transpile } from "./transpile.ts";
+
+const { values } = parseArgs({ options: { tests: { type: "boolean" } } });
+const define = { BUILD_COMMIT: JSON.stringify(currentCommit() ?? null) };
+
+process.chdir(ROOT);
+rmSync("dist", { recursive: true, force: true });
+await transpile("src", "dist", define);
+await bundleDaemon(define);
+precompileDaemon(process.execPath, ROOT);
+cpSync("src/manual", "dist/manual", { recursive: true });
+writeFileSync("dist/THIRD-PARTY-LICENSES", thirdPartyLicenses());
+if (values.tests === true) {
+  rmSync("dist-test", { recursive: true, force: true });
+  await transpile("test", "dist-test");
+}

@@ -1,0 +1,139 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Command } from "commander";
+import { EXIT_CODE_HELP } from "../../cli/cli-exit-codes.ts";
+import { buildProgram } from "../../cli/program.ts";
+import type { CliProcess } from "../../cli/run-cli.ts";
+import { daemonProgram } from "../../daemon/command-line.ts";
+import { escaped, roffOf, verbatim } from "./markdown-roff.ts";
+
+export interface ManualPage {
+  readonly name: string;
+  readonly section: 5 | 7 | 8;
+  readonly text: string;
+}
+
+/**
+ * Made from the programs themselves and the manual, and so never behind them. Each page of the manual is
+ * one of its own, too: paceline-quorum(7).
+ */
+export function manualPages(root: string): ManualPage[] {
+  const cli = buildProgram({
+    host: {} as CliProcess,
+    makeContext: () => {
+      throw new Error("a manual page runs no command");
+    },
+    setExit: () => {},
+  });
+  const reference = readFileSync(join(root, "etc/reference.yaml"), "utf8");
+  const manual = (name: string): string =>
+    readFileSync(join(root, "src/manual", `${name}.md`), "utf8");
+  const topics = readdirSync(join(root, "src/manual")).map((file) => file.replace(/\.md$/, ""));
+  return [
+    {
+      name: "paceline",
+      section: 8,
+      text: page("paceline", 8, "operate a paceline cluster", [
+        ["SYNOPSIS", `.B paceline\n[options] command [arguments]`],
+        ["DESCRIPTION", escaped(cli.description())],
+        ["OPTIONS", options(cli)],
+        ["COMMANDS", leaves(cli).map(section).join("\n")],
+        ["EVERYDAY OPERATION", roffOf(manual("operation"))],
+        ["WHEN SOMETHING IS WRONG", roffOf(manual("troubleshooting"))],
+        ["EXIT STATUS", verbatim(EXIT_CODE_HELP.split("\n").slice(1).join("\n"))],
+        ["FILES", FILES],
+        ["SEE ALSO", `.BR pacelined (8),\n.BR cluster.yaml (5)${seeTopics(topics)}`],
+      ]),
+    },
+    {
+      name: "pacelined",
+      section: 8,
+      text: page("pacelined", 8, "the paceline cluster daemon", [
+        ["SYNOPSIS", ".B pacelined\n[options]"],
+        ["DESCRIPTION", `${escaped(daemonProgram().description())}\n${SERVICE}`],
+        ["OPTIONS", options(daemonProgram())],
+        ["CONCEPTS", roffOf(manual("concepts"))],
+        ["FILES", FILES],
+        ["SEE ALSO", `.BR paceline (8),\n.BR cluster.yaml (5)${seeTopics(topics)}`],
+      ]),
+    },
+    {
+      name: "cluster.yaml",
+      section: 5,
+      text: page("cluster.yaml", 5, "the definition of a paceline cluster", [
+        ["DESCRIPTION", roffOf(manual("definition"))],
+        ["ALL SETTINGS", verbatim(reference)],
+        ["SEE ALSO", ".BR paceline (8)"],
+      ]),
+    },
+    // Its name before; soelim(1) and man(1) read the other instead.
+    { name: "paceline.yaml", section: 5, text: ".so man5/cluster.yaml.5\n" },
+    ...topics.map((name): ManualPage => {
+      const text = manual(name);
+      const title = /^# (.+)$/m.exec(text)?.[1] ?? name;
+      const parts: Part[] = [
+        ["DESCRIPTION", roffOf(text)],
+        ["SEE ALSO", ".BR paceline (8)"],
+      ];
+      return {
+        name: `paceline-${name}`,
+        section: 7,
+        text: page(`paceline-${name}`, 7, title, parts),
+      };
+    }),
+  ];
+}
+
+const SERVICE = `.PP
+The service starts it with the options in PACELINE_OPTIONS, of /etc/default/paceline or
+/etc/sysconfig/paceline.`;
+
+const FILES = `.TP
+.I /etc/paceline/cluster.yaml
+the definition of the cluster
+.TP
+.I /etc/paceline/key
+the secret that all nodes share
+.TP
+.I /var/lib/paceline
+what the daemon remembers`;
+
+function seeTopics(names: readonly string[]): string {
+  return names.map((name) => `,\n.BR paceline\\-${name} (7)`).join("");
+}
+
+type Part = readonly [title: string, text: string];
+
+function page(name: string, section: number, purpose: string, parts: readonly Part[]): string {
+  const head = `.TH ${name.toUpperCase()} ${section}\n.SH NAME\n${name} \\- ${purpose}\n`;
+  return head + parts.map(([title, text]) => `.SH ${title}\n${text}\n`).join("");
+}
+
+/** Commands that do something, with their full names; not those that are hidden. */
+function leaves(
+  command: Command,
+  before = "",
+): { readonly path: string; readonly command: Command }[] {
+  return command
+    .createHelp()
+    .visibleCommands(command)
+    .flatMap((each) => {
+      const path = `${before}${each.name()}`;
+      return each.commands.length > 0 ? leaves(each, `${path} `) : [{ path, command: each }];
+    });
+}
+
+function section({ path, command }: { readonly path: string; readonly command: Command }): string {
+  const usage = command.usage().replace("[options]", "").trim();
+  const title = escaped(`paceline ${path} ${usage}`.trim());
+  return `.SS "${title.replaceAll('"', "'")}"\n${escaped(command.description())}\n${options(command)}`;
+}
+
+function options(command: Command): string {
+  const help = command.createHelp();
+  return help
+    .visibleOptions(command)
+    .filter((option) => option.long !== "--help")
+    .map((option) => `.TP\n.B ${escaped(option.flags)}\n${escaped(help.optionDescription(option))}`)
+    .join("\n");
+}

@@ -1,0 +1,70 @@
+import { lexer, type Token, type Tokens } from "marked";
+import { linkedPage } from "../../views/manual-text.ts";
+
+/** A page of the manual as the body of a man page, in the macros of groff_man(7). */
+export function roffOf(markdown: string): string {
+  return lexer(markdown).map(block).filter(Boolean).join("\n");
+}
+
+function block(token: Token): string {
+  switch (token.type) {
+    case "heading": {
+      const { depth, text } = token as Tokens.Heading;
+      // The first heading is the page's title, which NAME has already.
+      return depth === 1 ? "" : `.SS "${escaped(text).replaceAll('"', "'")}"`;
+    }
+    case "paragraph":
+      return `.PP\n${inline(token)}`;
+    case "code":
+      return `.PP\n.RS 4\n${verbatim((token as Tokens.Code).text)}\n.RE`;
+    case "list":
+      return (token as Tokens.List).items
+        .map((item) => `.IP \\(bu 2\n${item.tokens.map(inline).join("\n")}`)
+        .join("\n");
+    case "table":
+      return table(token as Tokens.Table);
+    default:
+      return "";
+  }
+}
+
+/** Each row as a tagged paragraph; of more than two columns each with its heading. */
+function table({ header, rows }: Tokens.Table): string {
+  return rows
+    .map(([first, ...others]) => {
+      const cells = others.map((cell, i) => {
+        const text = inline(cell);
+        return others.length === 1 ? text : `\\fI${inline(header[i + 1]!)}\\fR: ${text}`;
+      });
+      return `.TP\n${first === undefined ? "" : inline(first)}\n${cells.join("\n.br\n")}`;
+    })
+    .join("\n");
+}
+
+function inline(token: Token | Tokens.TableCell): string {
+  const parts = "tokens" in token ? token.tokens : undefined;
+  const type = "type" in token ? token.type : "";
+  if (type === "codespan") return `\\fB${escaped((token as Tokens.Codespan).text)}\\fR`;
+  if (parts !== undefined) {
+    const text = parts.map(inline).join("");
+    const page = type === "link" ? linkedPage((token as Tokens.Link).href) : undefined;
+    if (page !== undefined) {
+      const name = page === "reference" ? "cluster.yaml\\fR(5)" : `paceline\\-${page}\\fR(7)`;
+      return text === page ? `\\fB${name}` : `${text} (\\fB${name})`;
+    }
+    return type === "strong" ? `\\fB${text}\\fR` : text;
+  }
+  return "text" in token ? escaped(token.text as string) : "";
+}
+
+export function verbatim(text: string): string {
+  return `.nf\n${text.trimEnd().split("\n").map(escaped).join("\n")}\n.fi`;
+}
+
+/** As groff_man(7) wants text: no line begins a request, and a hyphen is one to copy. */
+export function escaped(text: string): string {
+  return text
+    .replaceAll("\\", "\\e")
+    .replaceAll("-", "\\-")
+    .replace(/^(?=[.'])/gm, "\\&");
+}

@@ -1,0 +1,40 @@
+import { join } from "node:path";
+import { programFiles } from "../../cli/commands/install-steps.ts";
+import { ROOT } from "../build/checkout.ts";
+import { XZ_LEVEL } from "./package-formats.ts";
+import { runTool } from "./packaging-tools.ts";
+import type { Release } from "./release.ts";
+import type { Architecture, Runtime } from "./runtime.ts";
+import { type PackagedFile, writeTree } from "./staged-tree.ts";
+
+const LAUNCHER = `#!/bin/sh
+here=$(dirname "$(readlink -f "$0")")
+exec "$here/bin/node" --max-semi-space-size=2 "$here/dist/cli/main.js" "$@"
+`;
+
+/** The contents of the tarball. `./paceline install` copies them into place. */
+export function tarballFiles(runtime: Runtime): PackagedFile[] {
+  return [
+    ...programFiles(ROOT, ""),
+    { path: "/bin/node", mode: 0o755, content: runtime.binary },
+    { path: "/bin/LICENSE", mode: 0o644, content: runtime.license },
+    { path: "/paceline", mode: 0o755, content: Buffer.from(LAUNCHER) },
+  ];
+}
+
+/** Builds the tarball in `directory` from a tree below `work`, and returns its name. */
+export function buildTarball(
+  release: Release,
+  architecture: Architecture,
+  files: readonly PackagedFile[],
+  work: string,
+  directory: string,
+): string {
+  const name = `paceline-${release.version}-linux-${architecture}`;
+  writeTree(join(work, name), files);
+  const [suffix, compress] = release.isQuick ? ["gz", "gzip -1"] : ["xz", `xz -T0 -${XZ_LEVEL}`];
+  const file = `${name}.tar.${suffix}`;
+  const options = ["--owner=0", "--group=0", `--use-compress-program=${compress}`];
+  runTool("tar", [...options, "-cf", join(directory, file), "-C", work, name]);
+  return file;
+}

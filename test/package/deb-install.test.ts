@@ -1,0 +1,3 @@
+import { DEB, testInstallation } from "./one-machine.ts";
+
+testInstallation(DEB);

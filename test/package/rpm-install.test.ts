@@ -1,0 +1,3 @@
+import { RPM, testInstallation } from "./one-machine.ts";
+
+testInstallation(RPM);

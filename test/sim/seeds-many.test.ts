@@ -1,3 +1,0 @@
-import { testSeeds } from "./seed-batches.ts";
-
-testSeeds("many", 10);
