@@ -27,6 +27,7 @@ export default defineConfig({
         // Timeouts end tests that hang. They are not assertions about speed.
         testTimeout: 60_000,
         hookTimeout: 60_000,
+        expect: { poll: { timeout: 30_000 } },
       },
     })),
   },

@@ -35,6 +35,6 @@ describe.each(Object.entries(MANIFEST.bin))("the first file of %s", (name, file)
     expect(exit).toBe(100);
     const found = `this is ${node} (/usr/bin/node)`;
     expect(said).toBe(`${name} needs Node.js 20.12 or later, ${found}\n`);
-    expect(MANIFEST.engines.node).toBe(">=20.12");
+    expect(MANIFEST.engines.node).toBe(">=20.12.0");
   });
 });

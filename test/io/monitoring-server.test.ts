@@ -1,9 +1,10 @@
+import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { request as httpRequest, type IncomingMessage, type RequestOptions } from "node:http";
-import { type AddressInfo, connect, createServer } from "node:net";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { type MonitoringProblem, MonitoringServer, send } from "../../src/io/monitoring-server.ts";
 
 const closing: (() => void)[] = [];
@@ -106,17 +107,20 @@ test("clients that say nothing do not keep others out for long", async () => {
   await release();
   start(`127.0.0.1:${port}`);
   const answer = () => ask({ port, host: "127.0.0.1" }).catch(() => undefined);
-  await expect.poll(answer).toEqual([200, "hello"]);
-  const silent = Array.from({ length: 64 }, () => connect(port, "127.0.0.1"));
+  const silent: Socket[] = [];
   closing.push(() => {
     for (const socket of silent) socket.destroy();
   });
-  const ended = silent.map((socket) => new Promise((resolve) => socket.on("close", resolve)));
-  await Promise.all(
-    silent.map((socket) => new Promise((resolve) => socket.on("connect", resolve))),
-  );
-  expect(await answer()).toBeUndefined();
-  for (const socket of silent) socket.resume();
-  await Promise.all(ended);
-  expect(await answer()).toEqual([200, "hello"]);
+  const connectSilently = async () => {
+    const socket = connect(port, "127.0.0.1");
+    silent.push(socket);
+    await once(socket, "connect");
+  };
+  await vi.waitFor(connectSilently, 30_000);
+  // Slots become free all the while, so fill them until a request is refused.
+  await vi.waitFor(async () => {
+    await Promise.all(Array.from({ length: 64 }, connectSilently));
+    expect(await answer()).toBeUndefined();
+  }, 30_000);
+  await expect.poll(answer).toEqual([200, "hello"]);
 });

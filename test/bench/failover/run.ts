@@ -24,7 +24,7 @@ const { values } = parseArgs({
     nodes: { type: "string", default: "2,3" },
     /** Seconds that each cluster, ours and the peer's, has run before its first cut. */
     settle: { type: "string", default: "15" },
-    peer: { type: "boolean", default: true },
+    "no-peer": { type: "boolean", default: false },
     /** Corosync and pacemaker too, once for each number of nodes: minutes each. */
     pacemaker: { type: "boolean", default: false },
     /** The node that is cut off is the DC as well. */
@@ -33,7 +33,7 @@ const { values } = parseArgs({
     busy: { type: "string", default: "0" },
     /** … and each of them has a share of the processors of its own, as another service has. */
     apart: { type: "boolean", default: false },
-    migrate: { type: "boolean", default: true },
+    "no-migrate": { type: "boolean", default: false },
     /** How many addresses move at once in a planned migration. */
     addresses: { type: "string", default: "1" },
     /** Instead of all that: so many minutes without a fault on a busy machine. */
@@ -41,8 +41,8 @@ const { values } = parseArgs({
     "false-failover-interval": { type: "string", default: "100" },
     hogs: { type: "string", default: String(availableParallelism()) },
   },
-  allowNegative: true,
 });
+const hasPeer = !values["no-peer"];
 
 if (!canMakeNamespaces()) {
   process.stdout.write("needs root: network namespaces cannot be made here\n");
@@ -50,8 +50,8 @@ if (!canMakeNamespaces()) {
 }
 const intervals = values.intervals.split(",").filter(Boolean).map(Number);
 const isCompared =
-  intervals.length > 0 || values.migrate || values["false-failover-minutes"] !== undefined;
-if (values.peer && isCompared && !hasKeepalived()) {
+  intervals.length > 0 || !values["no-migrate"] || values["false-failover-minutes"] !== undefined;
+if (hasPeer && isCompared && !hasKeepalived()) {
   process.stdout.write("keepalived is not installed: install it, or run without it by --no-peer\n");
   process.exit(1);
 }
@@ -79,7 +79,7 @@ for (const interval of intervals) {
     await compare(`${interval} ms`, wanted, pacelineOutages, keepalivedOutages);
   }
 }
-if (values.migrate) {
+if (!values["no-migrate"]) {
   const count = Number(values.addresses);
   const further = Array.from(
     { length: count - 1 },
@@ -104,7 +104,7 @@ type Outages = (wanted: Case) => Promise<number[]>;
 async function compare(name: string, wanted: Case, ours: Outages, theirs: Outages): Promise<void> {
   const stolen = countStolen();
   const own = summarize(await ours(wanted));
-  const peer = values.peer ? summarize(await theirs(wanted)) : undefined;
+  const peer = hasPeer ? summarize(await theirs(wanted)) : undefined;
   const row = [
     name,
     String(wanted.nodes),
@@ -121,7 +121,7 @@ async function compare(name: string, wanted: Case, ours: Outages, theirs: Outage
 async function watchForFalseFailovers(minutes: number): Promise<void> {
   const interval = Number(values["false-failover-interval"]);
   const hogs = Number(values.hogs);
-  const found = await falseFailovers({ interval, nodes: 3, minutes, hogs, peer: values.peer });
+  const found = await falseFailovers({ interval, nodes: 3, minutes, hogs, peer: hasPeer });
   const { moves, verdicts, stalls, longestGapMs, stolenMs, pausesMs, peerTakeovers } = found;
   const load = loadavg()[0]?.toFixed(1);
   process.stdout.write(
