@@ -145,7 +145,12 @@ function readSections(context: LoadContext, fields: MapFields) {
     properties,
     fencing,
     safetyReadable,
-    messaging: readMessaging(context, fields.entry("messaging"), nodes),
+    messaging: readMessaging(
+      context,
+      fields.entry("messaging"),
+      nodes,
+      watchdogWaitIn(properties.sets) > 0,
+    ),
     defaults,
     templates,
     resources: [

@@ -22,6 +22,9 @@ const DEFAULTS: MessagingSettings = {
   maxDatagram: 1400,
 };
 
+/** By default a node reads at most 80 advertisements a second per link. */
+const INTERVAL_PER_PEER_MS = 12.5;
+
 /** For clusters of IPv6 addresses: not assigned to anybody (T flag), within the site (RFC 4291). */
 const GROUP_IPV6 = "ff15::77:1";
 
@@ -38,13 +41,18 @@ export function readMessaging(
   context: LoadContext,
   entry: YamlEntry | undefined,
   nodes: readonly NodeSource[],
+  hasWatchdogs: boolean,
 ): MessagingSource {
   const defaultGroup = groupFor(nodes);
+  const defaultIntervalMs = defaultInterval(nodes.length, hasWatchdogs);
   const links = nodes.reduce((most, node) => Math.max(most, node.addresses.length), 1);
   const map = entry && readMap(context, entry.value, "messaging", "messaging: { port: 7700 }");
   if (entry === undefined || map === undefined) {
     const groupFamily = defaultGroup === GROUP_IPV6 ? 6 : 4;
-    return { settings: { ...DEFAULTS, group: defaultGroup }, groupFamily };
+    return {
+      settings: { ...DEFAULTS, group: defaultGroup, advertIntervalMs: defaultIntervalMs },
+      groupFamily,
+    };
   }
   const fields = new MapFields(context, map, "messaging", entry.keySpan);
   const transport = fields.choice("transport", ["multicast", "unicast"]) ?? DEFAULTS.transport;
@@ -52,7 +60,7 @@ export function readMessaging(
   const groupSpan = fields.entry("group")?.value.span ?? entry.keySpan;
   const port = fields.integer("port", { min: 1, max: 65_535 }) ?? DEFAULTS.port;
   const limits = { min: ADVERT_INTERVAL_MIN_MS, max: ADVERT_INTERVAL_MAX_MS };
-  const advertIntervalMs = fields.duration("advert-interval", limits) ?? DEFAULTS.advertIntervalMs;
+  const advertIntervalMs = fields.duration("advert-interval", limits) ?? defaultIntervalMs;
   const keyFile = fields.text("key-file") ?? DEFAULTS.keyFile;
   checkKeyFile(context, fields, keyFile);
   const maxDatagram = readMaxDatagram(context, fields);
@@ -71,6 +79,15 @@ export function readMessaging(
     maxDatagram,
   };
   return { settings, groupFamily: checkGroup(context, group, groupSpan) };
+}
+
+/**
+ * Watchdog fencing keeps the interval of small clusters. Its timeout was validated against that
+ * interval, and nodes of earlier releases rely on it (`model/watchdog-times.ts`).
+ */
+function defaultInterval(nodes: number, hasWatchdogs: boolean): number {
+  const scaledMs = hasWatchdogs ? 0 : INTERVAL_PER_PEER_MS * (nodes - 1);
+  return Math.max(DEFAULTS.advertIntervalMs, scaledMs);
 }
 
 /** Larger ones are not looked at (`MAX_FRAME_BYTES`), and no network carries them in one piece. */

@@ -9,7 +9,6 @@ export interface AdvertFacts {
   /** Names of the active resources. */
   readonly active: readonly string[];
   readonly load: number;
-  readonly isBystander?: boolean;
 }
 
 /** Writes the node's advertisement, and only when it differs from the last one in more than its load. */
@@ -35,7 +34,6 @@ export class AdvertWriter {
       definitionVersion: facts.definitionVersion,
       activeDigest: this.#digestOf(facts.active),
       load: facts.load,
-      ...(facts.isBystander && { isBystander: true }),
     };
     if (this.#last !== undefined && isSame(this.#last, body)) return undefined;
     this.#last = body;
@@ -50,7 +48,7 @@ export class AdvertWriter {
 }
 
 function isSame(a: AdvertBody, b: AdvertBody): boolean {
-  return saysTheSame(a, b) && a.activeDigest === b.activeDigest && a.isBystander === b.isBystander;
+  return saysTheSame(a, b) && a.activeDigest === b.activeDigest;
 }
 
 function digestOf(active: readonly string[]): string {

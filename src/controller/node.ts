@@ -28,7 +28,7 @@ import { tickDrills } from "./planning/drill-schedule.ts";
 import { awaitsLost } from "./planning/planning-gate.ts";
 import { keepTimelineAtExit } from "./reports/timeline-rules.ts";
 import { carryOut, carryOutRest } from "./standing/begun-starts.ts";
-import { askForLease, isBystander, mayActAlone } from "./standing/held-orders.ts";
+import { askForLease, mayActAlone } from "./standing/held-orders.ts";
 import { settleIssued } from "./standing/issued-orders.ts";
 import { takeEvent } from "./take-event.ts";
 import { takeInput } from "./take-input.ts";
@@ -305,7 +305,6 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
       definitionVersion: node.cib.definition?.version ?? 0,
       active: parts.planning.member.activeResources(),
       load: parts.planning.member.load(),
-      isBystander: isBystander(node, parts.standing.held),
     });
     if (body !== undefined) {
       node.out.push({ kind: "messaging", command: { kind: "advertise", body } });

@@ -60,7 +60,6 @@ export class LocalTroubles {
   #keys: StatusWarning | undefined;
   #groups: StatusWarning | undefined;
   #monitoring: StatusWarning | undefined;
-  #pace: StatusWarning | undefined;
   #forwarding: readonly StatusWarning[] = [];
   #others: ReadonlyMap<string, readonly string[]> = new Map();
 
@@ -100,14 +99,6 @@ export class LocalTroubles {
   peerHeard(): void {
     this.#frames.clear();
     this.#groupless.clear();
-  }
-
-  /** The interval in use is so many times that of the definition. */
-  pace(stretch: number): void {
-    const message = `a loss is noticed ${stretch} times as late as usual: many nodes have just started, or their machines are too busy`;
-    const hint =
-      "this ends by itself; if it lasts or returns, give the nodes more processor time, or raise messaging: { advert-interval: … }";
-    this.#pace = stretch > 1 ? this.#warning("PACE_SLOWED", "warn", message, hint) : undefined;
   }
 
   /** Writing state fails, or (undefined) succeeds again. */
@@ -162,7 +153,7 @@ export class LocalTroubles {
 
   warnings(at: WallTime): readonly StatusWarning[] {
     const frames = [...this.#frames.values()].filter((each) => at - each.at < FRAMES_CEASE_MS);
-    const own = [this.#storage, this.#keys, this.#groups, this.#monitoring, this.#pace].filter(
+    const own = [this.#storage, this.#keys, this.#groups, this.#monitoring].filter(
       (each) => each !== undefined,
     );
     const told = frames.map(({ warning }) => warning);

@@ -2,7 +2,6 @@ import { readFileSync } from "node:fs";
 import type { NodeOptions } from "../controller/node-parts.ts";
 import type { Instant } from "../core/units.ts";
 import { VERSION } from "../core/version.ts";
-import { FEW_PEERS } from "../model/peer.ts";
 import { localPlanners, localTimeZone } from "./local-planner.ts";
 import type { Preparation } from "./preparation.ts";
 
@@ -11,8 +10,8 @@ export function nodeOptions(
   { node, incarnation, definition, raft }: Preparation,
   now: Instant,
 ): Omit<NodeOptions, "environment"> {
-  // Of few nodes any may have to plan in its first takeover.
-  if (definition.nodes.length <= FEW_PEERS) localTimeZone();
+  // Any node may have to plan in its first takeover.
+  localTimeZone();
   return {
     self: node,
     incarnation,

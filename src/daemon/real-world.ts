@@ -19,7 +19,6 @@ import type { HostLoad } from "../io/host-load.ts";
 import { logNote } from "../io/log.ts";
 import type { MessagingWorker } from "../io/messaging-worker.ts";
 import type { NetworkWatch } from "../io/network-watch.ts";
-import { ProcessorWaits } from "../io/processor-waits.ts";
 import { readLog } from "../io/recent-log.ts";
 import type { ReturnPromise } from "../io/return-promise.ts";
 import type { StartedMemory } from "../io/started-memory.ts";
@@ -68,7 +67,6 @@ export class RealWorld implements World {
   readonly #replies = new Map<number, (reply: ControlReply) => void>();
   readonly #runs = new Map<number, (outcome: AgentOutcome) => void>();
   readonly #devices = new FenceDeviceRunner();
-  readonly #waits = new ProcessorWaits();
   #requestCount = 0;
   /** This node has held standing orders since its start. */
   hasHeldOrders = false;
@@ -113,8 +111,7 @@ export class RealWorld implements World {
     if (command.kind === "configure") {
       this.#parts.guardian.setGrace(guardianGraceMs(command.config.advertIntervalMs));
     }
-    if (command.kind !== "main-alive") this.messenger?.post(command);
-    else this.messenger?.post({ ...command, waitedShare: this.#waits.share(this.now()) });
+    this.messenger?.post(command);
   }
   beginDrill(drill: PlannedDrill): void {
     const { log, runDir } = this.#parts;

@@ -7,10 +7,8 @@ import {
   allocateAllObjects,
   keepBytecode,
   keepYoungGeneration,
-  optimizeLate,
   optimizeSingly,
 } from "../io/v8-flags.ts";
-import { FEW_PEERS } from "../model/peer.ts";
 import type { Driver } from "./driver.ts";
 import { DAEMON_EXIT } from "./exit-codes.ts";
 import type { LocalTroubles } from "./local-troubles.ts";
@@ -44,7 +42,6 @@ export function startMessaging(
         interim.heard();
         troubles.peerHeard();
       }
-      for (const event of news) if (event.kind === "pace") troubles.pace(event.stretch);
       driver.pushSoon(news.map((event) => ({ kind: "peer", event })));
     },
     onStart: () => {
@@ -53,7 +50,6 @@ export function startMessaging(
       keepYoungGeneration();
       optimizeSingly();
       allocateAllObjects();
-      if (prepared.definition.nodes.length - 1 > FEW_PEERS) optimizeLate();
     },
     onInterim: (frames) => interim.sealed(frames),
     onFailure: (error) => {

@@ -58,8 +58,6 @@ class MessagingThread {
   readonly #untold: (PeerEvent | Note)[] = [];
   #toldAt = 0;
   #config: MessagingConfig;
-  #isInterimShared = false;
-  #isBystander = false;
   #speaks = false;
   #isLeaving = false;
   #isClosing = false;
@@ -80,7 +78,6 @@ class MessagingThread {
     this.#turn = undefined;
     if (this.#isClosed) return;
     this.#tellNow();
-    if (this.#isInterimShared !== this.#machine.sharesInterimFrames) this.#tellInterim();
     this.#arm();
     this.#closeIfDone();
   };
@@ -101,7 +98,7 @@ class MessagingThread {
     const refusal = goRealTime(collectsAlone);
     if (refusal !== undefined) this.#tell([refusal]);
     const lender = refusal ? undefined : new PriorityLender((note) => this.#tell([note]));
-    this.#priority = new TakeoverPriority(lender, () => this.#machine.isOneOfFew);
+    this.#priority = new TakeoverPriority(lender);
     this.#post({ kind: "started" });
     const send = (link: number, to: Endpoint, bytes: Uint8Array): void =>
       this.#transport.send(link, to, bytes);
@@ -132,7 +129,6 @@ class MessagingThread {
   }
 
   #tellInterim(): void {
-    this.#isInterimShared = this.#machine.sharesInterimFrames;
     this.#interim.seal(this.#machine.interimFrames());
   }
 
@@ -165,10 +161,7 @@ class MessagingThread {
       this.#trials.configure(message.config);
     }
     if (message.kind === "keys") this.#trials.setKeys(message.keys);
-    if (message.kind === "advertise") {
-      this.#speaks = true;
-      this.#isBystander = message.body.isBystander === true;
-    }
+    if (message.kind === "advertise") this.#speaks = true;
     if (message.kind === "cut-off") this.#transport.hide(message.forMs);
     if (message.kind === "leave") this.#isLeaving = true;
     this.#step(message);
@@ -204,8 +197,7 @@ class MessagingThread {
     const events = this.#untold.splice(0);
     if (events.length === 0) return;
     this.#toldAt = performance.now();
-    const losses = events.filter(({ kind }) => kind === "peer-down");
-    this.#priority.lost(losses.length, this.#isBystander);
+    if (events.some(({ kind }) => kind === "peer-down")) this.#priority.peerDown();
     const transfer: TransferListItem[] = [];
     const detachedEvents = events.map((event) => {
       if (event.kind !== "message") return event;

@@ -3,20 +3,14 @@ import type { Note } from "../core/note.ts";
 import type { Millis } from "../core/units.ts";
 import type { CutInput } from "../messaging/cut-messaging.ts";
 import type { InterimFrames } from "../messaging/interim-frames.ts";
-import {
-  FEW_PEERS,
-  type MessagingCommand,
-  type MessagingConfig,
-  type PeerEvent,
-  type PeerQuality,
-} from "../model/peer.ts";
+import type { MessagingCommand, MessagingConfig, PeerEvent, PeerQuality } from "../model/peer.ts";
 import type { ClusterKey } from "../wire/cluster-key.ts";
 import { Doorbell } from "./doorbell.ts";
 import { MessagePacker } from "./message-packer.ts";
 import type { FromThread, ThreadStart, ToThread } from "./messaging-worker-port.ts";
 import { COLLECT_ALONE } from "./thread-priority.ts";
 import { ThreadWriter, threadMemory } from "./thread-stream.ts";
-import { compileAlone, shrinkWhenCalm } from "./v8-flags.ts";
+import { compileAlone } from "./v8-flags.ts";
 
 /** A thread that does not end by itself is ended after this. */
 const CLOSE_TIMEOUT_MS = 1000;
@@ -68,8 +62,6 @@ export class MessagingWorker {
     this.#commands = new ThreadWriter(memory, () => queueMicrotask(() => this.#wake()));
     const file = new URL("../bundle/messaging-thread-start.cjs", import.meta.url);
     compileAlone(true);
-    // The threads of a large cluster would all shrink at once, at real-time priority, while it forms.
-    shrinkWhenCalm(config.nodes.length - 1 <= FEW_PEERS);
     this.#worker = new Worker(options.threadFile ?? file, {
       workerData,
       name: "messaging",
@@ -79,7 +71,6 @@ export class MessagingWorker {
     // Not before the thread has read its bytecode, which was made after `compileAlone(true)`.
     this.#worker.once("message", () => {
       compileAlone(false);
-      shrinkWhenCalm(true);
     });
     this.#worker.on("message", (message: FromThread) => {
       if (message.kind === "interim") options.onInterim?.(message.frames);

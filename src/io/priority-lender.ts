@@ -7,9 +7,6 @@ import { ownThreadId } from "./thread-priority.ts";
 /** Pause before a helper that was killed is started again. */
 const RETRY_MS: Millis = 1_000;
 
-/** Behind the heartbeats of all daemons on this machine, or ahead of those of the others. */
-export type Loan = "behind" | "ahead";
-
 /**
  * The helper that lends the main thread real-time priority: agents/lib/perl/priority-lender, whose first lines
  * document it. To be used by the messaging thread, once that has real time itself.
@@ -27,8 +24,8 @@ export class PriorityLender {
   }
 
   /** Never waits. */
-  borrow(loan: Loan): void {
-    this.#child?.stdin?.write(`${loan}\n`);
+  borrow(): void {
+    this.#child?.stdin?.write("\n");
   }
 
   close(): void {

@@ -15,23 +15,16 @@ type Lender = Pick<PriorityLender, "borrow" | "close">;
  */
 export class TakeoverPriority {
   readonly #lender: Lender | undefined;
-  readonly #isOneOfFew: () => boolean;
   #timer: NodeJS.Timeout | undefined;
   #before: number | undefined;
 
-  /**
-   * Where dozens of daemons share a machine, their heartbeats would hold a takeover up. Only a few may go ahead of
-   * them: many would delay the heartbeats until nodes are given up.
-   */
-  constructor(lender: Lender | undefined, isOneOfFew: () => boolean) {
+  constructor(lender: Lender | undefined) {
     this.#lender = lender;
-    this.#isOneOfFew = isOneOfFew;
   }
 
-  /** It is about to be told of so many losses. A bystander acts on no single one, but with more it may be cut off. */
-  lost(nodes: number, isBystander: boolean): void {
-    if (nodes <= (isBystander ? 1 : 0)) return;
-    this.#lender?.borrow(this.#isOneOfFew() ? "ahead" : "behind");
+  /** Called just before the main thread learns that a peer is down. */
+  peerDown(): void {
+    this.#lender?.borrow();
     this.#raise();
   }
 

@@ -22,14 +22,6 @@ export function compileAlone(isAlone: boolean): void {
   setFlagsFromString(isAlone ? "--no-concurrent-recompilation" : "--concurrent-recompilation");
 }
 
-/**
- * V8 reads this flag too when it makes a thread (Heap::SetUpSpaces in src/heap/heap.cc). Once that thread is calm, V8
- * collects its whole heap up to three times in a row, to give a few megabytes back (src/heap/memory-reducer.cc).
- */
-export function shrinkWhenCalm(shrinks: boolean): void {
-  setFlagsFromString(shrinks ? "--memory-reducer" : "--no-memory-reducer");
-}
-
 /** For when all is loaded. V8 would drop what was not used for a while, and compile it anew in the takeover. */
 export function keepBytecode(): void {
   setFlagsFromString("--no-flush-bytecode");
@@ -64,27 +56,4 @@ export function allocateAllObjects(): void {
  */
 export function keepYoungGeneration(): void {
   if (process.versions.node.startsWith("20.")) setFlagsFromString("--predictable");
-}
-
-/** A function is optimized when it has run so many times as much as V8 would wait for. */
-const OPTIMIZER_PATIENCE = 16;
-
-/** For a time between these, which differs from node to node. Optimized, an idle daemon costs a fifth less. */
-const PATIENT_MS = { least: 120_000, most: 600_000 };
-
-/**
- * For the daemons of a large cluster. All do the same with the same frames, so all would optimize the same functions
- * in the same moment: while they meet, and in the first takeover. That holds up their advertisements.
- */
-export function optimizeLate(): void {
-  setFlagsFromString(optimizerFlag(OPTIMIZER_PATIENCE));
-  const forMs = PATIENT_MS.least + Math.random() * (PATIENT_MS.most - PATIENT_MS.least);
-  setTimeout(() => setFlagsFromString(optimizerFlag(1)), forMs).unref();
-}
-
-/** Names and defaults are those of `node --v8-options`: of Node.js 20, and of later ones. */
-export function optimizerFlag(patience: number): string {
-  return process.versions.node.startsWith("20.")
-    ? `--interrupt-budget=${patience * 67_584}`
-    : `--invocation-count-for-turbofan=${patience * 3_000}`;
 }

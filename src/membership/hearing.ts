@@ -1,8 +1,5 @@
 /** Whom each peer hears by its last word, by the name of the peer. */
-type Peers = ReadonlyMap<
-  string,
-  { readonly hears: ReadonlySet<string>; readonly isQuiet?: boolean }
->;
+type Peers = ReadonlyMap<string, { readonly hears: ReadonlySet<string> }>;
 
 const NOBODY: ReadonlySet<string> = new Set();
 
@@ -13,8 +10,6 @@ const NOBODY: ReadonlySet<string> = new Set();
 export class Hearing {
   readonly #self: string;
   readonly #hears = new Map<string, ReadonlySet<string>>();
-  /** Peers that miss no living node, unless it is this one. */
-  readonly #quiet = new Set<string>();
   /** The living nodes, each with the number of nodes that hear it; this one counts as hearing itself. */
   readonly #living: Map<string, number>;
 
@@ -40,10 +35,8 @@ export class Hearing {
         if (other !== name && !turned.has(name)) pairs.push([name, other]);
       }
     };
-    peers.forEach(({ hears, isQuiet = false }, name) => {
+    peers.forEach(({ hears }, name) => {
       if (this.#hears.get(name) === hears) return;
-      if (this.#quiet.delete(name) !== isQuiet) turned.add(name);
-      if (isQuiet) this.#quiet.add(name);
       change(name, hears);
     });
     if (this.#hears.size > peers.size) {
@@ -69,7 +62,6 @@ export class Hearing {
   }
 
   #misses(name: string, other: string): boolean {
-    if (other !== this.#self && this.#quiet.has(name)) return false;
     return (name === this.#self ? this.#hears : this.#hears.get(name))?.has(other) === false;
   }
 

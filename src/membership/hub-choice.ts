@@ -16,7 +16,6 @@ export interface HubRank {
  */
 export function chooseWord(own: HubRank, mutual: readonly HeardPeer[]): ViewWord | undefined {
   const neighbours = new Set([own.name, ...mutual.map((peer) => peer.name)]);
-  const most = Math.max(own.size, ...mutual.map(({ hears }) => hears.size));
   let chosen: ViewWord | undefined;
   let best = own;
   for (const peer of mutual) {
@@ -27,7 +26,7 @@ export function chooseWord(own: HubRank, mutual: readonly HeardPeer[]): ViewWord
     // unless that one says itself that it is left out.
     const isOut = word.excluded.flat().includes(former);
     const passesOn = hops === 1 && !neighbours.has(former) && !isOut;
-    const size = (peer.isQuiet ? most : peer.hears.size) + (passesOn ? 0.5 : 0);
+    const size = peer.hears.size + (passesOn ? 0.5 : 0);
     const rank = { size, decides: hops === 0, name: peer.name };
     if (!isBetterHub(rank, best)) continue;
     chosen = { ...word, hops: hops + 1 };

@@ -13,8 +13,6 @@ export interface HeardPeer {
   readonly word: ViewWord | undefined;
   /** Whom it hears, by its last word. */
   readonly hears: ReadonlySet<string>;
-  /** It hears whom the others hear: `hears` has this node at most. */
-  readonly isQuiet?: boolean;
 }
 
 interface BrokenPair {
@@ -40,8 +38,6 @@ const DOUBT_SHARE = 0.5;
  * node dies, the others notice it one after the other, and until the last has, it looks like a cut.
  */
 export class LinkMatrix {
-  /** The grace time is so many times as long at present. */
-  stretch = 1;
   readonly #graceMs: Millis;
   readonly #hearing: Hearing;
   readonly #pairs = new Map<string, { readonly pair: Pair; readonly state: BrokenPair }>();
@@ -87,7 +83,7 @@ export class LinkMatrix {
 
   #age(now: Instant, key: string, state: BrokenPair): void {
     if (state.since !== undefined) {
-      const graceMs = this.stretch * this.#graceMs;
+      const graceMs = this.#graceMs;
       if (state.counted || !this.#hasCome(now, state.since + DOUBT_SHARE * graceMs)) return;
       this.#doubted.add(key);
       if (!this.#hasCome(now, state.since + graceMs)) return;

@@ -13,8 +13,6 @@ export interface MembershipOptions {
   readonly quorum: QuorumSettings;
   /** How long a joining node waits for others to join in the same view. */
   readonly formDelayMs: Millis;
-  /** … and the first of them at least so long, where nodes take that long to meet. Default 0. */
-  readonly meetingMs?: Millis;
   /** How long two living nodes may not hear each other before one is left out. Default 500. */
   readonly graceMs?: Millis;
 }

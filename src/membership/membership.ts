@@ -47,7 +47,6 @@ type Departure = Pick<LostNode, "reason" | "lastHeard">;
 export class Membership implements Machine<MembershipInput, MembershipOutput> {
   readonly #self: string;
   readonly #formDelayMs: Millis;
-  readonly #meetingMs: Millis;
   readonly #matrix: LinkMatrix;
   readonly #timers = new Timers<"form">();
   readonly #heard = new Map<string, HeardPeer>();
@@ -74,7 +73,6 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     this.#nodes = options.nodes;
     this.#settings = options.quorum;
     this.#formDelayMs = options.formDelayMs;
-    this.#meetingMs = options.meetingMs ?? 0;
     this.#matrix = new LinkMatrix(options.self, options.graceMs ?? 500);
   }
 
@@ -114,9 +112,8 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   said(now: Instant, node: string): Extract<PeerEvent, { kind: "peer-advert" }> | undefined {
     const heard = this.#heard.get(node);
     if (heard === undefined) return undefined;
-    const { incarnation, advert, hears, isQuiet } = heard;
-    const hearing = { hears: [...hears], ...(isQuiet && { isQuiet }) };
-    return { kind: "peer-advert", node, incarnation, advert, ...hearing, at: now };
+    const { incarnation, advert, hears } = heard;
+    return { kind: "peer-advert", node, incarnation, advert, hears: [...hears], at: now };
   }
 
   /** What keeps a living node out; undefined: nobody here hears it. */
@@ -197,8 +194,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   }
 
   #onPeer(now: Instant, event: PeerEvent): void {
-    if (event.kind === "pace") this.#matrix.stretch = event.stretch;
-    else if (event.kind === "peer-down") {
+    if (event.kind === "peer-down") {
       const known = this.#heard.get(event.node);
       if (known === undefined || known.incarnation !== event.incarnation) return;
       this.#heard.delete(event.node);
@@ -215,12 +211,11 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
       // Seen (again): nothing said of it before holds any more.
       if (!isSame) this.#dismissed.delete(name);
       const said = event.kind === "peer-advert" ? event : isSame ? known : undefined;
-      const [hears, isQuiet] = [new Set(said?.hears), said?.isQuiet === true];
+      const hears = new Set(said?.hears);
       const word = known?.advert.viewId === advert.viewId ? known.word : parseViewId(advert.viewId);
-      this.#heard.set(name, { name, incarnation, advert, word, hears, isQuiet });
+      this.#heard.set(name, { name, incarnation, advert, word, hears });
       if (isSame) return;
-      const metAt = this.#timers.deadline("form") ?? now + this.#matrix.stretch * this.#meetingMs;
-      this.#timers.set("form", Math.max(metAt, now + this.#formDelayMs));
+      this.#timers.set("form", now + this.#formDelayMs);
     }
   }
 

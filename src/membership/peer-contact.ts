@@ -25,7 +25,7 @@ export function contactWith(name: string, around: Surroundings): PeerContact | u
   // When a node ends, the others notice it one after the other: until then it is no cut.
   if (peer === undefined && !matrix.isCut(name)) return undefined;
   const cut = membersFirst(matrix.silentWith(name), members);
-  const hearsSome = peer?.isQuiet || members.some((other) => peer?.hears.has(other));
+  const hearsSome = members.some((other) => peer?.hears.has(other));
   if (peer !== undefined && cut.length > 0 && !hearsSome) {
     return { code: "DEAF", nodes: cut };
   }

@@ -52,9 +52,6 @@ const BOUND_INTERVALS = 3;
 /** … but at 10 ms intervals a single delay of the scheduler must not be the bound. */
 const BOUND_FLOOR_MS = 40;
 
-/** Nodes that advertise in step have all been heard within this share of the interval, though they share processors. */
-export const TURN_SHARE = 0.75;
-
 /** What is known of the way to a peer, and of ourselves. */
 export interface Conditions {
   readonly intervalMs: Millis;
@@ -73,10 +70,6 @@ export interface Conditions {
 
 /** Spans of silence, counted from the last frame. */
 export interface DetectorTiming {
-  /** What was added for how late either node has lately been. */
-  readonly latenessMs: Millis;
-  /** For how long it is asked on a link without losses, between nodes that are never late. */
-  readonly probingMs: Millis;
   /** Between two pings. */
   readonly probeSpacingMs: Millis;
   /** Down, unless another peer has heard it meanwhile. */
@@ -102,21 +95,6 @@ export function suspectAfter(intervalMs: Millis, usualMs = Number.POSITIVE_INFIN
   return intervalMs + Math.max(SUSPECT_FLOOR_MS, Math.min(SUSPECT_SHARE * intervalMs, regularMs));
 }
 
-/** Between two pings, if the first is to have a chance to be answered. */
-export function closestSpacing(roundTripMs: Millis = 0): Millis {
-  return Math.max(MIN_PROBE_SPACING_MS, roundTripMs);
-}
-
-/** It adds nothing to the time for probing. */
-export function isShortTrip(roundTripMs: Millis, intervalMs: Millis): boolean {
-  return PROBE_ROUND_TRIPS * roundTripMs <= PROBE_SHARE * intervalMs;
-}
-
-/** The conditions between two nodes that are never late. */
-export function punctual(intervalMs: Millis): Partial<Conditions> {
-  return { suspectAfterMs: suspectAfter(intervalMs, 0), peerLatenessMs: 0, ownLatenessMs: 0 };
-}
-
 export function timingOf(conditions: Conditions): DetectorTiming {
   const { intervalMs, skewMs, suspectAfterMs, roundTripMs = 0 } = conditions;
   const probingMs = Math.max(
@@ -133,7 +111,5 @@ export function timingOf(conditions: Conditions): DetectorTiming {
     probeSpacingMs: Math.max(MIN_PROBE_SPACING_MS, (probingMs + latenessMs) / PROBES_PER_BUDGET),
     deadAfterMs: Math.min(boundMs, suspectAfterMs + widenedMs),
     boundMs,
-    latenessMs,
-    probingMs,
   };
 }

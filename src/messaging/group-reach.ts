@@ -4,7 +4,6 @@ import { groupMissed } from "../model/group-words.ts";
 import { suspectAfter } from "./detector-timing.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { PeerLink, RemotePeer } from "./remote-peer.ts";
-import { roundMs } from "./sentries.ts";
 
 /**
  * Multicast that some do not get.
@@ -111,8 +110,6 @@ export class GroupReach {
     const { now, config } = this.#context;
     const { group, detector } = peer;
     if (isByGroup && link !== undefined) link.groupless = NONE;
-    // A peer that is pinged late: having reached our address, it has shown the kernel its own (RFC 826).
-    if (!isByGroup && link !== undefined && !peer.isMeasured) link.answers = true;
     if (isAdvert) group.advertAt = now;
     if (config.transport !== "multicast" || peer.status !== "up") return;
     if (now < group.advertAt + suspectAfter(detector.intervalMs)) return;
@@ -124,7 +121,8 @@ export class GroupReach {
   pinged(peer: RemotePeer, link: number, number: number): boolean {
     const { now, config } = this.#context;
     if (config.transport !== "multicast") return false;
-    const { group, intervalMs } = peer;
+    const { group } = peer;
+    const { intervalMs } = peer.detector;
     const isInTime = isInRow(group.pings.at, now, intervalMs);
     group.pings = oneMore(isInTime ? group.pings : NONE, now, intervalMs);
     const isOlder = number < NOT_MISSING;
@@ -146,19 +144,15 @@ export class GroupReach {
   answered(peer: RemotePeer, link: PeerLink | undefined): void {
     const { now, config } = this.#context;
     if (config.transport !== "multicast" || peer.status !== "up" || link === undefined) return;
-    const everyMs = peer.duty === "quiet" ? roundMs(this.#context) : peer.intervalMs;
-    link.groupless = oneMore(link.groupless, now, everyMs);
+    link.groupless = oneMore(link.groupless, now, peer.detector.intervalMs);
     if (link.groupless.length < PINGS || now - this.#joinedAt < JOIN_EVERY_MS) return;
     this.#joinedAt = now;
     this.#context.emit({ kind: "join-group" });
   }
 
-  /**
-   * Looks for those that are not heard. A quiet node does not: its kernel would be between two tries to resolve the
-   * address when they return, and hold back what it sends them.
-   */
+  /** Pings the peers that are not heard. */
   seek(): void {
-    if (this.#context.config.transport !== "multicast" || this.#context.isQuiet) return;
+    if (this.#context.config.transport !== "multicast") return;
     for (const peer of this.#context.peers.values()) {
       if (peer.status === "unknown" || peer.status === "down") this.#context.ping(peer);
     }

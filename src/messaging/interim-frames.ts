@@ -34,13 +34,8 @@ const SHORTEST_INTERVAL_MS: Millis = 50;
 /** No nonce of a ping: nobody takes the answer for one to his own. Only the guardian of a dead daemon sends it. */
 export const NO_NONCE = Number.MAX_SAFE_INTEGER;
 
-/** No node's name: such a pong is for whoever gets it. */
+/** The addressee of the stand-in heartbeats that release 0.2 sends to all peers of a large cluster. */
 export const ANYBODY = "";
-
-/** Whether one frame does for all peers in a round. Releases without sentries take only what bears their name. */
-export function sharesFrames({ config, hasMetDutiless }: MessagingContext): boolean {
-  return config.hasSentries === true && !hasMetDutiless;
-}
 
 /**
  * Heartbeats for the time between the death of this daemon and the first frame of the next: pongs
@@ -58,22 +53,19 @@ export function* interimFrames(context: MessagingContext): Generator<InterimFram
     return;
   }
   const ways = [...context.peers.values()].flatMap((peer) =>
-    peer.links.flatMap(({ index, address, port }) =>
-      address === undefined ? [] : [{ to: peer.name, index, address, port }],
+    peer.links.flatMap(({ address, port }) =>
+      address === undefined ? [] : [{ to: peer.name, address, port }],
     ),
   );
   const count = Math.min(SPAN_MS / everyMs, MAX_FRAMES / Math.max(1, ways.length));
   const seal = (to: string): Uint8Array => context.sealLast({ kind: "pong", to, nonce: NO_NONCE });
   const rounds: InterimFrame[][] = [];
   while (rounds.length < Math.max(LEAST_ROUNDS, Math.floor(count))) {
-    const shared = Array.from({ length: sharesFrames(context) ? context.ownLinks : 0 }, () =>
-      seal(ANYBODY),
-    );
     rounds.push(
-      ways.map(({ to, index, address, port }) => ({
+      ways.map(({ to, address, port }) => ({
         address,
         port,
-        bytes: shared[index] ?? seal(to),
+        bytes: seal(to),
       })),
     );
     yield { everyMs, rounds: [...rounds] };

@@ -46,13 +46,7 @@ export class MainLoopWatch {
   }
 
   #stuck(): void {
-    const { now, config, intervalMs, mainAliveAt, hasSettledIn, isSlowed } = this.#context;
-    // While many start it probably waits for a processor. As a stuck node, and so a sentry, it would make others wait.
-    const patienceMs = (config.stuckAfterMs * intervalMs) / config.advertIntervalMs;
-    if (!hasSettledIn && isSlowed && now < mainAliveAt + patienceMs) {
-      this.#timers.set("stuck", Math.min(now + config.stuckAfterMs, mainAliveAt + patienceMs));
-      return;
-    }
+    const { now, config } = this.#context;
     this.#say(true);
     const message = "the main loop of this node does not respond; its peers are informed";
     this.#context.emit(note("error", "main-stuck", message));
@@ -61,7 +55,6 @@ export class MainLoopWatch {
 
   #say(isStuck: boolean): void {
     this.#context.isStuck = isStuck;
-    this.#context.hearingChanged = true;
     this.#context.contentChanged = true;
   }
 }

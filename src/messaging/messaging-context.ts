@@ -71,55 +71,25 @@ export class MessagingContext {
   readonly deadlines = new PeerDeadlines();
   readonly ownLateness = new DecayingPeak();
   config: MessagingConfig;
-  /** That of the configuration, or longer for a while (`overload-pace.ts`). */
-  intervalMs: Millis;
   now: Instant;
   ownLinks = 0;
-  /** The place of this node in the definition. */
-  rank = 0;
   priority = DEFAULT_PRIORITY;
-  /** When the first node last advertised, which the others follow; as far as this node can tell. */
-  calledAt: Instant = Number.NEGATIVE_INFINITY;
   /** When our own main loop last spoke. */
   mainAliveAt: Instant;
   /** True while our own main loop has not spoken for long. */
   isStuck = false;
   /** Set after a change of something that our advertisement contains. */
   contentChanged = false;
-  /** … and that change is this peer, which is down. */
-  lostPeer: RemotePeer | undefined;
-  isDc = false;
-  hasQuorum = false;
-  /** There is quorum, but no DC or no definition in force yet. */
-  isForming = false;
-  /** This node has been in a formed cluster at the usual pace since it started. */
-  hasSettledIn = false;
-  /** A peer was heard that knows nothing of sentries. */
-  hasMetDutiless = false;
-  /** This node leaves it to sentries to watch the others. */
-  isQuiet = false;
-  /** Set after a change of who hears whom, or is suspect. */
-  hearingChanged = false;
-  /** … and that change is one that the sentries do not know of. */
-  mustSpeak = false;
-  /** See `listenersOf`; none are added without such a change. */
-  listeners: readonly RemotePeer[] | undefined;
   #nonce = 0;
   #outputs: MessagingOutput[] = [];
 
   constructor(config: MessagingConfig, incarnation: number, sealer: FrameSealer, now: Instant) {
     this.config = config;
-    this.intervalMs = config.advertIntervalMs;
     this.self = config.self;
     this.incarnation = incarnation;
     this.sealer = sealer;
     this.now = now;
     this.mainAliveAt = now;
-  }
-
-  /** The machines cannot follow, or many nodes are starting. */
-  get isSlowed(): boolean {
-    return this.intervalMs > this.config.advertIntervalMs;
   }
 
   emit(output: MessagingOutput | undefined): void {
@@ -174,19 +144,6 @@ export class MessagingContext {
         const toEach = what === "last";
         this.#copies(link, () => this.sealer.seal(type, body, version), toEach, what);
       } else this.#copies(link, () => bytes, true, what);
-    }
-  }
-
-  /** Sends to the addresses of these, on every link. */
-  sendToEach(peers: readonly RemotePeer[], type: number, body: Uint8Array): void {
-    const version = negotiateVersion(this.#maxVersions());
-    for (let link = 0; link < this.ownLinks; link++) {
-      const bytes = this.sealer.seal(type, body, version);
-      for (const { links } of peers) {
-        const { address, port } = links[link]!;
-        if (address !== undefined)
-          this.emit({ kind: "transmit", link, to: { address, port }, bytes });
-      }
     }
   }
 

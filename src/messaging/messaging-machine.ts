@@ -12,14 +12,14 @@ import {
   type SeenFrames,
   saltFrom,
 } from "../wire/frame.ts";
-import type { Advert, WireMessage } from "../wire/message.ts";
+import type { WireMessage } from "../wire/message.ts";
 import { ADVERT_TYPE, decodeMessage } from "../wire/message-codec.ts";
 import type { FrameCipher } from "../wire/seal.ts";
 import { Advertiser } from "./advertiser.ts";
 import { DropCounters } from "./drop-counters.ts";
 import { GroupReach } from "./group-reach.ts";
 import { type KnockAnswered, takeAnswer } from "./host-knocks.ts";
-import { ANYBODY, type InterimFrames, interimFrames, sharesFrames } from "./interim-frames.ts";
+import { ANYBODY, type InterimFrames, interimFrames } from "./interim-frames.ts";
 import { MainLoopWatch } from "./main-loop-watch.ts";
 import {
   type Datagram,
@@ -29,7 +29,6 @@ import {
 } from "./messaging-context.ts";
 import { NamesakeWatch } from "./namesake-watch.ts";
 import { OriginWatch } from "./origin-watch.ts";
-import { OverloadPace } from "./overload-pace.ts";
 import { LATE_TOLERANCE_MS, noteLateness } from "./own-lateness.ts";
 import { isOutlivedMessage, PastIncarnations } from "./past-incarnations.ts";
 import { PeerChannels } from "./peer-channels.ts";
@@ -37,8 +36,6 @@ import { PeerLifecycle } from "./peer-lifecycle.ts";
 import { PeerWatch } from "./peer-watch.ts";
 import { helpProbing } from "./probe-helpers.ts";
 import type { PeerLink, PeerTimer, RemotePeer } from "./remote-peer.ts";
-import { isOneOfFew } from "./sentries.ts";
-import { SentryDuty } from "./sentry-duty.ts";
 import { StrangerWatch } from "./stranger-watch.ts";
 
 /** What the machine is fed. `keys` replaces the accepted keys; the first of them seals. */
@@ -90,8 +87,6 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
   readonly #lifecycle: PeerLifecycle;
   readonly #advertiser: Advertiser;
   readonly #mainLoop: MainLoopWatch;
-  readonly #pace: OverloadPace;
-  readonly #duty: SentryDuty;
   readonly #namesakes: NamesakeWatch;
   readonly #strangers: StrangerWatch;
   readonly #pastOnes: PastIncarnations;
@@ -116,8 +111,6 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     this.#lifecycle = new PeerLifecycle(this.#context, this.#watch, this.#channels);
     this.#advertiser = new Advertiser(this.#context);
     this.#mainLoop = new MainLoopWatch(this.#context, this.#channels);
-    this.#pace = new OverloadPace(this.#context);
-    this.#duty = new SentryDuty(this.#context, this.#watch, this.#advertiser);
     this.#namesakes = new NamesakeWatch(this.#context);
     this.#strangers = new StrangerWatch({ ...shared, seen });
     this.#pastOnes = new PastIncarnations(this.#context, this.#opener, shared);
@@ -133,14 +126,11 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     if (now - this.#lastStep > LATE_TOLERANCE_MS) {
       const ms = now - Math.max(this.nextDeadline() ?? now, this.#lastStep);
       noteLateness(this.#context, this.#watch, ms);
-      this.#pace.late(ms);
     }
     this.#lastStep = now;
     if (!this.#advertiser.isGone) {
       this.#take(input);
       this.#leaveOnceHeard();
-      this.#pace.settle();
-      this.#duty.settle();
       this.#advertiser.flush();
     }
     this.#deadline = undefined;
@@ -160,15 +150,6 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
   /** For the daemon that follows this one, as things are now: keys, peers and their addresses. */
   interimFrames(): Generator<InterimFrames, void> {
     return interimFrames(this.#context);
-  }
-
-  /** When this changes, they are to be sealed anew. */
-  get sharesInterimFrames(): boolean {
-    return sharesFrames(this.#context);
-  }
-
-  get isOneOfFew(): boolean {
-    return isOneOfFew(this.#context);
   }
 
   #take(input: MessagingInput): void {
@@ -204,7 +185,6 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
         return;
       case "main-alive":
         this.#mainLoop.alive();
-        this.#pace.waited(input.waitedShare ?? 0);
         return;
     }
   }
@@ -304,7 +284,8 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     this.#watch.heard(peer, link, message.kind);
     switch (message.kind) {
       case "advert":
-        this.#advert(peer, message);
+        this.#lifecycle.advert(peer, message);
+        this.#advertiser.keepStep(peer.name, message);
         return;
       case "ping": {
         const reply = peer.links[link] ?? this.#context.pickLink(peer, 0);
@@ -332,18 +313,8 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     }
   }
 
-  #advert(peer: RemotePeer, advert: Advert): void {
-    const wasWatching = peer.status === "up" && peer.duty === "sentry";
-    if (peer.status === "unknown") this.#pace.met(advert);
-    this.#lifecycle.advert(peer, advert);
-    this.#advertiser.keepStep(peer.name, advert);
-    if (this.#context.isQuiet && !wasWatching && advert.duty === "sentry")
-      this.#advertiser.tell([peer]);
-  }
-
   #pinged(peer: RemotePeer, { index, address, port }: PeerLink, nonce: number): void {
-    const areQuiet = this.#context.isQuiet && peer.duty === "quiet";
-    const isMissed = this.#group.pinged(peer, index, nonce) || areQuiet;
+    const isMissed = this.#group.pinged(peer, index, nonce);
     if (isMissed && address !== undefined) this.#advertiser.answer(index, { address, port });
   }
 
@@ -382,7 +353,6 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
       this.#timers.next(),
       this.#mainLoop.nextDeadline,
       this.#advertiser.nextDeadline,
-      this.#duty.nextDeadline,
       this.#context.deadlines.next(),
     ]);
   }

@@ -1,12 +1,6 @@
 import type { Instant, Millis } from "../core/units.ts";
 import { DecayingPeak } from "./decaying-peak.ts";
-import {
-  type DetectorTiming,
-  punctual,
-  suspectAfter,
-  TURN_SHARE,
-  timingOf,
-} from "./detector-timing.ts";
+import { type DetectorTiming, suspectAfter, timingOf } from "./detector-timing.ts";
 
 /** Weight of the newest advertisement in the share of lost ones. */
 const LOSS_GAIN = 0.05;
@@ -16,9 +10,6 @@ const MAX_GAP = 10;
 
 /** So many advertisements in a row, without a loss, show how late a peer's are. */
 const REGULAR_ADVERTS = 10;
-
-/** A straggler is pinged for at least this share of the interval: three times, and its host is knocked at. */
-const STRAGGLER_PROBE_SHARE = 0.25;
 
 /** What the detector must know beside its own peer. */
 export interface Surroundings {
@@ -35,26 +26,28 @@ export interface Deadlines {
 }
 
 /**
- * Judges one incarnation of a peer by its silence.
+ * Judges one incarnation of a peer by its silence. The rules are the same for every cluster size, and each
+ * has a scenario in test/scenarios/detector. I is the longer of the two nodes' intervals. B, the bound, is
+ * 3 I plus VRRP's skew, at least 40 ms.
  *
- *     alive --(suspectAfter: an advertisement is missing)--> suspect --(deadAfter)--> dead
- *       ^------------- any authentic frame of the peer ---------|
- *
- * 1. Any authentic frame shows that the peer is alive. 2. While suspect, the peer is pinged on every link and
- * asked for through others; their word counts up to the bound, never beyond (a peer that
- * only others hear is no use to us). 3. Time during which this node did not run is no silence.
- * 4. A regular peer is suspect when its advertisement is missing, whatever messages came since the one before. Else
- * the DC and its members, which talk twice a second, would miss each other up to an interval later than others.
+ * 1. Every node advertises to all others, on every link, every I.
+ * 2. A peer is suspect when its advertisement is I/4 late. After ten in a row, it is suspect at twice its
+ *    recent lateness if that is sooner, and messages in between do not postpone this. Otherwise the DC and
+ *    its members, which talk twice a second, would miss each other up to I later than other nodes do.
+ * 3. Any authentic frame ends a suspicion.
+ * 4. A suspect is pinged on every link for W = max(I/2, 3 round trips, 6 ms).
+ * 5. Recent loss and lateness lengthen W.
+ * 6. After one unanswered ping, up to three peers are asked. If one has heard it, silence counts from then.
+ * 7. The peer is silent when W ends, and at B at the latest.
+ * 8. If its host answers and its port is open, the wait lasts until B, or 300 ms (`host-knocks.ts`).
+ * 9. Time in which this node did not run is not silence. After a pause it listens for a whole advertisement.
+ * 10. A goodbye, a new incarnation, or a main loop that is stuck for too long ends the wait (`peer-lifecycle.ts`).
  */
 export class PeerDetector {
   /** When its last frame arrived. */
   lastHeard: Instant;
   /** How often it is to be heard. */
   intervalMs: Millis;
-  /** From when it is missed while all others have been heard (`stragglers.ts`). */
-  stragglesSince: Instant | undefined;
-  /** Of a straggler: since when its last frame may have waited to be read. */
-  #arrivedAt: Instant = Number.NEGATIVE_INFINITY;
   #silentSince: Instant;
   #pausedUntil = Number.NEGATIVE_INFINITY;
   #heardByOthers = Number.NEGATIVE_INFINITY;
@@ -75,8 +68,7 @@ export class PeerDetector {
 
   /** When it becomes suspect if nothing more is heard; it is never down before. */
   get suspectAt(): Instant {
-    const usualAt = this.#silentSince + this.#suspectAfterMs;
-    return Math.min(usualAt, this.stragglesSince ?? usualAt);
+    return this.#silentSince + this.#suspectAfterMs;
   }
 
   get #suspectAfterMs(): Millis {
@@ -86,7 +78,6 @@ export class PeerDetector {
   heard(now: Instant): void {
     this.lastHeard = now;
     this.#silentSince = now;
-    this.stragglesSince = undefined;
   }
 
   /** A message of the peer, which does not put off the moment at which its regular advertisement is missed. */
@@ -96,38 +87,10 @@ export class PeerDetector {
     else this.heard(now);
   }
 
-  /** As `#silentSince`, with nothing excused. */
-  get #awaitedSince(): Instant {
-    const readAt = Math.min(this.lastHeard, this.#silentSince);
-    return this.stragglesSince === undefined ? readAt : Math.min(readAt, this.#arrivedAt);
-  }
-
-  /** All others have been heard. It is missed no sooner than a punctual peer would be. */
-  straggle(now: Instant, arrivedAt: Instant): void {
-    this.#arrivedAt = arrivedAt;
-    const since = Math.min(this.#awaitedSince, arrivedAt);
-    this.stragglesSince = Math.max(now, since + suspectAfter(this.intervalMs, 0));
-  }
-
-  /** It was alive then, by the word of nodes that watched it for this one. */
-  heardAtLeast(at: Instant): void {
-    this.lastHeard = Math.max(this.lastHeard, at);
-    this.#silentSince = Math.max(this.#silentSince, at);
-  }
-
-  /** It is to be heard so often from now on; how regular it was says nothing of that. */
-  pace(intervalMs: Millis): void {
+  /** The interval changes with this advertisement, so the gap before it says nothing of loss or delay. */
+  changeInterval(intervalMs: Millis, sequence: number): void {
     this.intervalMs = intervalMs;
-    this.#usualMs = undefined;
-    this.resume();
-  }
-
-  /** As `advert`, of a peer that sends this node only some of them: the gaps say nothing. */
-  sample(sequence: number): boolean {
-    if (sequence < this.#sequence) return false;
-    this.#sequence = sequence;
-    this.#advertAt = undefined;
-    return true;
+    if (sequence >= this.#sequence) this.#advertAt = undefined;
   }
 
   /** Learns from an advertisement how regularly they come. False if it is an old one, overtaken. */
@@ -159,18 +122,9 @@ export class PeerDetector {
     this.#heardByOthers = Math.max(this.#heardByOthers, at);
   }
 
-  /** What another has read of a straggler in the same turn is the frame that this node has too. */
-  get #vouchedAt(): Instant {
-    const turnEnds = this.#arrivedAt + TURN_SHARE * this.intervalMs;
-    const isKnown = this.stragglesSince !== undefined && this.#heardByOthers < turnEnds;
-    return isKnown ? Number.NEGATIVE_INFINITY : this.#heardByOthers;
-  }
-
   /** This node did not run for so long: that was no silence of the peer. */
   excuse(now: Instant, ms: Millis): void {
     this.#silentSince = Math.min(now, this.#silentSince + ms);
-    if (this.stragglesSince !== undefined && this.stragglesSince < now)
-      this.stragglesSince = Math.min(now, this.stragglesSince + ms);
   }
 
   /**
@@ -180,7 +134,6 @@ export class PeerDetector {
   relisten(now: Instant, ms: Millis): void {
     this.excuse(now, ms);
     this.#pausedUntil = now;
-    this.stragglesSince = undefined;
     this.#advertAt = undefined;
   }
 
@@ -188,7 +141,6 @@ export class PeerDetector {
   resume(): void {
     this.#advertAt = undefined;
     this.#lossShare = 0;
-    this.stragglesSince = undefined;
   }
 
   /** How regularly its advertisements came lately. */
@@ -196,38 +148,24 @@ export class PeerDetector {
     return { lossShare: this.#lossShare, latenessMs: this.#lateness.value(now) };
   }
 
-  /** How often it is probed while suspect, and when it is down. `isConfirmed`: nobody's lateness is allowed for. */
-  deadlines(now: Instant, surroundings: Surroundings, isConfirmed = false): Deadlines {
+  /** Rules 4 to 9: when the peer is silent. `stallLimitMs` is the wait of rule 8, where that applies. */
+  deadlines(now: Instant, surroundings: Surroundings, stallLimitMs?: Millis): Deadlines {
     const timing = timingOf({
       ...surroundings,
       intervalMs: this.intervalMs,
       suspectAfterMs: this.#suspectAfterMs,
       peerLatenessMs: this.#lateness.value(now),
       lossShare: this.#lossShare,
-      ...(isConfirmed && punctual(this.intervalMs)),
     });
-    const since = this.#silentSince;
     // A daemon that stalls has run until its last frame, of whatever kind.
-    const boundAt = Math.max(since, this.lastHeard) + timing.boundMs;
-    const byOthers = Math.min(this.#vouchedAt + timing.deadAfterMs, boundAt);
-    return {
-      deadAt: Math.max(
-        (isConfirmed ? this.#awaitedSince : since) + timing.deadAfterMs,
-        byOthers,
-        this.#pausedUntil + suspectAfter(this.intervalMs),
-      ),
-      boundAt,
-      timing,
-    };
-  }
-
-  /** The same where it may straggle: then it gets `patienceMs` in place of all that is allowed for lateness. */
-  stragglerDeadlines(now: Instant, surroundings: Surroundings, patienceMs: Millis): Deadlines {
-    const usual = this.deadlines(now, surroundings);
-    if (this.stragglesSince === undefined) return usual;
-    const calm = this.deadlines(now, surroundings, true);
-    const probedAt = this.stragglesSince + STRAGGLER_PROBE_SHARE * this.intervalMs;
-    const deadAt = Math.max(calm.deadAt, probedAt) + patienceMs;
-    return { ...calm, deadAt: Math.min(usual.deadAt, deadAt) };
+    const ranUntil = Math.max(this.#silentSince, this.lastHeard);
+    const boundAt = ranUntil + timing.boundMs;
+    const deadAt = Math.max(
+      this.#silentSince + timing.deadAfterMs,
+      Math.min(this.#heardByOthers + timing.deadAfterMs, boundAt),
+      ranUntil + (stallLimitMs ?? Number.NEGATIVE_INFINITY),
+      this.#pausedUntil + suspectAfter(this.intervalMs),
+    );
+    return { deadAt, boundAt, timing };
   }
 }

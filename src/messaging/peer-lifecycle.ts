@@ -1,4 +1,4 @@
-import { type AdvertBody, saysTheSame } from "../model/peer.ts";
+import { saysTheSame } from "../model/peer.ts";
 import type { Advert } from "../wire/message.ts";
 import { NONE } from "./group-reach.ts";
 import type { MessagingContext } from "./messaging-context.ts";
@@ -6,7 +6,6 @@ import type { PeerChannels } from "./peer-channels.ts";
 import { PeerDetector } from "./peer-detector.ts";
 import type { PeerWatch } from "./peer-watch.ts";
 import { RemotePeer } from "./remote-peer.ts";
-import { roundMs } from "./sentries.ts";
 
 /** How peers come, change and go by what they say of themselves and by the definition. */
 export class PeerLifecycle {
@@ -25,10 +24,8 @@ export class PeerLifecycle {
   /** Adds, removes and readdresses peers as the configuration in the context says. */
   configure(): void {
     const { config, peers, self } = this.#context;
-    this.#context.rank = config.nodes.findIndex(({ name }) => name === self);
-    this.#context.ownLinks = config.nodes[this.#context.rank]?.addresses.length ?? 0;
+    this.#context.ownLinks = config.nodes.find(({ name }) => name === self)?.addresses.length ?? 0;
     this.#context.contentChanged = true;
-    this.#context.hearingChanged = true;
     this.#removePeers(new Set(config.nodes.map(({ name }) => name)));
     const before = new Map(peers);
     peers.clear();
@@ -57,23 +54,17 @@ export class PeerLifecycle {
 
   /** Takes up an advertisement of the peer's present incarnation. */
   advert(peer: RemotePeer, advert: Advert): void {
-    const { now, self, intervalMs } = this.#context;
+    const { now, self, config } = this.#context;
     const { detector } = peer;
-    const dueAfterMs = peer.intervalMs;
-    peer.intervalMs = Math.max(intervalMs, advert.intervalMs);
-    detector.intervalMs = peer.isCovered ? roundMs(this.#context) : peer.intervalMs;
-    if (peer.intervalMs !== dueAfterMs) detector.sample(advert.sequence);
-    const isSample = peer.isCovered || (this.#context.isQuiet && advert.duty === "quiet");
-    if (!(isSample ? detector.sample(advert.sequence) : detector.advert(now, advert.sequence)))
-      return;
-    if (peer.intervalMs < dueAfterMs) this.#watch.rearm(peer);
+    const formerMs = detector.intervalMs;
+    const intervalMs = Math.max(config.advertIntervalMs, advert.intervalMs);
+    if (intervalMs !== formerMs) detector.changeInterval(intervalMs, advert.sequence);
+    if (!detector.advert(now, advert.sequence)) return;
+    if (intervalMs < formerMs) this.#watch.rearm(peer);
     if (advert.leaving) {
       this.#goodbye(peer);
       return;
     }
-    if (advert.duty === "sentry" && advert.intervalMs !== peer.saidIntervalMs)
-      this.#context.hearingChanged = true;
-    peer.saidIntervalMs = advert.intervalMs;
     if (this.#isAsBefore(peer, advert)) return;
     peer.heardList = advert.heard;
     const mask = advert.heard.find(({ node }) => node === self)?.links ?? 0;
@@ -83,15 +74,12 @@ export class PeerLifecycle {
       if (peer.status !== "stuck" || !advert.stuck) this.#up(peer, advert);
       return;
     }
-    const hears = hearsOf(advert, self);
-    const isSame = peer.duty === advert.duty && isSameSet(peer.hears, hears);
-    if (!isSame) this.#context.hearingChanged = true;
-    if (isSame && !isNews(peer.advert!, advert)) {
+    const hears = hearsOf(advert);
+    if (isSameSet(peer.hears, hears) && saysTheSame(peer.advert!, advert.body)) {
       peer.advert = advert.body;
       return;
     }
     this.#emitAdvert(peer, advert, hears);
-    this.#watch.reported(peer);
   }
 
   /** The same objects as in the last advertisement of a living peer: there is nothing to take up. */
@@ -105,27 +93,21 @@ export class PeerLifecycle {
   }
 
   #up(peer: RemotePeer, advert: Advert): void {
-    const { now: at, self } = this.#context;
-    const { body, duty, heard } = advert;
-    // Many nodes that start together would ping each other all at once.
-    const mayWait = duty === "quiet" || (duty === "sentry" && heard.length === 0);
-    peer.isMeasured = peer.status !== "unknown" || !mayWait;
+    const { now: at } = this.#context;
+    const { body, heard } = advert;
     const { name: node, incarnation } = peer;
     peer.status = "up";
     peer.advert = body;
-    peer.duty = duty;
     peer.hears = new Set();
-    if (duty === undefined) this.#context.hasMetDutiless = true;
     this.#context.contentChanged = true;
     this.#context.emit({ kind: "peer-up", node, incarnation, advert: body, at });
     this.#watch.begin(peer);
     this.#channels.begin(peer);
-    if (heard.length > 0) this.#emitAdvert(peer, advert, hearsOf(advert, self));
+    if (heard.length > 0) this.#emitAdvert(peer, advert, hearsOf(advert));
   }
 
-  #emitAdvert(peer: RemotePeer, { body: advert, duty }: Advert, hears: readonly string[]): void {
+  #emitAdvert(peer: RemotePeer, { body: advert }: Advert, hears: readonly string[]): void {
     peer.advert = advert;
-    peer.duty = duty;
     peer.hears = new Set(hears);
     const { name: node, incarnation } = peer;
     this.#context.emit({
@@ -134,7 +116,6 @@ export class PeerLifecycle {
       incarnation,
       advert,
       hears,
-      ...(duty === "quiet" && { isQuiet: true }),
       at: this.#context.now,
     });
   }
@@ -190,17 +171,8 @@ export class PeerLifecycle {
   }
 }
 
-function hearsOf({ duty, heard }: Advert, self: string): string[] {
-  if (duty !== "quiet") return heard.map(({ node }) => node).sort();
-  return heard.some(({ node }) => node === self) ? [self] : [];
-}
-
-/** Who the DC is, the sentries tell. */
-function isNews(before: AdvertBody, { duty, body }: Advert): boolean {
-  return !saysTheSame(
-    before,
-    duty === "quiet" ? { ...body, dc: before.dc, term: before.term } : body,
-  );
+function hearsOf({ heard }: Advert): string[] {
+  return heard.map(({ node }) => node).sort();
 }
 
 function isSameSet(a: ReadonlySet<string>, b: readonly string[]): boolean {

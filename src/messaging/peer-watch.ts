@@ -1,7 +1,7 @@
-import type { Instant, Millis } from "../core/units.ts";
+import type { Instant } from "../core/units.ts";
 import type { PeerEvent } from "../model/peer.ts";
 import type { ProbeAnswer, WireMessage } from "../wire/message.ts";
-import { isShortTrip, suspectAfter } from "./detector-timing.ts";
+import { suspectAfter } from "./detector-timing.ts";
 import {
   endStall,
   isStalled,
@@ -11,23 +11,13 @@ import {
   tellSilentDaemon,
 } from "./host-knocks.ts";
 import { NO_NONCE } from "./interim-frames.ts";
-import { awaitsWordUntil, followLookouts, isGivenUp, isLossy, isVouchedFor } from "./lookouts.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { Deadlines } from "./peer-detector.ts";
 import { askHelpers, tellWatchers } from "./probe-helpers.ts";
-import { areManyLate, isConfirmed, isHurried, probeShare, untilNextProbe } from "./probe-pace.ts";
 import type { PeerLink, RemotePeer } from "./remote-peer.ts";
-import { graceMs, NEWS_INTERVALS, roundMs } from "./sentries.ts";
-import { Stragglers } from "./stragglers.ts";
 
-/** A node that is no lookout of a suspect sends one ping where they send so many, unless the link is lossy. */
-const STANDBY_SPACINGS = 4;
-
-/** A quiet node sends one ping in so many to a sentry that no other vouches for: all of them may be asking it. */
-const UNVOUCHED_SPACINGS = 2;
-
-/** More peers than this share the measurements that so many get. */
-const MEASURED_PEERS = 8;
+/** More suspects than this share the pings that this many would get. */
+const PROBED_AT_ONCE = 3;
 
 /** The round trip is measured this often while all is well: the prober must know it beforehand. */
 const MEASURE_EVERY_MS = 10_000;
@@ -46,12 +36,9 @@ type DownReason = (PeerEvent & { kind: "peer-down" })["reason"];
 /** Heartbeats, suspicion, probing, death; and the state of each link. */
 export class PeerWatch {
   readonly #context: MessagingContext;
-  readonly #stragglers: Stragglers;
-  #lossAt: Instant = Number.NEGATIVE_INFINITY;
 
   constructor(context: MessagingContext) {
     this.#context = context;
-    this.#stragglers = new Stragglers(context);
   }
 
   /**
@@ -63,22 +50,18 @@ export class PeerWatch {
     const isRegular = kind === "advert";
     const wasProbing = peer.probeRounds !== undefined;
     if (wasProbing) endStall(this.#context, peer);
-    this.#stragglers.heard(peer);
     if (kind === "segment" || kind === "acknowledgement") peer.detector.heardMessage(now);
     else peer.detector.heard(now);
     peer.clearSuspicion();
     const link = peer.links[linkIndex];
     if (link !== undefined) this.#heardOn(peer, link);
     tellWatchers(this.#context, peer);
-    if (wasProbing) this.#context.hearingChanged = true;
     if (isWatched(peer) && (isRegular || wasProbing)) {
       peer.nextProbeAt = peer.detector.suspectAt;
       peer.timers.set("judge", peer.nextProbeAt);
     }
     // Left where it is, the timer would wake us three times a second and find nothing.
     if (isRegular) this.#armLinks(peer);
-    const straggler = this.#stragglers.find();
-    if (straggler !== undefined) this.#armJudge(straggler);
   }
 
   /** Its interval has become shorter. */
@@ -88,10 +71,6 @@ export class PeerWatch {
 
   /** The peer is up: watches it from now on. */
   begin(peer: RemotePeer): void {
-    const { now, peers } = this.#context;
-    peer.upAt = now;
-    this.#context.hearingChanged = true;
-    if (this.#context.isQuiet && peer.duty === "quiet") this.#tellForAWhile(peer);
     for (const link of peer.links) {
       link.answers = false;
       if (link.up) this.#emitLink(peer, link);
@@ -100,32 +79,7 @@ export class PeerWatch {
     this.#armLinks(peer);
     peer.measurements = 0;
     peer.repetitions = 0;
-    if (peer.isMeasured) this.measure(peer);
-    else {
-      const rank = [...peers.values()].indexOf(peer);
-      peer.timers.set("measure", now + MEASURE_EVERY_MS * (1 + rank / MEASURED_PEERS));
-      peer.measurements = MEASURE_SOON_MS.length;
-    }
-  }
-
-  /** The peer is covered from now on, or no more, and was alive at `since`. */
-  cover(peer: RemotePeer, isCovered: boolean, since: Instant): void {
-    const { now, intervalMs } = this.#context;
-    peer.isCovered = isCovered;
-    peer.intervalMs = intervalMs;
-    peer.detector.pace(isCovered ? roundMs(this.#context) : intervalMs);
-    if (!isCovered) peer.detector.heardAtLeast(since);
-    peer.clearSuspicion();
-    peer.group.advertAt = now;
-    for (const link of peer.links) link.silentSince = Math.max(link.silentSince, since);
-    peer.nextProbeAt = Math.max(now, peer.detector.suspectAt);
-    peer.timers.set("judge", peer.nextProbeAt);
-    this.#armLinks(peer);
-  }
-
-  #tellForAWhile(peer: RemotePeer): void {
-    const { now, intervalMs } = this.#context;
-    peer.toldUntil = now + (NEWS_INTERVALS - 1) * intervalMs;
+    this.measure(peer);
   }
 
   /** The peer is not alive any more, for that reason. */
@@ -144,11 +98,6 @@ export class PeerWatch {
     peer.status = reason === "left" ? "left" : reason === "stuck" ? "stuck" : "down";
     if (peer.status === "stuck") this.#armJudge(peer);
     this.#context.contentChanged = true;
-    // A sentry that has become deaf must not tell of its first loss as if that were the only one.
-    if (!this.#context.config.hasSentries || probeShare(this.#context) === 1)
-      this.#context.lostPeer = peer;
-    this.#context.hearingChanged = true;
-    this.#tellForAWhile(peer);
     const crash = reason === "silent" && peer.isSpokenFor ? { isCrashed: true as const } : {};
     this.#context.emit({
       kind: "peer-down",
@@ -161,70 +110,21 @@ export class PeerWatch {
     });
   }
 
-  /** The judge timer fired: suspects, probes or gives up the peer. */
+  /** The judge timer fired: probes a suspect, or declares it silent. */
   judge(peer: RemotePeer): void {
     const { now } = this.#context;
-    const { suspectAt } = peer.detector;
-    const { isQuiet } = this.#context;
-    followLookouts(this.#context, peer);
     const { deadAt, boundAt, timing } = this.#deadlines(peer);
-    if (now < boundAt && isVouchedFor(peer, now)) {
-      const wordAt = isQuiet ? awaitsWordUntil(peer, now) : now;
-      const until = now < deadAt ? deadAt : boundAt;
-      if (now < wordAt) peer.timers.set("judge", wordAt);
-      else this.#standBy(peer, until, timing.probeSpacingMs, STANDBY_SPACINGS);
+    if (now >= deadAt) {
+      this.#declareSilent(peer);
       return;
     }
-    if (now >= deadAt || (isQuiet && isGivenUp(peer))) {
-      this.#giveUp(peer);
-      return;
-    }
-    if (isQuiet && peer.duty === "sentry" && now >= suspectAt) {
-      this.#standBy(peer, deadAt, timing.probeSpacingMs, UNVOUCHED_SPACINGS);
-      return;
-    }
-    // Where many are late, pings would make them later. The time for probing is the longer by that.
-    const usualAt = Math.min(suspectAt + timing.latenessMs, (suspectAt + deadAt) / 2);
-    if (now < usualAt && areManyLate(this.#context) && !isHurried(this.#context, peer)) {
-      peer.timers.set("judge", usualAt);
-      return;
-    }
-    if (now >= suspectAt && now >= peer.nextProbeAt) {
+    if (now >= peer.detector.suspectAt && now >= peer.nextProbeAt) {
       this.#probe(peer);
-      // Beyond the bound pings are rare: it must answer them all when it runs again.
-      const pauseMs = now < boundAt ? untilNextProbe(this.#context, peer, timing) : peer.intervalMs;
-      peer.nextProbeAt = now + pauseMs;
+      const spacingMs = timing.probeSpacingMs * probeShare(this.#context);
+      // Beyond the bound pings are rare: a stalled peer must answer them all when it runs again.
+      peer.nextProbeAt = now + (now < boundAt ? spacingMs : peer.detector.intervalMs);
     }
     this.#armJudge(peer);
-  }
-
-  /** Its lookouts probe it. This node asks now and then, since it may be the only one that misses it. */
-  #standBy(peer: RemotePeer, until: Instant, probeSpacingMs: Millis, spacings: number): void {
-    const { now } = this.#context;
-    if (now >= peer.nextProbeAt) {
-      const isUrgent = isLossy(peer, now);
-      const hasWaited =
-        peer.probeRounds !== undefined || now >= peer.detector.suspectAt + peer.intervalMs;
-      if (isUrgent || hasWaited) this.#context.ping(peer);
-      peer.probeRounds ??= 0;
-      peer.nextProbeAt = now + probeSpacingMs * (isUrgent ? 1 : spacings);
-    }
-    peer.timers.set("judge", Math.min(peer.nextProbeAt, until));
-  }
-
-  /** That peer hears other nodes than before: it may have given up a suspect. */
-  reported(lookout: RemotePeer): void {
-    for (const peer of this.#context.peers.values()) {
-      if (peer.lookouts === undefined || lookout.hears.has(peer.name)) continue;
-      if (isHurried(this.#context, peer)) this.#hurry(peer);
-      else if (peer.lookouts.includes(lookout)) this.judge(peer);
-    }
-  }
-
-  #hurry(peer: RemotePeer): void {
-    const pauseMs = untilNextProbe(this.#context, peer, this.#deadlines(peer).timing);
-    peer.nextProbeAt = Math.min(peer.nextProbeAt, this.#context.now + pauseMs);
-    this.judge(peer);
   }
 
   /**
@@ -249,20 +149,11 @@ export class PeerWatch {
     this.#armLinks(peer);
   }
 
-  /** Pings the peer to learn the round-trip time, and again later: a covered peer only until that time is short. */
+  /** Pings the peer to learn the round-trip time, and again later. */
   measure(peer: RemotePeer): void {
-    const isKnown =
-      peer.links.every(({ answers }) => answers) &&
-      isShortTrip(
-        peer.roundTripMs ?? Number.POSITIVE_INFINITY,
-        this.#context.config.advertIntervalMs,
-      );
-    if (!peer.isCovered || !isKnown) this.#context.ping(peer);
+    this.#context.ping(peer);
     const pause = MEASURE_SOON_MS[peer.measurements++] ?? MEASURE_EVERY_MS;
-    const share = peer.links.some(({ up, answers }) => up && !answers)
-      ? 1
-      : Math.max(1, this.#context.peers.size / MEASURED_PEERS);
-    peer.timers.set("measure", this.#context.now + pause * share);
+    peer.timers.set("measure", this.#context.now + pause);
   }
 
   /** A ping was answered on that link. */
@@ -280,7 +171,6 @@ export class PeerWatch {
   #spokenFor(peer: RemotePeer): void {
     if (peer.isSpokenFor) return;
     peer.isSpokenFor = true;
-    this.#context.hearingChanged = true;
     if (peer.status === "down") this.down(peer, "silent");
   }
 
@@ -288,7 +178,6 @@ export class PeerWatch {
   excuse(ms: number, isPause: boolean): void {
     const { now } = this.#context;
     for (const peer of this.#context.peers.values()) {
-      if (peer.isCovered && !isPause) continue;
       if (isPause) peer.detector.relisten(now, ms);
       else peer.detector.excuse(now, ms);
       for (const link of peer.links) {
@@ -307,11 +196,9 @@ export class PeerWatch {
     this.#armJudge(target);
   }
 
-  #giveUp(peer: RemotePeer): void {
-    if (peer.isCovered) this.#context.mustSpeak = true;
+  #declareSilent(peer: RemotePeer): void {
     // Of a stuck one the links were told to be down, and that it hangs is true no more.
     if (peer.status === "stuck") for (const link of peer.links) link.up = false;
-    this.#lossAt = this.#context.now;
     const hasHost = isStalled(peer);
     this.down(peer, "silent");
     if (hasHost) tellSilentDaemon(this.#context, peer);
@@ -319,16 +206,10 @@ export class PeerWatch {
 
   #deadlines(peer: RemotePeer): Deadlines {
     const { now } = this.#context;
-    const surroundings = this.#context.surroundings(peer);
-    const found = isConfirmed(this.#context, peer)
-      ? peer.detector.deadlines(now, surroundings, true)
-      : peer.detector.stragglerDeadlines(now, surroundings, this.#stragglers.patienceMs);
-    const askedUntil = (peer.unvouchedAt ?? Number.NEGATIVE_INFINITY) + found.timing.probingMs;
-    const gracedUntil = found.deadAt + graceMs(this.#context, peer, this.#lossAt);
-    const patientUntil = isWaitedFor(this.#context, peer)
-      ? found.boundAt - found.timing.boundMs + silenceLimitMs(this.#context, peer)
-      : Math.min(found.boundAt, Math.max(gracedUntil, askedUntil));
-    return { ...found, deadAt: Math.max(found.deadAt, patientUntil) };
+    const stallLimitMs = isWaitedFor(this.#context, peer)
+      ? silenceLimitMs(this.#context, peer)
+      : undefined;
+    return peer.detector.deadlines(now, this.#context.surroundings(peer), stallLimitMs);
   }
 
   #probe(peer: RemotePeer): void {
@@ -385,4 +266,10 @@ function askAt({ links, detector }: RemotePeer, { silentSince, askedAt }: PeerLi
 
 function isWatched(peer: RemotePeer): boolean {
   return peer.status === "up" || peer.status === "stuck";
+}
+
+/** The factor by which each suspect is pinged less often than a single one would be. */
+function probeShare({ peers }: MessagingContext): number {
+  const suspects = [...peers.values()].filter(({ probeRounds }) => probeRounds !== undefined);
+  return Math.max(1, suspects.length / PROBED_AT_ONCE);
 }

@@ -2,7 +2,7 @@ import { Timers } from "../core/timers.ts";
 import type { Instant, Millis } from "../core/units.ts";
 import type { AdvertBody } from "../model/peer.ts";
 import { AdvertReader } from "../wire/advert-memory.ts";
-import type { Duty, Heard } from "../wire/message.ts";
+import type { Heard } from "../wire/message.ts";
 import type { ChannelReceiver } from "./channel-receiver.ts";
 import type { ChannelSender } from "./channel-sender.ts";
 import { type GroupState, NONE, newGroupState, type Row } from "./group-reach.ts";
@@ -57,21 +57,8 @@ export class RemotePeer {
   detector: PeerDetector;
   rtt = new RttEstimator();
   advert: AdvertBody | undefined;
-  /** By its last word; of a quiet peer this node at most. */
+  /** The nodes that its last advertisement listed as heard. */
   hears: ReadonlySet<string> = new Set();
-  duty: Duty | undefined;
-  /** The longer of its interval and ours. */
-  intervalMs: Millis;
-  saidIntervalMs: Millis | undefined;
-  /** The sentries watch it for this node, which hears it only once in a round. */
-  isCovered = false;
-  upAt: Instant = Number.NEGATIVE_INFINITY;
-  /** Until then it gets every advertisement of a quiet node, which has begun or ceased to hear it. */
-  toldUntil: Instant = Number.NEGATIVE_INFINITY;
-  /** When it last answered a ping. */
-  answeredAt: Instant = Number.NEGATIVE_INFINITY;
-  /** Its questions for the node that it last asked this one for. */
-  asks: (Row & { readonly target: string }) | undefined;
   /** What the last advertisement listed as heard: the same object while nothing changes. */
   heardList: readonly Heard[] | undefined;
   readonly reader = new AdvertReader();
@@ -83,10 +70,6 @@ export class RemotePeer {
   nextProbeAt: Instant = 0;
   /** What its host has said since it became suspect. */
   hostAnswer: HostAnswer | undefined;
-  /** While it is suspect: the peers that probe it instead of this node (`lookouts.ts`). */
-  lookouts: readonly RemotePeer[] | undefined;
-  /** When they ceased to vouch for it, which a quiet node had relied on. */
-  unvouchedAt: Instant | undefined;
   /** Peers that asked for it, and until when they want to know. */
   readonly watchers = new Map<string, Instant>();
   sender: ChannelSender | undefined;
@@ -97,8 +80,6 @@ export class RemotePeer {
   segmentLink = 0;
   acknowledgedAt: Instant = Number.NEGATIVE_INFINITY;
   group: GroupState;
-  /** It was pinged as soon as it came up. */
-  isMeasured = true;
   /** Times the round trip was measured since it came up. */
   measurements = 0;
   /** … of which at once again, because it had been long. */
@@ -108,7 +89,6 @@ export class RemotePeer {
 
   constructor(name: string, detector: PeerDetector) {
     this.name = name;
-    this.intervalMs = detector.intervalMs;
     this.detector = detector;
     this.group = newGroupState(detector.lastHeard);
   }
@@ -137,8 +117,6 @@ export class RemotePeer {
   /** Stops all that only a live peer needs. */
   silence(): void {
     this.sender = undefined;
-    this.isCovered = false;
-    this.detector.intervalMs = this.intervalMs;
     this.stuckSince = undefined;
     this.clearSuspicion();
     this.watchers.clear();
@@ -150,8 +128,6 @@ export class RemotePeer {
 
   clearSuspicion(): void {
     this.probeRounds = undefined;
-    this.lookouts = undefined;
-    this.unvouchedAt = undefined;
     this.hostAnswer = undefined;
   }
 
@@ -168,7 +144,6 @@ export class RemotePeer {
     const sentAt = this.#pings.get(nonce);
     if (sentAt === undefined) return undefined;
     this.#pings.delete(nonce);
-    this.answeredAt = now;
     this.#roundTrips = [...this.#roundTrips.slice(1 - KEPT_ROUND_TRIPS), now - sentAt];
     return now - sentAt;
   }

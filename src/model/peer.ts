@@ -1,20 +1,5 @@
 import type { Instant, Millis } from "../core/units.ts";
 
-/**
- * With more peers than this, only a loss is advertised at once. Other news goes with the next regular advertisement
- * if that is due within NEWS_WAITS_MS: all nodes have news together, each wakes all others, and they fall out of step.
- */
-export const FEW_PEERS = 8;
-export const NEWS_WAITS_MS: Millis = 1_000;
-
-/** More nodes than this can overload a few shared cores even at a quarter of their pace. */
-const VERY_MANY_NODES = 32;
-
-/** In a cluster with sentries the interval is so many times as long while the machines cannot follow. */
-export function overloadStretch(nodes: number, intervalMs: Millis): number {
-  return nodes > VERY_MANY_NODES && 8 * intervalMs <= NEWS_WAITS_MS ? 8 : 4;
-}
-
 /** What every advertisement says about its sender. Small: it travels ten times a second. */
 export interface AdvertBody {
   /** Rank in DC elections; higher goes first. */
@@ -31,8 +16,6 @@ export interface AdvertBody {
   readonly activeDigest: string;
   /** Running operations, when anything else in here last changed: a hint. */
   readonly load: number;
-  /** This node does nothing at once when a single other one is lost: a hint. */
-  readonly isBystander?: true;
   /** It takes several messages in one (`io/message-packs.ts`). */
   readonly readsPacks?: true;
 }
@@ -75,8 +58,6 @@ export type PeerEvent =
       readonly advert: AdvertBody;
       /** Other nodes that this peer hears directly. */
       readonly hears: readonly string[];
-      /** It hears whom the peers hear that are not quiet: `hears` has this node at most. */
-      readonly isQuiet?: true;
       readonly at: Instant;
     }
   | {
@@ -110,12 +91,6 @@ export type PeerEvent =
       /** This node did not run for so long: do not judge others by that time. */
       readonly kind: "self-paused";
       readonly ms: Millis;
-      readonly at: Instant;
-    }
-  | {
-      /** The interval is so many times as long as usual from now on. */
-      readonly kind: "pace";
-      readonly stretch: number;
       readonly at: Instant;
     }
   | {
@@ -174,11 +149,8 @@ export type MessagingCommand =
   | { readonly kind: "configure"; readonly config: MessagingConfig }
   /** Say goodbye in the last advertisements. */
   | { readonly kind: "leave" }
-  /**
-   * The main loop is alive; without it for `stuckAfterMs` the advertisements say "stuck". `waitedShare`: of the time
-   * since the last one, what it has spent waiting for a processor.
-   */
-  | { readonly kind: "main-alive"; readonly waitedShare?: number };
+  /** The main loop is alive; without it for `stuckAfterMs` the advertisements say "stuck". */
+  | { readonly kind: "main-alive" };
 
 /**
  * The largest datagram looked at. Peers may have been given a larger `max-datagram` than we were, up
@@ -197,8 +169,6 @@ export interface MessagingConfig {
   readonly stuckAfterMs: Millis;
   /** All nodes of the definition, this one included, each with one address per link. */
   readonly nodes: readonly { readonly name: string; readonly addresses: readonly string[] }[];
-  /** A few nodes watch all others for the rest (`messaging/sentries.ts`). */
-  readonly hasSentries?: true;
   /**
    * A silent daemon whose host answers is waited for (`messaging/host-knocks.ts`). `one`: only while this node and
    * all others hear each other.

@@ -48,7 +48,6 @@ export class AdvertWriter {
       last.heard === advert.heard &&
       last.intervalMs === advert.intervalMs &&
       last.leaving === advert.leaving &&
-      last.duty === advert.duty &&
       last.stuck === advert.stuck;
     this.#bytes = isLike ? renumbered(this.#bytes, advert) : encodeMessage(advert);
     this.#advert = advert;

@@ -26,7 +26,7 @@ const FLAG = {
   quorate: 4,
   sentry: 8,
   quiet: 16,
-  bystander: 32,
+  // Release 0.2 sets 32 as a hint to its sentries.
   packs: 64,
 } as const;
 
@@ -117,8 +117,6 @@ function writeAdvert(writer: ByteWriter, { body, ...advert }: Advert): void {
   writer.u8(
     (advert.leaving ? FLAG.leaving : 0) |
       (advert.stuck ? FLAG.stuck : 0) |
-      (advert.duty === undefined ? 0 : FLAG[advert.duty]) |
-      (body.isBystander ? FLAG.bystander : 0) |
       (body.readsPacks ? FLAG.packs : 0) |
       (body.quorate ? FLAG.quorate : 0),
   );
@@ -153,7 +151,6 @@ function readAdvert(reader: ByteReader): Advert {
     definitionVersion: reader.varint(),
     activeDigest: reader.text(),
     load: reader.f64(),
-    ...((flags & FLAG.bystander) !== 0 && { isBystander: true as const }),
     ...((flags & FLAG.packs) !== 0 && { readsPacks: true as const }),
   };
   return {

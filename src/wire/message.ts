@@ -8,7 +8,7 @@ export interface Heard {
   readonly links: number;
 }
 
-/** Whether a node of a large cluster watches all others itself (`messaging/sentries.ts`). */
+/** In a large cluster of release 0.2, sentries watch all nodes for the quiet ones. */
 export type Duty = "sentry" | "quiet";
 
 /** "I am here, and this is my state": sent to everybody at each interval. */
@@ -21,7 +21,7 @@ export interface Advert {
   readonly leaving: boolean;
   /** The sender's messaging thread lives, but its main loop has not spoken for long. */
   readonly stuck: boolean;
-  /** Absent: the sender expects every advertisement of every node. */
+  /** Decoded, but never sent. A node of release 0.2 that hears a peer without one watches all nodes itself. */
   readonly duty?: Duty;
   readonly body: AdvertBody;
   readonly heard: readonly Heard[];

@@ -1,6 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { loadDefinition } from "../../src/config/load-definition.ts";
-import { noteTakeovers, Takeovers } from "../../src/controller/peers/release-time.ts";
+import { Takeovers } from "../../src/controller/peers/release-time.ts";
 
 const INTERVAL = 100;
 /** Who is left out of the view is decided within that. */
@@ -63,24 +62,5 @@ describe("the time that a lost node is given to let go, without fencing", () => 
     takeovers.unheard("node3", 1000, 6000);
     expect(takeovers.awaited(6999, { refused: false, long: true })).toEqual(["node3"]);
     expect(takeovers.awaited(7000, EVERYBODY)).toEqual([]);
-  });
-});
-
-describe("in a cluster with sentries, which may have slowed down", () => {
-  it.each([
-    [32, 160, 250],
-    [32, 700, 700],
-    [32, 60_000, 4 * 250],
-    [33, 60_000, 8 * 250],
-  ])("of %i nodes, one that was silent for %i ms gets %i ms", (count, silentMs, givenMs) => {
-    const nodes = Array.from({ length: count }, (_, i) => `n${i}: 192.0.2.${i + 1}`);
-    const { definition } = loadDefinition(
-      `cluster: c\nnodes: { ${nodes.join(", ")} }\nmessaging: { advert-interval: ${INTERVAL}ms }\n`,
-    );
-    const now = 100_000;
-    const lost = [{ node: "n3", reason: "silent", lastHeard: now - silentMs }];
-    const view = { members: [], lost, elsewhere: [], quorum: { quorate: true } };
-    noteTakeovers({ now, definition } as never, takeovers, view as never);
-    expect(takeovers.nextDeadline()).toBe(now + givenMs);
   });
 });

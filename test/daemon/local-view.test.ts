@@ -241,13 +241,6 @@ describe("what is wrong with the node that is asked", () => {
     expect(told()).toEqual([]);
   });
 
-  test("that losses are noticed later than the definition says, while it is so", () => {
-    troubles.pace(4);
-    expect(told()).toEqual([expect.stringMatching(/^a loss is noticed 4 times as late.*interval/)]);
-    troubles.pace(1);
-    expect(told()).toEqual([]);
-  });
-
   test("and a disk that takes nothing, until it does", () => {
     const problem = {
       severity: "error",

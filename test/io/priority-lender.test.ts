@@ -14,7 +14,7 @@ const THREAD = `
   import { PriorityLender } from "file://${ROOT}/dist/io/priority-lender.js";
   import { ownThreadId } from "file://${ROOT}/dist/io/thread-priority.js";
   const lender = new PriorityLender(({ message }) => parentPort.postMessage(message));
-  parentPort.on("message", (loan) => lender.borrow(loan));
+  parentPort.on("message", () => lender.borrow());
   parentPort.postMessage(ownThreadId());`;
 
 /** As much of a daemon as a loan concerns. It runs each text that it is sent. */
@@ -52,9 +52,9 @@ async function daemon(policy = "--other") {
     };
   };
   /** Again and again: this process may be too late to see a single loan. */
-  const borrow = (loan: string, expected: object) =>
+  const borrow = (expected: object) =>
     soon(() => {
-      child.send(`thread.postMessage("${loan}")`);
+      child.send(`thread.postMessage("")`);
       expect(priorities()).toEqual(expected);
     });
   return {
@@ -67,23 +67,19 @@ async function daemon(policy = "--other") {
 }
 
 const USUAL = { main: 0, keeper: 0, agent: 0, messaging: 2 };
-const BEHIND = { main: 1, keeper: 1, agent: 0, messaging: 2 };
-const AHEAD = { main: 3, keeper: 3, agent: 0, messaging: 4 };
+const LENT = { main: 1, keeper: 1, agent: 0, messaging: 2 };
 
 describe.skipIf(lacks(REAL_TIME))("a loan of real-time priority", () => {
-  test.for([
-    ["behind", BEHIND],
-    ["ahead", AHEAD],
-  ] as const)("%s: its own heartbeats stay first, and it ends", async ([loan, expected]) => {
+  test("leaves the heartbeats first, and ends", async () => {
     const { priorities, borrow } = await daemon();
     await soon(() => expect(priorities()).toEqual(USUAL));
-    await borrow(loan, expected);
+    await borrow(LENT);
     await soon(() => expect(priorities()).toEqual(USUAL));
   });
 
   test("ends though the main thread never pauses, and what that starts does not inherit it", async () => {
     const { child, said } = await daemon();
-    child.send(`thread.postMessage("behind");
+    child.send(`thread.postMessage("");
       while (!isLent());
       const { stdout } = spawnSync("cat", ["/proc/self/stat"]);
       while (isLent());
@@ -98,7 +94,7 @@ describe.skipIf(lacks(REAL_TIME))("a loan of real-time priority", () => {
     expect(priorities().main).toBe(3);
     process.kill(lender(), "SIGKILL");
     await soon(() => expect(priorities()).toEqual(USUAL));
-    await borrow("behind", BEHIND);
+    await borrow(LENT);
   });
 
   test("has a lender that ends with its daemon", async () => {
@@ -121,9 +117,9 @@ test("without its helper the lender says what is missing, and asking it does no 
   const notes: Note[] = [];
   const lender = new PriorityLender((note) => notes.push(note), "/no/such/helper");
   onTestFinished(() => lender.close());
-  lender.borrow("behind");
+  lender.borrow();
   await soon(() => expect(notes).toHaveLength(1));
-  lender.borrow("behind");
+  lender.borrow();
   expect(notes[0]).toMatchObject({
     event: "no-takeover-priority",
     fields: { reason: "Perl or /no/such/helper is missing" },

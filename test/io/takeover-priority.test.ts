@@ -15,22 +15,15 @@ function mayGoFirst(): boolean {
   }
 }
 
-test.skipIf(lacks(required("the right to raise priorities", mayGoFirst))).for([
-  { losses: 0, isBystander: false, goesFirst: false },
-  { losses: 1, isBystander: false, goesFirst: true },
-  { losses: 1, isBystander: true, goesFirst: false },
-  { losses: 2, isBystander: true, goesFirst: true },
-])(
-  "with $losses losses the main thread goes first: $goesFirst (bystander: $isBystander)",
-  ({ losses, isBystander, goesFirst }) => {
+test.skipIf(lacks(required("the right to raise priorities", mayGoFirst)))(
+  "the main thread goes first when a peer is down",
+  () => {
     const before = getPriority(process.pid);
-    const loans: string[] = [];
-    const lender = { borrow: (loan: string) => loans.push(loan), close() {} };
-    const priority = new TakeoverPriority(lender, () => false);
-    priority.lost(losses, isBystander);
+    let loans = 0;
+    const priority = new TakeoverPriority({ borrow: () => loans++, close() {} });
+    priority.peerDown();
     const meanwhile = getPriority(process.pid);
     priority.close();
-    expect(loans).toEqual(goesFirst ? ["behind"] : []);
-    expect([meanwhile, getPriority(process.pid)]).toEqual([goesFirst ? -20 : before, before]);
+    expect([loans, meanwhile, getPriority(process.pid)]).toEqual([1, -20, before]);
   },
 );

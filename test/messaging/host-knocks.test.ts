@@ -5,7 +5,7 @@ const NODES = ["a", "b", "c"];
 
 /** At rest for three seconds; all hosts answer knocks. */
 function running(waitsForHosts: "all" | "one" | undefined, nodes = NODES, intervalMs = 100) {
-  const net = new MessagingNet({ nodes, intervalMs, hasSentries: nodes.length >= 10 });
+  const net = new MessagingNet({ nodes, intervalMs });
   for (const name of nodes) {
     net.start(name, waitsForHosts && { waitsForHosts });
     net.answeringHosts.add(name);

@@ -45,7 +45,8 @@ export interface NetOptions {
   readonly site?: number;
   /** Receivers see frames come from other addresses than the nodes have. */
   readonly isTranslated?: boolean;
-  readonly hasSentries?: boolean;
+  /** The machine of another release. */
+  readonly Machine?: typeof MessagingMachine;
 }
 
 /** The same again is what a virtual machine does that is put back to a snapshot. */
@@ -111,7 +112,7 @@ export class MessagingNet {
       firstIncarnation: 1001,
       site: 0,
       isTranslated: false,
-      hasSentries: false,
+      Machine: MessagingMachine,
       ...options,
     };
     this.#incarnations = this.#options.firstIncarnation;
@@ -138,7 +139,6 @@ export class MessagingNet {
       advertIntervalMs: intervalMs,
       maxDatagram: 1400,
       stuckAfterMs: 3000,
-      ...(this.#options.hasSentries && { hasSentries: true }),
       nodes: nodes.map((name, i) => ({
         name,
         addresses: Array.from({ length: links }, (_, link) => this.addressOf(i, link)),
@@ -149,7 +149,7 @@ export class MessagingNet {
 
   start(name: string, changes: Partial<MessagingConfig> = {}, life: Partial<Life> = {}): void {
     const { incarnation = this.#incarnations++, seed = this.#random.below(1e9) } = life;
-    const machine = new MessagingMachine({
+    const machine = new this.#options.Machine({
       config: this.config(name, changes),
       incarnation,
       keys: [KEY],
@@ -225,10 +225,6 @@ export class MessagingNet {
   /** What a node leaves for when it is dead. */
   interimFrames(name: string): InterimFrames {
     return [...this.#nodes.get(name)!.machine.interimFrames()].at(-1)!;
-  }
-
-  isOneOfFew(name: string): boolean {
-    return this.#nodes.get(name)!.machine.isOneOfFew;
   }
 
   counters(name: string): Readonly<Record<string, number>> {

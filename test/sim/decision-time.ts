@@ -26,11 +26,8 @@ export interface DecisionRun {
 
 const SETTLE_MAX_MS: Millis = 60_000;
 
-/** Many nodes that start together advertise more slowly for a while (`overload-pace.ts`). */
-const STARTED_PER_NODE_MS: Millis = 350;
-
-/** With sentries a lost node has two and a half intervals to let go. */
-export const DECISION_INTERVALS = 3;
+/** A lost node has one and a half intervals to release its resources. */
+export const DECISION_INTERVALS = 2;
 
 /**
  * A large cluster loses one node that runs something: how long until the others act. Time is virtual:
@@ -55,7 +52,7 @@ export function measureDecision({ seed, nodes, intervalMs, losesDc }: DecisionRu
   const dc = cluster.hosts.find((host) => cluster.observe(host)?.leads)!;
   const victim = losesDc ? dc : cluster.hosts.find((host) => host !== dc)!;
   moveTo(built, dc, victim);
-  cluster.runFor(STARTED_PER_NODE_MS * nodes);
+  cluster.runFor(20 * intervalMs);
   const resource = [...victim.world.active().keys()].sort()[0]!;
   const at = cluster.queue.now;
   watch.expect(victim.name, resource);

@@ -2,13 +2,12 @@ import { expect, test } from "vitest";
 import type { Checker } from "./checkers/checker.ts";
 import { dcOf, profileOf, smallCluster, smallDefinition } from "./small-cluster.ts";
 
-/** Of ten nodes the sentries are the DC and node1, or node1 and node10. */
 test.for<[string, (dc: string) => string[]]>([
-  ["a quiet node", () => ["node7"]],
-  ["a sentry", () => ["node1"]],
-  ["both sentries, with a quiet node", (dc) => [dc, "node1", "node10", "node7"]],
-  ["quiet nodes alone", () => ["node7", "node8", "node9"]],
-  ["a sentry with quiet nodes", () => ["node1", "node8", "node9"]],
+  ["one node", () => ["node7"]],
+  ["the first node", () => ["node1"]],
+  ["the DC with three others", (dc) => [dc, "node1", "node10", "node7"]],
+  ["three nodes", () => ["node7", "node8", "node9"]],
+  ["the first node with two others", () => ["node1", "node8", "node9"]],
 ])(
   "without fencing, what is cut off stops before the others start it: %s",
   { timeout: 120_000 },
@@ -46,7 +45,7 @@ test.for<[string, (dc: string) => string[]]>([
   },
 );
 
-test("a node that is cut off forms one view for all quiet nodes that it loses, and lets go", {
+test("a node that is cut off reports each peer once, and stops its resources", {
   timeout: 120_000,
 }, () => {
   const resources = Array.from({ length: 10 }, (_, i) => `  r${i + 1}: { agent: dummy }\n`);
@@ -67,7 +66,6 @@ test("a node that is cut off forms one view for all quiet nodes that it loses, a
     .filter((line) => / node7 {2,}/.test(line));
   expect(told.filter((line) => line.includes("is lost: it is silent"))).toHaveLength(9);
   const votes = told.flatMap((line) => /quorum: (?:no )?quorum: (\d+) of 10/.exec(line)?.[1] ?? []);
-  // The two sentries are missed first.
-  expect(votes).toEqual(["9", "8", "1"]);
+  expect(votes.at(-1)).toBe("1");
   expect(alone.world.active().size).toBe(0);
 });

@@ -104,7 +104,7 @@ export const PROFILES: readonly TestedProfile[] = [
     recoveryMaxMs: 120_000,
   },
   {
-    name: "sentries",
+    name: "large",
     seeds: 8,
     nodes: [10, 14],
     kinds: [...CRASHES, ...CUTS, "flapping", ...HARDSHIPS, "leave", "group-forgotten"],
@@ -115,7 +115,7 @@ export const PROFILES: readonly TestedProfile[] = [
     recoveryMaxMs: 120_000,
   },
   {
-    name: "quiet-takeover",
+    name: "large-takeover",
     seeds: 8,
     nodes: [10, 14],
     opensWith: "holder-lost",

@@ -9,7 +9,7 @@ const small = fc.integer({ min: 0, max: 100_000 });
 const span = fc.integer({ min: 0, max: 1e8 }).map((ticks) => ticks / 100);
 const finite = fc.double({ noNaN: true, noDefaultInfinity: true });
 
-const FLAGS = { isBystander: fc.constant(true as const), readsPacks: fc.constant(true as const) };
+const FLAGS = { readsPacks: fc.constant(true as const) };
 
 const content = fc.record({
   priority: finite,
@@ -29,7 +29,6 @@ const advert: fc.Arbitrary<Advert> = fc.record(
     intervalMs: span,
     leaving: fc.boolean(),
     stuck: fc.boolean(),
-    duty: fc.constantFrom("sentry" as const, "quiet" as const),
     body: fc
       .tuple(content, fc.record(FLAGS, { requiredKeys: [] }))
       .map(([said, flags]) => ({ ...said, ...flags })),

@@ -10,7 +10,6 @@ import type { PolicyDefinition } from "../../model/policy-definition.ts";
 import type { AttributeSet } from "../../model/rule.ts";
 import { wantsUnfencing } from "../../policy/unfencing-wanted.ts";
 import { hostPatience } from "../peers/host-patience.ts";
-import { hasSentries } from "../peers/sentry-choice.ts";
 import { chainTo } from "../reports/failure-reports.ts";
 import { primitivesOf } from "../reports/resource-reports.ts";
 
@@ -241,7 +240,6 @@ export class ActiveDefinition {
       maxDatagram: messaging.maxDatagram,
       stuckAfterMs: STUCK_AFTER_MS,
       nodes: (this.moved ?? nodes).map(({ name, addresses }) => ({ name, addresses })),
-      ...(hasSentries(this.#definition) && { hasSentries: true }),
       ...hostPatience(this.#definition),
       ...(this.moved && { haveMoved: true }),
     };

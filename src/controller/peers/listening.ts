@@ -39,11 +39,6 @@ export class Listening {
     this.#until = Math.max(now + this.#leastMs, this.#awaitedUntil ?? now);
   }
 
-  /** Nodes that are heard for the first time are members only some intervals later. `at`: when one was. */
-  met(at: Instant, now: Instant): void {
-    if (at < this.#until && !this.#isOver) this.#until = Math.max(this.#until, now + this.#leastMs);
-  }
-
   /**
    * It is over by what has been read, not by the clock: a busy node would act alone beside those that it has heard.
    * `joinsAt`: when those that it has just met become members.

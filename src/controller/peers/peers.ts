@@ -3,7 +3,6 @@ import type { Instant, Millis } from "../../core/units.ts";
 import { Membership } from "../../membership/membership.ts";
 import { SplitArbitration } from "../../membership/split-arbitration.ts";
 import type { View } from "../../membership/view.ts";
-import { FEW_PEERS, NEWS_WAITS_MS } from "../../model/peer.ts";
 import { AdvertWriter } from "../advert-writer.ts";
 import type { NodeFacts } from "../node-facts.ts";
 import type { NodeOptions } from "../node-start.ts";
@@ -52,12 +51,9 @@ export class Peers {
   constructor({ self, incarnation, definition, stored, now, ...options }: NodeOptions) {
     const { nodes, quorum, messaging } = definition;
     const { advertIntervalMs } = messaging;
-    // Two nodes have met once each has said that it hears the other.
-    const newsMs = nodes.length - 1 > FEW_PEERS ? Math.min(NEWS_WAITS_MS, advertIntervalMs) : 0;
     this.membership = new Membership({
       ...{ self, incarnation, nodes, quorum },
       formDelayMs: FORM_DELAY_MS,
-      meetingMs: 2 * newsMs,
       graceMs: 5 * advertIntervalMs,
     });
     this.heardLast = new HeardLast(now);

@@ -1,13 +1,11 @@
 import type { Instant, Millis } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
 import type { Definition } from "../../model/definition.ts";
-import { overloadStretch } from "../../model/peer.ts";
 import { isQuorate, type NodeFacts } from "../node-facts.ts";
 import type { CollectedStatus } from "../planning/collected-status.ts";
 import { UNFENCED_INTERVALS } from "./lost-quorum.ts";
 import { planningMs } from "./planning-time.ts";
 import { GUARDED_MS } from "./restart-grace.ts";
-import { hasSentries, SENTRY_DELAY_INTERVALS } from "./sentry-choice.ts";
 
 /** Who is left out is decided sooner than that, or never. */
 const DECIDED_WITHIN_INTERVALS = 20;
@@ -162,15 +160,11 @@ export function noteTakeovers(node: NodeFacts, takeovers: Takeovers, view: View)
   for (const name of view.members) takeovers.over(name);
   const { nodes } = node.definition;
   const noticesWithinMs = noticeMs(node.definition);
-  const stretch = overloadStretch(nodes.length, node.definition.messaging.advertIntervalMs);
   const witnesses = nodes.filter(({ role }) => role === "witness").map(({ name }) => name);
   const plansWithinMs = planningMs(node.definition);
-  for (const { node: name, reason, lastHeard } of view.lost) {
-    // Sentries that cannot follow lengthen the interval, and so the time by which two sides may differ.
-    const silentMs = hasSentries(node.definition) ? now - lastHeard : 0;
-    const slowMs = Math.min(silentMs, stretch * noticesWithinMs);
+  for (const { node: name, reason } of view.lost) {
     if (reason === "left" || witnesses.includes(name)) takeovers.over(name);
-    else takeovers.lost(name, now, Math.max(noticesWithinMs, slowMs) + plansWithinMs);
+    else takeovers.lost(name, now, noticesWithinMs + plansWithinMs);
   }
   const owners = view.elsewhere.filter((name) => !witnesses.includes(name));
   if (view.quorum.quorate && !takeovers.hasMetQuorum) {
@@ -218,7 +212,7 @@ export function letGoMs(definition: Definition): Millis {
 
 /** So much later than this node misses another, that one knows that it must let go. */
 function noticeMs(definition: Definition): Millis {
-  const intervals = 1 + UNFENCED_INTERVALS + (hasSentries(definition) ? SENTRY_DELAY_INTERVALS : 0);
+  const intervals = 1 + UNFENCED_INTERVALS;
   return intervals * definition.messaging.advertIntervalMs;
 }
 

@@ -12,7 +12,6 @@ import type { ThisNode } from "../this-node.ts";
 import { heardElsewhere, meetNamesake } from "./duplicate-name.ts";
 import { beginAnew } from "./outlived-node.ts";
 import type { Peers } from "./peers.ts";
-import { hasSentries } from "./sentry-choice.ts";
 
 /** What the messaging layer says of peers, links and this node; messages are not for here. */
 export function peerEvent(
@@ -54,11 +53,8 @@ export function peerEvent(
   }
   if (event.kind === "self-paused") notePause(node, fencing);
   if (isOfFencedIncarnation(node, fencing, event)) return;
-  if (event.kind === "peer-up") {
-    const isFirst = !peers.incarnations.has(event.node);
-    if (isFirst && hasSentries(node.definition)) peers.listening.met(event.at, node.now);
-    peers.incarnations.set(event.node, event.incarnation);
-  }
+  if (event.kind === "peer-up") peers.incarnations.set(event.node, event.incarnation);
+
   if (event.kind === "peer-advert" && isOfOwnDefinition(node, peers.membership, event)) {
     node.events.add("membership", { kind: "peer", event });
     return;

@@ -8,7 +8,6 @@ import type { LeaveSequence } from "../leadership/leave-sequence.ts";
 import type { NodeFacts } from "../node-facts.ts";
 import type { Coordination } from "../node-message.ts";
 import type { Peers } from "../peers/peers.ts";
-import { hasSentries } from "../peers/sentry-choice.ts";
 import type { OrderExecutor } from "../planning/order-executor.ts";
 import { noQuorumPolicyOf } from "../planning/planning-gate.ts";
 import type { ThisNode } from "../this-node.ts";
@@ -20,7 +19,6 @@ import {
   type StandingMessage,
   type StandingOrders,
   UNKNOWN_ID,
-  wantsStandingOrders,
 } from "./standing-order.ts";
 
 /** The event of the note by which a node says what it would start. */
@@ -51,10 +49,6 @@ export class HeldOrders {
 
   get due(): DueStarts | undefined {
     return this.#due;
-  }
-
-  get isEmpty(): boolean {
-    return this.#held === undefined && this.#due === undefined;
   }
 
   /** By the node that is lost. */
@@ -234,9 +228,4 @@ export function askForLease(node: ThisNode, member: OrderExecutor, held: HeldOrd
   if (id === undefined || dc === undefined) return;
   const by = { term: member.term, acting: false };
   node.tell(dc, { t: "standing-held", by, id, at: now });
-}
-
-/** Others hold the orders for a loss: the sentries need not hurry to tell this node. */
-export function isBystander(node: NodeFacts, held: HeldOrders): boolean {
-  return held.isEmpty && hasSentries(node.definition) && wantsStandingOrders(node);
 }

@@ -2,7 +2,6 @@ import { Lab } from "../../../src/tools/lab/lab.ts";
 import { until } from "../../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 import { Prober, startEchoes } from "../../support/prober.ts";
-import { hasUsualPace } from "../usual-pace.ts";
 import { type Case, nodeNames, outagesByCut } from "./cuts.ts";
 
 export const VIP = "10.77.0.100";
@@ -95,7 +94,7 @@ export async function settledOwner(lab: Lab, prober: Prober): Promise<string> {
     "the cluster has settled",
     async () => {
       const report = await lab.nodes[0]?.report();
-      if (report?.transition.state !== "idle" || !hasUsualPace(report)) return undefined;
+      if (report?.transition.state !== "idle") return undefined;
       if (report.nodes.some(({ state }) => state !== "online")) return undefined;
       return await onlyHolder(lab, prober);
     },

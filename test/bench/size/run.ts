@@ -11,7 +11,6 @@ import { nodeNames } from "../failover/cuts.ts";
 import { definitionFor } from "../failover/paceline.ts";
 import { costOf } from "../idle/process-cost.ts";
 import { countStolen } from "../stolen-time.ts";
-import { hasUsualPace } from "../usual-pace.ts";
 import { timedCut } from "./timed-cut.ts";
 
 /**
@@ -197,7 +196,7 @@ async function cutOff(lab: Lab): Promise<Cut> {
 
 /** A link that was cut twice counts as unsteady for a while. The end of that voids the standing orders. */
 function isSteady(report: StatusReport): boolean {
-  return hasUsualPace(report) && report.warnings.every(({ code }) => code !== "INTERFACE_FAULT");
+  return report.warnings.every(({ code }) => code !== "INTERFACE_FAULT");
 }
 
 /** How long after that moment each resource was first started, in order. */
@@ -221,7 +220,7 @@ function logged(lab: Lab, event: string, from: number): LabLogEntry[] {
 }
 
 /** Where each resource runs, once all nodes are online, nothing is left to do, and the report is as wanted. */
-async function settledHolders(lab: Lab, isWanted = hasUsualPace): Promise<string[]> {
+async function settledHolders(lab: Lab, isWanted = (_: StatusReport) => true): Promise<string[]> {
   let dc = "node1";
   const holders = async () => {
     // The status of many resources is work for the DC.
