@@ -63,6 +63,7 @@ properties:
   symmetric-cluster: true
   maintenance-mode: false
   start-failure-is-fatal: true
+  grace-period: 4s                    # how long a node may be silent before it is fenced and its data moves
   standing-orders: true               # without fencing: who takes over starts at once, not asked by the DC
   enable-startup-probes: true
   stop-all-resources: false
@@ -114,7 +115,7 @@ resources:
       allow-migrate: false
       allow-unhealthy-nodes: false
       critical: true
-      harmless-twice: false           # true: two at once disturb, but damage nothing
+      harmless-twice: false           # true: two at once disturb, but damage nothing; no grace period
       retry-failed: true              # false: what failed on every node waits for "cleanup"
     # Without `operations` there is a monitor every 10 s (10 s and 11 s for the two roles of what can
     # be promoted). `operations: []` means none.

@@ -41,6 +41,7 @@ export const CLUSTER_OPTIONS: OptionTable = {
     "fencing-reaction": ["stop", "panic"],
     "fencing-watchdog-timeout": "text",
     "startup-fencing": "boolean",
+    "grace-period": "duration",
     "standing-orders": "boolean",
     "untrusted-node-policy": ["warn", "move", "fence"],
     "clock-offset-limit": "duration",

@@ -34,6 +34,7 @@ export class AdvertWriter {
       definitionVersion: facts.definitionVersion,
       activeDigest: this.#digestOf(facts.active),
       load: facts.load,
+      supportsGrace: true,
     };
     if (this.#last !== undefined && isSame(this.#last, body)) return undefined;
     this.#last = body;

@@ -1,9 +1,12 @@
 import type { Note } from "../core/note.ts";
 import type { MembershipOutput } from "../membership/membership-io.ts";
-import type { View } from "../membership/view.ts";
+import type { LostNode, View } from "../membership/view.ts";
+import { toldFact } from "../model/timeline-words.ts";
 import { tellOlder } from "./definition/definition-gossip.ts";
 import { settleDepartures } from "./fencing/departures.ts";
 import { memberCame } from "./fencing/fencing-withdrawal.ts";
+import { peerGraceMs } from "./grace/grace-agreement.ts";
+import type { NodeFacts } from "./node-facts.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { noteTakeovers } from "./peers/release-time.ts";
 import { awaitReturn, excuseLoss, settleRestarts, unlessAnnounced } from "./peers/restart-grace.ts";
@@ -21,9 +24,23 @@ export function fromMembership(parts: NodeParts, outputs: readonly MembershipOut
 }
 
 /** That the others have gone from its view is no news to who said goodbye, and no warning. */
-function asHeardHere({ leadership, peers }: NodeParts, told: Note): Note {
+function asHeardHere({ node, leadership, peers }: NodeParts, told: Note): Note {
   if (leadership.leave.saidGoodbye) return { ...told, level: "debug" };
-  return unlessAnnounced(peers.restarts, told);
+  return unlessAnnounced(peers.restarts, asSilent(node, told));
+}
+
+/** The membership knows nothing of the grace period. */
+function asSilent(node: NodeFacts, told: Note): Note {
+  if (told.event !== "member-lost" || told.level !== "warn") return told;
+  const { node: name, reason } = told.fields as Pick<LostNode, "node" | "reason">;
+  const graceMs = peerGraceMs(node, name);
+  if (graceMs === 0 || reason === "left" || reason === "restarted") return told;
+  return toldFact(
+    "warn",
+    told.event,
+    { code: "NODE_LOST", node: name, reason, graceMs },
+    { ...told.fields, graceMs },
+  ).note;
 }
 
 function newView(parts: NodeParts, view: View): void {
@@ -32,6 +49,7 @@ function newView(parts: NodeParts, view: View): void {
   const { status } = coordinator;
   const before = node.view;
   peers.view = view;
+  parts.grace.viewed(node, before, view);
   peers.lostQuorum.viewed(node.now, view.quorum.quorate);
   node.incidents.timeline.lacksQuorum = !view.quorum.quorate;
   // Who has been with the others, and may run something, must let go as soon as they are lost.
@@ -52,7 +70,7 @@ function newView(parts: NodeParts, view: View): void {
     if (lost.reason === "restarted") awaitReturn(node, peers.restarts, lost.node, lost.incarnation);
     if (isExcused) continue;
     const active = leftActiveOn(node, status, lost.node).map(({ resource }) => resource);
-    node.incidents.lost(lost, node.wall(), node.now, active);
+    node.incidents.lost(lost, node.wall(), node.now, active, peerGraceMs(node, lost.node));
   }
   node.events.add("cib", { kind: "peers", alive: view.peers });
   status.setMembers(members);

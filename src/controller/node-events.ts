@@ -53,7 +53,7 @@ export interface MachineInputs {
 export type RestartInput =
   | { readonly kind: "tick" }
   /** The daemon is to end, and to leave its resources running. */
-  | { readonly kind: "begin" }
+  | { readonly kind: "begin"; readonly isCutOff: boolean }
   /** That node restarts, and is to be waited for. */
   | { readonly kind: "back-soon"; readonly node: string; readonly forMs: Millis }
   /** That node knows that this one restarts. */

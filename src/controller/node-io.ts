@@ -10,6 +10,7 @@ import type { ControlReply, ControlRequest, TimelineEntry } from "../model/contr
 import type { CheckSettings, Definition } from "../model/definition.ts";
 import type { PlannedDrill } from "../model/drill-result.ts";
 import type { ForwardingTable, ServiceForwarding } from "../model/forwarding.ts";
+import type { GuardianHold } from "../model/grace-period.ts";
 import type { NetworkState } from "../model/network-state.ts";
 import type {
   AgentCommand,
@@ -108,6 +109,7 @@ export type NodeOutput =
       readonly entries: readonly GuardEntry[];
       readonly inactive: readonly string[];
     }
+  | { readonly kind: "guard-hold"; readonly hold: GuardianHold }
   /** For the next daemon on this host, before the agent runs: what was started, and how. */
   | {
       readonly kind: "remember";

@@ -117,6 +117,8 @@ export type NodeOrder =
       readonly key: string;
       readonly term: number;
       readonly forMs: number;
+      /** Not a drill: the node keeps falling silent (`grace/flapping.ts`). */
+      readonly isExpelled?: true;
     }
   /** An agent on another node sets a transient attribute of this one; null: it goes. */
   | {

@@ -3,9 +3,11 @@ import { LocalManager } from "../lrm/local-manager.ts";
 import { ClusterDefinition } from "./definition/cluster-definition.ts";
 import { type FencingState, makeFencingState } from "./fencing/fencing-state.ts";
 import { unfencedAttributes } from "./fencing/node-unfencing.ts";
+import { Grace } from "./grace/grace.ts";
 import { Host } from "./host/node-host.ts";
 import { Leadership } from "./leadership/node-leadership.ts";
 import type { NodeOptions } from "./node-start.ts";
+import { maySoonBeQuorate } from "./peers/lost-quorum.ts";
 import { trustAttributes } from "./peers/node-trust.ts";
 import { Peers } from "./peers/peers.ts";
 import type { CoordinatorContext } from "./planning/coordinator-ports.ts";
@@ -36,6 +38,7 @@ export class NodeParts {
   readonly definition: ClusterDefinition;
   readonly planning: Planning;
   readonly fencing: FencingState;
+  readonly grace = new Grace();
   readonly standing = new StandingParts();
   readonly retries: FailureRetries;
   readonly requests: Requests;
@@ -80,9 +83,11 @@ export class NodeParts {
       ...{ self, incarnation, planner: options.planner, slicedPlanner: options.slicedPlanner },
       policy: (wall) =>
         mustWait(node, peers, force, status(), fencing) ||
+        (node.graceMs === 0 && maySoonBeQuorate(node, peers.lostQuorum)) ||
         standing.delaysPlans(node, this.planning.coordinator)
           ? undefined
           : policyNow(node, peers, force, wall),
+      restrict: (plan) => this.grace.restrict(node, status(), plan),
       cib: () => node.cib,
       leftActive: (name) => leftActiveOn(node, status(), name),
       attributes: (name) => ({

@@ -16,6 +16,7 @@ import { warning } from "../model/warning-words.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
 import { newerElsewhere } from "./definition/definition-gossip.ts";
 import { unfencedAttributes } from "./fencing/node-unfencing.ts";
+import { graceWait, graceWarnings, withGrace } from "./grace-report.ts";
 import { bootWarnings } from "./host/boot-starts.ts";
 import { coordinatorOf, isQuorate, type NodeFacts } from "./node-facts.ts";
 import type { NodeParts } from "./node-parts.ts";
@@ -26,7 +27,6 @@ import type { Peers } from "./peers/peers.ts";
 import { nodesStillReleasing, type Takeovers } from "./peers/release-time.ts";
 import type { Restarts } from "./peers/restart-grace.ts";
 import type { CollectedStatus } from "./planning/collected-status.ts";
-import type { Coordinator } from "./planning/coordinator.ts";
 import type { Question } from "./planning/coordinator-ports.ts";
 import { noQuorumPolicyOf, policyNow } from "./planning/planning-gate.ts";
 import { failoverTimes } from "./reports/failover-times.ts";
@@ -37,7 +37,6 @@ import { measuredTimes } from "./reports/measured-times.ts";
 import { buildReport } from "./reports/status-report-builder.ts";
 import { TIMELINE_KEPT } from "./reports/timeline.ts";
 import { placementsByPrimitive } from "./reports/unfinished-work.ts";
-import type { ThisNode } from "./this-node.ts";
 
 /** As many entries as are kept. */
 const TIMELINE_LOOK_BACK = 500;
@@ -74,7 +73,7 @@ export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusRe
   const definition = node.definition;
   const quorate = isQuorate(node);
   const active = node.by !== undefined;
-  return buildReport({
+  const report = buildReport({
     self: node.self,
     version: parts.reports.version,
     wall: node.wall(),
@@ -105,12 +104,7 @@ export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusRe
     lastPlaced: placementsByPrimitive(parts.planning.coordinator.plan),
     activeHere: parts.planning.member.activeResources(),
     nextTry: (primitive) => parts.retries.nextTry(primitive),
-    transition: transitionReport(
-      node,
-      parts.peers.restarts,
-      parts.peers.takeovers,
-      parts.planning.coordinator,
-    ),
+    transition: transitionReport(parts),
     timeline: node.incidents.timeline.last(TIMELINE_LOOK_BACK),
     drills: lastDrills(node.incidents.timeline.last(TIMELINE_KEPT)),
     longest: (resource, operation) => node.incidents.times.longest(resource, operation),
@@ -124,6 +118,7 @@ export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusRe
     fencing: fencingReport(node, parts.fencing),
     behind: behind(node, parts.peers.membership),
   });
+  return withGrace(parts, report);
 }
 
 function failovers(node: NodeFacts, status: CollectedStatus): ReturnType<typeof failoverTimes> {
@@ -183,12 +178,10 @@ function tieBreakerReport(
   return { ...known, ageMs, detail: tieBreakerWords(finding), finding, seenOnDisk };
 }
 
-function transitionReport(
-  node: ThisNode,
-  restarts: Restarts,
-  takeovers: Takeovers,
-  coordinator: Coordinator,
-): TransitionReport {
+function transitionReport(parts: NodeParts): TransitionReport {
+  const { node } = parts;
+  const { restarts, takeovers } = parts.peers;
+  const { coordinator } = parts.planning;
   const inFlight = coordinator.runner.inFlight();
   const running = inFlight.map(
     (flight): PendingOperation & { readonly resource: string | null } => ({
@@ -200,7 +193,9 @@ function transitionReport(
     }),
   );
   const waitsFor =
-    node.by === undefined ? undefined : awaitedBy(node, restarts, takeovers, coordinator.status);
+    node.by === undefined
+      ? undefined
+      : (awaitedBy(node, restarts, takeovers, coordinator.status) ?? graceWait(parts));
   const total = coordinator.plan?.actions.length ?? 0;
   return {
     state:
@@ -244,7 +239,9 @@ function warnings(parts: NodeParts, coordinatorName: string | undefined): Status
   const { until } = parts.peers.cutOff;
   if (until !== undefined) {
     const at = Math.round(node.wall() + until - node.now);
-    found.push(warning("CUT_OFF", "warn", { until: at }, here));
+    found.push(
+      warning(parts.peers.cutOff.isExpelled ? "EXPELLED" : "CUT_OFF", "warn", { until: at }, here),
+    );
   }
   const { leftOutBy } = parts.definition.force;
   if (leftOutBy !== undefined) {
@@ -263,6 +260,6 @@ function warnings(parts: NodeParts, coordinatorName: string | undefined): Status
     const { times, message: detail } = planProblem;
     found.push(warning("PLAN_FAILED", "error", { times, detail }));
   }
-  found.push(...fencingWarnings(node, parts.fencing));
+  found.push(...fencingWarnings(node, parts.fencing), ...graceWarnings(parts));
   return found;
 }

@@ -27,6 +27,7 @@ import { settleArbitration } from "./peers/tie-breaker-input.ts";
 import { tickDrills } from "./planning/drill-schedule.ts";
 import { awaitsLost } from "./planning/planning-gate.ts";
 import { keepTimelineAtExit } from "./reports/timeline-rules.ts";
+import { settleGrace } from "./settle-grace.ts";
 import { carryOut, carryOutRest } from "./standing/begun-starts.ts";
 import { askForLease, mayActAlone } from "./standing/held-orders.ts";
 import { settleIssued } from "./standing/issued-orders.ts";
@@ -116,6 +117,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
       parts.definition.nextDeadline(parts.peers.listening),
       parts.planning.nextDeadline(node),
       parts.fencing.nextDeadline(),
+      parts.grace.nextDeadline(node),
       parts.standing.nextDeadline(node, parts.planning.coordinator),
       nextWatchdogDeadline(node, parts.fencing),
       parts.retries.nextDeadline(),
@@ -172,6 +174,8 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     carryOutRest(node, member, parts.standing.begun);
     this.#settle();
     this.#isUnsettled = false;
+    settleGrace(parts);
+    this.#takeEvents();
     settleWatchdog(node, coordinator.status, member, parts.fencing);
     this.#takeEvents();
     settleUnfencing(node, force, member, parts.fencing);

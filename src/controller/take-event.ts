@@ -137,7 +137,7 @@ function stepRestarts(
       tickRestarts(node, restarts);
       break;
     case "begin":
-      beginRestart(node, restarts, leave);
+      beginRestart(node, restarts, leave, input.isCutOff);
       break;
     case "back-soon":
       awaitNode(node, restarts, input.node, input.forMs);

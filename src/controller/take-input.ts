@@ -14,6 +14,7 @@ import type { NodeParts } from "./node-parts.ts";
 import { clockRead, diskWorks } from "./peers/node-trust.ts";
 import { peerEvent, peersLost } from "./peers/view-changes.ts";
 import { asOf, ownAttribute } from "./requests/attribute-requests.ts";
+import { isCutOff } from "./settle-grace.ts";
 
 /** Hands what the driver tells to the part that it is for. */
 export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "tick" }>): void {
@@ -26,6 +27,7 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
     case "peer":
       if (input.event.kind === "message") readMessage(parts, input.event);
       else {
+        parts.grace.heard(node, input.event);
         if (input.event.kind === "self-paused") parts.standing.held.paused();
         peerEvent(node, parts.peers, parts.definition, parts.fencing, input.event);
       }
@@ -85,7 +87,7 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
       break;
     case "shutdown":
       if (input.mode === "leave") beginLeave(node, parts.leadership.leave, parts.planning.member);
-      else node.events.add("restarts", { kind: "begin" });
+      else node.events.add("restarts", { kind: "begin", isCutOff: isCutOff(parts) });
       break;
   }
 }

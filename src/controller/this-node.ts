@@ -1,7 +1,8 @@
-import type { Instant, WallTime } from "../core/units.ts";
+import type { Instant, Millis, WallTime } from "../core/units.ts";
 import type { View } from "../membership/view.ts";
 import type { Cib } from "../model/cib.ts";
 import type { Definition } from "../model/definition.ts";
+import type { Silence } from "./grace/silences.ts";
 import type { ElectionState } from "./leadership/node-leadership.ts";
 import { EventQueue } from "./node-events.ts";
 import type { NodeFacts } from "./node-facts.ts";
@@ -13,7 +14,10 @@ import { ReadClock } from "./read-clock.ts";
 import type { IncidentRecorder } from "./reports/incident-recorder.ts";
 
 /** The parts whose state it shows. */
-type Known = Pick<NodeParts, "peers" | "leadership" | "definition" | "planning" | "reports">;
+type Known = Pick<
+  NodeParts,
+  "peers" | "grace" | "leadership" | "definition" | "planning" | "reports"
+>;
 
 /**
  * This node as its parts see it: what they may know of it, and how they act. A step's outputs, what the parts
@@ -73,6 +77,20 @@ export class ThisNode implements NodeFacts {
   /** For the timeline. */
   get incidents(): IncidentRecorder {
     return this.#known.reports.incidents;
+  }
+
+  /** This node has no quorum, and its grace has not ended. */
+  get isInGrace(): boolean {
+    return this.#known.grace.ownUntil(this) !== undefined;
+  }
+
+  /** The grace period of this node; 0 if none is in force. */
+  get graceMs(): Millis {
+    return this.#known.grace.agreement.ownGraceMs(this);
+  }
+
+  silenceOf(peer: string): Silence | undefined {
+    return this.#known.grace.silences.get(peer);
   }
 
   wall(): WallTime {

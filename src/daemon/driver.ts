@@ -11,6 +11,7 @@ import type { ControlEvent, ControlReply, TimelineEntry } from "../model/control
 import type { CheckSettings } from "../model/definition.ts";
 import type { PlannedDrill } from "../model/drill-result.ts";
 import type { ForwardingTable } from "../model/forwarding.ts";
+import type { GuardianHold } from "../model/grace-period.ts";
 import type {
   AgentCommand,
   AgentOutcome,
@@ -52,6 +53,7 @@ export interface World {
   forward?(table: ForwardingTable): void;
   reply(requestId: number, reply: ControlReply): void;
   guard(entries: readonly GuardEntry[], inactive: readonly string[]): void;
+  guardHold(hold: GuardianHold): void;
   /** Worlds where nothing outlives this process leave this out. */
   remember?(resource: string, started: StartedResource | undefined): void;
   /** Tells the subscribers of the control socket. */
@@ -243,10 +245,9 @@ export class Driver {
         world.reply(output.requestId, output.reply);
         break;
       case "guard":
-        world.guard(output.entries, output.inactive);
-        break;
+      case "guard-hold":
       case "remember":
-        world.remember?.(output.resource, output.started);
+        this.#guard(output);
         break;
       case "changed":
         world.publish({ kind: "status-changed" });
@@ -265,6 +266,12 @@ export class Driver {
         world.note(output);
         break;
     }
+  }
+
+  #guard(output: Extract<NodeOutput, { kind: "guard" | "guard-hold" | "remember" }>): void {
+    if (output.kind === "guard") this.#world.guard(output.entries, output.inactive);
+    else if (output.kind === "guard-hold") this.#world.guardHold(output.hold);
+    else this.#world.remember?.(output.resource, output.started);
   }
 
   #drill(output: Extract<NodeOutput, { kind: "begin-drill" | "cut-off" }>): void {

@@ -29,6 +29,7 @@ import type { ControlEvent, ControlReply, TimelineEntry } from "../model/control
 import type { CheckSettings, Definition } from "../model/definition.ts";
 import type { PlannedDrill } from "../model/drill-result.ts";
 import type { ForwardingTable } from "../model/forwarding.ts";
+import type { GuardianHold } from "../model/grace-period.ts";
 import type {
   AgentCommand,
   AgentOutcome,
@@ -187,6 +188,9 @@ export class RealWorld implements World {
   reply(requestId: number, reply: ControlReply): void {
     this.#replies.get(requestId)?.(reply);
     this.#replies.delete(requestId);
+  }
+  guardHold(hold: GuardianHold): void {
+    this.#parts.guardian.setHold(hold);
   }
   guard(entries: readonly GuardEntry[], inactive: readonly string[]): void {
     this.#parts.guardian.update(entries, inactive);

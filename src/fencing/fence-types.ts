@@ -91,6 +91,8 @@ export type FencerInput =
       readonly kind: "probe";
       readonly key: string;
       readonly target: string;
+      /** A routine question to these devices only, which gives way to fencing. */
+      readonly devices?: readonly string[];
       readonly timeoutMs: Millis;
     }
   /** The result of a fencing is known to the cluster: a node that is rebooted may have power. */

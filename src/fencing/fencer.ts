@@ -320,10 +320,10 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
   #probe(now: Instant, request: Extract<FencerInput, { kind: "probe" }>): void {
     const uses = new Map<string, DeviceUse>();
     for (const use of levelsFor(this.#settings, request.target).flat()) {
-      uses.set(use.device.name, use);
+      if (request.devices?.includes(use.device.name) !== false) uses.set(use.device.name, use);
     }
     const until = now + request.timeoutMs;
-    const caller = this.#callerFor("ask");
+    const caller = this.#callerFor(request.devices === undefined ? "ask" : "check");
     const probe = new DeviceProbe(request.target, [...uses.values()], until, now, caller);
     this.#probes.set(request.key, probe);
     if (probe.isOver) this.#probeOver(request.key, probe);

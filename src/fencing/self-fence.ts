@@ -14,6 +14,8 @@ export type SelfFenceInput =
       /** After how long without food it is to fire; undefined: there is to be no watchdog. */
       readonly fireMs: Millis | undefined;
       readonly quorate: boolean;
+      /** Quorum is lost, but the grace period has not ended. */
+      readonly isInGrace?: boolean;
       /** Nothing is active here, and nothing is under way. */
       readonly idle: boolean;
       /** Something is to be started here, and waits for this. */
@@ -39,8 +41,8 @@ const FEEDS = 4;
  * 1. It is armed with the first quorum, or when the first start is asked for (the one who asks may see
  *    us in its view before we have quorum in ours), which waits for it.
  * 2. It is fed by the main loop, so that a main loop that hangs does not feed it.
- * 3. Without quorum it is fed only while nothing is active: a node that has let go of everything in
- *    time harms nobody and need not die.
+ * 3. Without quorum it is fed until the grace period ends, and then only while nothing is active: a node
+ *    that has stopped everything in time harms nobody and need not die.
  * 4. Condemned once, it starves whatever comes.
  */
 export class SelfFence implements Machine<SelfFenceInput, SelfFenceOutput> {
@@ -80,9 +82,9 @@ export class SelfFence implements Machine<SelfFenceInput, SelfFenceOutput> {
   #judge(now: Instant, facts: Extract<SelfFenceInput, { kind: "facts" }>): SelfFenceOutput[] {
     const before = this.state;
     this.#fireMs = facts.fireMs;
-    this.#isSafe = facts.quorate || facts.idle;
+    this.#isSafe = facts.quorate || facts.idle || facts.isInGrace === true;
     if (this.#isCondemned) return [];
-    if (this.#fireMs === undefined) return this.#isSafe ? this.#disarm() : [];
+    if (this.#fireMs === undefined) return facts.quorate || facts.idle ? this.#disarm() : [];
     const mayArm = facts.quorate || (facts.asked === true && this.#armedMs === undefined);
     if (this.#armedMs !== this.#fireMs && mayArm) return this.#arm(now, this.#fireMs);
     if (before === "fed" && this.state === "starving") {

@@ -1,3 +1,5 @@
+import { formatDuration } from "../core/written-duration.ts";
+import { GRACE_PERIOD } from "../model/grace-period.ts";
 import { type CorosyncSection, lastValue, readCorosyncText, sectionsOf } from "./corosync-text.ts";
 
 /** What a corosync.conf says of a cluster, in our terms. */
@@ -9,6 +11,7 @@ export interface CorosyncCluster {
   /** Sections of a definition, as plain values; empty where our defaults are the same. */
   readonly messaging: Readonly<Record<string, string>>;
   readonly quorum: Readonly<Record<string, string | readonly string[]>>;
+  readonly properties: Readonly<Record<string, string>>;
   /** `line 12: …`: what is left out, and what to do instead. */
   readonly notes: readonly string[];
 }
@@ -26,10 +29,11 @@ export interface CorosyncMember {
   readonly line: number;
 }
 
+const DEFAULT_TOKEN_MS = 3_000;
+const DEFAULT_COEFFICIENT_MS = 650;
+
 /** Options that concern the cluster and are reported; all others tune corosync itself. */
 const TOLD: Readonly<Record<string, string>> = {
-  token:
-    "a lost node is noticed within 175 ms here; messaging: { advert-interval: 1s } waits ten times as long",
   netmtu: "messaging: { max-datagram: … } is the payload that the network carries in one piece",
   knet_mtu: "messaging: { max-datagram: … } is the payload that the network carries in one piece",
 };
@@ -57,10 +61,26 @@ export function corosyncCluster(root: CorosyncSection): CorosyncCluster {
     members: nodes.length === 0 ? membersOf(totem) : [],
     messaging: isMulticast(totem) ? {} : { transport: "unicast" },
     quorum: { ...quorumOf(quorum, nodes, note), ...deviceOf(quorum, note) },
+    properties: gracePeriodOf(totem, nodes.length, note),
     notes: notes
       .toSorted((a, b) => a.line - b.line)
       .map(({ line, text: what }) => `line ${line}: ${what}`),
   };
+}
+
+/** The effective token timeout (corosync.conf(5), token_coefficient), if the file changes it. */
+function gracePeriodOf(totem: CorosyncSection, nodes: number, note: Note): Record<string, string> {
+  const [token, coefficient] = ["token", "token_coefficient"].map((key) => {
+    const found = lastValue(totem, key);
+    if (found === undefined) return undefined;
+    if (/^\d+$/.test(found.value)) return Number(found.value);
+    note(found.line, `${key}: ${found.value} is left out: it is not a number of milliseconds`);
+    return undefined;
+  });
+  if (token === undefined && coefficient === undefined) return {};
+  const ms =
+    (token || DEFAULT_TOKEN_MS) + Math.max(0, nodes - 2) * (coefficient ?? DEFAULT_COEFFICIENT_MS);
+  return { [GRACE_PERIOD]: formatDuration(ms) };
 }
 
 /** `interface { member { memberaddr: … } }` for each ring, in the same order (corosync.conf(5) of corosync 1.4). */

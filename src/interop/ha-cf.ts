@@ -6,6 +6,8 @@ export interface HaCf {
   readonly failback: boolean;
   /** Addresses beyond the cluster; a node that reaches none of them is cut off. */
   readonly pings: readonly string[];
+  /** From `deadtime`, as a duration of the definition. */
+  readonly gracePeriod: string | undefined;
   /** `line 12: …`: what is left out, and what to do instead. */
   readonly notes: readonly string[];
 }
@@ -14,8 +16,7 @@ export interface HaCf {
 const TOLD: Readonly<Record<string, string>> = {
   stonith: "add the device under fencing: devices: and remove fencing-enabled: false",
   stonith_host: "add the device under fencing: devices: and remove fencing-enabled: false",
-  deadtime:
-    "a lost node is noticed within 175 ms here; messaging: { advert-interval: 1s } waits longer",
+  deadtime: "it is not a number of seconds or milliseconds",
   watchdog: "pacelined uses /dev/watchdog by itself: paceline help fencing",
   serial: "give each node a second address in place of the serial link",
   ucast: "give the addresses of the nodes: --address NODE=ADDRESS",
@@ -28,6 +29,7 @@ export function readHaCf(text: string): HaCf {
   const pings: string[] = [];
   const notes: string[] = [];
   let failback = true;
+  let gracePeriod: string | undefined;
   for (const [index, raw] of text.split("\n").entries()) {
     const [directive = "", ...values] = raw.replace(/#.*/, "").trim().split(/\s+/);
     const written = [directive, ...values].join(" ");
@@ -36,12 +38,17 @@ export function readHaCf(text: string): HaCf {
     else if (directive === "ping_group") pings.push(...values.slice(1));
     else if (directive === "auto_failback")
       failback = !/^(off|no|n|false|0)$/i.test(values[0] ?? "");
-    else if (TOLD[directive] !== undefined && !/^crm (off|no|n|false|0)$/i.test(written)) {
+    else if (directive === "deadtime" && /^\d+(\.\d+)?(m?s)?$/.test(values.join(""))) {
+      gracePeriod = values.join("").replace(/\d$/, "$&s");
+      notes.push(
+        `line ${index + 1}: ${written} is now grace-period, which takes effect once fencing is enabled; until then a silent node is replaced at once`,
+      );
+    } else if (TOLD[directive] !== undefined && !/^crm (off|no|n|false|0)$/i.test(written)) {
       const shown = directive.startsWith("stonith") ? `${directive} ${values[0]} …` : written;
       notes.push(`line ${index + 1}: ${shown} is left out: ${TOLD[directive]}`);
     } else if (directive === "respawn" && !/\/ipfail$/.test(values[1] ?? "")) {
       notes.push(`line ${index + 1}: ${written} is left out: let systemd start it`);
     }
   }
-  return { nodes: [...new Set(nodes)], failback, pings, notes };
+  return { nodes: [...new Set(nodes)], failback, pings, gracePeriod, notes };
 }

@@ -1,3 +1,4 @@
+import { GRACE_PERIOD } from "../model/grace-period.ts";
 import { CibBuilder, element, type ForeignCib, valueSet } from "./cib-builder.ts";
 import type { HaCf } from "./ha-cf.ts";
 import type { XmlElement } from "./xml-element.ts";
@@ -52,7 +53,12 @@ export function readHaresources(text: string, cluster: HaCf | undefined): Foreig
   }
   const members = [...nodes].map(([name, at]) => element("node", at, { id: name, uname: name }));
   builder.add("nodes", ...members);
-  builder.add("crm_config", valueSet("cluster_property_set", "heartbeat", 0, PROPERTIES));
+  const grace =
+    cluster?.gracePeriod === undefined ? [] : [[GRACE_PERIOD, cluster.gracePeriod] as const];
+  builder.add(
+    "crm_config",
+    valueSet("cluster_property_set", "heartbeat", 0, [...PROPERTIES, ...grace]),
+  );
   if (cluster?.failback === false) {
     const stays = [["resource-stickiness", STICKINESS]] as const;
     builder.add("rsc_defaults", valueSet("meta_attributes", "heartbeat-defaults", 0, stays));

@@ -2,6 +2,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Millis } from "../core/units.ts";
+import { type GuardianHold, NO_HOLD } from "../model/grace-period.ts";
+import { resourceIdOf } from "../model/instance-id.ts";
 import type { GuardEntry } from "../model/operation.ts";
 import { AGENT_PATHS, type AgentPaths, OWN_AGENT_DIR } from "./agent-lookup.ts";
 import { guardWords, parseGuardList } from "./guardian-lines.ts";
@@ -43,6 +45,8 @@ export class Guardian {
   #child: ChildProcess | undefined;
   #released = false;
   #graceMs: Millis;
+  #hold = NO_HOLD;
+  #patienceMs: Millis | undefined;
   /** Resource to the words of its line, in the order in which it is to stop. */
   #list = new Map<string, string>();
   /** Left by an earlier daemon, and not yet known to be active or stopped. */
@@ -116,7 +120,31 @@ export class Guardian {
   /** The detection time has changed. */
   setGrace(graceMs: Millis): void {
     this.#graceMs = graceMs;
-    this.#send([`grace ${seconds(graceMs)}`]);
+    this.#sendTimes();
+  }
+
+  setHold(hold: GuardianHold): void {
+    this.#hold = hold;
+    this.#sendTimes();
+    this.#writePatience();
+  }
+
+  #sendTimes(): void {
+    const { resources, afterCrashMs, isCutOff } = this.#hold;
+    const tenths = Math.max(0, Math.floor((afterCrashMs - this.#graceMs) / 100));
+    this.#send([
+      `grace ${seconds(isCutOff ? 0 : this.#graceMs)}`,
+      ["hold", tenths, ...resources].join(" "),
+    ]);
+  }
+
+  /** The hang watch waits longer only while a resource that is not quick runs here. */
+  #writePatience(): void {
+    const { resources, whileStoppedMs } = this.#hold;
+    const isHeld = [...this.#wanted.keys()].some((id) => resources.includes(resourceIdOf(id)));
+    const patienceMs = isHeld ? Math.floor(whileStoppedMs) : 0;
+    if (patienceMs !== this.#patienceMs) this.#files.write("guardian.patience", `${patienceMs}\n`);
+    this.#patienceMs = patienceMs;
   }
 
   /** The daemon leaves cleanly: nothing is to be done when it is gone. */
@@ -164,6 +192,7 @@ export class Guardian {
   #sendAll(): void {
     this.#told.forget();
     this.#sendChanges();
+    this.#sendTimes();
     this.#save(0);
   }
 
@@ -188,6 +217,7 @@ export class Guardian {
       this.#saving = undefined;
       this.#savedAt = performance.now();
       this.#files.write("guardian.list", JSON.stringify([...this.#wanted]));
+      this.#writePatience();
     }, wait);
   }
 

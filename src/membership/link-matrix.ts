@@ -38,6 +38,8 @@ const DOUBT_SHARE = 0.5;
  * node dies, the others notice it one after the other, and until the last has, it looks like a cut.
  */
 export class LinkMatrix {
+  /** A shorter break is not held after its repair: the hold would use up the grace period. */
+  toleratedMs: Millis = 0;
   readonly #graceMs: Millis;
   readonly #hearing: Hearing;
   readonly #pairs = new Map<string, { readonly pair: Pair; readonly state: BrokenPair }>();
@@ -74,6 +76,10 @@ export class LinkMatrix {
       state.since ??= now;
       this.#pairs.set(key, { pair, state });
     } else if (state?.since !== undefined) {
+      if (state.counted && state.heldUntil <= state.since && now - state.since < this.toleratedMs) {
+        state.counted = false;
+        state.breaks -= 1;
+      }
       state.since = undefined;
       const hold = Math.min(MAX_HOLD_MS, HOLD_MS * 2 ** (state.breaks - 1));
       state.heldUntil = state.counted ? now + hold : now;

@@ -29,6 +29,8 @@ export type MembershipInput =
     }
   /** Votes that do not count at present, by the leader's committed decision. */
   | { readonly kind: "excused"; readonly nodes: readonly string[] }
+  /** A cut that was shorter than this is over as soon as it is repaired. */
+  | { readonly kind: "tolerate"; readonly ms: Millis }
   /** That node is certain not to act until it is seen again. */
   | {
       readonly kind: "dismissed";

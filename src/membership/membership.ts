@@ -132,7 +132,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     this.#take(now, input);
     this.#matrix.update(this.#knownAt, this.#heard);
     const canWait = isMinor || (isCalm && isOfOutsider && this.#timers.isSet("form"));
-    if (!canWait || this.#matrix.needsJudge || !this.#areStillHeard()) this.#form(now);
+    if (!canWait || this.#matrix.needsJudge || !this.#areStillHeard()) this.#form();
     return this.#outputs;
   }
 
@@ -182,6 +182,9 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
         this.#nodes = input.nodes;
         this.#settings = input.quorum;
         return;
+      case "tolerate":
+        this.#matrix.toleratedMs = input.ms;
+        return;
       case "excused":
         this.#excused = new Set(input.nodes);
         return;
@@ -221,7 +224,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
 
   // --- Who is in.
 
-  #form(now: Instant): void {
+  #form(): void {
     const mutual = this.#mutual();
     this.#isUndisputed =
       !this.#matrix.needsJudge && mutual.every(({ word }) => (word?.excluded.length ?? 0) === 0);
@@ -232,7 +235,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     const members = wanted.filter((peer) => this.#hasUs(peer) && this.#mayEnter(peer, before));
     const evicted = mutual.filter((peer) => !wanted.includes(peer)).map((peer) => peer.name);
     const names = this.#nodes.map((node) => node.name).filter((name) => name !== this.#self);
-    this.#emitView(now, members, evicted, heardElsewhere(names, members, exclusions));
+    this.#emitView(members, evicted, heardElsewhere(names, members, exclusions));
     this.#advertise(word, exclusions);
   }
 
@@ -278,7 +281,6 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   // --- What follows from it.
 
   #emitView(
-    now: Instant,
     members: readonly HeardPeer[],
     evicted: readonly string[],
     elsewhere: readonly string[],
@@ -291,7 +293,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     const quorum = this.#judge(new Set(names), members);
     const joined = peersBeside(peers, before?.peers ?? []).map((peer) => peer.name);
     const gone = peersBeside(before?.peers ?? [], peers);
-    const lost = gone.map((peer) => this.#lostNode(now, peer));
+    const lost = gone.map((peer) => this.#lostNode(peer));
     const changed =
       before === undefined ||
       joined.length > 0 ||
@@ -306,10 +308,10 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     this.#outputs.push({ kind: "view", view: this.#view });
   }
 
-  #lostNode(now: Instant, peer: ViewPeer): LostNode {
+  #lostNode(peer: ViewPeer): LostNode {
     const known = this.#departures.get(peer.name);
     this.#departures.delete(peer.name);
-    const { reason, lastHeard } = known ?? { reason: "cut" as const, lastHeard: now };
+    const { reason, lastHeard } = known ?? { reason: "cut" as const, lastHeard: this.#knownAt };
     return { node: peer.name, incarnation: peer.incarnation, reason, lastHeard };
   }
 

@@ -8,6 +8,7 @@
  * drills. `requires`: read a definition with `requires` or `notify` of a resource. `service-weight`: read one with
  * a service whose quorum is a weight. `standing`: hold standing orders, and ask who holds some.
  * `standing-checked`: check them again before acting, and not act while a member hears the lost node.
+ * `grace-period`: read a definition with that property.
  */
 export type Feature = (typeof FEATURES)[number];
 
@@ -24,6 +25,7 @@ export const FEATURES = [
   "service-weight",
   "standing",
   "standing-checked",
+  "grace-period",
 ] as const;
 
 /** Of a status report. */

@@ -18,6 +18,8 @@ export interface AdvertBody {
   readonly load: number;
   /** It takes several messages in one (`io/message-packs.ts`). */
   readonly readsPacks?: true;
+  /** It waits for the grace period of a silent node (`controller/grace/grace-agreement.ts`). */
+  readonly supportsGrace?: true;
 }
 
 /**

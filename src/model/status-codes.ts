@@ -19,7 +19,13 @@ export type NodeReason =
   | { readonly code: "LEAVING" }
   | { readonly code: "FENCED" }
   /** It went without a goodbye; `mayRun`: what it ran may still run, until it is fenced. */
-  | { readonly code: "LOST"; readonly mayRun: boolean; readonly contact?: Contact }
+  | {
+      readonly code: "LOST";
+      readonly mayRun: boolean;
+      readonly contact?: Contact;
+      /** Present while it is only silent: its grace period has not ended. */
+      readonly grace?: { readonly silentMs: Millis; readonly leftMs: Millis };
+    }
   /** It has not been a member since this node runs, and there is no DC. */
   | { readonly code: "UNHEARD"; readonly contact?: Contact }
   /** It has not been a member since this DC took over. */
@@ -149,6 +155,10 @@ export type TransitionWait =
   | { readonly code: "RESTARTING"; readonly nodes: readonly string[] }
   /** Lost nodes that stop what they run. */
   | { readonly code: "LETTING_GO"; readonly nodes: readonly string[] }
+  /** Silent nodes whose grace period has not ended. */
+  | { readonly code: "GRACE_PERIOD"; readonly nodes: readonly string[]; readonly leftMs: Millis }
+  /** This side lacks these nodes for a quorum, and keeps its resources for now. */
+  | { readonly code: "OWN_GRACE"; readonly nodes: readonly string[]; readonly leftMs: Millis }
   /** Members whose status has not arrived. */
   | { readonly code: "NO_STATUS"; readonly nodes: readonly string[] };
 
@@ -168,6 +178,16 @@ export interface WarningValues {
   readonly NO_DC: { readonly quorum: string | null };
   /** The node hears nobody and is not heard, until then. */
   readonly CUT_OFF: { readonly until: WallTime };
+  /** The same, because the node kept falling silent. */
+  readonly EXPELLED: { readonly until: WallTime };
+  /** These nodes have not acknowledged the grace period. */
+  readonly GRACE_NOT_IN_FORCE: { readonly nodes: readonly string[] };
+  /** The longest recent interruption used most of the grace period. */
+  readonly GRACE_NEARLY_OVER: {
+    readonly node: string;
+    readonly ms: Millis;
+    readonly graceMs: Millis;
+  };
   /** The definition in force, of that version, does not name the node. */
   readonly LEFT_OUT: { readonly version: number };
   /** These nodes work by a newer definition. */

@@ -3,6 +3,7 @@ import type { AgentTrace } from "./agent-trace.ts";
 import type { FencingRecord, Override, TicketRecord } from "./cib.ts";
 import type { LastDrill } from "./drill-result.ts";
 import type { Feature } from "./feature.ts";
+import type { GraceReason } from "./grace-period.ts";
 import type { PlanNotice, Role } from "./plan.ts";
 import type { ServiceReport } from "./service-report.ts";
 import type {
@@ -188,6 +189,8 @@ export interface ResourceReport {
   readonly since: WallTime | null;
   /** How long it may be gone at worst; absent: other instances serve meanwhile, or the DC is older. */
   readonly failover?: FailoverTimes;
+  /** How long it waits when its node is silent, and why: 0 if it is quick. Absent without a grace period. */
+  readonly grace?: { readonly ms: Millis; readonly why?: GraceReason };
   /** Absent: the timeline knows of none, or the DC is older. */
   readonly lastDrill?: LastDrill;
 }
@@ -209,7 +212,7 @@ export interface FailoverTime {
 }
 
 export interface FailoverPart {
-  readonly part: "detection" | "fencing" | "stop" | "start";
+  readonly part: "detection" | "grace" | "fencing" | "stop" | "start";
   readonly ms: Millis;
   /** It has taken so long at most until today; absent: so long it may take by the definition. */
   readonly isMeasured?: true;

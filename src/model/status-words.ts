@@ -27,8 +27,13 @@ const NODE: Words<NodeReason> = {
     active.length === 0 ? "left cleanly" : `left, and still runs ${active.join(", ")}`,
   LEAVING: () => "leaving",
   FENCED: () => "fenced",
-  LOST: ({ mayRun, contact }) => {
+  LOST: ({ mayRun, contact, grace }) => {
     const how = contactWords(contact);
+    if (grace !== undefined) {
+      const next = `${mayRun ? "fencing" : "recovery"} in ${Math.ceil(grace.leftMs / 1000)} s`;
+      const cause = how === undefined || contact?.code === "SILENT" ? "" : ` (${how})`;
+      return `silent for ${Math.floor(grace.silentMs / 1000)} s, ${next}${cause}`;
+    }
     if (!mayRun) return how === undefined ? "lost: no heartbeat" : `lost: ${how}`;
     const until = "it may still run resources until it is fenced";
     return how === undefined ? `lost: ${until}` : `lost: ${how}; ${until}`;
@@ -120,6 +125,10 @@ export function quorumWaitWords(wait: QuorumWait): string | undefined {
 const TRANSITION: Words<TransitionWait> = {
   RESTARTING: ({ nodes }) => `the daemon of ${nodes.join(", ")} to be back`,
   LETTING_GO: ({ nodes }) => `${nodes.join(", ")} to release what runs there`,
+  GRACE_PERIOD: ({ nodes, leftMs }) =>
+    `the grace period of ${nodes.join(", ")}, which ends in ${Math.ceil(leftMs / 1000)} s`,
+  OWN_GRACE: ({ leftMs }) =>
+    `the grace period of this side; no-quorum-policy applies in ${Math.ceil(leftMs / 1000)} s`,
   NO_STATUS: ({ nodes }) => `the status of ${nodes.join(", ")}`,
 };
 

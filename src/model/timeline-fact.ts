@@ -13,6 +13,8 @@ export type TimelineFact =
   | { readonly code: "LAST_HEARTBEAT"; readonly node: string }
   | {
       readonly code: "NODE_LOST";
+      /** It is only silent so far, and has this long to return. */
+      readonly graceMs?: Millis;
       readonly node: string;
       readonly reason: "silent" | "restarted" | "stuck" | "cut";
     }
@@ -20,6 +22,21 @@ export type TimelineFact =
   | { readonly code: "NODE_LEFT"; readonly node: string; readonly active: readonly string[] }
   /** As announced: a `NODE_LOST` follows if it is not back in time. */
   | { readonly code: "NODE_RESTARTS"; readonly node: string }
+  /** `isOff`: its power devices ended the grace period early. */
+  | {
+      readonly code: "GRACE_OVER";
+      readonly node: string;
+      readonly silentMs: Millis;
+      readonly isOff: boolean;
+    }
+  /** The node was without quorum for `ms`, and returned within the grace period. */
+  | {
+      readonly code: "INTERRUPTION";
+      readonly node: string;
+      readonly ms: Millis;
+      readonly graceMs: Millis;
+    }
+  | { readonly code: "NODE_EXPELLED"; readonly node: string; readonly silentMs: Millis }
   | { readonly code: "NODE_BACK"; readonly node: string; readonly downMs: Millis }
   | ({ readonly code: "DECIDED"; readonly transition: number } & FirstChanges)
   /** A node started it by itself, as the DC had told it beforehand, for that node was lost. */

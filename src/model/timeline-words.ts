@@ -25,10 +25,18 @@ export function undoneWords(undone: Undone): string {
 
 const WORDS: Words<TimelineFact> = {
   LAST_HEARTBEAT: ({ node }) => `last heartbeat of ${node}`,
-  NODE_LOST: ({ node, reason }) => {
+  NODE_LOST: ({ node, reason, graceMs }) => {
     const how = reason === "cut" ? "cut: not all members hear each other" : reason;
-    return `${node} is lost (${how})`;
+    if (graceMs === undefined || reason === "restarted") return `${node} is lost (${how})`;
+    const cause = reason === "silent" ? "" : ` (${reason === "stuck" ? "its daemon hangs" : how})`;
+    return `${node} is silent${cause}, and has ${spanText(graceMs)} to return`;
   },
+  GRACE_OVER: ({ node, silentMs, isOff }) =>
+    `${node} is lost: ${isOff ? "its power devices report that it is off" : `it has been silent for ${spanText(silentMs)}`}`,
+  INTERRUPTION: ({ node, ms, graceMs }) =>
+    `${node} rode out an interruption of ${spanText(ms)} (grace period: ${spanText(graceMs)})`,
+  NODE_EXPELLED: ({ node, silentMs }) =>
+    `${node} is expelled: it was silent for ${spanText(silentMs)} within a minute`,
   NODE_LEFT: ({ node, active }) =>
     `${node} left ${active.length === 0 ? "cleanly" : `and still runs ${active.join(", ")}`}`,
   NODE_RESTARTS: ({ node }) => `${node} restarts its daemon, and leaves its resources running`,

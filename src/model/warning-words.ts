@@ -1,3 +1,4 @@
+import { spanText } from "../core/span-text.ts";
 import { formatDuration } from "../core/written-duration.ts";
 import { disableCommand } from "./boot-services.ts";
 import { FENCING_LOOP_WINDOW } from "./fence-loop.ts";
@@ -27,6 +28,18 @@ const WARNINGS: {
   CUT_OFF: ({ until }) => ({
     message: `this node is cut off from the others for a drill, until ${new Date(until).toISOString()}`,
     hint: "nothing to do: it ends by itself; `paceline history` on another node says who asked for it",
+  }),
+  EXPELLED: ({ until }) => ({
+    message: `this node kept falling silent, and is expelled until ${new Date(until).toISOString()}`,
+    hint: "check its network and its load; `paceline history` lists the interruptions",
+  }),
+  GRACE_NOT_IN_FORCE: ({ nodes }) => ({
+    message: `the grace period is not in force until ${nodes.join(", ")} ${nodes.length === 1 ? "has" : "have"} acknowledged it: a short interruption may stop resources or fence a node`,
+    hint: "run paceline 0.3 or later on every node, or remove nodes that are gone from the definition",
+  }),
+  GRACE_NEARLY_OVER: ({ node, ms, graceMs }) => ({
+    message: `within the last hour ${node} was without quorum for ${spanText(ms)}, close to the grace period of ${spanText(graceMs)}`,
+    hint: "find the cause (`paceline history` has the times), or raise properties: { grace-period: … }",
   }),
   LEFT_OUT: ({ version }) => ({
     message: `definition ${version} of the cluster does not name this node: it runs nothing here`,

@@ -29,6 +29,7 @@ export class EventCounts {
   );
   readonly #phases = new DurationSums();
   readonly #fencings = new Counts();
+  readonly #interruptions = new Counts();
   #lastFailover: WallTime | undefined;
 
   constructor(startedAt: WallTime) {
@@ -52,6 +53,11 @@ export class EventCounts {
   }
 
   incidents(timeline: readonly TimelineEntry[]): void {
+    for (const { at, fact } of timeline) {
+      if (fact?.code !== "INTERRUPTION" || !this.#isNew(`interruption ${fact.node} ${at}`, at))
+        continue;
+      this.#interruptions.add({ target: fact.node });
+    }
     for (const { id, to, left, isFailover, phases } of incidentsOf(timeline)) {
       if (to === undefined) continue;
       if (isFailover) this.#lastFailover = Math.max(this.#lastFailover ?? 0, to);
@@ -82,6 +88,10 @@ export class EventCounts {
         "last_failover_timestamp_seconds",
         "When the last failover was over.",
         single(this.#lastFailover === undefined ? undefined : this.#lastFailover / 1_000),
+      ),
+      this.#interruptions.metric(
+        "interruptions",
+        "Losses of quorum that ended within the grace period, by node.",
       ),
       this.#fencings.metric("fencings", "Fencings that are over, by their outcomes."),
     ];

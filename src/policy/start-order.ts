@@ -79,7 +79,7 @@ function endsOf(resource: ResourceDefinition, visit: (each: ResourceDefinition) 
 }
 
 /** Pacemaker Explained, "Ordering Constraints": a kind, or in old sources a score above 0. */
-function isMandatory({ orderKind, score }: OrderConstraint): boolean {
+export function isMandatory({ orderKind, score }: OrderConstraint): boolean {
   if (orderKind !== undefined) return orderKind.toLowerCase() === "mandatory";
   return score === undefined || !/^([-+]?0+|-.*)$/.test(score.trim());
 }

@@ -1,4 +1,6 @@
+import { spanText } from "../core/span-text.ts";
 import type { ExplainReport } from "../model/control.ts";
+import { graceReasonWords } from "../model/grace-period.ts";
 import { placementWords } from "../model/placement-words.ts";
 import type { Placement } from "../model/plan.ts";
 import type {
@@ -7,7 +9,7 @@ import type {
   ResourceReport,
   StatusReport,
 } from "../model/status-report.ts";
-import { blockedWords, heldBackText } from "../model/status-words.ts";
+import { blockedWords, heldBackText, transitionWaitWords } from "../model/status-words.ts";
 import { warningText } from "../model/warning-words.ts";
 import { changesView } from "./changes-view.ts";
 import { failureResult, overrideRemoval, overrideText } from "./memory-view.ts";
@@ -79,6 +81,7 @@ function rowLines(row: ResourceReport, status: StatusReport, paint: Paint): stri
   }
   const stopped = stoppedText(row);
   if (stopped !== null) lines.push(`  ${plain(stopped)}`);
+  lines.push(...graceLines(row, status));
   const failures = status.failures.filter((each) => each.resource === row.id);
   const cause = blockingFailure(row, failures);
   lines.push(...blockedLines(row, cause, status, paint));
@@ -86,6 +89,18 @@ function rowLines(row: ResourceReport, status: StatusReport, paint: Paint): stri
     if (failure !== cause) lines.push(`  ${failureLine(failure, status)}`);
   }
   return lines;
+}
+
+function graceLines({ grace }: ResourceReport, { transition }: StatusReport): string[] {
+  if (grace === undefined) return [];
+  if (grace.why === undefined) return ["  it is quick: it moves as soon as its node is silent"];
+  const why = plain(graceReasonWords(grace.why));
+  const wait = transition.waitsFor;
+  return wait?.code === "GRACE_PERIOD" || wait?.code === "OWN_GRACE"
+    ? [`  because ${why}, changes wait for ${plain(transitionWaitWords(wait) ?? "")}`]
+    : [
+        `  if its node falls silent, it waits for the grace period of ${spanText(grace.ms)}: ${why}`,
+      ];
 }
 
 /** The failure for which nothing more is done with a resource; undefined: it is another reason. */

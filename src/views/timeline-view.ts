@@ -32,6 +32,12 @@ export function timelineView(
         : incidentLines(block, { first, endedAt: ends.get(first.incident) }, now, paint);
     blocks.push(lines.join("\n"));
   }
+  const ridden = entries.flatMap(({ fact }) => (fact?.code === "INTERRUPTION" ? [fact.ms] : []));
+  if (ridden.length > 0) {
+    blocks.push(
+      `interruptions ridden out: ${ridden.length}, the longest ${spanText(Math.max(...ridden))}`,
+    );
+  }
   return `${blocks.join("\n")}\n`;
 }
 

@@ -28,6 +28,7 @@ const FLAG = {
   quiet: 16,
   // Release 0.2 sets 32 as a hint to its sentries.
   packs: 64,
+  grace: 128,
 } as const;
 
 /** Times travel in hundredths of a millisecond, as integers. */
@@ -118,6 +119,7 @@ function writeAdvert(writer: ByteWriter, { body, ...advert }: Advert): void {
     (advert.leaving ? FLAG.leaving : 0) |
       (advert.stuck ? FLAG.stuck : 0) |
       (body.readsPacks ? FLAG.packs : 0) |
+      (body.supportsGrace ? FLAG.grace : 0) |
       (body.quorate ? FLAG.quorate : 0),
   );
   writer.varint(advert.sequence);
@@ -152,6 +154,7 @@ function readAdvert(reader: ByteReader): Advert {
     activeDigest: reader.text(),
     load: reader.f64(),
     ...((flags & FLAG.packs) !== 0 && { readsPacks: true as const }),
+    ...((flags & FLAG.grace) !== 0 && { supportsGrace: true as const }),
   };
   return {
     kind: "advert",

@@ -32,9 +32,10 @@ const FENCED = {
 test("the parts are those of the definition, and the largest is named", () => {
   expect(timesOf({ db: DB }, FENCED).get("db")).toEqual({
     nodeLost: {
-      ...{ ms: 70_400, largest: "fencing" },
+      ...{ ms: 74_400, largest: "fencing" },
       parts: [
         { part: "detection", ms: 400 },
+        { part: "grace", ms: 4_000 },
         { part: "fencing", ms: 40_000 },
         { part: "start", ms: 30_000 },
       ],
@@ -124,9 +125,10 @@ test("what was measured counts in place of a timeout", () => {
     [{ ...fencing, action: "reboot", outcome: "succeeded", startedAt: 1_000, finishedAt: 4_000 }],
   );
   expect(timesOf({ db: DB }, FENCED, measured).get("db")?.nodeLost).toEqual({
-    ...{ ms: 3_650, largest: "fencing" },
+    ...{ ms: 7_650, largest: "grace" },
     parts: [
       { part: "detection", ms: 400 },
+      { part: "grace", ms: 4_000 },
       { part: "fencing", ms: 3_000, isMeasured: true },
       { part: "start", ms: 250, isMeasured: true },
     ],

@@ -71,7 +71,7 @@ quorum {
     expect(found).toContain("last-man-standing-window: 20000ms");
     expect(found).toContain("arbiter: 10.0.0.9");
     expect(found).not.toContain("transport:");
-    expect(found).toContain("# - line 3: token: 5000 is left out");
+    expect(found).toContain("grace-period: 5s");
     expect(found).toContain("# - line 7: ring0_addr is the name alpha.example.org");
   });
 });

@@ -59,7 +59,9 @@ test("a fence loop is broken: held, said with what to do, and open to a person",
   });
   expect(cluster.runUntil(() => answer.includes('"succeeded"'), MINUTE)).toBe(true);
   expect(statusOf(cluster).fencing.held).toBeNull();
-  expect(records().at(-1)).toMatchObject({ target: "node3", requestedBy: "jo" });
+  expect(records().findLast(({ target }) => target === "node3")).toMatchObject({
+    requestedBy: "jo",
+  });
 });
 
 test("a server that boots for ten minutes: the loop is told of, and ended by a longer window", () => {

@@ -10,7 +10,7 @@ import { profileOf, smallCluster } from "./small-cluster.ts";
 const CALM = profileOf("calm", 3);
 
 test("a node that has only just started lets go as soon as it is cut off", () => {
-  const { cluster } = smallCluster(4, CALM);
+  const { cluster } = smallCluster(4, { ...CALM, shape: { properties: ["grace-period: 0"] } });
   cluster.startAll();
   const owner = () => cluster.hosts.find((host) => host.world.active().size > 0);
   expect(cluster.runUntil(() => owner() !== undefined, 1_000, 5)).toBe(true);
@@ -60,7 +60,7 @@ describe("without fencing, whenever the owner is cut off", { timeout: 60_000 }, 
       const away = isPairOnly ? others.filter(leads) : others;
       cluster.network.partition([[owner.name], away.map((host) => host.name)], cluster.links);
       cluster.tieBreakers.cutOff(owner.name);
-      cluster.runFor(2_500);
+      cluster.runFor(6_500);
       cluster.tieBreakers.mendAll();
       const [off, on] = [false, true].map((is) =>
         changes.find(({ resource, active }) => resource === watched && active === is),

@@ -106,9 +106,9 @@ describe("planning", () => {
     const at = (line: string | undefined) => 1_000 * Number(line?.trim().split(" ")[0]);
     const lost = ofDc.findIndex((line) => line.includes("member-lost"));
     const plan = ofDc.slice(lost).find((line) => line.includes(" plan: "));
-    // The pacer would let it wait for a second; the lost node gets one and a half intervals to let go, no more.
+    // The pacer would let it wait for a second; the lost node gets its grace period and 1.5 intervals, no more.
     const intervalMs = 500;
-    expect(at(plan) - at(ofDc[lost])).toBeLessThan(1.5 * intervalMs + 5);
+    expect(at(plan) - at(ofDc[lost])).toBeLessThan(4_000 + 1.5 * intervalMs + 5);
   });
 });
 

@@ -34,7 +34,7 @@ test.for<[string, (dc: string) => string[]]>([
     expect(moved).toHaveLength(side.length);
     events.length = 0;
     cluster.network.partition([side, others], cluster.links);
-    cluster.runFor(3_000);
+    cluster.runFor(6_000);
     for (const resource of moved) {
       const [stop, start] = ["stop", "start"].map((action) => {
         return events.find(({ what }) => what === `${action} ${resource}`)?.at ?? Number.NaN;
@@ -59,12 +59,12 @@ test("a node that is cut off reports each peer once, and stops its resources", {
   const before = cluster.trace.lines().length;
   const others = cluster.hosts.map(({ name }) => name).filter((name) => name !== alone.name);
   cluster.network.partition([[alone.name], others], cluster.links);
-  cluster.runFor(3_000);
+  cluster.runFor(6_000);
   const told = cluster.trace
     .lines()
     .slice(before)
     .filter((line) => / node7 {2,}/.test(line));
-  expect(told.filter((line) => line.includes("is lost: it is silent"))).toHaveLength(9);
+  expect(told.filter((line) => line.includes("is silent, and has"))).toHaveLength(9);
   const votes = told.flatMap((line) => /quorum: (?:no )?quorum: (\d+) of 10/.exec(line)?.[1] ?? []);
   expect(votes.at(-1)).toBe("1");
   expect(alone.world.active().size).toBe(0);

@@ -7,7 +7,10 @@ import { dcOf, profileOf, smallCluster, smallDefinition, statusOf } from "./smal
 /** Three nodes and a witness, which is the DC in the end. */
 function define(names: readonly string[]): string {
   const witness = "node3: { addresses: [10.77.0.3], role: witness }";
-  return smallDefinition(names, { fencing: "" }).replace("node3: 10.77.0.3", witness);
+  return smallDefinition(names, { fencing: "", properties: "grace-period: 0" }).replace(
+    "node3: 10.77.0.3",
+    witness,
+  );
 }
 
 interface Scene {

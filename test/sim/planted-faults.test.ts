@@ -14,7 +14,7 @@ import { InvariantViolation } from "./checkers/checker.ts";
 import { type Profile, simulateCluster } from "./cluster-simulation.ts";
 import type { NodeLayer } from "./composed-daemon.ts";
 import type { FaultKind } from "./fault-schedule.ts";
-import { PROFILES } from "./profiles.ts";
+import { PROFILES, WITHOUT_GRACE } from "./profiles.ts";
 import type { ReplicaNode } from "./replica-node.ts";
 import { type ReplicaRun, simulateReplicas } from "./replica-simulation.ts";
 import { simplePlanner } from "./simple-planner.ts";
@@ -287,7 +287,11 @@ describe("letting go without fencing", () => {
   test("a cut-off node that waits longer than the others is caught", {
     timeout: TIMEOUT_MS,
   }, () => {
-    const profile: Profile = { ...profileOf("letting-go", 3), kinds: ["firewall"] };
+    const profile: Profile = {
+      ...profileOf("letting-go", 3),
+      kinds: ["firewall"],
+      shape: { properties: WITHOUT_GRACE },
+    };
     const run = (seed: number) => simulateCluster({ seed, profile, isShort: true });
     const { messagingConfig } = ActiveDefinition.prototype;
     const planted = vi

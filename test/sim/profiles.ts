@@ -18,6 +18,9 @@ const HARDSHIPS = [
   "bad-weather",
 ] as const;
 
+/** Resources that wait for a grace period get no standing orders. */
+export const WITHOUT_GRACE = ["no-quorum-policy: stop", "grace-period: 0"];
+
 interface TestedProfile extends Profile {
   /** `npm run test:full` runs the seeds from 1 to this. */
   readonly seeds: number;
@@ -58,7 +61,7 @@ export const PROFILES: readonly TestedProfile[] = [
     intervalMs: 50,
     isPatient: true,
     shape: {
-      properties: ["no-quorum-policy: stop"],
+      properties: WITHOUT_GRACE,
       isHarmlessAtTimes: true,
     },
     operator: { pauseMs: 3_000 },
@@ -74,7 +77,7 @@ export const PROFILES: readonly TestedProfile[] = [
     kinds: ["main-blocked", "slow-disk", "resource-dies"],
     fencing: false,
     intervalMs: 200,
-    shape: { isHarmlessAtTimes: true },
+    shape: { properties: WITHOUT_GRACE, isHarmlessAtTimes: true },
     operator: { pauseMs: 3_000 },
     overlapMaxMs: 0,
     faultyMs: 5_000,
@@ -122,7 +125,7 @@ export const PROFILES: readonly TestedProfile[] = [
     kinds: ["power-off", "power-cycle", "main-blocked", "leave", "slow-disk", "resource-dies"],
     fencing: false,
     intervalMs: 200,
-    shape: { isHarmlessAtTimes: true },
+    shape: { properties: WITHOUT_GRACE, isHarmlessAtTimes: true },
     overlapMaxMs: 0,
     faultyMs: 15_000,
     recoveryMaxMs: 60_000,

@@ -1,3 +1,5 @@
+import { NO_HOLD } from "../../src/model/grace-period.ts";
+import { resourceIdOf } from "../../src/model/instance-id.ts";
 import type { GuardEntry } from "../../src/model/operation.ts";
 
 interface GuardedHost {
@@ -10,14 +12,17 @@ interface GuardedHost {
 export class SimulatedGuardian {
   /** What it has to stop, in that order. */
   entries: readonly GuardEntry[] = [];
+  hold = NO_HOLD;
   readonly #host: GuardedHost;
 
   constructor(host: GuardedHost) {
     this.#host = host;
   }
 
-  stopAll(): void {
-    for (const entry of [...this.entries]) {
+  stop(which: "quick" | "held"): void {
+    const isHeld = ({ resource }: GuardEntry) =>
+      this.hold.afterCrashMs > 0 && this.hold.resources.includes(resourceIdOf(resource));
+    for (const entry of this.entries.filter((each) => isHeld(each) === (which === "held"))) {
       if (this.#host.mayStop()) this.#host.stop(entry);
     }
   }

@@ -2,6 +2,7 @@ import type { Instant, Millis, WallTime } from "../../src/core/units.ts";
 import type { DeviceCommand, DeviceOutcome } from "../../src/fencing/fence-types.ts";
 import type { ControlReply, ControlRequest } from "../../src/model/control.ts";
 import type { ForwardingTable } from "../../src/model/forwarding.ts";
+import { NO_HOLD } from "../../src/model/grace-period.ts";
 import type { StartedResource } from "../../src/model/operation.ts";
 import type { TieBreakerAnswer } from "../../src/model/vote-register.ts";
 import type { AgentWorld } from "./agent-world.ts";
@@ -149,6 +150,7 @@ export class SimulatedHost {
     this.#incarnation = Math.max(this.#incarnation + 1, this.clock.wall(this.#parts.queue.now));
     this.#tell(() => `daemon starts, incarnation ${this.#incarnation}`);
     this.exitReason = undefined;
+    this.#guardian.hold = NO_HOLD;
     this.#file.noticeEdit();
     this.#process.begin(this.#parts.factory(this, this.#incarnation));
     this.tellNetwork();
@@ -175,8 +177,10 @@ export class SimulatedHost {
 
   /** The guardian stops what the dead daemon left, unless it is back in time. */
   #watchOverGuarded(atLeastMs: Millis = 0): void {
-    const graceMs = Math.max(this.#parts.guardGraceMs, atLeastMs);
-    this.#process.after(graceMs, () => this.#guardian.stopAll());
+    const { isCutOff, afterCrashMs } = this.#guardian.hold;
+    const graceMs = isCutOff ? 0 : Math.max(this.#parts.guardGraceMs, atLeastMs);
+    this.#process.after(graceMs, () => this.#guardian.stop("quick"));
+    this.#process.after(Math.max(graceMs, afterCrashMs), () => this.#guardian.stop("held"));
   }
 
   #endDaemon(): void {
@@ -323,6 +327,9 @@ export class SimulatedHost {
       case "reply":
         this.#replies.get(output.requestId)?.(output.reply);
         this.#replies.delete(output.requestId);
+        break;
+      case "guard-hold":
+        this.#guardian.hold = output.hold;
         break;
       case "guard":
         this.#guardian.entries = output.entries;

@@ -33,25 +33,25 @@ function moved(fencing: boolean, cutMs: number, name = "r1", meta = "{}"): strin
   return runs;
 }
 
-// At an interval of 200 ms the others are missed after some 350 ms.
-test("with fencing nothing is stopped for a quorum that is back within two seconds", () => {
-  expect(moved(true, 1_500)).toEqual([]);
-  expect(moved(true, 4_000)).toEqual(["stop", "start"]);
-});
+test.each([true, false])(
+  "nothing is stopped for a quorum that returns within the grace period (fencing: %s)",
+  (fencing) => {
+    expect(moved(fencing, 3_000)).toEqual([]);
+    expect(moved(fencing, 4_500)).toEqual(["stop", "start"]);
+  },
+);
 
-test("what requires quorum is stopped: the others start it before this node is fenced", () => {
-  // The checkers know r1 as something that may never run twice; this may, by its own word.
-  expect(moved(true, 1_500, "shared", "{ requires: quorum }")).toContain("stop");
-});
-
-test("without fencing it is stopped: the others, had they quorum, would start it", () => {
-  expect(moved(false, 1_500)).toEqual(["stop", "start"]);
+test("a quick resource is stopped at once: the others start it before this node is fenced", () => {
+  expect(moved(true, 1_500, "shared", "{ requires: quorum, harmless-twice: true }")).toContain(
+    "stop",
+  );
 });
 
 test("a member that loses quorum later than its acting coordinator stops as soon as it has", () => {
   const { cluster } = smallCluster(1, profileOf("calm", 5), (names) =>
     smallDefinition(names, {
       resources: "  shared: { agent: dummy, meta: { harmless-twice: false } }\n",
+      properties: "grace-period: 0",
       location: "{ resource: shared, node: node5, score: 100 }",
       fencing: "",
     }),

@@ -56,7 +56,12 @@ function calmCluster({ properties = "", meta = "", nodes = 3, others = "", ...mo
   const { cluster } = smallCluster(
     3,
     profileOf("calm", nodes),
-    (names) => smallDefinition(names, { properties, resources: resources + others, fencing: "" }),
+    (names) =>
+      smallDefinition(names, {
+        properties: `grace-period: 0, ${properties}`,
+        resources: resources + others,
+        fencing: "",
+      }),
     { moreCheckers: [watch], ...more },
   );
   cluster.startAll();
@@ -104,6 +109,7 @@ describe("standing orders", () => {
       profileOf("calm", 3),
       (names) =>
         smallDefinition(names, {
+          properties: "grace-period: 0",
           resources,
           fencing: "",
           location: [1, 2, 3, 4, 5, 6]

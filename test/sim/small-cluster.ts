@@ -88,7 +88,7 @@ export const HOME = "node1";
 export function clusterStarting(): SimulatedCluster {
   const { cluster } = smallCluster(3, profileOf("calm", 3), (names) =>
     smallDefinition(names, {
-      resources: "  r1: { agent: dummy }\n",
+      resources: "  r1: { agent: dummy, meta: { harmless-twice: true } }\n",
       location: `{ resource: r1, node: ${HOME}, score: 100 }`,
       fencing: "",
     }),

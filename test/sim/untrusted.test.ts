@@ -151,7 +151,7 @@ describe("a main thread that hangs while the messaging thread speaks on", () => 
     const isFenced = () => fenced(cluster).includes(stuck.name);
     expect(cluster.runUntil(isFenced, 2 * MINUTE)).toBe(true);
     const said = cluster.trace.lines().filter((line) => line.includes(" member-lost: "));
-    expect(said.join()).toContain(`${stuck.name} is lost: its daemon hangs`);
+    expect(said.join()).toContain(`${stuck.name} is silent (its daemon hangs)`);
     expect(settles(2 * MINUTE)).toBe(true);
   });
 });

@@ -29,6 +29,7 @@ function resets(cluster: SimulatedCluster): string[] {
   return cluster.trace.lines().filter((line) => line.includes("the watchdog resets the machine"));
 }
 
+const GRACE_MS = 4_000;
 const SEEDS = Array.from({ length: 12 }, (_, i) => i + 1);
 const FEW_SEEDS = SEEDS.slice(0, 4);
 
@@ -69,7 +70,7 @@ describe("watchdog self-fencing in whole clusters", () => {
     const victim = busyHostOf(cluster);
     const others = cluster.hosts.filter((host) => host !== victim).map((host) => host.name);
     cluster.network.partition([[victim.name], others], cluster.links);
-    cluster.runFor(3 * waitMs);
+    cluster.runFor(GRACE_MS + 3 * waitMs);
     expect(others.some((name) => cluster.host(name).world.active().size > 0)).toBe(true);
     cluster.network.healAll();
     expect(settles(30_000)).toBe(true);
@@ -83,7 +84,7 @@ describe("watchdog self-fencing in whole clusters", () => {
       const victim = busyHostOf(cluster);
       const others = cluster.hosts.filter((host) => host !== victim).map((host) => host.name);
       cluster.network.partition([[victim.name], others], cluster.links);
-      cluster.runFor(3 * waitMs);
+      cluster.runFor(GRACE_MS + 3 * waitMs);
       cluster.network.healAll();
       expect(settles(30_000)).toBe(true);
       const dc = dcOf(cluster);
@@ -97,7 +98,7 @@ describe("watchdog self-fencing in whole clusters", () => {
       cluster.network.partition([[victim.name], others], cluster.links);
       // That nothing is ever active twice is a checker's to say.
       expect(cluster.runUntil(() => resets(cluster).length > 0, 60_000)).toBe(true);
-      cluster.runFor(3 * waitMs);
+      cluster.runFor(GRACE_MS + 3 * waitMs);
       victim.world.faults = () => undefined;
       cluster.network.healAll();
       expect(settles(60_000)).toBe(true);
@@ -142,7 +143,7 @@ describe("watchdog self-fencing in whole clusters", () => {
       const back = cluster.hosts.find((host) => !cluster.observe(host)?.leads) as SimulatedHost;
       const others = cluster.hosts.filter((host) => host !== back).map((host) => host.name);
       back.powerOff();
-      cluster.runFor(3 * waitMs);
+      cluster.runFor(GRACE_MS + 3 * waitMs);
       const dc = dcOf(cluster);
       standby(dc, others);
       cluster.runFor(2_000);

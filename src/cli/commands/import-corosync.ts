@@ -41,7 +41,7 @@ export async function importCorosyncCommand(
     ...(Object.keys(messaging).length === 0 ? {} : { messaging }),
     ...(Object.keys(quorum).length === 0 ? {} : { quorum }),
     // Pacemaker's default, where ours depends on the nodes.
-    properties: { "no-quorum-policy": "stop" },
+    properties: { "no-quorum-policy": "stop", ...cluster.properties },
   };
   const resources =
     beside === undefined

@@ -107,7 +107,7 @@ export function writeImported(
   ];
   const text = writeDefinition({
     cluster: options.cluster ?? clusterName(definition, corosync),
-    policy,
+    policy: withProperties(policy, corosync?.properties ?? {}),
     devices: imported.devices,
     alerts: alerts.alerts,
     nodes,
@@ -125,6 +125,24 @@ export function writeImported(
 function withoutFencing(policy: PolicyDefinition): PolicyDefinition {
   const values = new Map([["fencing-enabled", "false"]]);
   return { ...policy, properties: [{ id: "properties", score: 0, values }] };
+}
+
+/** Adds cluster options to the first set that has no rule. */
+function withProperties(
+  policy: PolicyDefinition,
+  more: Readonly<Record<string, string>>,
+): PolicyDefinition {
+  const added = Object.entries(more);
+  if (added.length === 0) return policy;
+  const plain = policy.properties.find(({ rule }) => rule === undefined);
+  const merged = {
+    id: "properties",
+    score: 0,
+    ...plain,
+    values: new Map([...(plain?.values ?? []), ...added]),
+  };
+  const sets = policy.properties.map((set) => (set === plain ? merged : set));
+  return { ...policy, properties: plain === undefined ? [...sets, merged] : sets };
 }
 
 function notesOf({ notes, members }: CorosyncCluster): readonly string[] {

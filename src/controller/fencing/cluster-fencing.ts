@@ -66,7 +66,7 @@ function dropWishes(node: NodeFacts, fencing: FencingState, keep: readonly strin
   const busy = fencing.fencer.busy();
   const answer = { ok: false, confirmed: false, durationMs: 0 };
   const asked = [...fencing.asked.values()];
-  const probes = [...fencing.probes];
+  const probes = [...fencing.probes, ...fencing.routineProbes];
   fencing.asked.clear();
   for (const wish of asked) {
     if (!keep.includes(wish.target) || !busy.includes(wish.target)) continue;
@@ -75,6 +75,7 @@ function dropWishes(node: NodeFacts, fencing: FencingState, keep: readonly strin
   fencing.ending.clear();
   fencing.notBegun.length = 0;
   fencing.probes.clear();
+  fencing.routineProbes.clear();
   const detail = `${node.self} is no longer the DC: try again`;
   for (const [key, told] of probes) {
     const answers = [{ device: node.self, ok: false, detail }];
@@ -185,8 +186,9 @@ export function fromFencer(
   for (const output of outputs) {
     if (output.kind === "fenced") fenced(node, status, fencing, output);
     else if (output.kind === "probed") {
-      const answer = fencing.probes.get(output.key);
-      fencing.probes.delete(output.key);
+      const probes = fencing.probes.has(output.key) ? fencing.probes : fencing.routineProbes;
+      const answer = probes.get(output.key);
+      probes.delete(output.key);
       answer?.(output);
     } else if (!isElsewhere(node, fencing, output)) node.out.push(output);
   }

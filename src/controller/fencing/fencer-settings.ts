@@ -2,6 +2,7 @@ import type { Millis } from "../../core/units.ts";
 import { parseDuration } from "../../core/written-duration.ts";
 import type { Definition, FencingDevice, FencingSettings } from "../../model/definition.ts";
 import { fenceLoopLimits } from "../../model/fence-loop.ts";
+import { configuredGraceMs } from "../../model/grace-period.ts";
 import { isProven, watchdogTimes } from "../../model/watchdog-times.ts";
 import { isDc, type NodeFacts } from "../node-facts.ts";
 import { propertyOf } from "../planning/cluster-properties.ts";
@@ -44,7 +45,7 @@ export function withWatchdog(node: NodeFacts, fencing: FencingState): FencingSet
   if (targets.length === 0) return settings;
   const wait = watchdogWait(node.definition);
   const options = new Map([
-    ["off-timeout", `${wait * 2 + 10_000}ms`],
+    ["off-timeout", `${wait * 2 + 10_000 + configuredGraceMs(node.definition.policy)}ms`],
     ["action", "off"],
     ["action-limit", "-1"],
     ["retries", "0"],

@@ -104,6 +104,8 @@ export class FencingState {
   readonly fencer: Fencer;
   readonly asked = new Map<string, AskedFencing>();
   readonly probes = new Map<string, (output: Extract<FencerOutput, { kind: "probed" }>) => void>();
+  /** Questions to devices for which no person waits. */
+  readonly routineProbes: FencingState["probes"] = new Map();
   readonly uncommitted: Uncommitted[] = [];
   /** Requests by people to fence this node itself: the next DC carries them out. */
   readonly forSuccessor: ForSuccessor[] = [];

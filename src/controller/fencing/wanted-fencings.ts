@@ -2,6 +2,7 @@ import type { Millis } from "../../core/units.ts";
 import type { FenceOperation } from "../../fencing/fence-types.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
 import { newerElsewhere } from "../definition/definition-gossip.ts";
+import { isSpared } from "../grace/silences.ts";
 import { isActing } from "../node-facts.ts";
 import type { Peers } from "../peers/peers.ts";
 import { awaitsRestart } from "../peers/restart-grace.ts";
@@ -76,6 +77,7 @@ export function fenceForQuorum(
   for (const target of targets) {
     const key = `quorum-${target}`;
     if (
+      isSpared(node, node.silenceOf(target)) ||
       fencing.asked.has(key) ||
       fencing.uncommitted.some((each) => each.record.target === target)
     ) {

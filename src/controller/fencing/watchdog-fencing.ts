@@ -4,6 +4,7 @@ import type { FencingReport } from "../../model/status-report.ts";
 import type { WatchdogState } from "../../model/watchdog.ts";
 import { watchdogTimes } from "../../model/watchdog-times.ts";
 import { watchdogWords } from "../../model/watchdog-words.ts";
+import { lostAt } from "../grace/silences.ts";
 import { coordinatorOf, isDc, isQuorate, type NodeFacts } from "../node-facts.ts";
 import type { NodeMessage } from "../node-message.ts";
 import type { CollectedStatus } from "../planning/collected-status.ts";
@@ -49,7 +50,14 @@ export function settleWatchdog(
   const idle = member.activeResources().length === 0 && member.load() === 0;
   const fireMs = watchdogTimes(wait, advertIntervalMs)?.fireMs;
   const asked = fencing.heldStarts.length > 0;
-  node.events.add("selfFence", { kind: "facts", fireMs, quorate, idle, asked });
+  node.events.add("selfFence", {
+    kind: "facts",
+    fireMs,
+    quorate,
+    idle,
+    asked,
+    isInGrace: node.isInGrace,
+  });
   if (isDc(node)) recordWatchdogs(node, status, fencing);
   reconfigure(node, fencing);
   for (const [runId, waiting] of [...fencing.waits]) settleWait(node, fencing, runId, waiting);
@@ -173,6 +181,8 @@ function settleWait(
     end(node, fencing, runId, { ok: true, detail: `${target} was reset, and runs again` });
   } else if (member === undefined || isCondemned) {
     waiting.since ??= node.now;
+    // A silent node feeds its watchdog until its grace ends, whoever asked for the fencing and when.
+    if (!isCondemned) waiting.since = Math.max(waiting.since, lostAt(node, node.silenceOf(target)));
     if (node.now < waiting.since + wait) return;
     const detail = `${wait / 1_000} s have passed without quorum for ${target}: its watchdog has reset it`;
     end(node, fencing, runId, { ok: true, detail });

@@ -1,6 +1,7 @@
 import { type Note, note } from "../../core/note.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { ActiveAddress } from "../../lrm/active-resources.ts";
+import { resourceIdOf } from "../../model/instance-id.ts";
 import {
   type InterfaceFault,
   interfaceFaultName,
@@ -16,6 +17,8 @@ export interface AddressFacts {
   readonly state: NetworkState;
   readonly resources: readonly AddressResource[];
   readonly active: readonly ActiveAddress[];
+  /** The grace period of an address, which also applies to a lost link; 0 for a quick one. */
+  readonly graceMs?: (id: string) => Millis;
 }
 
 export type AddressOutput =
@@ -96,11 +99,11 @@ export class AddressWatch {
     const outputs = [...this.#forget(facts)];
     const holders = new Map<string, ActiveAddress>();
     for (const each of facts.active) {
-      const id = baseId(each.resource);
+      const id = resourceIdOf(each.resource);
       if (!holders.has(id)) holders.set(id, each);
     }
     const judged = facts.resources.flatMap((resource) =>
-      this.#judge(now, facts.state, resource, holders.get(resource.id)),
+      this.#judge(now, facts, resource, holders.get(resource.id)),
     );
     // One announcement is for all addresses.
     const announce = judged.find(({ kind }) => kind === "announce");
@@ -131,7 +134,7 @@ export class AddressWatch {
   /** `holder`: what is active of the resource here. */
   #judge(
     now: Instant,
-    state: NetworkState,
+    { state, graceMs }: AddressFacts,
     resource: AddressResource,
     holder: ActiveAddress | undefined,
   ): AddressOutput[] {
@@ -141,7 +144,13 @@ export class AddressWatch {
     const standing = this.#standing(now, resource.id, fault);
     const isBack = wasFaulty && fault === undefined && holder !== undefined;
     const outputs: AddressOutput[] = isBack ? [{ kind: "announce" }] : [];
-    const { told, until } = verdict(now, standing, resource, holder !== undefined);
+    const { told, until } = verdict(
+      now,
+      standing,
+      resource,
+      holder !== undefined,
+      graceMs?.(resource.id),
+    );
     if (until !== undefined) this.#wakeAt(until);
     const before = standing.told;
     const text = told === undefined ? undefined : interfaceFaultText(told);
@@ -184,7 +193,7 @@ export class AddressWatch {
         this.#places.delete(key);
         return [];
       }
-      const defined = byId.get(baseId(resource));
+      const defined = byId.get(resourceIdOf(resource));
       const place = placesOf(state, address, defined?.nic).find(
         ({ interface: name }) => defined?.nic === undefined || name === defined.nic,
       )?.interface;
@@ -242,10 +251,11 @@ function verdict(
   { fault, last, since, told, flaps }: Standing,
   { hasCompany }: AddressResource,
   isHolder: boolean,
+  graceMs: Millis = 0,
 ): { readonly told: InterfaceFault | undefined; readonly until?: Instant } {
   const said = readInterfaceFault(told);
   if (fault !== undefined) {
-    const heardAt = since + (hasCompany ? LOSS_WITH_COMPANY_MS : LOSS_MS);
+    const heardAt = since + Math.max(graceMs, hasCompany ? LOSS_WITH_COMPANY_MS : LOSS_MS);
     const isEarly = isHolder && said === undefined && now < heardAt;
     return isEarly ? { told: undefined, until: heardAt } : { told: fault };
   }
@@ -277,9 +287,4 @@ function changeNote(
 
 function keyOf({ resource, address }: ActiveAddress): string {
   return `${resource} ${address}`;
-}
-
-/** `vip` of `vip:1`. */
-function baseId(instance: string): string {
-  return instance.replace(/:\d+$/, "");
 }

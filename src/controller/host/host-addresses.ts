@@ -5,6 +5,7 @@ import type { PolicyDefinition } from "../../model/policy-definition.ts";
 import type { AddressFact } from "../../model/timeline-fact.ts";
 import { toldFact } from "../../model/timeline-words.ts";
 import { type AddressResource, addressResources } from "../../policy/address-resources.ts";
+import { quickness } from "../../policy/quick-resources.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
 import type { NodeFacts } from "../node-facts.ts";
 import type { NodeInput } from "../node-io.ts";
@@ -72,7 +73,13 @@ export function settleAddresses(
   const activeText = JSON.stringify(active);
   if (!isUrgent && state === looked?.state && activeText === looked.activeText) return;
   addresses.looked = { state, activeText };
-  const facts = { state, resources, active };
+  const { waiting, graceMs: ms } = quickness(node.definition);
+  const facts = {
+    state,
+    resources,
+    active,
+    graceMs: (id: string): Millis => (waiting.has(id) ? ms : 0),
+  };
   carryOut(node, [...addresses.watch.look(now, facts), ...addresses.strays.look(now, facts)]);
 }
 

@@ -8,7 +8,7 @@ import type { ThisNode } from "../this-node.ts";
 const REMEMBERED = 100;
 
 /**
- * A drill: this node is cut off from the others, as by a cable that is pulled.
+ * A drill or an expulsion: this node is cut off from the others, as by a cable that is pulled.
  *
  * 1. The messaging layer hears nobody and sends nothing for the time, and sees to its end by itself. So a
  *    drill whose command died ends too.
@@ -18,6 +18,7 @@ const REMEMBERED = 100;
  */
 export class CutOff {
   #until: Instant | undefined;
+  isExpelled = false;
   readonly #known = new Set<string>();
 
   /** Until when; undefined: it is not cut off. */
@@ -48,16 +49,21 @@ export class CutOff {
 export function beginCutOff(
   node: ThisNode,
   cutOff: CutOff,
-  { key, forMs }: Extract<NodeOrder, { kind: "cut-off" }>,
+  { key, forMs, isExpelled }: Extract<NodeOrder, { kind: "cut-off" }>,
 ): void {
   const lasting = Math.min(Math.max(0, forMs), CUT_OFF_MAX_MS);
   if (!cutOff.begin(key, node.now + lasting)) return;
+  cutOff.isExpelled = isExpelled === true;
+  const why = isExpelled ? "because this node keeps falling silent" : "for a drill";
   node.out.push({ kind: "cut-off", forMs: lasting });
-  const message = `cut off from the other nodes for ${Math.round(lasting / 1_000)} s, for a drill`;
+  const message = `cut off from the other nodes for ${Math.round(lasting / 1_000)} s, ${why}`;
   node.out.push(note("warn", "cut-off", message, { forMs: lasting }));
 }
 
 export function endCutOff(node: ThisNode, cutOff: CutOff): void {
   if (!cutOff.expire(node.now)) return;
-  node.events.add("coordinator", { kind: "replan", reason: "the drill is over" });
+  node.events.add("coordinator", {
+    kind: "replan",
+    reason: cutOff.isExpelled ? "the expulsion is over" : "the drill is over",
+  });
 }

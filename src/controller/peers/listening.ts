@@ -3,6 +3,10 @@ import type { Instant, Millis } from "../../core/units.ts";
 /** Longest time between a start and the first act as coordinator without quorum. */
 const LISTEN_MS: Millis = 1_000;
 
+export function listeningMs(advertIntervalMs: Millis): Millis {
+  return LISTEN_MS + 3 * advertIntervalMs;
+}
+
 /** A node that has just started only listens for a while, unless a quorum elects it. */
 export class Listening {
   readonly #leastMs: Millis;
@@ -12,7 +16,7 @@ export class Listening {
 
   /** `awaitedUntil`: the others wait for this node until then at least. */
   constructor(advertIntervalMs: Millis, awaitedUntil: Instant | undefined) {
-    this.#leastMs = LISTEN_MS + 3 * advertIntervalMs;
+    this.#leastMs = listeningMs(advertIntervalMs);
     this.#awaitedUntil = awaitedUntil;
   }
 

@@ -3,12 +3,13 @@ import type { Definition } from "../../model/definition.ts";
 import type { ResourceDefinition } from "../../model/policy-definition.ts";
 import type { AttributeSet } from "../../model/rule.ts";
 import { watchdogTimes } from "../../model/watchdog-times.ts";
+import { quickness } from "../../policy/quick-resources.ts";
 import { watchdogWait } from "../fencing/fencer-settings.ts";
-import type { NodeFacts } from "../node-facts.ts";
+import { isActing, type NodeFacts } from "../node-facts.ts";
 
 /**
- * A busy machine loses the others for a moment, and has them again before anything has come of it. What
- * runs is not stopped for that, as long as it is certain that nobody else starts it:
+ * The waits of release 0.2 for a lost quorum. They apply only while a grace period is wanted but not in
+ * force, as during an upgrade. Resources keep running as long as no other node can start them:
  *
  *     fencing by devices    the others start nothing before this node is off     2 s
  *     its own watchdog      they wait for it, and stopping needs its time too    a quarter of that, 2 s at most
@@ -22,6 +23,7 @@ export const UNFENCED_INTERVALS = 1 / 2;
 
 export function patience(definition: Definition): Millis {
   const { noQuorumPolicy, fencingEnabled, harmlessTwice } = definition.choices;
+  if (quickness(definition).graceMs === 0) return 0;
   if (noQuorumPolicy !== "stop" && noQuorumPolicy !== "demote") return 0;
   const { advertIntervalMs } = definition.messaging;
   if (!fencingEnabled) return harmlessTwice ? 0 : UNFENCED_INTERVALS * advertIntervalMs;
@@ -70,5 +72,5 @@ export class LostQuorum {
 
 /** Quorum was lost so lately that it may be back before anything must be stopped. */
 export function maySoonBeQuorate(node: NodeFacts, lostQuorum: LostQuorum): boolean {
-  return node.now < (lostQuorum.waitsUntil(node.definition) ?? node.now);
+  return isActing(node) && node.now < (lostQuorum.waitsUntil(node.definition) ?? node.now);
 }

@@ -67,8 +67,19 @@ export class Restarts {
 }
 
 /** The daemon is to end and to leave its resources running. */
-export function beginRestart(node: ThisNode, restarts: Restarts, leave: LeaveSequence): void {
+export function beginRestart(
+  node: ThisNode,
+  restarts: Restarts,
+  leave: LeaveSequence,
+  isCutOff: boolean,
+): void {
   if (restarts.asked !== undefined || leave.active) return;
+  if (isCutOff) {
+    // The missing nodes cannot confirm, and take over when the grace period ends.
+    restarts.asked = new Set(node.view?.quorum.missing);
+    end(node, restarts, undefined);
+    return;
+  }
   const others = [...node.members().keys()].filter((name) => name !== node.self);
   restarts.asked = new Set(others);
   restarts.askedUntil = node.now + CONFIRM_MS;

@@ -56,6 +56,8 @@ export interface CoordinatorContext {
   readonly slicedPlanner?: SlicedPlanner | undefined;
   /** The definition in force with the overrides applied; undefined before there is any. */
   policy(wall: WallTime): { policy: PolicyDefinition; nextExpiry?: WallTime } | undefined;
+  /** The part of a plan that may be carried out now; the same object if that is all of it. */
+  restrict?(plan: Plan): Plan;
   cib(): Cib;
   /** Attributes of a node beside those that it tells of itself. */
   attributes?(node: string): Readonly<Record<string, string>>;

@@ -302,17 +302,18 @@ export class Coordinator {
   #follow(
     now: Instant,
     by: Coordination,
-    plan: Plan,
+    whole: Plan,
     inForce: { readonly policy: PolicyDefinition; readonly nextExpiry?: WallTime },
   ): CoordinatorOutput[] {
-    this.#plan = plan;
-    this.#context.failbacks?.follow(plan);
-    const unwanted = unwantedFencings(this.runner.inFlight(), plan);
+    this.#plan = whole;
+    const plan = this.#context.restrict?.(whole) ?? whole;
+    this.#context.failbacks?.follow(whole);
+    const unwanted = unwantedFencings(this.runner.inFlight(), whole);
     const { nextExpiry } = inForce;
     this.#timers.set("recheck", now + untilRecheck(this.#wall, plan.recheckAt, nextExpiry));
     if (!this.runner.isWalking && !plan.actions.some((action) => isNews(action, this.status))) {
       // What earlier plans left in flight may change that: see `#run`.
-      return this.runner.isIdle ? this.#settle() : unwanted;
+      return this.runner.isIdle && plan === whole ? this.#settle() : unwanted;
     }
     this.#transitionId += 1;
     return [

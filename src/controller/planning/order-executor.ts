@@ -68,6 +68,11 @@ export class OrderExecutor {
     return this.#serves?.node;
   }
 
+  /** A DC, not an acting coordinator, has collected the status of this node. */
+  get servesDc(): boolean {
+    return this.#serves?.by.acting === false;
+  }
+
   activeResources(): readonly string[] {
     return this.#lrm.activeResources();
   }

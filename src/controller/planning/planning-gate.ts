@@ -9,7 +9,6 @@ import type { FencingState } from "../fencing/fencing-state.ts";
 import { isActing, isQuorate, type NodeFacts } from "../node-facts.ts";
 import type { CutOff } from "../peers/cut-off.ts";
 import type { LinkTable } from "../peers/link-table.ts";
-import { maySoonBeQuorate } from "../peers/lost-quorum.ts";
 import type { Peers } from "../peers/peers.ts";
 import { nodesStillReleasing } from "../peers/release-time.ts";
 import { awaitsRestart } from "../peers/restart-grace.ts";
@@ -77,7 +76,6 @@ export function mustWait(
   if ((!isActing(node) && !force.committed) || force.leftOutBy !== undefined) return true;
   // The view has gained or lost quorum in this very step: who coordinates is decided first.
   if (by !== undefined && by.acting === view?.quorum.quorate) return true;
-  if (isActing(node) && maySoonBeQuorate(node, peers.lostQuorum)) return true;
   return awaitsRecords(node, fencing) || awaitsLost(node, peers, status);
 }
 

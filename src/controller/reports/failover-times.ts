@@ -5,6 +5,7 @@ import type { Definition } from "../../model/definition.ts";
 import type { AgentTimeouts } from "../../model/operation.ts";
 import type { FailoverPart, FailoverTime, FailoverTimes } from "../../model/status-report.ts";
 import { operationLimits, type PrimitiveLimits } from "../../policy/operation-limits.ts";
+import { quickness } from "../../policy/quick-resources.ts";
 import { startOrder } from "../../policy/start-order.ts";
 import { watchdogWait } from "../fencing/fencer-settings.ts";
 import { fencingTimeout } from "../fencing/fencing-priority.ts";
@@ -32,7 +33,7 @@ const NOTHING: Span = { ms: 0, isMeasured: true };
 /**
  * How long each resource may be gone when its node dies or it fails, by its id in the definition:
  *
- *     node lost    detection, fencing where it is waited for, start of what it needs and of itself
+ *     node lost    detection, grace period and fencing where they apply, start of what it needs and of itself
  *     failed       interval and duration of its monitor, stop of what needs it and of itself, start
  *
  * What was measured counts; where nothing was, the timeout. Clones are left out: others serve meanwhile.
@@ -42,6 +43,7 @@ export function failoverTimes(
   measured: MeasuredTimes,
 ): ReadonlyMap<string, FailoverTimes> {
   const limits = operationLimits(definition.policy);
+  const { quick, graceMs } = quickness(definition);
   const order = startOrder(definition.policy);
   const spanOf = (id: string, operation: "start" | "stop" | "promote"): Span =>
     operationSpan(id, operation, limits.get(id), measured);
@@ -53,6 +55,7 @@ export function failoverTimes(
     const promotes = limit.isPromotable ? spanOf(id, "promote") : undefined;
     const nodeLost = {
       detection: { ms: detectionTime(definition) },
+      grace: { ms: quick.has(id) ? 0 : graceMs },
       fencing: fencingSpan(definition, limit, measured),
       start: promotes ?? starts(id),
     };
@@ -70,7 +73,7 @@ export function failoverTimes(
 }
 
 function timeOf(spans: Partial<Record<FailoverPart["part"], Span>>): FailoverTime {
-  const parts = (["detection", "fencing", "stop", "start"] as const).flatMap((part) => {
+  const parts = (["detection", "grace", "fencing", "stop", "start"] as const).flatMap((part) => {
     const span = spans[part];
     if (span === undefined || span.ms === 0) return [];
     return [{ part, ms: span.ms, ...(span.isMeasured ? { isMeasured: true as const } : {}) }];

@@ -1,4 +1,4 @@
-import type { Instant, WallTime } from "../../core/units.ts";
+import type { Instant, Millis, WallTime } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
 import { changesWords, firstChanges } from "../../model/change-words.ts";
 import type { TimelineEntry } from "../../model/control.ts";
@@ -44,6 +44,7 @@ export class IncidentRecorder {
     wall: WallTime,
     now: Instant,
     active: readonly string[] = [],
+    graceMs: Millis = 0,
   ): void {
     this.#decided = undefined;
     const { node, reason } = lost;
@@ -58,7 +59,7 @@ export class IncidentRecorder {
     this.#detectedAt = wall;
     const heard = Math.round(wall - Math.max(0, now - lost.lastHeard));
     this.#publish(this.timeline.seen(heard, "fault", { code: "LAST_HEARTBEAT", node }, { node }));
-    const fact = { code: "NODE_LOST", node, reason } as const;
+    const fact = { code: "NODE_LOST", node, reason, ...(graceMs > 0 && { graceMs }) } as const;
     this.#publish(this.timeline.seen(wall, "detection", fact, { node }));
   }
 

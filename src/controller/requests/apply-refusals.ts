@@ -7,6 +7,7 @@ import {
 import type { ControlFailure, ControlRequest } from "../../model/control.ts";
 import type { Definition } from "../../model/definition.ts";
 import type { Feature } from "../../model/feature.ts";
+import { GRACE_PERIOD } from "../../model/grace-period.ts";
 import { propertyOf } from "../planning/cluster-properties.ts";
 import { primitivesOf } from "../reports/resource-reports.ts";
 import { fail } from "./replies.ts";
@@ -31,6 +32,7 @@ function laterParts({ services, drills, notify, policy }: Definition): [string, 
     ["notify", "requires", notify !== undefined],
     ["requires", "requires", hasRequires],
     ["standing-orders", "standing", propertyOf(policy, "standing-orders") !== undefined],
+    [GRACE_PERIOD, "grace-period", propertyOf(policy, GRACE_PERIOD) !== undefined],
   ];
   return parts.filter(([, , isThere]) => isThere).map(([part, feature]) => [part, feature]);
 }

@@ -9,11 +9,14 @@ import type {
   WhatIfReport,
   WhatIfRequest,
 } from "../../model/control.ts";
+import { resourceIdOf } from "../../model/instance-id.ts";
 import type { Plan, PlanAction } from "../../model/plan.ts";
 import { planDuration } from "../../policy/outcome/plan-duration.ts";
 import { applyWhatIfs } from "../../policy/outcome/what-if.ts";
+import { quickness } from "../../policy/quick-resources.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
 import type { ReplicatedCib } from "../definition/replicated-cib.ts";
+import { peerGraceMs } from "../grace/grace-agreement.ts";
 import { isQuorate, type NodeFacts } from "../node-facts.ts";
 import { releaseMs } from "../peers/release-time.ts";
 import type { CollectedStatus } from "../planning/collected-status.ts";
@@ -170,8 +173,14 @@ function timesOf(
   const fences = actions.filter(({ kind }) => kind === "fence");
   const fencing = fences.reduce((longest, each) => Math.max(longest, timeOf(each)), 0);
   const { advertIntervalMs } = node.definition.messaging;
+  const { quick } = quickness(node.definition);
+  const waits = summary.some(({ resource = "" }) => !quick.has(resourceIdOf(resource)));
+  const graceMs = lost !== undefined && waits ? peerGraceMs(node, lost) : 0;
   const phases: readonly WhatIfPhase[] = [
-    { phase: "detection", ms: lost === undefined ? 0 : DETECTION_INTERVALS * advertIntervalMs },
+    {
+      phase: "detection",
+      ms: lost === undefined ? 0 : DETECTION_INTERVALS * advertIntervalMs + graceMs,
+    },
     { phase: "decision", ms: lost === undefined ? 0 : releaseMs(node) },
     { phase: "fencing", ms: fencing },
     { phase: "recovery", ms: planDuration(actions, timeOf) - fencing },

@@ -1,8 +1,11 @@
 import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
+import { resourceIdOf } from "../../model/instance-id.ts";
 import type { OperationRequest } from "../../model/operation.ts";
 import type { Plan } from "../../model/plan.ts";
+import { quickness } from "../../policy/quick-resources.ts";
 import { buildCommand } from "../../transition/requests.ts";
+import { peerGraceMs } from "../grace/grace-agreement.ts";
 import { isDc, type NodeFacts } from "../node-facts.ts";
 import type { Peers } from "../peers/peers.ts";
 import { propertyOf } from "../planning/cluster-properties.ts";
@@ -93,16 +96,29 @@ export function issueOrders(
     const others = members.filter((name) => name !== lost);
     if (!isPlainMajority(node, others) && !goesOnAlone(node, others)) continue;
     for (const [name, actions] of withinLimits(firstStarts(lost, plan, then), limits)) {
-      const requests = actions.flatMap((action) => {
-        return requestOf(node, coordinator, lost, action) ?? [];
-      });
-      starts.set(name, { ...starts.get(name), [lost]: requests });
+      const requests = actions
+        .filter((action) => startsOnSilence(node, lost, action))
+        .flatMap((action) => {
+          return requestOf(node, coordinator, lost, action) ?? [];
+        });
+      if (requests.length > 0) starts.set(name, { ...starts.get(name), [lost]: requests });
     }
   }
   for (const [name, each] of starts) issue(node, coordinator, issued, name, each);
   for (const name of issued.holders()) {
     if (!starts.has(name)) withdraw(node, issued, name);
   }
+}
+
+/** A resource that waits for the grace period gains nothing from a standing order. */
+function startsOnSilence(
+  node: NodeFacts,
+  lost: string,
+  { resource = "" }: Plan["actions"][number],
+): boolean {
+  return (
+    peerGraceMs(node, lost) === 0 || quickness(node.definition).quick.has(resourceIdOf(resource))
+  );
 }
 
 function requestOf(

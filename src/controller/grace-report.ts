@@ -1,0 +1,73 @@
+import type { Millis } from "../core/units.ts";
+import type { TransitionWait } from "../model/status-codes.ts";
+import type { NodeReport, StatusReport, StatusWarning } from "../model/status-report.ts";
+import { nodeWords } from "../model/status-words.ts";
+import { warning } from "../model/warning-words.ts";
+import { quickness } from "../policy/quick-resources.ts";
+import { releasedAt } from "./grace/grace.ts";
+import { isSpared, lostAt } from "./grace/silences.ts";
+import { isDc } from "./node-facts.ts";
+import type { NodeParts } from "./node-parts.ts";
+import { TIMELINE_KEPT } from "./reports/timeline.ts";
+import { judges } from "./settle-grace.ts";
+
+/** Status warns for an hour of an interruption that used this share of the grace period. */
+const CLOSE_SHARE = 0.75;
+const WARNS_FOR_MS: Millis = 3_600_000;
+
+/** Adds the time that each silent node has left, and why each resource would wait for it. */
+export function withGrace(parts: NodeParts, report: StatusReport): StatusReport {
+  const { graceMs, waiting } = quickness(parts.node.definition);
+  const resources = report.resources.map((row) => {
+    const why = waiting.get(row.resource)?.why;
+    return graceMs === 0
+      ? row
+      : { ...row, grace: why === undefined ? { ms: 0 } : { ms: graceMs, why } };
+  });
+  return { ...report, resources, nodes: report.nodes.map((row) => withSilence(parts, row)) };
+}
+
+function withSilence(parts: NodeParts, row: NodeReport): NodeReport {
+  const { node, grace } = parts;
+  const silence = grace.silences.get(row.name);
+  if (row.why?.code !== "LOST" || !isSpared(node, silence) || !judges(parts, row.name)) return row;
+  const silentMs = Math.round(node.now - silence!.since);
+  const why = {
+    ...row.why,
+    grace: { silentMs, leftMs: Math.round(lostAt(node, silence) - node.now) },
+  };
+  return { ...row, why, detail: nodeWords(why) ?? null };
+}
+
+/** The wait that holds back a part of the plan, if any. */
+export function graceWait({ node, grace, planning }: NodeParts): TransitionWait | undefined {
+  if (grace.heldFor === undefined) return undefined;
+  const { ownUntil, silent } = grace.waits(node, planning.coordinator.status);
+  if (ownUntil !== undefined) {
+    const nodes = node.view?.quorum.missing ?? [];
+    return { code: "OWN_GRACE", nodes, leftMs: Math.round(ownUntil - node.now) };
+  }
+  const awaited = silent.filter(({ isOff }) => !isOff);
+  if (awaited.length === 0) return undefined;
+  const leftMs = Math.round(Math.max(...awaited.map((each) => releasedAt(node, each))) - node.now);
+  return { code: "GRACE_PERIOD", nodes: awaited.map(({ name }) => name).sort(), leftMs };
+}
+
+export function graceWarnings({ node, grace }: NodeParts): StatusWarning[] {
+  const { graceMs } = quickness(node.definition);
+  if (graceMs === 0 || !isDc(node)) return [];
+  const found: StatusWarning[] = [];
+  const nodes = grace.agreement.lagging(node);
+  if (nodes.length > 0) found.push(warning("GRACE_NOT_IN_FORCE", "warn", { nodes }));
+  const [longest] = node.incidents.timeline
+    .last(TIMELINE_KEPT)
+    .flatMap(({ at, fact }) =>
+      fact?.code === "INTERRUPTION" && at > node.wall() - WARNS_FOR_MS ? [fact] : [],
+    )
+    .sort((a, b) => b.ms - a.ms);
+  if (longest !== undefined && longest.ms >= CLOSE_SHARE * graceMs) {
+    const { node: name, ms } = longest;
+    found.push(warning("GRACE_NEARLY_OVER", "warn", { node: name, ms, graceMs }, { node: name }));
+  }
+  return found;
+}

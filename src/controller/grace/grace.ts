@@ -1,0 +1,138 @@
+import { earliest } from "../../core/timers.ts";
+import type { Instant } from "../../core/units.ts";
+import type { View } from "../../membership/view.ts";
+import type { PeerEvent } from "../../model/peer.ts";
+import type { Plan } from "../../model/plan.ts";
+import { quickness } from "../../policy/quick-resources.ts";
+import { isDc, isQuorate, type NodeFacts } from "../node-facts.ts";
+import { letGoMs } from "../peers/release-time.ts";
+import type { CollectedStatus } from "../planning/collected-status.ts";
+import { Flapping } from "./flapping.ts";
+import { GraceAgreement } from "./grace-agreement.ts";
+import { disturbedBy, withoutHeld } from "./held-actions.ts";
+import { OwnGrace } from "./own-grace.ts";
+import { PowerProof } from "./power-proof.ts";
+import { isSpared, lostAt, type Silence, Silences } from "./silences.ts";
+import { UnaffectedWork } from "./unaffected-work.ts";
+
+/** The transient attribute by which a member without quorum tells its coordinator that its grace is over. */
+export const GRACE_OVER = "#grace-over";
+
+/** The waits that hold back parts of a plan. */
+export interface GraceWaits {
+  /** This side has no quorum, and keeps its resources until then. */
+  readonly ownUntil: Instant | undefined;
+  /** The peers that may still run their resources. */
+  readonly silent: readonly Silence[];
+}
+
+/**
+ * The grace period G between the two verdicts on a node: silent, and lost.
+ *
+ *     the node without quorum   last contact ├─────── G ───────┤ applies no-quorum-policy
+ *     the others                      silent   ├─────── G ───────┤ fence it
+ *                                                                ├ margin ┤ or recover without fencing
+ *
+ * Views, elections and plans follow the first verdict. Until the second, the coordinator on each side
+ * leaves fencing and the resources that are not quick out of its plans. A node that returns in time is
+ * thus found running what it ran, and the next plan has nothing to undo.
+ */
+export class Grace {
+  readonly agreement = new GraceAgreement();
+  readonly own = new OwnGrace();
+  readonly silences = new Silences();
+  readonly proof = new PowerProof();
+  readonly flapping = new Flapping();
+  readonly unaffected = new UnaffectedWork();
+  /** The waits that held back a part of the last plan; undefined if nothing was held. */
+  heldFor: string | undefined;
+  /** Deadlines up to this time have been acted on. */
+  settledAt: Instant = Number.NEGATIVE_INFINITY;
+  /** The values that were last passed on to other parts, by subject. */
+  readonly #passedOn = new Map<string, unknown>();
+
+  heard(node: NodeFacts, event: PeerEvent): void {
+    if (event.kind === "self-paused") this.own.paused(node, event.at, event.ms);
+    if (event.kind === "peer-up")
+      this.agreement.support.set(event.node, event.advert.supportsGrace === true);
+  }
+
+  viewed(node: NodeFacts, before: View | undefined, view: View): void {
+    for (const name of before?.quorum.quorate ? view.joined : []) {
+      const silence = this.silences.get(name);
+      if (silence !== undefined) this.flapping.returned(node, silence);
+    }
+    this.own.viewed(node, view);
+    this.silences.viewed(node, before, view);
+  }
+
+  /** The end of this node's grace, while it has no quorum and that end lies ahead. */
+  ownUntil(node: NodeFacts): Instant | undefined {
+    if (isQuorate(node) || this.own.since === undefined) return undefined;
+    const until = this.own.since + this.agreement.ownGraceMs(node);
+    return node.now < until ? until : undefined;
+  }
+
+  waits(node: NodeFacts, status: CollectedStatus): GraceWaits {
+    const until = this.ownUntil(node);
+    const isOver = (name: string): boolean =>
+      status.get(name)?.attributes[GRACE_OVER] !== undefined;
+    const silent = this.silences.all().filter((silence) => {
+      return (
+        (status.departure(silence.name) ?? "lost") === "lost" &&
+        node.now < releasedAt(node, silence)
+      );
+    });
+    const ownUntil = until === undefined || status.memberNames().some(isOver) ? undefined : until;
+    return { ownUntil, silent };
+  }
+
+  /** The part of a plan that may be carried out now; the same object if that is all of it. */
+  restrict(node: NodeFacts, status: CollectedStatus, plan: Plan): Plan {
+    const waits = this.waits(node, status);
+    const isOwn = waits.ownUntil !== undefined;
+    this.heldFor = undefined;
+    if (!isOwn && waits.silent.length === 0) {
+      this.unaffected.reset(isDc(node) ? plan : undefined);
+      return plan;
+    }
+    const { quick } = quickness(node.definition);
+    const unaffected = isDc(node) ? this.unaffected.resources(node, plan) : undefined;
+    const allowed = withoutHeld(plan, (action) => {
+      if (action.kind === "fence")
+        return isOwn || isSpared(node, this.silences.get(action.node ?? ""));
+      const id = disturbedBy(action);
+      if (id === undefined || quick.has(id) || unaffected?.has(id)) return false;
+      // When its own grace is over, a side without quorum must stop, whomever it still waits for.
+      return isOwn || isDc(node) || ["start", "promote"].includes(action.operation);
+    });
+    if (allowed !== plan) this.heldFor = summaryOf(node, waits);
+    return allowed;
+  }
+
+  /** Notes a value, and returns whether it differs from the last one of that subject. */
+  hasChanged<Value>(subject: string, value: Value, initial?: Value): boolean {
+    const before = this.#passedOn.get(subject) ?? initial;
+    this.#passedOn.set(subject, value);
+    return before !== value;
+  }
+
+  nextDeadline(node: NodeFacts): Instant | undefined {
+    const ends = this.silences
+      .all()
+      .flatMap((each) => [lostAt(node, each), releasedAt(node, each)]);
+    if (this.own.since !== undefined) ends.push(this.own.since + this.agreement.ownGraceMs(node));
+    return earliest([...ends.filter((at) => at > this.settledAt), this.proof.dueAt]);
+  }
+}
+
+/** When a lost peer has had the time to begin its stops. */
+export function releasedAt(node: NodeFacts, silence: Silence): Instant {
+  const at = lostAt(node, silence);
+  return Number.isFinite(at) ? at + letGoMs(node.definition) : at;
+}
+
+/** A text that changes whenever one of the waits ends. */
+export function summaryOf(node: NodeFacts, { ownUntil, silent }: GraceWaits): string {
+  return [ownUntil, ...silent.map((each) => `${each.name} ${isSpared(node, each)}`)].join();
+}

@@ -1,0 +1,23 @@
+import type { NodeFacts } from "../node-facts.ts";
+import type { ThisNode } from "../this-node.ts";
+
+/** Reads a permanent node attribute from the CIB. */
+export function recorded({ cib }: NodeFacts, node: string, name: string): string | undefined {
+  return cib.attributes?.find((each) => each.node === node && each.name === name)?.value;
+}
+
+/** Writes permanent node attributes as the DC, with one open proposal for each at most. */
+export class RecordWriter {
+  readonly #open = new Set<string>();
+
+  /** An undefined value removes the attribute. */
+  write(node: ThisNode, target: string, name: string, value: string | undefined): void {
+    const key = `${target} ${name}`;
+    if (recorded(node, target, name) === value || this.#open.has(key)) return;
+    this.#open.add(key);
+    node.events.propose(
+      { kind: "set-attribute", node: target, name, ...(value !== undefined && { value }) },
+      () => this.#open.delete(key),
+    );
+  }
+}

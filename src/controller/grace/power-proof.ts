@@ -1,0 +1,115 @@
+import type { Instant, Millis } from "../../core/units.ts";
+import {
+  checkInterval,
+  givesPower,
+  isHeuristic,
+  levelsFor,
+  proofOf,
+} from "../../fencing/device-use.ts";
+import type { FencingDevice } from "../../model/definition.ts";
+import { withAgentFacts } from "../fencing/fencer-settings.ts";
+import type { FencingState } from "../fencing/fencing-state.ts";
+import { isDc, type NodeFacts } from "../node-facts.ts";
+import type { ThisNode } from "../this-node.ts";
+import { peerGraceMs } from "./grace-agreement.ts";
+import { RecordWriter, recorded } from "./node-records.ts";
+import type { Silence } from "./silences.ts";
+
+/** Pauses between two questions to the same devices, by the answer that is hoped for. */
+const PAUSE_MS = { off: 500, on: 600_000 } as const;
+const TIMEOUT_MS: Millis = 20_000;
+
+/** Stock agents whose "off" is about storage, a switch port or a message, not about power. */
+const NOT_POWER = /^fence_(brocade|cisco_mds|ifmib|kdump|mpath|sanbox2|sbd|scsi)$/;
+
+interface Question {
+  readonly target: string;
+  readonly devices: readonly string[];
+  readonly expected: "on" | "off";
+  /** The incarnation of the target and the version of the definition. */
+  readonly stamp: string;
+}
+
+/**
+ * Asks the power devices of a silent node for its state. "Off" from all devices of a topology level ends
+ * the wait before its fencing, but only if they said "on" about the same incarnation under the same
+ * definition. The DC asks that in advance and records it in the CIB, since the DC may be the one to die.
+ */
+export class PowerProof {
+  readonly #writer = new RecordWriter();
+  /** When each question may be asked again; infinity while it is open. */
+  readonly #askAt = new Map<string, Instant>();
+  #looked: readonly unknown[] = [];
+  #dueAt: Instant = Number.POSITIVE_INFINITY;
+
+  get dueAt(): Instant {
+    return this.#dueAt;
+  }
+
+  /** `silent`: the peers that this node would fence when their grace period ends. */
+  settle(node: ThisNode, fencing: FencingState, silent: readonly Silence[]): void {
+    const facts = [node.view, node.cib, node.by, fencing.agentFacts];
+    if (node.now < this.#dueAt && facts.every((each, i) => each === this.#looked[i])) return;
+    this.#looked = facts;
+    this.#dueAt = Number.POSITIVE_INFINITY;
+    for (const [key, at] of this.#askAt) if (at <= node.now) this.#askAt.delete(key);
+    const version = node.cib.definition?.version;
+    for (const silence of silent) {
+      const [target, stamp] = [silence.name, `${silence.incarnation}/${version}`];
+      for (const { record, devices } of powerLevelsOf(node, fencing, target)) {
+        if (recorded(node, target, record) !== stamp) continue;
+        this.#ask(node, fencing, { target, devices, stamp, expected: "off" }, () => {
+          silence.isOff = true;
+        });
+      }
+    }
+    for (const [target, incarnation] of isDc(node) ? node.members() : []) {
+      const stamp = `${incarnation}/${version}`;
+      for (const { record, devices } of powerLevelsOf(node, fencing, target)) {
+        if (recorded(node, target, record) === stamp) continue;
+        this.#ask(node, fencing, { target, devices, stamp, expected: "on" }, () => {
+          if (node.members().get(target) === incarnation)
+            this.#writer.write(node, target, record, stamp);
+        });
+      }
+    }
+  }
+
+  #ask(node: ThisNode, fencing: FencingState, question: Question, onAgreed: () => void): void {
+    const { target, devices, expected, stamp } = question;
+    const key = `power ${expected} ${target} ${stamp} ${node.by?.term} ${devices.join()}`;
+    const askAt = this.#askAt.get(key);
+    if (askAt !== undefined) {
+      this.#dueAt = Math.min(this.#dueAt, askAt);
+      return;
+    }
+    this.#askAt.set(key, Number.POSITIVE_INFINITY);
+    fencing.routineProbes.set(key, ({ answers }) => {
+      this.#askAt.set(key, node.now + PAUSE_MS[expected]);
+      this.#dueAt = Math.min(this.#dueAt, node.now + PAUSE_MS[expected]);
+      const agreeing = answers.filter(({ ok, power }) => ok && power === expected);
+      if (devices.every((name) => agreeing.some(({ device }) => device === name))) onAgreed();
+    });
+    node.events.add("fencer", { kind: "probe", key, target, devices, timeoutMs: TIMEOUT_MS });
+  }
+}
+
+/** The levels that can prove that a node is off, each with the name of its record. */
+function powerLevelsOf(
+  node: NodeFacts,
+  fencing: FencingState,
+  target: string,
+): { record: string; devices: string[] }[] {
+  if (!node.definition.choices.fencingEnabled || peerGraceMs(node, target) === 0) return [];
+  return levelsFor(withAgentFacts(node, fencing), target).flatMap((level, index) => {
+    const devices = level.map(({ device }) => device).filter((device) => !isHeuristic(device));
+    if (devices.length === 0 || !devices.every(reportsPower)) return [];
+    return { record: `#power-on-${index + 1}`, devices: devices.map(({ name }) => name) };
+  });
+}
+
+/** A device whose checks are turned off is not asked routinely for this either. */
+function reportsPower(device: FencingDevice): boolean {
+  const isPower = givesPower(device) && !NOT_POWER.test(device.agent);
+  return isPower && proofOf(device) === "state" && checkInterval(device) !== undefined;
+}

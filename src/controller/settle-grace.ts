@@ -1,0 +1,119 @@
+import { note } from "../core/note.ts";
+import { spanText } from "../core/span-text.ts";
+import type { Millis } from "../core/units.ts";
+import { toldFact } from "../model/timeline-words.ts";
+import { quickness } from "../policy/quick-resources.ts";
+import { watchdogWait } from "./fencing/fencer-settings.ts";
+import { GRACE_OVER, summaryOf } from "./grace/grace.ts";
+import { isSpared, type Silence } from "./grace/silences.ts";
+import { isDc, isQuorate } from "./node-facts.ts";
+import type { NodeParts } from "./node-parts.ts";
+import { listeningMs } from "./peers/listening.ts";
+import { awaitsRestart } from "./peers/restart-grace.ts";
+import { isQuorateWithout } from "./requests/what-if-requests.ts";
+import type { ThisNode } from "./this-node.ts";
+
+/** Carries out what follows from the grace period (`grace/grace.ts`). Called at the end of each step. */
+export function settleGrace(parts: NodeParts): void {
+  const { node, grace, peers } = parts;
+  const { status } = parts.planning.coordinator;
+  const graceMs = grace.agreement.ownGraceMs(node);
+  grace.settledAt = node.now;
+  settleOwnGrace(parts, graceMs);
+  settleGuardian(parts, graceMs);
+  if (grace.hasChanged("tolerance", graceMs, 0)) {
+    node.events.add("membership", { kind: "tolerate", ms: graceMs });
+  }
+  if (isDc(node)) grace.agreement.record(node, peers.membership);
+  else grace.unaffected.reset();
+  grace.flapping.expel(node, status, (name) =>
+    isQuorateWithout(node, parts.definition.store, status, name),
+  );
+  const waits = grace.waits(node, status);
+  const judged = waits.silent.filter(({ name }) => judges(parts, name));
+  grace.proof.settle(
+    node,
+    parts.fencing,
+    judged.filter((each) => isSpared(node, each)),
+  );
+  for (const silence of judged) reportLoss(node, silence);
+  if (grace.heldFor !== undefined && grace.heldFor !== summaryOf(node, waits)) {
+    grace.heldFor = undefined;
+    node.events.add("coordinator", { kind: "replan", reason: "a grace period has ended" });
+  }
+}
+
+/** Whether this node will fence that peer, or recover its resources, once it is lost. */
+export function judges({ node, peers }: NodeParts, name: string): boolean {
+  if (node.by === undefined || peers.restarts.awaited.has(name)) return false;
+  return isDc(node) || node.view?.quorum.needsDismissal.includes(name) === true;
+}
+
+/** This node's grace is running, and not because of its own goodbye or a peer's announced restart. */
+export function isCutOff({ node, grace, peers, leadership }: NodeParts): boolean {
+  if (leadership.leave.saidGoodbye) return false;
+  return grace.ownUntil(node) !== undefined && !awaitsRestart(peers.restarts);
+}
+
+function settleOwnGrace(parts: NodeParts, graceMs: Millis): void {
+  const { node, grace } = parts;
+  const { member } = parts.planning;
+  const ms = isQuorate(node) && member.servesDc ? grace.own.renew(node) : undefined;
+  if (ms !== undefined && ms < graceMs) {
+    const values = { node: node.self, ms: Math.round(ms), graceMs };
+    const told = toldFact("warn", "interruption", { code: "INTERRUPTION", ...values }, values);
+    node.out.push(told.note);
+    node.incidents.witnessed(told.fact, node.wall(), { node: node.self });
+  }
+  const until = grace.ownUntil(node);
+  if (grace.hasChanged("cut off", isCutOff(parts), false) && isCutOff(parts)) {
+    const message = `no quorum: resources that are not quick keep running for ${spanText(until! - node.now)} (grace-period)`;
+    node.out.push(note("warn", "grace-begun", message));
+  }
+  const isOver =
+    graceMs > 0 && !isQuorate(node) && until === undefined && member.activeResources().length > 0;
+  if (grace.hasChanged(GRACE_OVER, isOver, false)) {
+    node.events.add("lrm", {
+      kind: "set-attribute",
+      name: GRACE_OVER,
+      value: isOver ? "true" : undefined,
+    });
+  }
+}
+
+function settleGuardian(parts: NodeParts, graceMs: Millis): void {
+  const { node, grace } = parts;
+  const { definition } = node;
+  // Without a renewed grace, a part of it may be used up already.
+  const whileStoppedMs = grace.own.since === undefined ? graceMs : 0;
+  const isNewState = grace.hasChanged(
+    "guardian",
+    `${whileStoppedMs} ${isCutOff(parts)}`,
+    "0 false",
+  );
+  const isNewDefinition = grace.hasChanged("definition", definition);
+  if (!isNewState && !(isNewDefinition && graceMs > 0)) return;
+  // A new daemon listens before it stops anything. A watchdog keeps its own deadline.
+  const spareMs = whileStoppedMs - listeningMs(definition.messaging.advertIntervalMs);
+  const afterCrashMs = watchdogWait(definition) > 0 ? 0 : Math.max(0, spareMs);
+  const resources = [...quickness(definition).waiting.keys()];
+  node.out.push({
+    kind: "guard-hold",
+    hold: { resources, afterCrashMs, whileStoppedMs, isCutOff: isCutOff(parts) },
+  });
+}
+
+function reportLoss(node: ThisNode, silence: Silence): void {
+  if (silence.isReported || silence.incarnation === undefined || isSpared(node, silence)) return;
+  silence.isReported = true;
+  const values = {
+    node: silence.name,
+    silentMs: Math.round(node.now - silence.since),
+    isOff: silence.isOff,
+  };
+  const told = toldFact("warn", "grace-over", { code: "GRACE_OVER", ...values }, values);
+  const entry = node.incidents.timeline.step(node.wall(), "detection", told.fact, {
+    node: silence.name,
+  });
+  node.out.push(told.note, { kind: "timeline", entry }, { kind: "changed" });
+}

@@ -1,0 +1,50 @@
+import type { Millis } from "../core/units.ts";
+import { parseDuration } from "../core/written-duration.ts";
+import { type Words, wordsFrom } from "./code-words.ts";
+import { plainValue } from "./plain-value.ts";
+import type { PolicyDefinition } from "./policy-definition.ts";
+
+export const GRACE_PERIOD = "grace-period";
+
+/** A little more than Corosync's default token timeout for three nodes, 3.65 s. */
+const DEFAULT_GRACE_MS: Millis = 4_000;
+
+/** How long a node may be silent before it is lost. */
+export function configuredGraceMs({ properties }: PolicyDefinition): Millis {
+  return parseDuration(plainValue(properties, GRACE_PERIOD) ?? "") ?? DEFAULT_GRACE_MS;
+}
+
+/** Why a resource is not quick, and so waits for the grace period. */
+export type GraceReason =
+  | { readonly code: "REQUIRES_FENCING" }
+  | { readonly code: "EXCLUSIVE" }
+  | { readonly code: "TIED"; readonly to: string };
+
+const REASONS: Words<GraceReason> = {
+  REQUIRES_FENCING: () => "it requires fencing",
+  EXCLUSIVE: () => "it must not run twice (see harmless-twice)",
+  TIED: ({ to }) => `a group or a mandatory constraint ties it to ${to}`,
+};
+
+export function graceReasonWords(reason: GraceReason): string {
+  return wordsFrom(REASONS, reason) ?? reason.code;
+}
+
+/** How the guardian and the hang watch treat resources that are not quick. */
+export interface GuardianHold {
+  /** Their ids in the definition. */
+  readonly resources: readonly string[];
+  /** How long they keep running after the daemon has died. */
+  readonly afterCrashMs: Millis;
+  /** How long the daemon may be stopped by a signal while they run. */
+  readonly whileStoppedMs: Millis;
+  /** The node's grace is running out, and a new daemon would not know: stop everything at once. */
+  readonly isCutOff: boolean;
+}
+
+export const NO_HOLD: GuardianHold = {
+  resources: [],
+  afterCrashMs: 0,
+  whileStoppedMs: 0,
+  isCutOff: false,
+};

@@ -1,0 +1,95 @@
+import type { Millis } from "../core/units.ts";
+import { parseBoolean } from "../core/written-boolean.ts";
+import type { Definition } from "../model/definition.ts";
+import { configuredGraceMs, type GraceReason } from "../model/grace-period.ts";
+import { plainValue } from "../model/plain-value.ts";
+import type { PrimitiveDefinition, ResourceDefinition } from "../model/policy-definition.ts";
+import { operationLimits } from "./operation-limits.ts";
+import { leavesOf, tiedFamilies } from "./resource-ties.ts";
+
+/** OCF agents that configure an address on the host itself. Provider and DNS addresses are not quick. */
+const LOCAL_ADDRESS_AGENTS = ["vip", "IPaddr", "IPaddr2", "IPv6addr", "IPsrcaddr", "VIPArip"];
+
+/** Quick resources move as soon as their node is silent. All others wait until it is lost. */
+export interface Quickness {
+  /** The grace period that the definition calls for: 0 if nothing would wait for it. */
+  readonly graceMs: Millis;
+  /** The ids of the quick primitives. */
+  readonly quick: ReadonlySet<string>;
+  /** The other primitives by id. Those that are tied together have the same `family`. */
+  readonly waiting: ReadonlyMap<string, { readonly why: GraceReason; readonly family: string }>;
+}
+
+const cache = new WeakMap<Definition, Quickness>();
+
+export function quickness(definition: Definition): Quickness {
+  const known = cache.get(definition);
+  if (known !== undefined) return known;
+  const quick = new Set<string>();
+  const waiting = new Map<string, { why: GraceReason; family: string }>();
+  for (const family of tiedFamilies(definition.policy, (each) =>
+    runsEverywhere(definition, each),
+  )) {
+    const members = family.flatMap((top) => ownReasons(definition, top));
+    const anchor = members.find(({ why }) => why !== undefined)?.id;
+    for (const { id, why } of members) {
+      if (anchor === undefined || acceptsRunningTwice(definition)) quick.add(id);
+      else waiting.set(id, { why: why ?? { code: "TIED", to: anchor }, family: anchor });
+    }
+  }
+  const isNeeded = waiting.size > 0 || definition.choices.fencingEnabled;
+  const found = { graceMs: isNeeded ? configuredGraceMs(definition.policy) : 0, quick, waiting };
+  cache.set(definition, found);
+  return found;
+}
+
+/** With an arbiter or a disk, the losing side stops even under `ignore`. */
+function acceptsRunningTwice({ choices, quorum }: Definition): boolean {
+  const isDecided = quorum.arbiter !== undefined || quorum.disk !== undefined;
+  return choices.noQuorumPolicy === "ignore" && !choices.fencingEnabled && !isDecided;
+}
+
+function ownReasons(
+  definition: Definition,
+  top: ResourceDefinition,
+): { id: string; why: GraceReason | undefined }[] {
+  const { policy, choices } = definition;
+  if (top.kind === "bundle") return [{ id: top.id, why: { code: "EXCLUSIVE" } }];
+  return leavesOf(top).map((primitive) => {
+    const { id } = primitive;
+    if (choices.fencingEnabled && operationLimits(policy).get(id)?.needsFencing !== false) {
+      return { id, why: { code: "REQUIRES_FENCING" } };
+    }
+    return { id, why: isHarmless(definition, top, primitive) ? undefined : { code: "EXCLUSIVE" } };
+  });
+}
+
+function isHarmless(
+  { policy }: Definition,
+  top: ResourceDefinition,
+  primitive: PrimitiveDefinition,
+): boolean {
+  const template = policy.templates.find(({ id }) => id === primitive.template);
+  const parent = top.kind === "clone" ? top.child : top;
+  const marked = [
+    primitive.meta,
+    template?.meta ?? [],
+    parent.meta,
+    top.meta,
+    policy.resourceDefaults,
+  ]
+    .map((sets) => parseBoolean(plainValue(sets, "harmless-twice")))
+    .find((value) => value !== undefined);
+  const agent = primitive.agent ?? template?.agent;
+  return marked ?? (agent?.class === "ocf" && LOCAL_ADDRESS_AGENTS.includes(agent.type));
+}
+
+/** An anonymous clone with an instance for every node: none moves or changes role when a node is lost. */
+function runsEverywhere({ policy, nodes }: Definition, resource: ResourceDefinition): boolean {
+  if (resource.kind !== "clone" || resource.legacyMaster === true) return false;
+  const option = (name: string): string | undefined =>
+    plainValue(resource.meta, name) ?? plainValue(policy.resourceDefaults, name);
+  if (parseBoolean(option("promotable")) || parseBoolean(option("globally-unique"))) return false;
+  const workers = nodes.filter(({ role }) => role !== "witness").length;
+  return Number(option("clone-max") ?? workers) >= workers;
+}
