@@ -17,11 +17,12 @@ messaging:
   transport: multicast              # unicast where switches or clouds swallow multicast
   group: 239.255.77.1
   port: 7700                        # link 0; link 1 uses 7701
-  advert-interval: 100ms            # a dead node is known after about three of these
+  advert-interval: 100ms            # a node is silent after about three of these
   key-file: /etc/paceline/key       # the same on every node, mode 0600; `paceline install` makes it
 
 properties:
   no-quorum-policy: stop            # a side without the majority stops what it runs
+  # grace-period: 4s                # how long a node may be silent before fencing and recovery
   # Without fencing nothing makes sure that a node which hangs, rather than dies, has let go of its
   # resources. Good enough for addresses and stateless services; not for data. See below.
   fencing-enabled: false
@@ -41,6 +42,7 @@ resources:
     operations: { monitor: 5s }
   web-server:
     agent: systemd:nginx
+    meta: { harmless-twice: true }  # stateless: moves at once. Remove this for a service with data
   web:
     group: [web-ip, web-server]     # on one node; started in this order, stopped in reverse
     requires: gateway               # not where this check fails

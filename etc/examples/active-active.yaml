@@ -4,7 +4,7 @@ cluster: web
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
 
 resources:
-  server: { agent: ocf:heartbeat:apache, params: { configfile: /etc/apache2/apache2.conf } }
+  server: { agent: ocf:heartbeat:apache, params: { configfile: /etc/apache2/apache2.conf }, meta: { harmless-twice: true } }
   servers: { clone: server }
   ip1: { agent: vip, params: { ip: 10.77.0.101/24 }, prefer: [node1] }
   ip2: { agent: vip, params: { ip: 10.77.0.102/24 }, prefer: [node2] }

@@ -9,6 +9,7 @@ resources:
     agent: ocf:heartbeat:nginx
     params: { configfile: /etc/nginx/nginx.conf, status10url: "http://127.0.0.1/", status10regex: "." }
     operations: { monitor: [ 10s, { interval: 30s, params: { OCF_CHECK_LEVEL: 10 } } ] }
+    meta: { harmless-twice: true }       # stateless: it moves without the grace period
   web: { group: [web-ip, web-server], meta: { resource-stickiness: 100 } }
 
 properties: { fencing-enabled: false }   # with devices for fencing: remove this (etc/fencing.yaml)

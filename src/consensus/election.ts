@@ -180,6 +180,8 @@ export function onPreVote(core: RaftCore, from: string, m: PreVote): void {
     );
     return;
   }
+  // A leader that asks for the next term has stepped down.
+  if (from === core.leader && m.term > core.term) onLeaderLost(core);
   if (core.hasLiveLeader()) {
     // It may be about to die for us as well.
     if (m.term > core.term && upToDate) core.deferredPreVote = { from, term: m.term };

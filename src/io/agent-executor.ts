@@ -8,6 +8,7 @@ import { AgentTraces } from "./agent-traces.ts";
 import { type Found, MissingAgents } from "./missing-agents.ts";
 import { withParamFiles } from "./param-files.ts";
 import { ProcessCalmer } from "./process-calmer.ts";
+import { moveToResourceCgroup } from "./resource-cgroup.ts";
 import { RunnerPool } from "./runner-pool.ts";
 import { Turns, type Weight } from "./turns.ts";
 
@@ -64,8 +65,8 @@ export class AgentExecutor {
     this.#options = options;
     const { runnerDir, traceDir } = options;
     this.#traces = traceDir === undefined ? undefined : new AgentTraces(traceDir);
-    const calm = (pid: number): void => this.#calmer.calm(pid);
-    this.#runners = runnerDir === undefined ? undefined : new RunnerPool(runnerDir, calm);
+    const separate = (pid: number): void => this.#separate(pid);
+    this.#runners = runnerDir === undefined ? undefined : new RunnerPool(runnerDir, separate);
     this.#quick = runnerDir === undefined ? undefined : new QuickRuns();
     this.#paths = { ...AGENT_PATHS, ...definedOnly(options) };
     const { helperDir } = options;
@@ -151,7 +152,7 @@ export class AgentExecutor {
       this.#options.onDone(runId, trace?.ended(outcome) ?? outcome);
     });
     this.#runs.set(runId, run);
-    const start = (): void => run.start((pid) => !isUrgent && this.#calmer.calm(pid));
+    const start = (): void => run.start((pid) => !isUrgent && this.#separate(pid));
     if (this.#runners === undefined) start();
     else {
       run.startIn(this.#runners, start, (shell) => {
@@ -160,6 +161,12 @@ export class AgentExecutor {
       });
     }
     return "heavy";
+  }
+
+  /** Takes the daemon's priority and memory protection from a process that it has just started. */
+  #separate(pid: number): void {
+    this.#calmer.calm(pid);
+    moveToResourceCgroup(pid);
   }
 
   /** Drops the runs that are still waiting; those under way continue. */

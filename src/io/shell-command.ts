@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import type { Millis } from "../core/units.ts";
 import { ProcessCalmer } from "./process-calmer.ts";
 import { killGroup } from "./process-group.ts";
+import { joinResourceCgroup } from "./resource-cgroup.ts";
 
 export interface ShellOptions {
   /** Beside PATH and LANG. */
@@ -23,7 +24,8 @@ export function runShell(
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     const calmer = new ProcessCalmer();
-    const [file, ...words] = calmer.program("/bin/sh", ["-c", GATE + command, "sh", ...args]);
+    const script = joinResourceCgroup() + GATE + command;
+    const [file, ...words] = calmer.program("/bin/sh", ["-c", script, "sh", ...args]);
     const child = spawn(file, words, {
       cwd: "/",
       env: { PATH: process.env["PATH"] ?? "/usr/bin:/bin", LANG: "C.UTF-8", ...env },

@@ -90,6 +90,21 @@ describe.skipIf(lacks(CONTAINERS))("the service under systemd", { timeout: 120_0
     }
   });
 
+  test("the daemon's memory is protected, in a control group without the services", async () => {
+    const groupOf = (pid: string) => container.must("ps", "-ww", "-o", "unit:60=", "-p", pid);
+    expect(await show("ControlGroup")).toBe("/paceline.service");
+    expect([await show("MemoryMin"), await show("MemorySwapMax")]).toEqual([
+      String(256 * 2 ** 20),
+      "0",
+    ]);
+    const services = () => container.must("pgrep", "-d,", "-f", "sleep 1000000");
+    const before = await services();
+    const groups = (await groupOf(before.trim())).trim().split(/\s+/).sort();
+    expect(groups).toEqual(["paceline-resources.service", `${UNIT}.service`]);
+    await container.must("systemctl", "restart", "paceline-resources");
+    expect(await services()).toBe(before);
+  });
+
   describe("a resource that is a systemd unit", () => {
     const state = async (property: string, unit = UNIT): Promise<string> => {
       return (await container.must("systemctl", "show", "--value", `-p${property}`, unit)).trim();
@@ -218,7 +233,9 @@ describe.skipIf(lacks(CONTAINERS))("the service under systemd", { timeout: 120_0
 
   test("the arbiter's unit: installed, started, found without fault, and its memory survives", async () => {
     const main = join(ROOT, "dist/cli/main.js");
-    await container.must(process.execPath, main, "install", "--arbiter");
+    // The unit has a private /tmp, and the checkout with its Node.js may be there.
+    await container.must("cp", process.execPath, "/opt/node");
+    await container.must("/opt/node", main, "install", "--arbiter");
     await container.must("systemctl", "daemon-reload");
     const { code } = await container.run("systemctl", "start", "paceline-arbiter");
     const said = await container.run("journalctl", "-u", "paceline-arbiter", "-o", "cat");

@@ -59,11 +59,13 @@ describe.each(SETUPS)("%j", (setup) => {
           dcOf(cluster)?.request({ method: "config-apply", text, author: "test" }, () => {});
           cluster.runFor(pick([0, 3, 30, 300]));
         }
+        if (round % 2 === 0) cluster.tieBreakers.cutOff(holderOf(cluster)?.name ?? "node1");
         interrupt(
           cluster,
           pick(kinds),
           Math.max(50, graceMs + pick([-300, 0, 300, 11_000]) + random.below(300)),
         );
+        cluster.tieBreakers.mendAll();
         cluster.runFor(pick([random.below(200), 1_000, 5_000]));
       }
       for (const host of cluster.hosts) if (!host.isOn) cluster.power.pressButton(host.name);

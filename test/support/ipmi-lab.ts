@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Lab } from "../../src/tools/lab/lab.ts";
-import { until } from "../../src/tools/lab/lab-commands.ts";
+import { run, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { endAllInCommand } from "../../src/tools/lab/power-cut.ts";
 import { IPMI_PASSWORD, IpmiSim } from "./ipmi-sim.ts";
@@ -98,6 +98,13 @@ export class IpmiLab {
     const found: LabNode[] = [];
     for (const node of this.nodes) if (await node.hasAddress(this.vip)) found.push(node);
     return found;
+  }
+
+  /** The node loses its power without an order. Its BMC stays up and says "off". */
+  async losePower(node: LabNode): Promise<void> {
+    this.lab.setCable(node, false, 0);
+    await run("sh", ["-c", powerCut(node, this.vip, undefined)]);
+    writeFileSync(join(this.lab.directory, `bmc${node.index}-0`, "power"), "0\n");
   }
 
   get #journal(): string {

@@ -39,9 +39,9 @@ export function forgetGroup(lab: Lab, group: string): void {
 }
 
 /** The switch drops what nftables matches by these words, and nothing else. */
-export function dropAtSwitch(lab: Lab, match: string): void {
+export function dropAtSwitch(lab: Lab, ...matches: string[]): void {
   execFileSync("ip", ["netns", "exec", lab.switchNamespace, "nft", "-f", "-"], {
-    input: ruleset([`${match} drop`]),
+    input: ruleset(matches.map((match) => `${match} drop`)),
     stdio: ["pipe", "ignore", "pipe"],
   });
 }

@@ -45,6 +45,7 @@ export function installSteps(prefix: string, root: string, role: InstallRole): S
   return [
     ...program,
     ...agentSteps(source),
+    unitStep(source, home, prefix, "paceline-resources"),
     unitStep(source, home, prefix, "paceline"),
     { kind: "directory", path: CONFIG_DIR, mode: 0o755 },
     ...exampleSteps(source),

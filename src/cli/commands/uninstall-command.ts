@@ -18,7 +18,11 @@ import { isReleaseOf } from "./install-tree.ts";
 import { isLauncher } from "./program-start.ts";
 import { hasSystemd, systemctl } from "./service-manager.ts";
 
-const UNITS = ["paceline.service", "paceline-arbiter.service"] as const;
+const UNITS = [
+  "paceline.service",
+  "paceline-resources.service",
+  "paceline-arbiter.service",
+] as const;
 
 /** What belongs to the cluster and its operator: it stays, unless all is to go. */
 const PRECIOUS = [CONFIG_DIR, "/var/lib/paceline", "/var/lib/paceline-arbiter"];

@@ -26,6 +26,7 @@ resources:
   web-server:
     agent: service
     params: { command: "exec ${process.execPath} ${server} ${VIP} 80 ${name}" }
+    meta: { harmless-twice: true }
   web: { group: [web-ip, web-server] }
 `;
 }

@@ -47,7 +47,7 @@ export function packagedFiles(source: string, runtime: Runtime, defaults: string
     command("/usr/sbin/pacelined", "daemon"),
     ...agentSteps(source),
     completionStep("/usr"),
-    ...["paceline.service", "paceline-arbiter.service"].map(unit),
+    ...["paceline.service", "paceline-resources.service", "paceline-arbiter.service"].map(unit),
     text(
       defaults,
       '# Options of pacelined; see pacelined(8).\n#PACELINE_OPTIONS="--log-level debug"\n',

@@ -1,6 +1,6 @@
 import { until } from "../../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
-import { BMC_ADDRESS, IpmiLab, portOf } from "../../support/ipmi-lab.ts";
+import { BMC_ADDRESS, portOf } from "../../support/ipmi-lab.ts";
 import { IPMI_PASSWORD } from "../../support/ipmi-sim.ts";
 import {
   addressPrimitive,
@@ -10,33 +10,20 @@ import {
   nvpairs,
   within,
 } from "../../support/pacemaker-lab.ts";
-import { cutOwner, type Takeover } from "./fencing-run.ts";
+import type { FencedCluster } from "./fencing-run.ts";
 
-/** The same three nodes, controllers and cut, with corosync and pacemaker. `token` 0: its default. */
-export async function pacemakerFencings(token: number, runs: number): Promise<Takeover[]> {
-  const lab = new IpmiLab({ nodes: 3 });
-  const results: Takeover[] = [];
-  try {
+const DEFAULT_TOKEN = 0;
+
+export const PACEMAKER: FencedCluster = {
+  async start(lab) {
     for (const sim of lab.sims) sim.start();
-    for (const node of lab.nodes) bootPacemaker(lab.lab, node, token);
+    for (const node of lab.nodes) this.boot(lab, node);
     await until("all are online", () => allOnline(lab.lab), 120_000);
     await load(lab.nodes[0] as LabNode);
-    for (let count = 0; count < runs; count++) {
-      await until("the address is up once", async () => (await lab.holders()).length === 1, 60_000);
-      await until("all is idle", () => isIdle(lab.lab), 60_000);
-      const takeover = await cutOwner(lab);
-      results.push(takeover);
-      const { owner } = takeover;
-      lab.lab.setCable(owner, true, 0);
-      await until("its power is back", async () => lab.simOf(owner).orders.at(-1) === "1", 60_000);
-      bootPacemaker(lab.lab, owner, token);
-      await until("all are online again", () => allOnline(lab.lab), 120_000);
-    }
-  } finally {
-    lab.close();
-  }
-  return results;
-}
+  },
+  boot: ({ lab }, node) => bootPacemaker(lab, node, DEFAULT_TOKEN),
+  isSettled: async ({ lab }) => (await allOnline(lab)) && (await isIdle(lab)),
+};
 
 async function load(node: LabNode): Promise<void> {
   const xml = resources([1, 2, 3]);

@@ -1,37 +1,90 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
-import type { IpmiLab } from "../../support/ipmi-lab.ts";
+import { interruptNode } from "../../support/interruptions.ts";
+import { IpmiLab } from "../../support/ipmi-lab.ts";
 import { AddressWatch } from "./address-watcher.ts";
 
-/** One cut, in milliseconds from the cut. */
-export interface Takeover {
-  readonly owner: LabNode;
-  readonly cutAt: number;
-  /** The controller is given the order to cut the power. */
-  readonly orderedMs: number;
-  /** The address is up on another node. */
-  readonly upMs: number;
+/** A cluster manager that runs one address, which requires fencing, on the nodes of a lab. */
+export interface FencedCluster {
+  start(lab: IpmiLab): Promise<void>;
+  boot(lab: IpmiLab, node: LabNode): void;
+  /** All nodes are members, and nothing is left to do. */
+  isSettled(lab: IpmiLab): Promise<boolean>;
 }
 
-const PATIENCE_MS = 90_000;
+export interface FencingResults {
+  /** From the fault until the address is up on another node. */
+  readonly cutCableMs: number[];
+  readonly powerLossMs: number[];
+  /** The longest interruption without fencing or a restart. */
+  readonly survivedMs: number;
+}
 
-/** Cuts the cable of the address's owner, and waits until another node has the address. */
-export async function cutOwner(lab: IpmiLab): Promise<Takeover> {
-  const [owner] = (await lab.holders()) as [LabNode];
-  const others = lab.nodes.filter((node) => node !== owner);
-  const watch = new AddressWatch(others, lab.vip);
-  const before = lab.journal().length;
+const PATIENCE_MS = 120_000;
+const STEP_MS = 250;
+
+export async function measureFencing(
+  cluster: FencedCluster,
+  runs: number,
+): Promise<FencingResults> {
+  const lab = new IpmiLab({ nodes: 3, intervalMs: 100 });
+  const results = { cutCableMs: [] as number[], powerLossMs: [] as number[] };
   try {
-    await new Promise((done) => setTimeout(done, 300 + Math.random() * 700));
-    const cutAt = Date.now();
-    lab.lab.setCable(owner, false, 0);
-    await until("another node has it", async () => watch.cameUp.size > 0, PATIENCE_MS);
-    const upMs = Math.min(...watch.cameUp.values()) - cutAt;
-    const order = lab
-      .journal()
-      .slice(before)
-      .find((line) => line.split(" ")[1] === "0");
-    return { owner, cutAt, orderedMs: Number(order?.split(" ")[2]) - cutAt, upMs };
+    await cluster.start(lab);
+    for (let run = 0; run < runs; run++) {
+      results.cutCableMs.push(
+        await outage(lab, cluster, (node) => lab.lab.setCable(node, false, 0)),
+      );
+      results.powerLossMs.push(await outage(lab, cluster, (node) => lab.losePower(node)));
+    }
+    let ms = 3_000;
+    while (await survives(lab, cluster, ms)) ms += STEP_MS;
+    return { ...results, survivedMs: ms === 3_000 ? Number.NaN : ms - STEP_MS };
+  } finally {
+    lab.close();
+  }
+}
+
+async function settledOwner(lab: IpmiLab, cluster: FencedCluster): Promise<LabNode> {
+  const isReady = async () => (await cluster.isSettled(lab)) && (await lab.holders()).length === 1;
+  await until("the cluster has settled", isReady, PATIENCE_MS);
+  // Faults come at any phase of the heartbeats.
+  await sleep(1_000 + Math.random() * 1_000);
+  return (await lab.holders())[0]!;
+}
+
+async function outage(
+  lab: IpmiLab,
+  cluster: FencedCluster,
+  fault: (owner: LabNode) => unknown,
+): Promise<number> {
+  const watch = new AddressWatch(lab.nodes, lab.vip);
+  try {
+    const owner = await settledOwner(lab, cluster);
+    watch.cameUp.clear();
+    const faultAt = Date.now();
+    await fault(owner);
+    await until("another node has the address", async () => watch.cameUp.size > 0, PATIENCE_MS);
+    const ms = Math.min(...watch.cameUp.values()) - faultAt;
+    await until("its power is back", async () => lab.simOf(owner).power === "on", PATIENCE_MS);
+    lab.lab.setCable(owner, true, 0);
+    cluster.boot(lab, owner);
+    return ms;
+  } finally {
+    watch.close();
+  }
+}
+
+async function survives(lab: IpmiLab, cluster: FencedCluster, ms: number): Promise<boolean> {
+  const owner = await settledOwner(lab, cluster);
+  const watch = new AddressWatch(lab.nodes, lab.vip);
+  const orders = lab.journal().length;
+  try {
+    await interruptNode(lab.lab, owner, "node", ms);
+    // Long enough for a late reaction, and for the node not to count as flapping.
+    await sleep(17_000);
+    return lab.journal().length === orders && watch.cameUp.size === 0;
   } finally {
     watch.close();
   }

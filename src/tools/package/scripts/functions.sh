@@ -63,6 +63,7 @@ stop_for_good() {
 		for unit in $units; do
 			systemctl --quiet disable --now "$unit" || true
 		done
+		systemctl stop paceline-resources.service || true
 	fi
 	rm -rf "$home"/release.* "$home/current"
 }
