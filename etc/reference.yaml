@@ -24,7 +24,7 @@ messaging:
   transport: multicast                # or unicast
   group: 239.255.77.1                 # for all links (ff15::77:1 for IPv6); link n uses port + n
   port: 7700
-  advert-interval: 100ms              # 10ms to 60s
+  advert-interval: 100ms              # 10ms to 60s; above 9 nodes the default is 12.5ms per peer
   key-file: /etc/paceline/key
   max-datagram: 1400                  # bytes of UDP payload, 548 to 9216; where these do not pass, smaller ones are sent
 

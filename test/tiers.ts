@@ -10,7 +10,7 @@ export const SUITES = {
   cluster: ["{netns,demo}/*", "package/deb-install"],
   /** Long computations: all fixed seeds, comparisons with Pacemaker, installations by npm. */
   exhaustive: [
-    "sim/{seeds-odd,seeds-even,grace-invariants}",
+    "sim/{seeds-odd,seeds-even,grace-invariants,largest-cluster}",
     "{conformance,differential}/*",
     "interop/{import-round-trip,imported-fencing}",
     "policy/plan-work",

@@ -1,4 +1,5 @@
 import { note } from "../core/note.ts";
+import { isGraceAttribute } from "../model/grace-period.ts";
 import { configureServices, takeOutServers } from "./balancing/node-services.ts";
 import {
   confirmDefinition,
@@ -99,6 +100,9 @@ function cibChanged(
       node.incidents.byHand(definitionFact(version), node.wall());
     }
   }
+  // Bookkeeping aborts no transition. An idle DC plans nevertheless, to renew its standing orders.
+  const isBookkeeping = command?.kind === "set-attribute" && isGraceAttribute(command.name);
+  if (isBookkeeping && parts.planning.coordinator.runner.isWalking) return;
   node.events.add("coordinator", { kind: "replan", reason: changeReason(command) });
 }
 

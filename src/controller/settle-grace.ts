@@ -1,10 +1,11 @@
 import { note } from "../core/note.ts";
 import { spanText } from "../core/span-text.ts";
 import type { Millis } from "../core/units.ts";
+import { GRACE_OVER } from "../model/grace-period.ts";
 import { toldFact } from "../model/timeline-words.ts";
 import { quickness } from "../policy/quick-resources.ts";
 import { watchdogWait } from "./fencing/fencer-settings.ts";
-import { GRACE_OVER, summaryOf } from "./grace/grace.ts";
+import { summaryOf } from "./grace/grace.ts";
 import { isSpared, type Silence } from "./grace/silences.ts";
 import { isDc, isQuorate } from "./node-facts.ts";
 import type { NodeParts } from "./node-parts.ts";

@@ -1,4 +1,5 @@
 import type { NodeBelief } from "../controller/node.ts";
+import { isGraceAttribute } from "../model/grace-period.ts";
 
 /** What is known of a node's attributes at one moment. */
 export interface AttributeSight extends Pick<NodeBelief, "cib" | "isCibCurrent"> {
@@ -28,6 +29,7 @@ export class ChangedAttributes {
     const before = this.#valuesIn(last.isCibCurrent ? last : { ...last, cib: sight.cib });
     const now = this.#valuesIn(sight);
     return [...new Set([...before.keys(), ...now.keys()])]
+      .filter((name) => !isGraceAttribute(name))
       .map((name) => [name, now.get(name) ?? ""] as const)
       .filter(([name, value]) => value !== (before.get(name) ?? ""));
   }

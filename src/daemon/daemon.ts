@@ -5,7 +5,7 @@ import { primitivesIn } from "../config/imported-devices.ts";
 import { NodeMachine } from "../controller/node.ts";
 import type { NodeOptions } from "../controller/node-parts.ts";
 import { AGENT_CHANGED } from "../controller/retries/retry-surroundings.ts";
-import { VERSION, VERSION_WITH_COMMIT } from "../core/version.ts";
+import { COMMIT, VERSION } from "../core/version.ts";
 import { AgentExecutor } from "../io/agent-executor.ts";
 import { AgentFileWatch } from "../io/agent-file-watch.ts";
 import { AGENT_PATHS } from "../io/agent-lookup.ts";
@@ -180,8 +180,8 @@ async function announce(
   log: Logger,
 ): Promise<void> {
   log.info(
-    { event: "started", version: VERSION, incarnation, pid: process.pid },
-    `pacelined ${VERSION_WITH_COMMIT} runs as ${node} of cluster ${definition.cluster}`,
+    { event: "started", version: VERSION, commit: COMMIT, incarnation, pid: process.pid },
+    `pacelined ${VERSION} runs as ${node} of cluster ${definition.cluster}`,
   );
   await notifier.notify({ ready: true, status: `node ${node} of ${definition.cluster}` });
   const timing = {

@@ -6,6 +6,18 @@ import type { PolicyDefinition } from "./policy-definition.ts";
 
 export const GRACE_PERIOD = "grace-period";
 
+/** A permanent node attribute: the grace period that the node is known to have in force. */
+export const GRACE_RECORD = "#grace-period";
+/** The prefix of permanent node attributes, one per topology level whose devices have said "on". */
+export const POWER_RECORD = "#power-on-";
+/** A transient attribute, by which a member without quorum tells its coordinator that its grace is over. */
+export const GRACE_OVER = "#grace-over";
+
+/** These attributes are bookkeeping: they are not for rules or alerts. */
+export function isGraceAttribute(name: string): boolean {
+  return name === GRACE_RECORD || name === GRACE_OVER || name.startsWith(POWER_RECORD);
+}
+
 /** A little more than Corosync's default token timeout for three nodes, 3.65 s. */
 const DEFAULT_GRACE_MS: Millis = 4_000;
 

@@ -90,8 +90,10 @@ describe("example definitions", () => {
     expect(harmless(`${vip}${web}, meta: { harmless-twice: true } }\n${properties}`)).toBe(true);
   });
 
-  test("the three-node example warns of nothing but what it says itself", () => {
-    expect(codes(readFileSync(join(ETC, "cluster.yaml"), "utf8"))).toEqual(["FENCING_DISABLED"]);
+  test("the three-node example asks for fencing once its service is not harmless", () => {
+    const text = readFileSync(join(ETC, "cluster.yaml"), "utf8");
+    expect(codes(text)).toEqual([]);
+    expect(codes(text.replace(/.*harmless-twice.*\n/, ""))).toEqual(["FENCING_DISABLED"]);
   });
 });
 

@@ -99,6 +99,27 @@ describe("the guardian", () => {
     expect(existsSync(join(dir, "guardian.busy"))).toBe(false);
   });
 
+  test.each([
+    ["t1", "db:0 stop\n"],
+    ["t2", ""],
+  ])("holds a resource that is not quick, and then finds token %s", async (token, stops) => {
+    const child = startScript("0");
+    writeFileSync(join(dir, "interim.used"), "");
+    child.stdin!.end(`${line(1, entry("db:0"))}order 1\nhold 15 db\n`);
+    await until(() => !existsSync(join(dir, "interim.used")));
+    expect(done()).toBe("");
+    writeFileSync(join(dir, "guardian.token"), `${token}\n`);
+    await ended(child);
+    expect(done()).toBe(stops);
+  });
+
+  test("does not wait for a held resource that runs elsewhere", async () => {
+    const child = startScript("0");
+    child.stdin!.end(`${line(1, entry("web"))}order 1\nhold 6000 db web-data\n`);
+    await ended(child);
+    expect(done()).toBe("web stop\n");
+  });
+
   test("ends what the kernel forwards, before it stops the rest", async () => {
     writeFileSync(join(dir, "forwarding.undo"), `nothing-like-it\necho undone >>${dir}/out\n`);
     const child = startScript("0");

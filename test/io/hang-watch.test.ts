@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -42,4 +42,17 @@ test("a daemon that stands still is ended once the others have missed it, and no
   // Both watches look twice a second.
   await sleep(1_000);
   expect([late.exitCode, late.signalCode]).toEqual([null, null]);
+});
+
+test("the grace period is read anew while the daemon stands still", async () => {
+  const [held, plain] = [started("sleep", "60"), started("sleep", "60")];
+  writeFileSync(join(dir, "guardian.patience"), "600000\n");
+  started("bash", SCRIPT, dir, String(held.pid), "0.140");
+  // Without a grace period, this one would be ended a second later than the first.
+  started("bash", SCRIPT, mkdtempSync(join(dir, "plain-")), String(plain.pid), "1.000");
+  for (const child of [held, plain]) child.kill("SIGSTOP");
+  await end(plain);
+  expect(held.signalCode).toBeNull();
+  writeFileSync(join(dir, "guardian.patience"), "0\n");
+  expect(await end(held)).toBe("SIGKILL");
 });

@@ -35,10 +35,10 @@ test.each(["127.0.77.1", ...(hasIpv6 ? ["::1"] : [])])(
     const { answers, daemon, knock } = await setUp(address);
     knock("a");
     expect(String((await once(daemon, "message"))[0])).toBe("ping");
-    await vi.waitFor(() => expect(answers).toEqual(["a runs"]));
+    await expect.poll(() => answers).toEqual(["a runs"]);
     await daemon[Symbol.asyncDispose]();
     knock("b");
-    await vi.waitFor(() => expect(answers).toContain("b no-daemon"));
+    await expect.poll(() => answers).toContain("b no-daemon");
   },
 );
 
@@ -61,7 +61,7 @@ test("a knock from an address that this host does not have is one without an ans
   const { answers, knock } = await setUp("127.0.77.3");
   knock("never", "192.0.2.1");
   knock("a");
-  await vi.waitFor(() => expect(answers).toEqual(["a runs"]));
+  await expect.poll(() => answers).toEqual(["a runs"]);
 });
 
 test("a knocker that is closed while it knocks throws nothing, and tells nothing", async () => {
@@ -69,5 +69,5 @@ test("a knocker that is closed while it knocks throws nothing, and tells nothing
   knock("closed");
   knocker.close();
   knock("a");
-  await vi.waitFor(() => expect(answers).toEqual(["a runs"]));
+  await expect.poll(() => answers).toEqual(["a runs"]);
 });

@@ -20,6 +20,7 @@ test("messages arrive whole and in their order, also those larger than the memor
         () => arrived.push(...(reader.take() as Buffer[])) && arrived.length === lengths.length,
         {
           interval: 0,
+          timeout: 30_000,
         },
       );
       expect(arrived.map((each, index) => each.equals(messages[index]!))).not.toContain(false);

@@ -98,7 +98,8 @@ describe.skipIf(lacks(NAMESPACES, GIT_HISTORY)).each(EARLIER_RELEASES)(
       }
       const status = JSON.parse((await formerly(one, "status", "--json")).stdout) as unknown;
       const missing = shapeOf(JSON.parse(formerStatus.stdout)).filter(
-        (field) => !shapeOf(status).includes(field),
+        // A daemon that has restarted has not measured a start yet.
+        (field) => !shapeOf(status).includes(field) && !field.endsWith(".isMeasured"),
       );
       expect(missing).toEqual([]);
 

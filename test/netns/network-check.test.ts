@@ -128,7 +128,7 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
       const key = join(two.directory, "other-key");
       writeFileSync(key, `1:${"6b".repeat(32)}\n`, { mode: 0o600 });
       const text = readFileSync(two.configFile, "utf8").replace(
-        /key-file: [^ }]+/,
+        /key-file: [^ ,}]+/,
         `key-file: ${key}`,
       );
       writeFileSync(two.configFile, text);

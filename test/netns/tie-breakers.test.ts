@@ -153,7 +153,9 @@ describe.skipIf(lacks(NAMESPACES))("two nodes that lose each other", { timeout: 
     lab.setCable(owner, false);
     await until("the cut-off side releases", async () => !(await owner.hasAddress(VIP)), 60_000);
     await until("the other holds the address", () => other(owner).hasAddress(VIP), 60_000);
-    expect(readFileSync(owner.logFile, "utf8")).toContain("the tie-breaker chose the other side");
+    await expect
+      .poll(() => readFileSync(owner.logFile, "utf8"))
+      .toContain("the tie-breaker chose the other side");
     lab.setCable(owner, true);
     await whole();
   });

@@ -183,7 +183,7 @@ const promotesAll: NodeOptions["planner"] = (definition, status, now) => {
       kind === "resource" && operation === "start" && resource?.startsWith("s:"),
   );
   const promotions = starts.map((start, i): PlanAction => {
-    return { ...start, id: 100_000 + i, operation: "promote", after: [start.id] };
+    return { ...start, id: real.actions.length + i, operation: "promote", after: [start.id] };
   });
   return { ...real, actions: [...real.actions, ...promotions] };
 };

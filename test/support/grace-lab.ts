@@ -48,8 +48,8 @@ export class GraceLab extends IpmiLab {
         if (report?.transition.state !== "idle" || report.failures.length > 0) return false;
         if (report.nodes.some(({ state }) => state !== "online")) return false;
         return this.nodes.every(({ index, name }) => {
-          const group = report.resources.find(({ id }) => id === `group${index}`);
-          return group?.role === "Started" && group.nodes.join() === name;
+          const app = report.resources.find(({ id }) => id === `app${index}`);
+          return app?.role === "Started" && app.nodes.join() === name;
         });
       });
     });
@@ -57,7 +57,7 @@ export class GraceLab extends IpmiLab {
 
   async dc(): Promise<LabNode> {
     return this.lab.node(
-      await until("there is a DC", async () => (await this.nodes[0]!.report())?.dc),
+      await until("there is a DC", async () => (await this.nodes[0]!.report())?.dc ?? undefined),
     );
   }
 

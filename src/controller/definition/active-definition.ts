@@ -5,6 +5,7 @@ import { type Note, note } from "../../core/note.ts";
 import type { WallTime } from "../../core/units.ts";
 import type { Cib, DefinitionVersion, Override } from "../../model/cib.ts";
 import type { Definition, NodeSettings } from "../../model/definition.ts";
+import { isGraceAttribute } from "../../model/grace-period.ts";
 import type { MessagingConfig } from "../../model/peer.ts";
 import type { PolicyDefinition } from "../../model/policy-definition.ts";
 import type { AttributeSet } from "../../model/rule.ts";
@@ -159,7 +160,8 @@ export class ActiveDefinition {
    * cluster of ours stops only the one too many, so that the winner serves on.
    */
   #live(cib: Cib, definition = this.#definition): PolicyDefinition {
-    const policy = withPermanentAttributes(definition.policy, cib.attributes ?? []);
+    const attributes = (cib.attributes ?? []).filter(({ name }) => !isGraceAttribute(name));
+    const policy = withPermanentAttributes(definition.policy, attributes);
     return {
       ...policy,
       resourceDefaults: [...policy.resourceDefaults, HEAL_GENTLY],

@@ -1,20 +1,18 @@
 import type { Millis } from "../../core/units.ts";
 import type { Membership } from "../../membership/membership.ts";
 import type { Cib } from "../../model/cib.ts";
+import { GRACE_RECORD } from "../../model/grace-period.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import type { NodeFacts } from "../node-facts.ts";
 import type { ThisNode } from "../this-node.ts";
 import { RecordWriter } from "./node-records.ts";
-
-/** The grace period that a node is known to have in force. */
-const RECORD = "#grace-period";
 
 const cache = new WeakMap<Cib, ReadonlyMap<string | undefined, Millis>>();
 
 function recordsOf({ cib }: NodeFacts): ReadonlyMap<string | undefined, Millis> {
   let records = cache.get(cib);
   if (records === undefined) {
-    const own = (cib.attributes ?? []).filter(({ name }) => name === RECORD);
+    const own = (cib.attributes ?? []).filter(({ name }) => name === GRACE_RECORD);
     records = new Map(own.map(({ node, value }) => [node, Number(value) || 0]));
     cache.set(cib, records);
   }
@@ -81,7 +79,7 @@ export class GraceAgreement {
       if (wantedMs === (records.get(name) ?? 0)) continue;
       if (name !== node.self && membership.definitionVersionOf(name) !== version) continue;
       if (!records.has(name) && this.unsupported(node).length > 0) continue;
-      this.#writer.write(node, name, RECORD, wantedMs === 0 ? undefined : String(wantedMs));
+      this.#writer.write(node, name, GRACE_RECORD, wantedMs === 0 ? undefined : String(wantedMs));
     }
   }
 }

@@ -1,6 +1,7 @@
 import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
+import { GRACE_OVER } from "../../model/grace-period.ts";
 import type { PeerEvent } from "../../model/peer.ts";
 import type { Plan } from "../../model/plan.ts";
 import { quickness } from "../../policy/quick-resources.ts";
@@ -14,9 +15,6 @@ import { OwnGrace } from "./own-grace.ts";
 import { PowerProof } from "./power-proof.ts";
 import { isSpared, lostAt, type Silence, Silences } from "./silences.ts";
 import { UnaffectedWork } from "./unaffected-work.ts";
-
-/** The transient attribute by which a member without quorum tells its coordinator that its grace is over. */
-export const GRACE_OVER = "#grace-over";
 
 /** The waits that hold back parts of a plan. */
 export interface GraceWaits {

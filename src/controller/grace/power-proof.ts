@@ -7,6 +7,7 @@ import {
   proofOf,
 } from "../../fencing/device-use.ts";
 import type { FencingDevice } from "../../model/definition.ts";
+import { POWER_RECORD } from "../../model/grace-period.ts";
 import { withAgentFacts } from "../fencing/fencer-settings.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
 import { isDc, type NodeFacts } from "../node-facts.ts";
@@ -104,7 +105,7 @@ function powerLevelsOf(
   return levelsFor(withAgentFacts(node, fencing), target).flatMap((level, index) => {
     const devices = level.map(({ device }) => device).filter((device) => !isHeuristic(device));
     if (devices.length === 0 || !devices.every(reportsPower)) return [];
-    return { record: `#power-on-${index + 1}`, devices: devices.map(({ name }) => name) };
+    return { record: `${POWER_RECORD}${index + 1}`, devices: devices.map(({ name }) => name) };
   });
 }
 
