@@ -14,7 +14,9 @@ const SINCE: Readonly<Record<string, number>> = {
   After: 0,
   Before: 0,
   CapabilityBoundingSet: 0,
+  Delegate: 218,
   Description: 0,
+  Environment: 0,
   EnvironmentFile: 0,
   ExecReload: 0,
   ExecStart: 0,
@@ -22,6 +24,8 @@ const SINCE: Readonly<Record<string, number>> = {
   KillMode: 0,
   LimitNOFILE: 0,
   LockPersonality: 235,
+  MemoryMin: 240,
+  MemorySwapMax: 232,
   Nice: 0,
   NoNewPrivileges: 187,
   NotifyAccess: 0,
@@ -44,6 +48,7 @@ const SINCE: Readonly<Record<string, number>> = {
   RuntimeDirectory: 211,
   RuntimeDirectoryMode: 211,
   RuntimeDirectoryPreserve: 235,
+  Slice: 205,
   StartLimitIntervalSec: 230,
   StateDirectory: 235,
   StateDirectoryMode: 235,
@@ -58,6 +63,7 @@ const SINCE: Readonly<Record<string, number>> = {
 
 /** An older systemd passes over what it does not know, with a line in its log. Why that does no harm: */
 const DISPENSABLE: Readonly<Record<string, string>> = {
+  MemoryMin: "the daemon then competes for memory like any other process",
   OOMPolicy: "before it, systemd took no notice of what the kernel killed in a service",
   RestartKillSignal: "at SIGTERM the daemon asks systemd whether it is to start again",
   RestrictSUIDSGID: "the arbiter has no other reason to make such files",

@@ -5,6 +5,7 @@ import type { PeerEvent } from "../../src/model/peer.ts";
 import type { Checker } from "./checkers/checker.ts";
 import { whatIsMissing } from "./checkers/convergence.ts";
 import { type BuiltCluster, buildCluster, type Profile } from "./cluster-simulation.ts";
+import { WITHOUT_GRACE } from "./profiles.ts";
 import type { SimulatedHost } from "./simulated-host.ts";
 
 export interface DecisionTime {
@@ -40,6 +41,7 @@ export function measureDecision({ seed, nodes, intervalMs, losesDc }: DecisionRu
     kinds: [],
     fencing: false,
     intervalMs,
+    shape: { properties: WITHOUT_GRACE },
     overlapMaxMs: 0,
     faultyMs: 0,
     recoveryMaxMs: SETTLE_MAX_MS,

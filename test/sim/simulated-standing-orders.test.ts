@@ -79,7 +79,7 @@ function older(node: NodeLayer): NodeLayer {
     if (output.kind !== "messaging" || output.command.kind !== "send") return output;
     const text = new TextDecoder()
       .decode(output.command.payload)
-      .replace(',"standing-checked"]', "]");
+      .replace(',"standing-checked"', "");
     return { ...output, command: { ...output.command, payload: new TextEncoder().encode(text) } };
   };
   return {

@@ -70,7 +70,7 @@ test("a cleanup is tried on paper: what failed may go back", () => {
   const cluster = clusterAtHome();
   const shown = asked(cluster, { method: "config-show" });
   const { text } = (shown as { result: DefinitionVersion }).result;
-  const once = text.replace("agent: dummy", "agent: dummy, meta: { migration-threshold: 1 }");
+  const once = text.replace("meta: {", "meta: { migration-threshold: 1,");
   expect(asked(cluster, { method: "config-apply", text: once, author: "jo" })).toMatchObject({
     ok: true,
   });
