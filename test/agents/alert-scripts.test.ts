@@ -84,31 +84,37 @@ test("mail: the subject says whether it begins or is over", async () => {
   expect(await run("mail.sh", FAULT, {})).not.toBe(0);
 });
 
-test("chat: a line that any text survives, and a refusal is an error", async () => {
-  bodies.length = 0;
-  const file = fileWith("url", `\ufeff${urlOf("/hook")} \r\n`);
-  expect(await run("chat.sh", FAULT, { CHAT_URL_FILE: file })).toBe(0);
-  const text = `Incident: ${DESC.replace("\t", "")} (db, n1)`;
-  expect(bodies).toEqual([{ text }]);
-  const refused = fileWith("refused", urlOf("/refused"));
-  expect(await run("chat.sh", FAULT, { CHAT_URL_FILE: refused })).not.toBe(0);
-});
+test.skipIf(lacks("curl"))(
+  "chat: a line that any text survives, and a refusal is an error",
+  async () => {
+    bodies.length = 0;
+    const file = fileWith("url", `\ufeff${urlOf("/hook")} \r\n`);
+    expect(await run("chat.sh", FAULT, { CHAT_URL_FILE: file })).toBe(0);
+    const text = `Incident: ${DESC.replace("\t", "")} (db, n1)`;
+    expect(bodies).toEqual([{ text }]);
+    const refused = fileWith("refused", urlOf("/refused"));
+    expect(await run("chat.sh", FAULT, { CHAT_URL_FILE: refused })).not.toBe(0);
+  },
+);
 
-test("page: only when all is well again it is resolved, whichever node says so", async () => {
-  bodies.length = 0;
-  const env = {
-    PAGER_KEY_FILE: fileWith("key", "\ufeffk1\r\n"),
-    PAGER_URL: urlOf("/page"),
-    CLUSTER: "c",
-  };
-  const messages = [FAULT, { ...OVER, rc: "1", node: "n2" }, { ...OVER, node: "n2" }];
-  for (const each of messages) expect(await run("page.sh", each, env)).toBe(0);
-  const common = { routing_key: "k1", dedup_key: "paceline c" };
-  expect(bodies).toMatchObject([
-    { ...common, event_action: "trigger", payload: { source: "n1", severity: "critical" } },
-    { ...common, event_action: "trigger" },
-    { ...common, event_action: "resolve" },
-  ]);
-  expect(await run("page.sh", { kind: "node", node: "n2", desc: "lost" }, env)).toBe(2);
-  expect(bodies).toHaveLength(3);
-});
+test.skipIf(lacks("curl"))(
+  "page: only when all is well again it is resolved, whichever node says so",
+  async () => {
+    bodies.length = 0;
+    const env = {
+      PAGER_KEY_FILE: fileWith("key", "\ufeffk1\r\n"),
+      PAGER_URL: urlOf("/page"),
+      CLUSTER: "c",
+    };
+    const messages = [FAULT, { ...OVER, rc: "1", node: "n2" }, { ...OVER, node: "n2" }];
+    for (const each of messages) expect(await run("page.sh", each, env)).toBe(0);
+    const common = { routing_key: "k1", dedup_key: "paceline c" };
+    expect(bodies).toMatchObject([
+      { ...common, event_action: "trigger", payload: { source: "n1", severity: "critical" } },
+      { ...common, event_action: "trigger" },
+      { ...common, event_action: "resolve" },
+    ]);
+    expect(await run("page.sh", { kind: "node", node: "n2", desc: "lost" }, env)).toBe(2);
+    expect(bodies).toHaveLength(3);
+  },
+);

@@ -8,7 +8,7 @@ import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { ip, pathWith, Sandbox, until } from "./sandbox.ts";
 import { VipLab, WAYS } from "./vip-lab.ts";
 
-describe("parameters", () => {
+describe.skipIf(lacks("ip"))("parameters", () => {
   const wrong = [
     ["no address", {}, 6, /ip is missing/],
     ["no address at all", { ip: "example" }, 6, /is not an address/],

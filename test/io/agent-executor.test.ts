@@ -4,6 +4,7 @@ import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from
 import { AgentExecutor } from "../../src/io/agent-executor.ts";
 import { OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
 import type { AgentOutcome } from "../../src/model/operation.ts";
+import { lacks } from "../support/prerequisites.ts";
 import { ExecutorLab } from "./executor-lab.ts";
 
 const lab = new ExecutorLab();
@@ -167,15 +168,18 @@ describe.each([
       process.kill(pid, "SIGKILL");
     });
 
-    test("hangs, its children too, deaf to SIGTERM: all of them are killed", async () => {
-      const body = "#!/bin/sh\ntrap '' TERM\nsleep 72.25 &\nsleep 72.25\n";
-      const outcome = await lab.run(lab.command(lab.agent("hangs", body), { timeoutMs: 200 }));
-      expect(outcome).toMatchObject({ reason: "timeout", rc: undefined });
-      expect(outcome.message).toBe("did not end within 200 ms and was killed");
-      await lab.isGone("72.25");
-    });
+    test.skipIf(lacks("pgrep"))(
+      "hangs, its children too, deaf to SIGTERM: all of them are killed",
+      async () => {
+        const body = "#!/bin/sh\ntrap '' TERM\nsleep 72.25 &\nsleep 72.25\n";
+        const outcome = await lab.run(lab.command(lab.agent("hangs", body), { timeoutMs: 200 }));
+        expect(outcome).toMatchObject({ reason: "timeout", rc: undefined });
+        expect(outcome.message).toBe("did not end within 200 ms and was killed");
+        await lab.isGone("72.25");
+      },
+    );
 
-    test("is killed on request", async () => {
+    test.skipIf(lacks("pgrep"))("is killed on request", async () => {
       const trial = await lab.begin(lab.command(lab.agent("long", "#!/bin/sh\nsleep 73.25\n")));
       trial.executor.kill(trial.runId);
       trial.executor.kill(4711);
@@ -207,24 +211,27 @@ test("one that ended while the daemon itself did not run is not late", async () 
   expect(await outcome).toMatchObject({ reason: "exited", rc: 0 });
 });
 
-test("probes of addresses that are asked for together end in one turn", async () => {
-  const codes: (number | undefined)[] = [];
-  const inFirstTurn = await new Promise((resolve) => {
-    const executor = new AgentExecutor({
-      agentDirs: [OWN_AGENT_DIR],
-      runnerDir: join(lab.dir, "probes"),
-      onDone: (_, { rc }) => {
-        if (codes.push(rc) === 1) setImmediate(() => resolve([...codes]));
-      },
+test.skipIf(lacks("ip"))(
+  "probes of addresses that are asked for together end in one turn",
+  async () => {
+    const codes: (number | undefined)[] = [];
+    const inFirstTurn = await new Promise((resolve) => {
+      const executor = new AgentExecutor({
+        agentDirs: [OWN_AGENT_DIR],
+        runnerDir: join(lab.dir, "probes"),
+        onDone: (_, { rc }) => {
+          if (codes.push(rc) === 1) setImmediate(() => resolve([...codes]));
+        },
+      });
+      onTestFinished(() => executor.close());
+      executor.prepare(true);
+      const env = { PACELINE_LINKS: "watched", HA_RSCTMP: lab.dir, OCF_RESKEY_nic: "lo" };
+      const probe = (host: number) => {
+        const own = { ...env, OCF_RESKEY_ip: `198.51.100.${host}` };
+        executor.run(lab.command("vip", { action: "monitor", env: own }));
+      };
+      for (const host of [1, 2, 3, 4, 5, 6, 7, 8]) probe(host);
     });
-    onTestFinished(() => executor.close());
-    executor.prepare(true);
-    const env = { PACELINE_LINKS: "watched", HA_RSCTMP: lab.dir, OCF_RESKEY_nic: "lo" };
-    const probe = (host: number) => {
-      const own = { ...env, OCF_RESKEY_ip: `198.51.100.${host}` };
-      executor.run(lab.command("vip", { action: "monitor", env: own }));
-    };
-    for (const host of [1, 2, 3, 4, 5, 6, 7, 8]) probe(host);
-  });
-  expect(inFirstTurn).toEqual([7, 7, 7, 7, 7, 7, 7, 7]);
-});
+    expect(inFirstTurn).toEqual([7, 7, 7, 7, 7, 7, 7, 7]);
+  },
+);

@@ -6,6 +6,7 @@ import { afterAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { OutputTail } from "../../src/io/output-tail.ts";
 import { RunnerPool } from "../../src/io/runner-pool.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
+import { lacks } from "../support/prerequisites.ts";
 import { ExecutorLab } from "./executor-lab.ts";
 
 const lab = new ExecutorLab();
@@ -56,7 +57,7 @@ describe("shells that wait", () => {
     expect(waiting.rc).toBe(0);
   });
 
-  test("it has no standard input, and leads its process group", async () => {
+  test.skipIf(lacks("ps"))("it has no standard input, and leads its process group", async () => {
     const type = lab.agent(
       "alone",
       "#!/bin/sh\nread -r x || echo nothing\nps -o pgid= -p $$\necho $$\n",
@@ -140,13 +141,16 @@ describe("shells that wait", () => {
     await vi.waitUntil(() => shellsOf(directory).length === 0, { timeout: 10_000 });
   });
 
-  test("one that is killed with its agent: the run has failed, and nothing of it goes on", async () => {
-    const trial = await lab.begin(
-      lab.command(lab.agent("orphaned", "#!/bin/sh\nps -o ppid= -p $$ >&2\nsleep 75.25\n")),
-    );
-    const shell = await vi.waitUntil(() => parentOf("sleep 75.25"), { timeout: 10_000 });
-    process.kill(shell, "SIGKILL");
-    expect(await trial.outcome).toMatchObject({ reason: "killed", rc: undefined });
-    await lab.isGone("75.25");
-  });
+  test.skipIf(lacks("ps"))(
+    "one that is killed with its agent: the run has failed, and nothing of it goes on",
+    async () => {
+      const trial = await lab.begin(
+        lab.command(lab.agent("orphaned", "#!/bin/sh\nps -o ppid= -p $$ >&2\nsleep 75.25\n")),
+      );
+      const shell = await vi.waitUntil(() => parentOf("sleep 75.25"), { timeout: 10_000 });
+      process.kill(shell, "SIGKILL");
+      expect(await trial.outcome).toMatchObject({ reason: "killed", rc: undefined });
+      await lab.isGone("75.25");
+    },
+  );
 });
