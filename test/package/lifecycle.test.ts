@@ -128,7 +128,7 @@ describe.skipIf(lacks(CONTAINERS, "mmdebstrap", GIT_HISTORY))(
     }, 300_000);
 
     test("installing starts nothing, asks nothing and says the next two steps", async () => {
-      expect((await containers[0]!.run("sh", "-c", "command -v node")).code).not.toBe(0);
+      expect((await containers[0]!.run("sh", "-c", "command -pv node")).code).not.toBe(0);
       for (const said of await install(earlier)) expect(said).toContain("1. paceline init");
       for (const each of containers) {
         expect((await each.run("systemctl", "is-active", "paceline")).stdout).toBe("inactive\n");

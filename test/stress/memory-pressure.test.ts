@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { until } from "../../src/tools/lab/lab-commands.ts";
+import { run, until } from "../../src/tools/lab/lab-commands.ts";
 import { GraceLab } from "../support/grace-lab.ts";
 import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
@@ -54,7 +54,7 @@ test.skipIf(lacks(NAMESPACES, IPMI))(
     let isOver = false;
     const writers = Promise.all(
       ["a", "b", "c"].map((name) =>
-        node.exec("sh", "-c", script, group.processList, join(node.directory, name)),
+        run("sh", ["-ec", script, group.processList, join(node.directory, name)]),
       ),
     ).finally(() => {
       isOver = true;
