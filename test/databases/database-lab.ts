@@ -15,6 +15,8 @@ export interface Database {
   readonly allPromoted?: true;
   /** Whether this node's copy leads, where the copies elect that themselves; no address follows it. */
   leads?(node: LabNode): Promise<boolean>;
+  /** Whether the agent would promote this replica; absent: as soon as it has the data. */
+  isCandidate?(attributes: Readonly<Record<string, string>>): boolean;
   /** Puts the database's files on a node, before its first start. */
   prepare(node: LabNode, lab: Lab): Promise<void>;
   /** What an operator has to do before a primary that died may return; absent: nothing. */
@@ -85,6 +87,7 @@ export class DatabaseLab {
     if (this.#database.rejoin === undefined) return await this.primary();
     const primary = await this.primary(this.lab.nodes.filter((node) => node !== died));
     // Else a start that is tried again meanwhile would find half of the files.
+    await until("it is a member", async () => (await died.report())?.quorum.quorate);
     await died.paceline("node", "standby", died.name, "--wait");
     await this.#database.rejoin(died, primary);
     await died.paceline("resource", "cleanup", "db");
@@ -96,6 +99,14 @@ export class DatabaseLab {
   async write(key: string): Promise<void> {
     await until(`${key} is replicated`, () => this.#database.write(this.lab, key), 120_000);
     this.#acknowledged.push(key);
+  }
+
+  async #awaitSuccessor(primary: LabNode): Promise<void> {
+    const { isCandidate = () => true } = this.#database;
+    await until("a replica can be promoted", async () => {
+      const nodes = (await primary.report())?.nodes ?? [];
+      return nodes.some(({ name, attributes }) => name !== primary.name && isCandidate(attributes));
+    });
   }
 
   /** Nothing acknowledged is lost, and every replica gets it all. */
@@ -115,12 +126,14 @@ export class DatabaseLab {
     await this.write("first");
     await this.expectAll();
 
+    await this.#awaitSuccessor(first);
     process.kill(await this.#database.pid(first), "SIGKILL");
     await until("its end is noticed", () => first.hasFailure());
     const second = await this.#withReturned(first);
     await this.write("after-kill");
     await this.expectAll();
 
+    await this.#awaitSuccessor(second);
     await second.crash();
     const rest = this.lab.nodes.filter((node) => node !== second);
     const third = await this.primary(rest);

@@ -27,6 +27,9 @@ export const POSTGRESQL_SYNC: Database = {
     ["tmpdir: /var/lib/postgresql/tmp", `tmpdir: ${DIR}/tmp`],
   ],
 
+  // The primary's monitor gives the replicas their scores.
+  isCandidate: (attributes) => Number(attributes["master-db"]) > 0,
+
   async prepare(node, lab) {
     const data = join(node.agentRunDir, "data");
     // The server's user has to reach it.
