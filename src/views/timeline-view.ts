@@ -29,7 +29,12 @@ export function timelineView(
     const lines =
       first.incident === undefined
         ? columns([[paint("dim", clockText(first.at, now)), entryText(first)]])
-        : incidentLines(block, { first, endedAt: ends.get(first.incident) }, now, paint);
+        : incidentLines(
+            block,
+            { first, endedAt: ends.get(first.incident) ?? rejoinedAt(block, entries) },
+            now,
+            paint,
+          );
     blocks.push(lines.join("\n"));
   }
   const ridden = entries.flatMap(({ fact }) => (fact?.code === "INTERRUPTION" ? [fact.ms] : []));
@@ -39,6 +44,19 @@ export function timelineView(
     );
   }
   return `${blocks.join("\n")}\n`;
+}
+
+/** A node that rode out an interruption did nothing about its incident, which therefore has no end of its own. */
+function rejoinedAt(
+  block: readonly TimelineEntry[],
+  entries: readonly TimelineEntry[],
+): WallTime | undefined {
+  const last = block.at(-1);
+  if (last?.phase !== "detection") return undefined;
+  return entries.find(
+    ({ fact, origin, at }) =>
+      fact?.code === "INTERRUPTION" && origin === last.origin && at >= last.at,
+  )?.at;
 }
 
 function groupByIncident(entries: readonly TimelineEntry[]): TimelineEntry[][] {

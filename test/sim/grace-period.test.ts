@@ -206,6 +206,18 @@ test.each(["holder", "frozen"] as const)(
   },
 );
 
+test.each(["holder", "dc", "all"] as const)(
+  "history shows that an interruption is over: %s",
+  (kind) => {
+    const { cluster } = graceCluster(FENCED);
+    interrupt(cluster, kind, 3_000);
+    cluster.runFor(5_000);
+    const history = timelineView(timelineOf(cluster), 0, paint);
+    expect(history).toMatch(/ over after [23]/);
+    expect(history).not.toContain("not over yet");
+  },
+);
+
 test("a node that is silent for three grace periods within a minute is expelled, and gets a last one", () => {
   const { cluster, acts, timeUntil } = graceCluster(FENCED);
   for (let round = 0; round < 4; round++) {

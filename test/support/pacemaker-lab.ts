@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import type { Lab } from "../../src/tools/lab/lab.ts";
 import { pidsIn, run } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { nameOf } from "../../src/tools/lab/process-tree.ts";
 
 /** corosync and pacemaker on the nodes of a lab, each as on a machine of its own. */
 
@@ -82,7 +83,7 @@ export async function within(
   node: LabNode,
   ...command: string[]
 ): Promise<{ code: number; stdout: string }> {
-  const pid = pidsIn(node.namespace).at(-1);
+  const pid = pidsIn(node.namespace).find((each) => nameOf(each) === "corosync");
   if (pid === undefined) return { code: -1, stdout: "" };
   return await run("nsenter", ["-t", String(pid), "-m", "-n", "-u", "-p", "--", ...command]);
 }

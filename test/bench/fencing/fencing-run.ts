@@ -67,6 +67,7 @@ async function outage(
     await fault(owner);
     await until("another node has the address", async () => watch.cameUp.size > 0, PATIENCE_MS);
     const ms = Math.min(...watch.cameUp.values()) - faultAt;
+    process.stderr.write(`${owner.name} was replaced after ${ms} ms\n`);
     await until("its power is back", async () => lab.simOf(owner).power === "on", PATIENCE_MS);
     lab.lab.setCable(owner, true, 0);
     cluster.boot(lab, owner);
