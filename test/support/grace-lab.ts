@@ -72,10 +72,11 @@ export class GraceLab extends IpmiLab {
       "inbound",
       "outbound",
       "carrier",
-      "frozen",
       "all",
+      "frozen",
     ] as const) {
-      for (const ms of durationsMs) {
+      // An interruption right after a longer freeze counts as a part of that freeze.
+      for (const ms of kind === "frozen" ? [...durationsMs].sort((a, b) => a - b) : durationsMs) {
         await interruptNode(this.lab, victim, kind, ms);
         const isSettled = await this.settled().then(
           () => true,
