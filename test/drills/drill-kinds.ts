@@ -64,12 +64,14 @@ export const DRILL_KINDS: readonly DrillKind[] = [
 /** The top-level lines of the definition beside nodes, devices and resources. */
 export function kindLines(kind: DrillKind): string {
   const properties = [
+    // Faults last 0.3 to 3 s, and are to end on both sides of the deadline.
+    "grace-period: 1s",
     ...(kind.noQuorumPolicy === undefined ? [] : [`no-quorum-policy: ${kind.noQuorumPolicy}`]),
     ...(kind.fenced ? [] : ["fencing-enabled: false"]),
   ];
   const lines = [
     ...(kind.quorum === undefined ? [] : [`quorum: { ${kind.quorum} }\n`]),
-    ...(properties.length === 0 ? [] : [`properties: { ${properties.join(", ")} }\n`]),
+    `properties: { ${properties.join(", ")} }\n`,
   ];
   return lines.join("");
 }
