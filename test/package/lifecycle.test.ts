@@ -205,7 +205,8 @@ describe.skipIf(lacks(CONTAINERS, "mmdebstrap", GIT_HISTORY))(
           ...["-not", "-path", "/opt/paceline.deb", "-not", "-path", "/var/log/*"],
         );
         expect(left).toBe("");
-        expect((await each.run("pgrep", "-fl", "paceline")).stdout).toBe("");
+        // The hang watch notices the end of its daemon within half a second.
+        await expect.poll(async () => (await each.run("pgrep", "-fa", "paceline")).stdout).toBe("");
         expect(await each.must("ip", "-o", "addr")).not.toContain(VIP);
       }
       expect(existsSync(join(containers[0]!.root, "usr/lib/ocf"))).toBe(false);
