@@ -86,7 +86,7 @@ export const POSTGRESQL_SYNC: Database = {
 /** The same without waiting for a replica: a client has to ask whether one has it. */
 export const POSTGRESQL_ASYNC: Database = {
   ...POSTGRESQL_SYNC,
-  isCandidate: (attributes) => attributes["db-data-status"] === "STREAMING|ASYNC",
+  isCandidate: (attributes) => attributes["db-status"] === "HS:async",
   replace: [...POSTGRESQL_SYNC.replace, ["rep_mode: sync ", "rep_mode: async "]],
 };
 
