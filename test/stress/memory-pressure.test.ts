@@ -33,7 +33,7 @@ function memoryGroup() {
   };
 }
 
-test.skipIf(lacks(NAMESPACES, IPMI))(
+test.skipIf(lacks(NAMESPACES, IPMI, "choom"))(
   "a node whose memory is full and whose disk is saturated is not fenced, and accepts changes",
   async () => {
     const lab = new GraceLab({ nodes: 3, isFenced: true });
@@ -50,7 +50,9 @@ test.skipIf(lacks(NAMESPACES, IPMI))(
     const before = lab.disturbances();
 
     group.leaveFree(64 * MIB);
-    const script = `echo $$ >"$0"; exec timeout 30 sh -c 'while dd if=/dev/zero of="$0" bs=4M count=128 conv=fsync && cksum "$0"; do :; done' "$1"`;
+    // The unit gives the daemon an OOM score 900 below the others'. A writer that is killed starts again.
+    const load = `choom -n 900 -- dd if=/dev/zero of="$0" bs=4M count=128 conv=fsync; choom -n 900 -- cksum "$0"`;
+    const script = `echo $$ >"$0"; exec timeout 30 sh -c 'while :; do ${load}; done' "$1"`;
     let isOver = false;
     const writers = Promise.all(
       ["a", "b", "c"].map((name) =>

@@ -153,7 +153,7 @@ interface Entry {
 async function incidentSince(node: LabNode, cutAt: number): Promise<Entry[]> {
   const { stdout } = await node.paceline("history", "--json");
   const entries = JSON.parse(stdout) as Entry[];
-  // What was heard last was heard before.
+  // The incident begins with the last heartbeat, which precedes the cut.
   const since = entries.filter(({ at }) => at >= cutAt - 1000);
   return since.filter(({ phase }) => phase !== "note" && phase !== "change");
 }
