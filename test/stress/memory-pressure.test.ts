@@ -20,9 +20,8 @@ function memoryGroup() {
   const read = (...names: string[]) => readFileSync(file(...names), "utf8");
   return {
     processList: file("cgroup.procs"),
-    leaveFree(bytes: number) {
-      const used = Number(read("memory.current", "memory.usage_in_bytes"));
-      writeFileSync(file("memory.max", "memory.limit_in_bytes"), String(used + bytes));
+    limitTo(bytes: number) {
+      writeFileSync(file("memory.max", "memory.limit_in_bytes"), String(bytes));
     },
     timesAtLimit: () =>
       Number(/^(?:max )?(\d+)$/m.exec(read("memory.events", "memory.failcnt"))?.[1]),
@@ -49,7 +48,8 @@ test.skipIf(lacks(NAMESPACES, IPMI, "choom"))(
     await lab.settled();
     const before = lab.disturbances();
 
-    group.leaveFree(64 * MIB);
+    // The whole node gets what the unit reserves for the daemon.
+    group.limitTo(256 * MIB);
     // The unit gives the daemon an OOM score 900 below the others'. A writer that is killed starts again.
     const load = `choom -n 900 -- dd if=/dev/zero of="$0" bs=4M count=128 conv=fsync; choom -n 900 -- cksum "$0"`;
     const script = `echo $$ >"$0"; exec timeout 30 sh -c 'while :; do ${load}; done' "$1"`;
