@@ -7,6 +7,8 @@ export interface Problem {
   readonly severity: "error" | "warn" | "info";
   readonly text: string;
   readonly help?: string;
+  /** The cluster is working on it, or the definition asks for it. `--wait` does not fail for it. */
+  readonly isExpected?: boolean;
   /** The resources that it is about. */
   readonly rows?: readonly ResourceReport[];
   /** What does not run, and why: told once where it is the same for several. */

@@ -12,6 +12,7 @@ import {
   type Problem,
   problem,
 } from "./problem.ts";
+import { isServing } from "./resource-view.ts";
 import { banCauses, missingTicket, oncePerReason, stoppedText } from "./stopped-problems.ts";
 import { clockText } from "./time-text.ts";
 import { troubleProblem } from "./trouble-view.ts";
@@ -76,12 +77,33 @@ function stateProblem(
     const text = `${id} has failed${cause && `: ${cause}`}`;
     const isRecovered = resource.managed && !resource.failcounts.some(isBarred) && isYoung(report);
     return isRecovered
-      ? problem("warn", `${text}; it is being recovered`)
+      ? transient(resource, report, `${text}; it is being recovered`)
       : problem("error", text, cleanupHelp(resource, report));
   }
+  if (!decides(report)) return undefined;
   const stopped = stoppedText(resource);
-  if (stopped === null || resource.role !== "Stopped" || !decides(report)) return undefined;
+  if (stopped === null || resource.role !== "Stopped") return pendingProblem(resource, report);
   return isUnknown(resource) ? undefined : stoppedProblem(resource, stopped, cause, report);
+}
+
+/** An outage is an error even during recovery. A clone has no outage while another instance serves. */
+function transient(
+  row: ResourceReport,
+  report: StatusReport,
+  text: string,
+  help?: string,
+): Problem {
+  const isCovered = report.resources.some(
+    (each) => each.resource === row.resource && isServing(each),
+  );
+  return { ...problem(isCovered ? "warn" : "error", text, help), isExpected: true };
+}
+
+function pendingProblem(row: ResourceReport, report: StatusReport): Problem | undefined {
+  const { id, pending, orphan, targetRole } = row;
+  if (pending === null || orphan || targetRole === "Stopped" || isServing(row)) return undefined;
+  const text = `${id} is unavailable: its ${pending.operation} on ${pending.node} is in progress`;
+  return transient(row, report, text);
 }
 
 function cleanupHelp({ resource, nextTry }: ResourceReport, { at }: StatusReport): string {
@@ -105,8 +127,9 @@ function stoppedProblem(
   // During a transition, most of what is stopped only waits for its turn.
   const waits = isYoung(report) && !barred;
   const reason = `${stopped}${barred && cause !== "" ? `; ${cause}` : ""}`;
+  const text = `${resource.id} does not run: ${reason}`;
   return {
-    ...problem(waits ? "warn" : "error", `${resource.id} does not run: ${reason}`, help),
+    ...(waits ? transient(resource, report, text, help) : problem("error", text, help)),
     stopped: { row: resource, reason },
   };
 }
@@ -133,9 +156,9 @@ function orphanProblem(resource: ResourceReport, report: StatusReport): Problem 
   return problem(isMeant || isYoung(report) ? "warn" : "error", text, help);
 }
 
-/** Clones that run, and that nobody serves: all at rest, and no instance is promoted. */
+/** Promotable clones that run without a promoted instance. */
 function unpromotedProblems(report: StatusReport): Problem[] {
-  if (!decides(report) || !report.quorum.quorate || isYoung(report)) return [];
+  if (!decides(report) || !report.quorum.quorate) return [];
   const clones = new Map<string, ResourceReport[]>();
   for (const row of report.resources) {
     if (row.clone === null || !row.promotable || isGone(row)) continue;
@@ -144,17 +167,23 @@ function unpromotedProblems(report: StatusReport): Problem[] {
   return [...clones]
     .filter(([, rows]) => {
       const isWanted = rows.every(
-        ({ targetRole }) => targetRole === null || targetRole === "Promoted",
+        ({ targetRole }) => targetRole !== "Stopped" && targetRole !== "Unpromoted",
       );
-      const runs = rows.some(({ role, managed }) => role === "Unpromoted" && managed);
-      return isWanted && runs && !rows.some((row) => row.role === "Promoted" || isUnknown(row));
+      const runs = rows.some(({ role, managed }) => role !== "Stopped" && managed);
+      return isWanted && runs && !rows.some((row) => isPrimary(row) || isUnknown(row));
     })
     .map(([id, rows]) => {
-      // Who has just started has not said yet whether it deserves to be promoted.
+      // An instance that has just started may not have set its promotion score yet.
       const isNew = rows.some(({ since }) => since !== null && report.at - since < PATIENCE_MS);
       const text = `no instance of ${id} is promoted`;
-      return { ...problem(isNew ? "warn" : "error", text, `paceline explain ${id}`), rows };
+      const isExpected = isNew || isYoung(report);
+      return { ...problem("error", text, `paceline explain ${id}`), rows, isExpected };
     });
+}
+
+function isPrimary(row: ResourceReport): boolean {
+  const isChanging = ["promote", "demote"].includes(row.pending?.operation ?? "");
+  return row.role === "Promoted" && !isChanging && isServing(row);
 }
 
 /** Its last failure in words, or nothing. */

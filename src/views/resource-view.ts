@@ -95,7 +95,12 @@ export function isQuiet(resource: ResourceReport): boolean {
 
 /** It may run already, so whatever must be careful counts it as running; it is not usable yet. */
 export function isStarting({ role, pending }: ResourceReport): boolean {
-  return role === "Started" && pending?.operation === "start";
+  return role !== "Stopped" && pending?.operation === "start";
+}
+
+/** Whether an instance can serve clients now. */
+export function isServing({ role, failed, pending }: ResourceReport): boolean {
+  return role !== "Stopped" && !failed && !["start", "stop"].includes(pending?.operation ?? "");
 }
 
 /** Its role for people: a report says `Stopped` also where nothing is known. */

@@ -288,14 +288,12 @@ test("a promotable clone of which no instance is promoted serves nobody, though 
     ).map((each) => [each.severity, each.text, each.help]);
   const told = ["no instance of db-set is promoted", "paceline explain db-set"];
   expect(problems({})).toEqual([["error", ...told]]);
-  // It may not have said yet whether it deserves to be promoted.
-  expect(problems({ since: NOW - 2_000 })).toEqual([["warn", ...told]]);
+  expect(problems({ since: NOW - 2_000 })).toEqual([["error", ...told]]);
   expect(problems({ role: "Promoted" })).toEqual([]);
   expect(problems({ targetRole: "Unpromoted" })).toEqual([]);
   const transition = { ...report().transition, state: "running", startedAt: NOW - 2_000 };
-  expect(problems({}, { transition })).toEqual([]);
-  const endless = { ...transition, startedAt: NOW - 60_000 };
-  expect(problems({}, { transition: endless })).toEqual([["error", ...told]]);
+  expect(problems({}, { transition })).toEqual([["error", ...told]]);
+  expect(problems({ targetRole: "Started" })).toEqual([["error", ...told]]);
 });
 
 test.each<[ResourceReport["trouble"], string]>([
@@ -340,13 +338,13 @@ test("what runs as it was defined before is a warning, with the command that has
   ]);
 });
 
-test("what waits its turn is a warning, and an error once that takes long", () => {
+test("a resource that waits for its start is an error from the beginning", () => {
   const row = resource("web", { ...STOPPED, whyStopped: { code: "STARTS", nodes: ["node1"] } });
   const severity = (startedAt: number) => {
     const transition = { ...report().transition, state: "running", startedAt } as const;
     return findProblems(report({ resources: [row], transition })).map((each) => each.severity);
   };
-  expect(severity(NOW - 2_000)).toEqual(["warn"]);
+  expect(severity(NOW - 2_000)).toEqual(["error"]);
   expect(severity(NOW - 40_000)).toEqual(["error"]);
 });
 

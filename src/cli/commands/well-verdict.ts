@@ -37,7 +37,7 @@ export function andWell(target: string, verify: Verify): Verify {
 
 function notWell(report: StatusReport, target: string | undefined): readonly Problem[] {
   const problems = findProblems(report);
-  const errors = problems.filter(({ severity }) => severity === "error");
+  const errors = problems.filter(({ severity, isExpected }) => severity === "error" && !isExpected);
   // Where nobody decides, that is why nothing runs.
   if (!decides(report)) return errors.filter(({ rows }) => rows === undefined).slice(0, 1);
   const meant = new Set(target === undefined ? report.resources : rowsOf(report, target));
