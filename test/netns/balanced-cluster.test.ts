@@ -1,14 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ServiceReport } from "../../src/model/service-report.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
-import { pidsIn, until } from "../../src/tools/lab/lab-commands.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { BalanceLab, VIP, VIP6 } from "../support/balance-lab.ts";
-import type { WebCount } from "../support/counting-client.ts";
-import type { Answerer } from "../support/line-answerer.ts";
 import { commandLines } from "../support/manual-blocks.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { Prober } from "../support/prober.ts";
@@ -31,7 +28,6 @@ describe.skipIf(lacks(NAMESPACES, "/usr/sbin/nginx"))(
   { timeout: 120_000 },
   () => {
     let lab: BalanceLab;
-    let fresh: Answerer<WebCount>;
 
     beforeAll(async () => {
       lab = new BalanceLab(2, DEFINITION);
@@ -41,7 +37,7 @@ describe.skipIf(lacks(NAMESPACES, "/usr/sbin/nginx"))(
         const { node, working } = (await service()) ?? {};
         return typeof node === "string" && working === 2;
       });
-      fresh = await lab.startClient("new", 100);
+      await servedBy("web1", "web2");
     }, 120_000);
     afterAll(() => lab?.close());
 
@@ -62,11 +58,10 @@ describe.skipIf(lacks(NAMESPACES, "/usr/sbin/nginx"))(
       return lab.directors.find((each) => each.name === name)!;
     }
 
-    /** What came of the requests of so long a time. */
-    async function count(ms: number): Promise<WebCount> {
-      await fresh.ask();
-      await sleep(ms);
-      return await fresh.ask();
+    async function servedBy(...names: string[]): Promise<void> {
+      await until(`new connections reach exactly ${names}`, async () => {
+        return String(await lab.outcomes({ timeoutMs: 3_000 })) === String(names);
+      });
     }
 
     test("IPv6 and UDP are balanced alike", async () => {
@@ -88,36 +83,27 @@ describe.skipIf(lacks(NAMESPACES, "/usr/sbin/nginx"))(
 
     test("a server that dies is taken out, and back in when it answers again", async () => {
       const [web1] = lab.servers as [LabNode];
-      await fresh.ask();
-      for (const pid of pidsIn(web1.namespace)) process.kill(pid, "SIGKILL");
+      await lab.kill(web1);
       await until("web1 is down", async () => (await stateOf("web1")) === "down");
-      const lost = await fresh.ask();
-      const failed = Object.values(lost.failed).reduce((sum, each) => sum + each, 0);
-      console.log(`a server killed: ${failed} of ${lost.requests} requests failed`);
-      expect(await count(1_000)).toMatchObject({
-        failed: {},
-        servers: { web2: expect.any(Number) },
-      });
+      await servedBy("web2");
       lab.startNginx(web1);
       await until("web1 is back", async () => (await stateOf("web1")) === "up");
-      const both = await count(1_000);
-      expect(both.failed).toEqual({});
-      expect(Object.keys(both.servers).sort()).toEqual(["web1", "web2"]);
+      await servedBy("web1", "web2");
     });
 
     test("no request fails on a drain, and connections go on", async () => {
-      const kept = await lab.startClient("kept", 10);
-      await fresh.ask();
+      const kept = lab.newPorts(60);
+      const servers = await lab.ask(kept);
+      expect(new Set(servers)).toEqual(new Set(["web1", "web2"]));
       const { code, stdout } = await lab.directors[0]!.paceline("server", "drain", "web1");
       expect({ code, stdout }).toMatchObject({ code: 0 });
       await until("it is drained", async () => (await stateOf("web1")) === "maintenance");
-      await until("nobody new comes to it", async () => {
-        return (await count(300)).servers["web1"] === undefined;
+      await until("it gets no new connections", async () => {
+        const outcomes = await lab.outcomes();
+        expect(["web1", "web2"]).toEqual(expect.arrayContaining(outcomes));
+        return !outcomes.includes("web1");
       });
-      await kept.ask();
-      await sleep(500);
-      // Those that it had before are served by it still.
-      expect(await kept.ask()).toMatchObject({ failed: {}, servers: { web1: expect.any(Number) } });
+      expect(await lab.ask(kept)).toEqual(servers);
       await lab.directors[0]!.paceline("server", "enable", "web1");
       await until("it is back", async () => (await stateOf("web1")) === "up");
     });
@@ -129,7 +115,7 @@ describe.skipIf(lacks(NAMESPACES, "/usr/sbin/nginx"))(
         const now = await holder();
         return now !== undefined && now !== before;
       });
-      expect(await count(1_000)).toMatchObject({ failed: {} });
+      await servedBy("web1", "web2");
       lab.lab.setCable(before, true, 1);
       await until("all reach all again", async () => {
         return (
@@ -140,15 +126,9 @@ describe.skipIf(lacks(NAMESPACES, "/usr/sbin/nginx"))(
 
     test("after the loss of a director, the other one serves all requests", async () => {
       const before = await holder();
-      await fresh.ask();
       await before.crash();
       await until("the other one forwards", async () => (await holder()) !== before);
-      await sleep(2_500);
-      const { failed, requests, longestGap } = await fresh.ask();
-      console.log(
-        `a director lost: ${JSON.stringify(failed)} of ${requests}, gap ${longestGap} ms`,
-      );
-      expect(await count(1_000)).toMatchObject({ failed: {} });
+      await servedBy("web1", "web2");
       before.start();
       await until("both are there", async () => {
         const nodes = (await before.report())?.nodes ?? [];

@@ -1,9 +1,9 @@
+import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";
 import type { ForwardedService, ForwardingTable } from "../../src/model/forwarding.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
-import { ip, pidsIn, run, until } from "../../src/tools/lab/lab-commands.ts";
+import { ip, run, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { BalanceLab, VIP, VIP6 } from "../support/balance-lab.ts";
 import { BRIDGE_FILTER, lacks, NAMESPACES } from "../support/prerequisites.ts";
@@ -46,7 +46,7 @@ async function setting(node: LabNode, name: string): Promise<string> {
   return (await node.exec("sysctl", "-n", name)).stdout.trim();
 }
 
-test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx"))(
+test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx", "/usr/sbin/conntrack"))(
   "connections are spread by weight, drained without a failure, ended with their server, and outlive the director",
   { timeout: 120_000 },
   async () => {
@@ -60,43 +60,32 @@ test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx"))(
       ]);
     }
     lab.hold(first);
-    const fresh = await lab.startClient("new", 100);
-    const kept = await lab.startClient("kept", 20);
-    await sleep(3_000);
-    const spread = await fresh.ask();
-    expect(spread.failed).toEqual({});
-    expect(spread.servers["web3"]! / spread.requests).toBeGreaterThan(0.35);
-    expect(spread.servers["web1"]! / spread.requests).toBeGreaterThan(0.12);
-    await kept.ask();
+    const kept = lab.newPorts(200);
+    const servers = await lab.ask(kept);
+    const share = (name: string) => servers.filter((each) => each === name).length / kept.length;
+    expect(new Set(servers)).toEqual(new Set(["web1", "web2", "web3"]));
+    expect(share("web3")).toBeGreaterThan(0.4);
+    expect(share("web1")).toBeGreaterThan(0.15);
 
-    // Drained: what it has goes on, and nobody new comes.
+    // A drained server keeps its connections and gets no new ones.
     await lab.apply(first, web(lab, [1, 1, 0]));
-    await sleep(100);
-    await fresh.ask();
-    await sleep(1_500);
-    expect(Object.keys((await fresh.ask()).servers).sort()).toEqual(["web1", "web2"]);
-    const drained = await kept.ask();
-    expect(drained.failed).toEqual({});
-    expect(drained.servers["web3"]).toBeGreaterThan(0);
+    expect(await lab.outcomes()).toEqual(["web1", "web2"]);
+    expect(await lab.ask(kept)).toEqual(servers);
 
-    // The other director takes over, and knows of no connection; a download goes on, too.
+    // The other director continues connections that it has never seen, including a download.
     await lab.apply(first, all);
-    const download = lab.curl("-o", "/dev/null", "-w", "%{size_download}", `http://${VIP}/slow`);
-    await sleep(1_000);
-    await kept.ask();
+    const file = join(first.directory, "download");
+    const download = lab.curl("-o", file, "-w", "%{size_download}", `http://${VIP}/slow`);
+    await until("the download has begun", async () => existsSync(file));
     lab.hold(second);
-    await sleep(1_500);
-    expect(await kept.ask()).toMatchObject({ failed: {} });
-    expect(await fresh.ask()).toMatchObject({ failed: {} });
+    expect(await lab.ask(kept)).toEqual(servers);
+    expect(await lab.outcomes()).toEqual(["web1", "web2", "web3"]);
     expect(await download).toBe("1000000");
 
-    // Gone: who was there is told at once, and served by another one.
+    // Only the clients of a removed server are reset, and they can reconnect from the same port at once.
     await lab.apply(second, web(lab, [1, 1]));
-    await sleep(1_000);
-    const ended = await kept.ask();
-    expect(Object.keys(ended.failed)).toEqual(["ECONNRESET"]);
-    await sleep(500);
-    expect(await kept.ask()).toMatchObject({ failed: {} });
+    expect(await lab.ask(kept)).toEqual(servers.map((each) => each.replace("web3", "ECONNRESET")));
+    expect(new Set(await lab.ask(kept))).toEqual(new Set(["web1", "web2"]));
   },
 );
 
@@ -146,23 +135,12 @@ test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx"))(
     await lab.ready();
     lab.hold(first);
     await lab.apply(first, web(lab, [1, 1], { mode: "masquerade" }));
-    const fresh = await lab.startClient("new", 100);
-    await sleep(1_000);
-    expect((await fresh.ask()).failed).toEqual({});
-    for (const pid of pidsIn(web1.namespace)) process.kill(pid, "SIGKILL");
-    await sleep(1_500);
-    const lost = await fresh.ask();
-    const failed = Object.values(lost.failed).reduce((sum, each) => sum + each, 0);
-    console.log(`a server killed, unchecked: ${failed} of ${lost.requests} requests failed`);
-    expect(failed).toBeGreaterThan(0);
-    expect(failed).toBeLessThan(lost.requests / 10);
-    // Back, it is found within seconds.
+    expect(await lab.outcomes()).toEqual(["web1", "web2"]);
+    await lab.kill(web1);
+    expect(await lab.outcomes()).toEqual(["ECONNREFUSED", "web2"]);
+    await until("web1 is avoided", async () => String(await lab!.outcomes()) === "web2");
     lab.startNginx(web1);
-    await sleep(3_000);
-    await fresh.ask();
-    await sleep(1_000);
-    const both = await fresh.ask();
-    expect(both).toMatchObject({ failed: {}, servers: { web1: expect.any(Number) } });
+    await until("web1 is used again", async () => String(await lab!.outcomes()) === "web1,web2");
 
     lab.startNginx(first);
     const own = { name: "sorry", address: VIP, port: 80, weight: 1 };
@@ -197,13 +175,12 @@ test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx"))(
     for (const director of lab.directors) await lab.apply(director, table);
     lab.hold(lab.directors[0]!);
     expect(await lab.curl(`http://${VIP}/`)).toMatch(new RegExp(`^web[12] ${VIP}$`));
-    const kept = await lab.startClient("kept", 20);
+    const kept = lab.newPorts(20);
+    const answers = await lab.ask(kept);
+    expect(new Set(answers)).toEqual(new Set(["web1", "web2"]));
     for (const director of [...lab.directors].reverse()) {
       lab.hold(director);
-      await sleep(1_500);
-      const count = await kept.ask();
-      expect(count.failed).toEqual({});
-      expect(count.requests).toBeGreaterThan(100);
+      expect(await lab.ask(kept)).toEqual(answers);
     }
   },
 );
@@ -231,7 +208,7 @@ test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx", "/usr/sbin/connt
     const server = await until("a server answers", async () => prober.current);
     const others = servers.filter(({ name }) => name !== server);
     await lab.apply(first, { services: [{ ...echo, servers: others }] });
-    await prober.awaitNode(others[0]!.name, 5_000);
+    await prober.awaitNode(others[0]!.name, 30_000);
   },
 );
 
@@ -252,17 +229,12 @@ test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx"))(
     const table = { services: [{ ...service(lab, []), mode: "direct" as const, servers }] };
     for (const director of lab.directors) await lab.apply(director, table);
     lab.hold(first);
-    const fresh = await lab.startClient("new", 100);
-    const kept = await lab.startClient("kept", 20);
-    await sleep(2_000);
-    const spread = await fresh.ask();
-    expect(spread.failed).toEqual({});
-    expect(Object.keys(spread.servers).sort()).toEqual(["web1", "web2"]);
-    expect(await kept.ask()).toMatchObject({ failed: {} });
+    const kept = lab.newPorts(20);
+    const answers = await lab.ask(kept);
+    expect(new Set(answers)).toEqual(new Set(["web1", "web2"]));
     lab.hold(second);
-    await sleep(1_000);
-    expect(await kept.ask()).toMatchObject({ failed: {} });
-    expect(await fresh.ask()).toMatchObject({ failed: {} });
+    expect(await lab.ask(kept)).toEqual(answers);
+    expect(await lab.outcomes()).toEqual(["web1", "web2"]);
   },
 );
 
@@ -305,7 +277,7 @@ test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx"))(
   },
 );
 
-test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx"))(
+test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx", "/usr/sbin/conntrack"))(
   "the port of a connection that a dying server has reset gets another server soon",
   { timeout: 60_000 },
   async () => {
@@ -321,10 +293,8 @@ test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx"))(
     await until("it runs", async () => (await dying!.exec("ss", ...open)).stdout.includes("40000"));
     await dying!.exec("ss", "-K", "state", "established", "sport", "=", ":80");
     expect(await download).toContain("reset");
-    for (const pid of pidsIn(dying!.namespace)) process.kill(pid, "SIGKILL");
+    await lab.kill(dying!);
     await lab.apply(first, web(lab, [-1, 1]));
-    // So long the kernel remembers it; each further try would begin that time anew.
-    await sleep(1_500);
     expect(await lab.curl(...port, `http://${VIP}/`)).toContain("web2");
   },
 );

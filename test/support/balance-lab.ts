@@ -3,9 +3,10 @@ import { join } from "node:path";
 import type { ForwardingTable, ServiceForwarding } from "../../src/model/forwarding.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
-import { ip, run, until } from "../../src/tools/lab/lab-commands.ts";
+import { ip, pidsIn, run, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import type { WebCount } from "./counting-client.ts";
+import type { FlowRequest, FlowSource } from "./flow-client.ts";
 import { Answerer } from "./line-answerer.ts";
 
 const SUPPORT = join(ROOT, "dist-test/support");
@@ -25,6 +26,9 @@ export class BalanceLab {
   readonly directors: readonly LabNode[];
   readonly servers: readonly LabNode[];
   readonly #forwarders = new Map<LabNode, Answerer<ServiceForwarding[]>>();
+  #flowClient: Answerer<string[]> | undefined;
+  /** Below the range from which the kernel picks ports for other clients. */
+  #nextPort = 10_000;
 
   /** `definition`: of the directors' daemons, where a test starts them. */
   constructor(serverCount: number, definition = "") {
@@ -115,6 +119,30 @@ export class BalanceLab {
     const client = new Answerer<WebCount>(child);
     await until("a client is served", async () => (await client.ask()).median > 0);
     return client;
+  }
+
+  /** Returns ports of the client that this lab has not used yet. */
+  newPorts(count: number, address = "10.77.0.250"): FlowSource[] {
+    return Array.from({ length: count }, () => [address, this.#nextPort++]);
+  }
+
+  /** Sends one request from each source; see flow-client.ts. */
+  async ask(sources: readonly FlowSource[], rest: Partial<FlowRequest> = {}): Promise<string[]> {
+    this.#flowClient ??= new Answerer(
+      this.lab.spawn(this.lab.clientNamespace, process.execPath, [join(SUPPORT, "flow-client.js")]),
+    );
+    return await this.#flowClient.ask(JSON.stringify({ host: VIP, port: 80, sources, ...rest }));
+  }
+
+  /** Returns the distinct outcomes of 60 new connections, sorted. */
+  async outcomes(rest: Partial<FlowRequest> = {}): Promise<string[]> {
+    return [...new Set(await this.ask(this.newPorts(60), { close: true, ...rest }))].sort();
+  }
+
+  /** Kills all processes of a server, and waits until its port is closed. */
+  async kill(server: LabNode): Promise<void> {
+    for (const pid of pidsIn(server.namespace)) process.kill(pid, "SIGKILL");
+    await until("the port is closed", async () => (await server.exec("ss", "-Hltn")).stdout === "");
   }
 
   async curl(...args: readonly string[]): Promise<string> {
