@@ -14,7 +14,7 @@ nodes:
   node1:
     addresses: [10.0.0.1, 10.1.0.1]   # one per link; or just `node1: 10.0.0.1`
     votes: 1                          # 0 or more
-    role: full                        # witness: votes and never runs anything; remote: Pacemaker's
+    role: full                        # witness: votes and never runs anything; remote: simulate only
     attributes: { rack: a, standby: false, maintenance: false }
     utilization: { cpu: 8, memory: 16384 }
   node2: { addresses: [10.0.0.2, 10.1.0.2] }
@@ -49,16 +49,13 @@ properties:
   fencing-enabled: true
   fencing-action: reboot              # or off
   fencing-timeout: 60s
-  fencing-max-attempts: 10
   fencing-loop-limit: 5               # a node fenced so often by the cluster itself (0: no limit) …
   fencing-loop-window: 15min          # … within so long is not fenced by itself again
-  fencing-reaction: stop
   # fencing-watchdog-timeout: 10s     # a node without quorum is certain to be down after so long
   startup-fencing: true
   untrusted-node-policy: move         # warn, fence: a member whose disk refuses, or whose clock is far off
   clock-offset-limit: 5min            # from what the majority of clocks says; 0: no matter
   concurrent-fencing: true
-  fence-remote-without-quorum: false
   priority-fencing-delay: 0s
   symmetric-cluster: true
   maintenance-mode: false
@@ -74,16 +71,11 @@ properties:
   migration-limit: -1
   node-action-limit: 0                # agents at work at once on a node; 0: 16
   load-threshold: 80%                 # of its cores busy: a node is given less to do at once; 0%: no matter
-  cluster-delay: 60s
-  cluster-recheck-interval: 15min
-  node-pending-timeout: 0s
   node-health-strategy: none          # migrate-on-red, only-green, progressive, custom
   node-health-base: 0
   node-health-green: 0
   node-health-yellow: 0
   node-health-red: -INFINITY
-  shutdown-lock: false
-  shutdown-lock-limit: 0s
 
 defaults:
   resource: { resource-stickiness: 1 }  # meta attributes of all resources, and failback
@@ -121,7 +113,7 @@ resources:
     # be promoted). `operations: []` means none.
     operations:
       monitor: { interval: 10s, timeout: 20s, on-fail: restart }   # or just `monitor: 10s`
-      start: { timeout: 60s, on-fail: restart, start-delay: 0s, enabled: true, record-pending: true }
+      start: { timeout: 60s, on-fail: restart, start-delay: 0s, enabled: true }
       stop: { timeout: 60s, on-fail: fence }  # ignore, block, demote, stop, restart, fence, standby
     utilization: { cpu: 2 }
   site-ip:

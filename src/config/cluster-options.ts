@@ -1,4 +1,5 @@
 import { FORMER_OPTIONS } from "../model/former-options.ts";
+import { IGNORED_PROPERTIES } from "./ignored-options.ts";
 import type { OptionTable } from "./option-table.ts";
 
 /** Pacemaker Explained, "Cluster-Wide Configuration", in the spelling of Pacemaker 3. */
@@ -7,6 +8,7 @@ export const CLUSTER_OPTIONS: OptionTable = {
   otherwise: "options of resources belong under defaults: { resource: … }",
   unknownWarnsInSimulation: true,
   formerValues: { poweroff: "off", fence: "suicide" },
+  ignored: IGNORED_PROPERTIES,
   kinds: {
     "cluster-name": "text",
     "dc-version": "text",

@@ -5,6 +5,7 @@ import type {
   ResourceDefinition,
 } from "../model/policy-definition.ts";
 import { serviceAttribute } from "../model/service-definition.ts";
+import { unsupportedParts } from "../model/unsupported.ts";
 import { readAccess } from "./access-section.ts";
 import { checkAddressNumber } from "./address-number.ts";
 import { readAlerts } from "./alerts-section.ts";
@@ -102,6 +103,7 @@ export function readDefinition(
     ...(hasUnfencing ? { providesUnfencing: true } : {}),
     ...(sections.checks.length > 0 ? { passedChecks: passedChecks(sections.checks) } : {}),
   };
+  checkSupport(context, sections, policy);
   const notify = notifySettings(context, sections.resources, sections.constraints);
   return {
     text: context.text,
@@ -215,6 +217,17 @@ function checkSections(
     const message = `a loop in the order: ${loop.join(" before ")}`;
     const hint = "none of them can start: remove one of these orders";
     context.report.warning("ORDER_LOOP", fields.entry("constraints")?.keySpan, message, hint);
+  }
+}
+
+function checkSupport(context: LoadContext, sections: Sections, policy: PolicyDefinition): void {
+  if (context.simulation) return;
+  for (const { id, owner, kind, reason, hint } of unsupportedParts(policy)) {
+    const source =
+      kind === "node"
+        ? sections.nodes.find(({ name }) => name === owner)
+        : sections.resources.find((each) => each.id === owner);
+    context.report.mistake("UNSUPPORTED", source?.span, `${id} cannot run: ${reason}`, hint);
   }
 }
 

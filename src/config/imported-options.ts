@@ -1,3 +1,4 @@
+import { plainValue } from "../model/plain-value.ts";
 import type { PolicyDefinition } from "../model/policy-definition.ts";
 import type { AttributeSet } from "../model/rule.ts";
 import { CLUSTER_OPTIONS } from "./cluster-options.ts";
@@ -34,7 +35,13 @@ export function currentOptions(policy: PolicyDefinition): ImportedOptions {
 /** The same for Pacemaker's policy, which has another way with what failed everywhere. */
 export function importOptions(policy: PolicyDefinition): ImportedOptions {
   const current = currentOptions(policy);
-  const resourceDefaults = withoutRetries(policy.resourceDefaults);
+  // Pacemaker retries nothing before `failure-timeout`.
+  const resourceDefaults = withPlainValue(
+    policy.resourceDefaults,
+    "retry-options",
+    "retry-failed",
+    "false",
+  );
   return {
     policy: { ...current.policy, resourceDefaults },
     remarks: [...current.remarks, RETRIES],
@@ -44,20 +51,18 @@ export function importOptions(policy: PolicyDefinition): ImportedOptions {
 const RETRIES =
   "- as with Pacemaker, a resource that failed on every node waits for `paceline resource cleanup`; remove retry-failed: false to have it tried again automatically";
 
-/** Pacemaker tries nothing again before `failure-timeout`; a definition of ours does unless it is switched off. */
-function withoutRetries(sets: readonly AttributeSet[]): AttributeSet[] {
-  const plain = sets.findIndex((set) => set.rule === undefined);
-  if (plain < 0) {
-    return [
-      { id: "retry-options", score: 0, values: new Map([["retry-failed", "false"]]) },
-      ...sets,
-    ];
-  }
-  return sets.map((set, index) => {
-    return index === plain
-      ? { ...set, values: new Map([...set.values, ["retry-failed", "false"]]) }
-      : set;
-  });
+/** Adds a value to the first set without a rule, or as a new set `id`, unless it is set already. */
+export function withPlainValue(
+  sets: readonly AttributeSet[],
+  id: string,
+  name: string,
+  value: string,
+): readonly AttributeSet[] {
+  if (plainValue(sets, name) !== undefined) return sets;
+  const plain = sets.find((set) => set.rule === undefined);
+  if (plain === undefined) return [{ id, score: 0, values: new Map([[name, value]]) }, ...sets];
+  const values = new Map([...plain.values, [name, value]]);
+  return sets.map((set) => (set === plain ? { ...set, values } : set));
 }
 
 /** As the policy engine has it: a former name counts where the one in use is not given. */

@@ -28,6 +28,8 @@ export interface OptionTable {
   /** What the options are called in messages: "cluster option". */
   readonly noun: string;
   readonly kinds: Readonly<Record<string, OptionKind>>;
+  /** Options that load and have no effect, each with a hint. */
+  readonly ignored?: Readonly<Record<string, string>>;
   /** Former names, each with the name in use. */
   readonly formerNames?: Readonly<Record<string, string>>;
   /** Former values of any option, with the value in use. */
@@ -56,7 +58,10 @@ export function readOption(
   const former = isChoice ? undefined : lookUp(table.formerValues, written);
   const value = normalize(kind, former ?? written);
   if (kind === "percent") checkPercent(context, `${table.noun} ${name}`, written, entry);
-  if (value !== undefined) return { name, value };
+  if (value !== undefined) {
+    warnIfIgnored(context, table, name, entry);
+    return { name, value };
+  }
   const message = `${table.noun} ${name} must be ${wordsFor(kind)}, not ${quote(written)}`;
   const hint = kindHint(kind, written);
   if (context.simulation) {
@@ -66,6 +71,17 @@ export function readOption(
   }
   context.report.error("BAD_OPTION_VALUE", entry.value.span, message, hint);
   return undefined;
+}
+
+function warnIfIgnored(
+  context: LoadContext,
+  table: OptionTable,
+  name: string,
+  { keySpan }: YamlEntry,
+): void {
+  const hint = lookUp(table.ignored, name);
+  if (hint === undefined || context.simulation) return;
+  context.report.warning("IGNORED_OPTION", keySpan, `${table.noun} ${name} has no effect`, hint);
 }
 
 /** A share of 1 where a percentage belongs would be next to nothing. */

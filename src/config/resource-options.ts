@@ -1,3 +1,4 @@
+import { IGNORED_OPERATION_OPTIONS } from "./ignored-options.ts";
 import type { OptionTable } from "./option-table.ts";
 
 const BASIC = {
@@ -85,6 +86,7 @@ export const OPERATION_OPTIONS: OptionTable = {
   otherwise: "parameters of the agent belong under params of the operation",
   unknownWarnsInSimulation: true,
   formerValues: FORMER_VALUES,
+  ignored: IGNORED_OPERATION_OPTIONS,
   kinds: {
     interval: "duration",
     timeout: "duration",

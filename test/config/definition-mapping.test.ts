@@ -12,8 +12,8 @@ function load(text: string, options?: LoadOptions): Definition {
 }
 
 /** Loads resources, written as a YAML block, on a single node. */
-function resources(block: string): readonly ResourceDefinition[] {
-  return load(`${HEAD}resources:\n${block.replace(/^/gm, "  ")}\n`).policy.resources;
+function resources(block: string, options?: LoadOptions): readonly ResourceDefinition[] {
+  return load(`${HEAD}resources:\n${block.replace(/^/gm, "  ")}\n`, options).policy.resources;
 }
 
 function primitive(block: string): PrimitiveDefinition {
@@ -171,14 +171,17 @@ describe("the tree of resources", () => {
   });
 
   test("a bundle has its container, its mappings and its resource", () => {
-    const [bundle] = resources(`web:
+    const [bundle] = resources(
+      `web:
   bundle:
     podman: { image: httpd, replicas: 2 }
     network: { ip-range-start: 10.0.0.50, control-port: 3121 }
     ports: [ { port: 80 } ]
     storage: [ { source-dir: /srv, target-dir: /var/www } ]
     primitive: httpd
-httpd: { agent: ocf:heartbeat:apache }`);
+httpd: { agent: ocf:heartbeat:apache }`,
+      { inForce: true },
+    );
     expect(bundle).toMatchObject({
       kind: "bundle",
       container: {
@@ -254,13 +257,16 @@ describe("constraints", () => {
 });
 
 describe("nodes", () => {
-  const { nodes, policy } = load(`cluster: c
+  const { nodes, policy } = load(
+    `cluster: c
 nodes:
   a: [10.0.0.1, 10.1.0.1]
   b: { addresses: 10.0.0.2, votes: 3, attributes: { standby: on } }
   w: { addresses: 10.0.0.3, role: witness }
   far: { role: remote }
-`);
+`,
+    { inForce: true },
+  );
 
   test("settings are for members only, in the order of the file", () => {
     expect(nodes).toEqual([

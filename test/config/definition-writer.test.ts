@@ -52,8 +52,10 @@ constraints:
 `;
 
 function load(text: string): Definition {
-  const { definition, diagnostics } = loadDefinition(text);
-  expect(diagnostics.filter((each) => each.severity === "error")).toEqual([]);
+  const { definition } = loadDefinition(text, { inForce: true });
+  const errors = loadDefinition(text).diagnostics.filter((each) => each.severity === "error");
+  // The writer also serves simulate, which accepts parts that the daemon cannot run.
+  expect(errors.filter(({ code }) => code !== "UNSUPPORTED")).toEqual([]);
   return definition!;
 }
 

@@ -11,27 +11,10 @@ const TEXT = readFileSync(join(import.meta.dirname, "../../etc/reference.yaml"),
 /** Accepted because CIBs have them, and of no use to who writes a definition. */
 const NOT_FOR_PEOPLE = new Set([
   "cluster-name",
-  "dc-version",
-  "cluster-infrastructure",
-  "last-lrm-refresh",
   "have-watchdog",
   "remove-after-stop",
   "stop-removed-resources",
   "cancel-removed-actions",
-  "is-managed-default",
-  "default-resource-stickiness",
-  "default-action-timeout",
-  "dc-deadtime",
-  "cluster-ipc-limit",
-  "election-timeout",
-  "shutdown-escalation",
-  "join-integration-timeout",
-  "join-finalization-timeout",
-  "transition-delay",
-  "enable-acl",
-  "pe-error-series-max",
-  "pe-warn-series-max",
-  "pe-input-series-max",
   "container-attribute-target",
   "restart-type",
   "remote-node",
@@ -52,6 +35,7 @@ describe("the reference definition", () => {
     ["ipmi's parameters", IPMI_PARAMS],
   ])("has all %s", (_name, table) => {
     const missing = Object.keys(table.kinds).filter((name) => {
+      if (table.ignored?.[name] !== undefined) return false;
       return !NOT_FOR_PEOPLE.has(name) && !new RegExp(`(^|[^a-z-])${name}:`, "m").test(TEXT);
     });
     expect(missing.filter((name) => name !== "host-map")).toEqual([]);

@@ -111,9 +111,7 @@ test("what was stopped by hand does not start by the import, and the command for
 test("a resource that needs Pacemaker's own surroundings is told of", async () => {
   const text = `${CRM}primitive dlm ocf:pacemaker:controld\nclone dlm-clone dlm\n`;
   const found = await imported(importCrmCommand, file("crm", text), ADDRESSES);
-  expect(found).toMatch(
-    /# - dlm \(line \d+\) can't run here \(pacemaker:controld\): it needs corosync/,
-  );
+  expect(found).toMatch(/# - dlm \(line \d+\) cannot run here: its agent needs corosync/);
 });
 
 test("a resource that was started by hand is one like the others", async () => {

@@ -18,7 +18,9 @@ export async function imported(
   const wrong = diagnostics.filter(
     ({ severity, code }) => severity === "error" || code === "FORMER_NAME",
   );
-  expect(wrong).toEqual([]);
+  // The only errors allowed are those that the import has announced.
+  const announced = texts.out.match(/ cannot run here: /g) ?? [];
+  expect(wrong).toMatchObject(announced.map(() => ({ code: "UNSUPPORTED" })));
   return texts.out;
 }
 

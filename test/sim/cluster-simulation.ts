@@ -90,7 +90,9 @@ function newDaemon(
   const loaded = loadRaftState(host.disk.contents());
   if (!loaded.ok) throw new Error(`${host.name} finds its state damaged: ${loaded.key}`);
   const local =
-    host.definitionText === undefined ? undefined : loadDefinition(host.definitionText).definition;
+    host.definitionText === undefined
+      ? undefined
+      : loadDefinition(host.definitionText, { inForce: true }).definition;
   const node = new NodeMachine({
     self: host.name,
     incarnation,

@@ -3,6 +3,7 @@ import { writeDefinition } from "../../config/definition-writer.ts";
 import { foreignAgents } from "../../config/imported-agents.ts";
 import { importAlerts } from "../../config/imported-alerts.ts";
 import { importDevices } from "../../config/imported-devices.ts";
+import { importIgnored } from "../../config/imported-ignored.ts";
 import { hiddenValues, importNames } from "../../config/imported-names.ts";
 import { currentOptions, importOptions, type PlaceOf } from "../../config/imported-options.ts";
 import { importStates } from "../../config/imported-states.ts";
@@ -165,6 +166,7 @@ function importCurrent(policy: PolicyDefinition, placeOf: PlaceOf) {
   const hidden = hiddenValues(stops.policy, placeOf);
   const { policy: rest, devices, remarks: ofDevices } = importDevices(stops.policy, placeOf);
   const names = importNames(rest, placeOf);
+  const ignored = importIgnored(names.policy);
   const foreign = foreignAgents(policy, placeOf);
   const found = [
     ...states.remarks,
@@ -173,8 +175,9 @@ function importCurrent(policy: PolicyDefinition, placeOf: PlaceOf) {
     ...hidden,
     ...ofDevices,
     ...names.remarks,
+    ...ignored.remarks,
   ];
-  return { policy: names.policy, devices, remarks: found };
+  return { policy: ignored.policy, devices, remarks: found };
 }
 
 /** The node that a corosync.conf and a CIB both speak of, by its name or number. */

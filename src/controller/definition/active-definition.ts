@@ -13,6 +13,7 @@ import { wantsUnfencing } from "../../policy/unfencing-wanted.ts";
 import { hostPatience } from "../peers/host-patience.ts";
 import { chainTo } from "../reports/failure-reports.ts";
 import { primitivesOf } from "../reports/resource-reports.ts";
+import { withUnsupportedBlocked } from "./blocked-parts.ts";
 
 function leftOut(version: number): Note {
   const message = `definition ${version} of the cluster does not name this node: it runs nothing until one does`;
@@ -161,7 +162,7 @@ export class ActiveDefinition {
    */
   #live(cib: Cib, definition = this.#definition): PolicyDefinition {
     const attributes = (cib.attributes ?? []).filter(({ name }) => !isGraceAttribute(name));
-    const policy = withPermanentAttributes(definition.policy, attributes);
+    const policy = withPermanentAttributes(withUnsupportedBlocked(definition.policy), attributes);
     return {
       ...policy,
       resourceDefaults: [...policy.resourceDefaults, HEAL_GENTLY],

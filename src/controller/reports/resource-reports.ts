@@ -6,6 +6,7 @@ import type { PrimitiveDefinition, ResourceDefinition } from "../../model/policy
 import type { BlockedReason, StoppedReason } from "../../model/status-codes.ts";
 import type { BlockedReport, ResourceReport, TransitionReport } from "../../model/status-report.ts";
 import { stoppedWords } from "../../model/status-words.ts";
+import { unsupportedParts } from "../../model/unsupported.ts";
 import { historyOf } from "../planning/status-delta.ts";
 import { chainTo, failcountsOf, metaValue } from "./failure-reports.ts";
 import { troubleOf } from "./resource-troubles.ts";
@@ -54,7 +55,22 @@ export function resourceReports(source: ResourceSource): ResourceReport[] {
   for (const placements of placed.values()) {
     for (const placement of placements) rows.push(row(source, undefined, placement));
   }
-  return rows;
+  return withUnsupported(source, rows);
+}
+
+function withUnsupported(
+  { definition, plan }: ResourceSource,
+  rows: ResourceReport[],
+): ResourceReport[] {
+  const parts = unsupportedParts(definition.policy);
+  if (parts.length === 0) return rows;
+  const collectives = new Map(plan?.placements.map((each) => [each.resource, each.collective]));
+  return rows.map((each) => {
+    const part = parts.find(({ id }) => id === each.resource || id === collectives.get(each.id));
+    if (part === undefined || each.targetRole === "Stopped") return each;
+    const blocked = { code: "UNSUPPORTED", reason: part.reason, command: "paceline config edit" };
+    return { ...each, blocked };
+  });
 }
 
 /** All primitives of a tree of resources, in order. */
