@@ -1,5 +1,6 @@
 import { runHelper } from "../helpers/run-helper.ts";
 import { connectControl } from "../io/control-client.ts";
+import type { AttributeAnswer, ControlRequest } from "../model/control.ts";
 
 /**
  * `agent-helper.js COMMAND …`: a helper command as a process of its own, where the daemon can't be
@@ -14,6 +15,8 @@ process.exitCode = await runHelper(
     out: (text) => process.stdout.write(text),
     err: (text) => process.stderr.write(text),
     ask: async (request) => {
+      const answer = answerForGuardian(request);
+      if (answer !== undefined) return answer as never;
       opened ??= connectControl({ runDir: process.env["PACELINE_RUN_DIR"] ?? "/run/paceline" });
       return await (await opened).request(request);
     },
@@ -24,3 +27,14 @@ await opened?.then(
   (client) => client.close(),
   () => undefined,
 );
+
+/**
+ * The guardian runs agents without a daemon, and the node's transient attributes have ended with that.
+ * Changing them must still succeed: pgsql, for one, does not demote until it has reset its promotion score.
+ */
+function answerForGuardian(request: ControlRequest): AttributeAnswer | undefined {
+  const { PACELINE_GUARDIAN, PACELINE_NODE: own = "" } = process.env;
+  if (PACELINE_GUARDIAN === undefined || request.method !== "attribute") return undefined;
+  const { name, scope, node = own } = request;
+  return scope === "transient" && node === own ? { name, node, value: null } : undefined;
+}

@@ -1,19 +1,14 @@
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import type { Logger } from "pino";
-import { primitivesIn } from "../config/imported-devices.ts";
 import { NodeMachine } from "../controller/node.ts";
-import type { NodeOptions } from "../controller/node-parts.ts";
 import { AGENT_CHANGED } from "../controller/retries/retry-surroundings.ts";
 import { COMMIT, VERSION } from "../core/version.ts";
-import { AgentExecutor } from "../io/agent-executor.ts";
 import { AgentFileWatch } from "../io/agent-file-watch.ts";
-import { AGENT_PATHS } from "../io/agent-lookup.ts";
 import { settleOrphans } from "../io/agent-orphans.ts";
 import { traceDirectory } from "../io/agent-traces.ts";
 import { ControlDoors } from "../io/control-doors.ts";
-import { describeGuardianReport, Guardian } from "../io/guardian.ts";
+import { describeGuardianReport, type Guardian } from "../io/guardian.ts";
 import { HelperPipe } from "../io/helper-pipe.ts";
+import { helperWatch } from "../io/helper-watch.ts";
 import { HostLoad } from "../io/host-load.ts";
 import { removeInterim } from "../io/interim.ts";
 import { createLog, type LogOptions } from "../io/log.ts";
@@ -27,6 +22,7 @@ import { WatchdogDevice } from "../io/watchdog-device.ts";
 import type { ControlReply, ControlRequest } from "../model/control.ts";
 import type { Definition } from "../model/definition.ts";
 import type { Diagnostic } from "../model/diagnostic.ts";
+import { agentEnvironment, agentPaths, makeExecutor, makeGuardian } from "./agent-setup.ts";
 import type { AlertWatch } from "./alert-watch.ts";
 import { BootWatch } from "./boot-watch.ts";
 import { Driver } from "./driver.ts";
@@ -43,7 +39,7 @@ import { MonitoringDoor } from "./monitoring-door.ts";
 import { nodeOptions } from "./node-options.ts";
 import { overheard } from "./overheard.ts";
 import { describeDiagnostic, type Preparation, prepare, StartFailure } from "./preparation.ts";
-import { guardianGraceMs, monotonic, RealWorld } from "./real-world.ts";
+import { monotonic, RealWorld } from "./real-world.ts";
 import { rehearseSoon } from "./rehearsing.ts";
 import { remembered } from "./remembered.ts";
 import { RunWatch } from "./run-watch.ts";
@@ -65,14 +61,6 @@ export interface DaemonOptions {
 /** As the daemon is called: without a name it finds out which node it is. */
 export type DaemonCall = Omit<DaemonOptions, "node"> & { readonly node?: string };
 
-/** Where this installation keeps its agents: beside `dist`. */
-const OWN_AGENTS = fileURLToPath(new URL("../../agents", import.meta.url));
-
-/** The commands by which agents talk to the cluster. */
-const HELPERS = `${OWN_AGENTS}/helpers`;
-
-const OCF_ROOT = "/usr/lib/ocf";
-
 /** Runs a node until it has to leave. Everything real is put together here, and only here. */
 export async function runDaemon(call: DaemonCall): Promise<void> {
   try {
@@ -90,12 +78,7 @@ export async function runDaemon(call: DaemonCall): Promise<void> {
 
 async function start(options: DaemonOptions, prepared: Preparation, log: Logger): Promise<void> {
   tellDamage(prepared, log);
-  const guardian = new Guardian({
-    runDir: options.runDir,
-    helperDir: HELPERS,
-    graceMs: guardianGraceMs(prepared.definition.messaging.advertIntervalMs),
-    warn: (message) => log.warn({ event: "guardian" }, message),
-  });
+  const guardian = makeGuardian(options, prepared.definition, log);
   const memory = new StartedMemory(options.runDir, (text) => log.warn({ event: "memory" }, text));
   const leftHere = remembered(memory, prepared.definition);
   const { timeline, kept } = openTimeline(options.stateDir, log);
@@ -137,6 +120,10 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
   world.watchdogDevice = makeWatchdog(options, driver);
   const troubles = new LocalTroubles(options.node, prepared.definition.messaging.keyFile);
   world.forwarder = kernelForwarder(options, prepared.definition, driver, troubles, log);
+  helperWatch.onNote = (note) => {
+    troubles.overhear(note, Date.now());
+    world.note(note);
+  };
   await guardian.start();
   memory.own(guardian.token, leftHere);
   await tellOfBefore(guardian, options.runDir, log);
@@ -204,11 +191,10 @@ function watchDisk({ storage }: Preparation, troubles: LocalTroubles, driver: Dr
 
 /** The coordinator sees it by an attribute of this node, and tries at once what had failed. */
 function watchAgentFiles(
-  { agentDirs }: DaemonOptions,
+  options: DaemonOptions,
   handler: (request: ControlRequest) => Promise<ControlReply>,
 ): AgentFileWatch {
-  const paths = { ...AGENT_PATHS, agentDirs: [...agentDirs, OWN_AGENTS], ocfRoot: OCF_ROOT };
-  return new AgentFileWatch(paths, () => {
+  return new AgentFileWatch(agentPaths(options), () => {
     const value = String(Date.now());
     const attribute = { action: "set", scope: "transient", name: AGENT_CHANGED, value } as const;
     void handler({ method: "attribute", ...attribute });
@@ -266,12 +252,6 @@ function startHelpers(
   }
 }
 
-/** The environment of agents that describes this installation. */
-function agentEnvironment(runDir: string): NodeOptions["environment"] {
-  const nodeJs = process.execPath;
-  return { ocfRoot: OCF_ROOT, runDir, helperDir: HELPERS, nodeJs, askAgents: true };
-}
-
 /** What came of the things that the daemon before left running. */
 async function tellOfBefore(guardian: Guardian, runDir: string, log: Logger): Promise<void> {
   for (const message of describeGuardianReport(guardian.report)) {
@@ -290,26 +270,6 @@ function tellDamage({ damage }: Preparation, log: Logger): void {
   for (const each of damage) {
     log.warn({ event: "state-damaged", code: each.code }, describeDiagnostic(each));
   }
-}
-
-function makeExecutor(
-  options: DaemonOptions,
-  { policy }: Definition,
-  world: RealWorld,
-): AgentExecutor {
-  const { agentDirs, runDir, stateDir } = options;
-  const executor = new AgentExecutor({
-    agentDirs: [...agentDirs, OWN_AGENTS],
-    ocfRoot: OCF_ROOT,
-    helperDir: HELPERS,
-    runnerDir: join(runDir, "agent-runs"),
-    traceDir: traceDirectory(stateDir),
-    onDone: (runId, outcome) => world.agentDone(runId, outcome),
-  });
-  executor.prepare(
-    policy.resources.flatMap(primitivesIn).some(({ agent }) => agent?.type === "vip"),
-  );
-  return executor;
 }
 
 function makeWatchdog(options: DaemonOptions, driver: Driver): WatchdogDevice {

@@ -1,6 +1,7 @@
 import { takenForOwn, takenForOwnWords } from "../config/own-network.ts";
 import type { Note } from "../core/note.ts";
 import type { Millis, WallTime } from "../core/units.ts";
+import { HELPER_LOST, HELPER_RESTORED } from "../io/helper-watch.ts";
 import { ownInterfaces } from "../io/own-node.ts";
 import type { NodeSettings } from "../model/definition.ts";
 import type { Diagnostic } from "../model/diagnostic.ts";
@@ -56,6 +57,7 @@ export class LocalTroubles {
   readonly #groupless = new Map<string, Map<string, WallTime>>();
   /** By node: what it does not get. */
   readonly #sizes = new Map<string, StatusWarning>();
+  readonly #helpers = new Map<unknown, StatusWarning>();
   #storage: StatusWarning | undefined;
   #keys: StatusWarning | undefined;
   #groups: StatusWarning | undefined;
@@ -68,10 +70,15 @@ export class LocalTroubles {
     this.#keyFile = keyFile;
   }
 
-  /** What the messaging layer notes. */
+  /** Takes the notes of the messaging layer and of the helper watch. */
   overhear(entry: Note, at: WallTime): void {
-    const { link, reason, from, code, port } = entry.fields ?? {};
-    if (entry.event === "group-missed") {
+    const { link, reason, from, code, port, helper } = entry.fields ?? {};
+    if (entry.event === HELPER_RESTORED) this.#helpers.delete(helper);
+    else if (entry.event === HELPER_LOST) {
+      const hint = `if this lasts, look for the cause on ${this.#node}: journalctl -u paceline`;
+      const message = `${this.#node}: ${entry.message}`;
+      this.#helpers.set(helper, this.#warning("HELPER_LOST", "error", message, hint));
+    } else if (entry.event === "group-missed") {
       const { node, group } = entry.fields ?? {};
       const missing = this.#groupless.get(String(group)) ?? new Map<string, WallTime>();
       this.#groupless.set(String(group), missing.set(String(node), at));
@@ -163,7 +170,7 @@ export class LocalTroubles {
     });
     const links = [...this.#links.values(), ...this.#groupsMissed(at)];
     const network = [...taken, ...links, ...told, ...this.#sizes.values()];
-    return [...own, ...network, ...this.#forwarding];
+    return [...own, ...this.#helpers.values(), ...network, ...this.#forwarding];
   }
 
   /** One for all nodes: a switch forgets a group for many at once. */

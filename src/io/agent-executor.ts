@@ -2,12 +2,12 @@ import { OCF } from "../model/exit-code.ts";
 import type { AgentCommand, AgentOutcome } from "../model/operation.ts";
 import { QuickRuns } from "./addresses/quick-runs.ts";
 import { AGENT_PATHS, type AgentPaths, lookUpAgent } from "./agent-lookup.ts";
-import { AGENT_FILE_VARIABLE } from "./agent-orphans.ts";
 import { AgentRun } from "./agent-run.ts";
 import { AgentTraces } from "./agent-traces.ts";
 import { type Found, MissingAgents } from "./missing-agents.ts";
 import { withParamFiles } from "./param-files.ts";
 import { ProcessCalmer } from "./process-calmer.ts";
+import { processEnvironment } from "./process-environment.ts";
 import { moveToResourceCgroup } from "./resource-cgroup.ts";
 import { RunnerPool } from "./runner-pool.ts";
 import { Turns, type Weight } from "./turns.ts";
@@ -34,7 +34,6 @@ const OUTPUT_MAX = 16 * 1024;
 const META_DATA_MAX = 512 * 1024;
 /** These come by themselves, often, and nobody waits for them. */
 const UNHURRIED: ReadonlySet<string> = new Set(["monitor", "meta-data", "validate-all"]);
-const STANDARD_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /**
  * Runs agents as processes, each in a process group of its own.
@@ -54,7 +53,6 @@ export class AgentExecutor {
   readonly #paths: AgentPaths;
   readonly #runs = new Map<number, AgentRun>();
   readonly #calmer = new ProcessCalmer();
-  readonly #baseEnv: Readonly<Record<string, string>>;
   readonly #runners: RunnerPool | undefined;
   readonly #quick: QuickRuns | undefined;
   readonly #missing = new MissingAgents();
@@ -69,13 +67,6 @@ export class AgentExecutor {
     this.#runners = runnerDir === undefined ? undefined : new RunnerPool(runnerDir, separate);
     this.#quick = runnerDir === undefined ? undefined : new QuickRuns();
     this.#paths = { ...AGENT_PATHS, ...definedOnly(options) };
-    const { helperDir } = options;
-    this.#baseEnv = {
-      PATH: helperDir === undefined ? STANDARD_PATH : `${helperDir}:${STANDARD_PATH}`,
-      HOME: process.env["HOME"] ?? "/root",
-      LANG: "C.UTF-8",
-      ...(process.env["TZ"] === undefined ? {} : { TZ: process.env["TZ"] }),
-    };
   }
 
   get runningCount(): number {
@@ -139,8 +130,7 @@ export class AgentExecutor {
   #launchProcess(command: AgentCommand, found: Found): Weight {
     const { runId } = command;
     const program = this.#calmer.program(found.file, found.args);
-    const mark = { [AGENT_FILE_VARIABLE]: found.file };
-    const env = { ...this.#baseEnv, ...command.env, ...found.env, ...mark };
+    const env = processEnvironment(command.env, found, this.#options.helperDir);
     const outputMax =
       this.#options.outputMax ?? (command.action === "meta-data" ? META_DATA_MAX : OUTPUT_MAX);
     const isUrgent = isAwaited(command);

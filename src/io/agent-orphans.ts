@@ -1,9 +1,14 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Millis } from "../core/units.ts";
+import { processStat, readProc } from "./proc-files.ts";
+import { killGroup } from "./process-group.ts";
 
 /** Set for every agent: the program it was started as. */
 export const AGENT_FILE_VARIABLE = "PACELINE_AGENT_FILE";
+
+/** Set by runner shells: `PID:START-TIME` of the agent's process. */
+export const AGENT_PROCESS_VARIABLE = "PACELINE_AGENT_PROCESS";
 
 /** An agent run that a daemon before this one began and did not see the end of. */
 export interface OrphanedRun {
@@ -34,15 +39,9 @@ export async function settleOrphans(
   let left = orphans;
   while (left.length > 0 && performance.now() < deadline) {
     await sleep(POLL_MS);
-    left = left.filter((each) => isSameRun(each, runDir));
+    left = left.filter(({ pid }) => agentCommandOf(pid, runDir) !== undefined);
   }
-  for (const { pid } of left) {
-    try {
-      process.kill(-pid, "SIGKILL");
-    } catch {
-      // It has ended meanwhile.
-    }
-  }
+  for (const { pid } of left) killGroup(pid);
   return orphans.map((each) => ({ ...each, killed: left.includes(each) }));
 }
 
@@ -58,36 +57,19 @@ export function findOrphans(runDir: string): OrphanedRun[] {
   return found;
 }
 
-function isSameRun(orphan: OrphanedRun, runDir: string): boolean {
-  return agentCommandOf(orphan.pid, runDir) === orphan.command;
-}
-
 /**
- * The command line, if the process is an agent of ours. A service that an agent has started has
- * inherited the variables, but runs another program; a background job of an agent runs the same
- * program, but leads no session.
+ * The command line, if the process is an agent of ours and not a service that has inherited its
+ * variables. A runner shell names the process exactly. Without that, an agent is a session leader that
+ * runs the agent's file. agents/lib/guardian-stops applies the same rules.
  */
 function agentCommandOf(pid: number, runDir: string): string | undefined {
-  const environ = read(`/proc/${pid}/environ`).split("\0");
+  const environ = readProc(pid, "environ").split("\0");
   if (!environ.includes(`PACELINE_RUN_DIR=${runDir}`)) return undefined;
-  const prefix = `${AGENT_FILE_VARIABLE}=`;
-  const file = environ.find((each) => each.startsWith(prefix))?.slice(prefix.length);
-  const args = read(`/proc/${pid}/cmdline`).split("\0");
-  if (file === undefined || !args.includes(file) || !leadsSession(pid)) return undefined;
-  return args.filter(Boolean).join(" ");
-}
-
-/** Fields 1 and 6 of /proc/PID/stat: the process and its session (proc(5)). */
-function leadsSession(pid: number): boolean {
-  const stat = read(`/proc/${pid}/stat`);
-  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-  return fields[3] === String(pid) && fields[0] !== "Z";
-}
-
-function read(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return "";
-  }
+  const [mark, file] = [AGENT_PROCESS_VARIABLE, AGENT_FILE_VARIABLE].map((name) =>
+    environ.find((each) => each.startsWith(`${name}=`))?.slice(name.length + 1),
+  );
+  const { state, session, startTime } = processStat(pid);
+  const args = readProc(pid, "cmdline").split("\0").filter(Boolean);
+  const isAgent = mark === undefined ? args.includes(file ?? "") : mark === `${pid}:${startTime}`;
+  return isAgent && session === pid && state !== "Z" ? args.join(" ") : undefined;
 }

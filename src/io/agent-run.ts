@@ -4,11 +4,15 @@ import type { AgentCommand, AgentOutcome } from "../model/operation.ts";
 import { maskSecrets } from "../model/secret-mask.ts";
 import { OutputTail } from "./output-tail.ts";
 import type { RunnerPool } from "./runner-pool.ts";
+import type { RunnerShell } from "./runner-shell.ts";
 
 /** After an agent's exit: how long what it wrote may take to arrive. */
 const DRAIN_MS = 25;
 /** After SIGKILL: how long until the run is given up (a process in uninterruptible sleep). */
 const REAP_MS = 1000;
+
+/** These run again if their shell dies: a failure would restart a healthy resource, or fence the node. */
+const REPEATABLE: ReadonlySet<string> = new Set(["monitor", "stop", "demote", "meta-data"]);
 
 /** One agent run, from its start to its one outcome. */
 export class AgentRun {
@@ -19,6 +23,7 @@ export class AgentRun {
   readonly #stdout: OutputTail;
   readonly #stderr: OutputTail;
   #child: ChildProcess | undefined;
+  #shell: RunnerShell | undefined;
   #startedAt = 0;
   #timer: NodeJS.Timeout | undefined;
   /** Why it was killed here, if it was. */
@@ -70,7 +75,12 @@ export class AgentRun {
    */
   startIn(runners: RunnerPool, otherwise: () => void, onTaken: (shell: number) => void): void {
     this.#startedAt = performance.now();
-    const isTaken = runners.run(
+    const runDirectly = (): void => {
+      this.#shell = undefined;
+      if (this.#killedFor === undefined) otherwise();
+      else this.#exited(null, null);
+    };
+    this.#shell = runners.run(
       {
         program: this.#program,
         env: this.#env,
@@ -78,16 +88,16 @@ export class AgentRun {
         stderr: this.#stderr,
         onStarted: (pid) => {
           this.#pid = pid;
-          if (this.#killedFor !== undefined) this.#kill(this.#killedFor);
+          if (this.#killedFor !== undefined) killGroup(pid);
         },
         onEnd: (code, signal) => this.#exited(code, signal),
-        onRefused: otherwise,
-        onLost: () => this.#lost(),
+        onRefused: runDirectly,
+        onLost: () => this.#lost(runDirectly),
       },
       onTaken,
     );
-    if (isTaken) this.#setDeadline();
-    else otherwise();
+    if (this.#shell === undefined) otherwise();
+    else this.#setDeadline();
   }
 
   cancel(): void {
@@ -125,8 +135,13 @@ export class AgentRun {
   }
 
   /** Nothing would report its end any more, so it must not continue. */
-  #lost(): void {
-    this.#kill("cancelled");
+  #lost(runDirectly: () => void): void {
+    if (this.#settled) return;
+    if (this.#pid !== undefined) killGroup(this.#pid);
+    if (this.#killedFor !== undefined || REPEATABLE.has(this.#command.action)) {
+      runDirectly();
+      return;
+    }
     const message = "the shell that ran it was killed";
     this.#settle({ ...this.#outcome("killed", undefined), message });
   }
@@ -137,6 +152,7 @@ export class AgentRun {
     if (this.#hasExited || this.#settled) return;
     this.#killedFor ??= why;
     if (pid !== undefined) killGroup(pid);
+    else if (this.#child === undefined) this.#shell?.abandon();
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
       const message = `its process ${pid ?? ""} did not end even when killed`;

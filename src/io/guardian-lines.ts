@@ -1,30 +1,48 @@
 import { isIPv6, SocketAddress } from "node:net";
-import type { GuardEntry } from "../model/operation.ts";
+import type { GuardCall, GuardEntry } from "../model/operation.ts";
 import { type AgentPaths, lookUpAgent } from "./agent-lookup.ts";
-
-const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+import { type ParamFile, paramFiles } from "./param-files.ts";
+import { processEnvironment } from "./process-environment.ts";
 
 /** A shell can't export other names. */
 const SHELL_NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;
 
-/** The words of a `set` line for an entry; undefined if its agent can't be found. */
+/** The words of a `set` line for an entry (agents/lib/guardian-stops); undefined if its agent can't be found. */
 export function guardWords(
   entry: GuardEntry,
   paths: AgentPaths,
   helperDir?: string,
 ): string | undefined {
-  const found = lookUpAgent(entry.agent, "stop", entry.params, paths);
-  // An address goes even without its agent.
-  if (!found.found && entry.addresses.length === 0) return undefined;
-  const program = found.found ? [found.file, ...found.args] : ["true"];
-  const path = helperDir === undefined ? PATH : `${helperDir}:${PATH}`;
-  const env = { PATH: path, ...entry.env, ...(found.found ? found.env : {}) };
-  const assignments = Object.entries(env)
-    .filter(([name]) => SHELL_NAME.test(name))
-    .map(([name, value]) => `${name}=${value}`);
-  const seconds = String(Math.max(1, Math.ceil(entry.timeoutMs / 1000)));
-  const words = [seconds, entry.resource, entry.addresses.map(asListed).join(" ")];
-  return [...words, ...assignments, "--", ...program].map(quoted).join(" ");
+  const { resource, agent, addresses, order, demote } = entry;
+  const line = (action: string, call: GuardCall, instructions: readonly string[]) => {
+    const found = lookUpAgent(agent, action, call.params, paths);
+    // An address goes even without its agent.
+    if (!found.found && addresses.length === 0) return undefined;
+    const env = found.found ? processEnvironment(call.env, found, helperDir) : call.env;
+    const seconds = String(Math.max(1, Math.ceil(call.timeoutMs / 1000)));
+    const words = [
+      ...[seconds, resource, addresses.map(asListed).join(" "), ...instructions],
+      ...assignments(env, paramFiles(agent, call.params)),
+      ...["--", ...(found.found ? [found.file, ...found.args] : ["true"])],
+    ];
+    return words.map(quoted).join(" ");
+  };
+  const demotion = demote && line("demote", demote, []);
+  return line("stop", entry, [
+    ...(order === undefined ? [] : [`guard_order=${order.lane}:${order.step}`]),
+    ...(demotion === undefined ? [] : [`guard_demote=${demotion}`]),
+  ]);
+}
+
+/** The guardian reads the files itself: it needs their current content, and its list must not hold it. */
+function assignments(env: GuardCall["env"], files: readonly ParamFile[]): string[] {
+  const replaced = new Set(files.map(({ written }) => `OCF_RESKEY_${written}`));
+  return [
+    ...Object.entries(env)
+      .filter(([name]) => !replaced.has(name))
+      .map(([name, value]) => `${SHELL_NAME.test(name) ? "" : "guard_env="}${name}=${value}`),
+    ...files.map(({ name, path }) => `guard_file=OCF_RESKEY_${name}=${path}`),
+  ];
 }
 
 /** `ADDRESS` or `ADDRESS%INTERFACE`, spelt as by inet_ntop(3), which ip(8) uses too: the guardian compares text. */

@@ -1,4 +1,3 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Millis } from "../core/units.ts";
@@ -8,7 +7,11 @@ import type { GuardEntry } from "../model/operation.ts";
 import { AGENT_PATHS, type AgentPaths, OWN_AGENT_DIR } from "./agent-lookup.ts";
 import { guardWords, parseGuardList } from "./guardian-lines.ts";
 import { GuardianTold } from "./guardian-told.ts";
+import { processStat, readProc } from "./proc-files.ts";
+import { killGroup } from "./process-group.ts";
 import { RunFiles } from "./run-files.ts";
+import { SupervisedScript } from "./supervised-script.ts";
+import { removeFile } from "./whole-file.ts";
 
 export interface GuardianOptions {
   readonly runDir: string;
@@ -26,8 +29,8 @@ export interface GuardianOptions {
 /** How long a new daemon waits for a guardian which is stopping things. */
 const BUSY_WAIT_MS = 60_000;
 const BUSY_POLL_MS = 20;
-/** A guardian that dies is replaced, but not in a tight loop. */
-const RESPAWN_MS = 1000;
+/** An operation waits for a missing agent, and runs if it appears. */
+const LOOK_UP_AGAIN_MS = 200;
 /** The list as a whole is written no more often: a node that starts hundreds of services changes it each time. */
 const SAVE_EVERY_MS = 100;
 
@@ -42,7 +45,9 @@ export class Guardian {
   readonly #files: RunFiles;
   readonly #paths: AgentPaths;
   readonly #token: string;
-  #child: ChildProcess | undefined;
+  readonly #script: SupervisedScript;
+  readonly #hangWatch: SupervisedScript;
+  #lookUpAgain: NodeJS.Timeout | undefined;
   #released = false;
   #graceMs: Millis;
   #hold = NO_HOLD;
@@ -65,6 +70,18 @@ export class Guardian {
     this.#graceMs = options.graceMs;
     this.#paths = { ...AGENT_PATHS, ...options.paths };
     this.#token = `${process.pid}.${process.hrtime.bigint()}`;
+    const { runDir } = options;
+    const lib = `${OWN_AGENT_DIR}/lib`;
+    const grace = (): string => seconds(this.#graceMs);
+    this.#script = new SupervisedScript({
+      name: "guardian",
+      command: () => ["/bin/sh", `${lib}/guardian`, runDir, this.#token, grace()],
+      onStart: () => this.#sendAll(),
+    });
+    this.#hangWatch = new SupervisedScript({
+      name: "hang watch",
+      command: () => ["bash", `${lib}/bash/hang-watch`, runDir, String(process.pid), grace()],
+    });
   }
 
   /** What the guardian of an earlier daemon had to do, line by line; empty if nothing. */
@@ -78,7 +95,7 @@ export class Guardian {
   }
 
   get pid(): number | undefined {
-    return this.#child?.pid;
+    return this.#script.pid;
   }
 
   /**
@@ -86,27 +103,31 @@ export class Guardian {
    * is at work already, waits for its end: what it stops must not be probed meanwhile.
    */
   async start(): Promise<void> {
-    if (this.#child !== undefined || this.#released) return;
+    if (this.pid !== undefined || this.#released) return;
     this.#files.write("guardian.token", `${this.#token}\n`);
     await this.#waitWhileBusy();
     this.#report = this.#files.read("guardian.report").split("\n").filter(Boolean);
     rmSync(this.#files.path("guardian.report"), { force: true });
     rmSync(this.#files.path("guardian.coming"), { force: true });
     this.#inherited = parseGuardList(this.#files.read("guardian.list"));
-    this.#spawn();
-    this.#sendAll();
+    this.#script.start();
+    this.#hangWatch.start();
   }
 
   /** Replaces the list. `inactive`: resources known to be stopped. */
   update(entries: readonly GuardEntry[], inactive: readonly string[] = []): void {
     this.#list = new Map();
     for (const entry of entries) {
-      const words = this.#wordsOf(entry);
+      // While a package replaces the agent, the earlier words remain the best there are.
+      const words = this.#wordsOf(entry) ?? this.#wanted.get(entry.resource);
       if (words !== undefined) this.#list.set(entry.resource, words);
       this.#inherited.delete(entry.resource);
     }
     for (const resource of inactive) this.#inherited.delete(resource);
     this.#sendChanges();
+    clearTimeout(this.#lookUpAgain);
+    if (entries.every((entry) => this.#words.has(entry))) return;
+    this.#lookUpAgain = setTimeout(() => this.update(entries), LOOK_UP_AGAIN_MS).unref();
   }
 
   #wordsOf(entry: GuardEntry): string | undefined {
@@ -132,7 +153,7 @@ export class Guardian {
   #sendTimes(): void {
     const { resources, afterCrashMs, isCutOff } = this.#hold;
     const tenths = Math.max(0, Math.floor((afterCrashMs - this.#graceMs) / 100));
-    this.#send([
+    this.#script.send([
       `grace ${seconds(isCutOff ? 0 : this.#graceMs)}`,
       ["hold", tenths, ...resources].join(" "),
     ]);
@@ -152,41 +173,9 @@ export class Guardian {
     this.#released = true;
     clearTimeout(this.#saving);
     rmSync(this.#files.path("guardian.list"), { force: true });
-    this.#send(["release"]);
-    this.#child?.stdin?.end();
-  }
-
-  #spawn(): void {
-    const { runDir } = this.#options;
-    const script = `${OWN_AGENT_DIR}/lib/guardian`;
-    const args = [script, runDir, this.#token, seconds(this.#graceMs), String(process.pid)];
-    // A session of its own: no signal for the daemon's group or terminal reaches it.
-    const child = spawn("/bin/sh", args, {
-      cwd: "/",
-      detached: true,
-      stdio: ["pipe", "ignore", "ignore"],
-      env: { PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin" },
-    });
-    this.#child = child;
-    child.unref();
-    child.stdin?.on("error", () => {});
-    // A pipe to a child is a socket with a handle: it must not keep the daemon from ending.
-    (child.stdin as unknown as { unref?: () => void } | null)?.unref?.();
-    const lost = (why: string) => this.#lost(child, why);
-    child.on("error", (error) => lost(error.message));
-    child.on("exit", (code, signal) => lost(`it ended with ${signal ?? code}`));
-  }
-
-  #lost(child: ChildProcess, why: string): void {
-    if (this.#released || this.#child !== child) return;
-    this.#child = undefined;
-    this.#options.warn?.(`the guardian is gone (${why}); another is started`);
-    const timer = setTimeout(() => {
-      if (this.#released || this.#child !== undefined) return;
-      this.#spawn();
-      this.#sendAll();
-    }, RESPAWN_MS);
-    timer.unref();
+    clearTimeout(this.#lookUpAgain);
+    this.#script.release();
+    this.#hangWatch.release();
   }
 
   #sendAll(): void {
@@ -201,7 +190,7 @@ export class Guardian {
     this.#wanted = new Map([...this.#list, ...this.#inherited]);
     const lines = this.#told.update(this.#wanted);
     if (lines.length === 0) return;
-    this.#send(lines);
+    this.#script.send(lines);
     // After a stop clients may wait for the start elsewhere, and a line too many does no harm.
     this.#save(lines.some((line) => line.startsWith("set ")) ? 0 : SAVE_EVERY_MS);
   }
@@ -221,32 +210,25 @@ export class Guardian {
     }, wait);
   }
 
-  #send(lines: readonly string[]): void {
-    const { stdin } = this.#child ?? {};
-    if (stdin?.writable) stdin.write(lines.map((line) => `${line}\n`).join(""));
-  }
-
+  /** A guardian that takes too long is killed: it would go on to stop resources that this daemon has adopted. */
   async #waitWhileBusy(): Promise<void> {
-    for (let waited = 0; waited < BUSY_WAIT_MS; waited += BUSY_POLL_MS) {
+    const deadline = performance.now() + BUSY_WAIT_MS;
+    for (;;) {
       const pid = Number(this.#files.read("guardian.busy"));
-      if (!(pid > 0) || !isAlive(pid)) return;
+      if (!readProc(pid, "cmdline").includes("/lib/guardian\0")) return;
+      if (performance.now() > deadline || processStat(pid).state === "T") {
+        killGroup(pid);
+        this.#options.warn?.("the previous guardian did not finish its stops and was killed");
+        for (const name of ["busy", "fire"]) removeFile(this.#files.path(`guardian.${name}`));
+        return;
+      }
       await sleep(BUSY_POLL_MS);
     }
-    this.#options.warn?.("the guardian of an earlier daemon is still stopping resources");
   }
 }
 
 function seconds(ms: Millis): string {
   return (Math.max(0, ms) / 1000).toFixed(3);
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === "EPERM";
-  }
 }
 
 /** What a guardian reported, in words; nothing if it had nothing to stop. */
@@ -262,10 +244,12 @@ export function describeGuardianReport(report: readonly string[]): string[] {
       return [
         `the daemon before this one was stopped (SIGSTOP) and did not continue: it was killed${when}`,
       ];
-    if (action !== "stopped") return [];
+    if (action === "interrupted") return [`${before} interrupted the ${words[1]} of ${words[0]}`];
+    if (action !== "stopped" && action !== "demoted") return [];
+    const verb = action === "stopped" ? "stop" : "demote";
     const [resource, code] = words;
     return code === "0"
-      ? [`${before} stopped ${resource}`]
-      : [`${before} could not stop ${resource}: its agent ended with ${code}`];
+      ? [`${before} ${action} ${resource}`]
+      : [`${before} could not ${verb} ${resource}: its agent ended with ${code}`];
   });
 }

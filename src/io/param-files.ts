@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { decodeWritten } from "../core/written-text.ts";
 import type { AgentCommand } from "../model/operation.ts";
+import type { AgentName } from "../model/policy-definition.ts";
 
 const FROM_FILE = "-file";
 
@@ -13,14 +14,11 @@ const NEEDS_ALL: ReadonlySet<string> = new Set(["start", "promote", "migrate_fro
  * a parameter, for no variable may have one.
  */
 export function withParamFiles(command: AgentCommand): AgentCommand | { readonly problem: string } {
-  const files = Object.entries(command.params).filter(
-    ([name, path]) => name.endsWith(FROM_FILE) && path.startsWith("/"),
-  );
-  if (files.length === 0 || command.agent.class !== "ocf") return command;
+  const files = paramFiles(command.agent, command.params);
+  if (files.length === 0) return command;
   const env = { ...command.env };
   const params = { ...command.params };
-  for (const [written, path] of files) {
-    const name = written.slice(0, -FROM_FILE.length);
+  for (const { written, name, path } of files) {
     delete env[`OCF_RESKEY_${written}`];
     const value = firstLine(path);
     if (typeof value === "string") {
@@ -32,6 +30,20 @@ export function withParamFiles(command: AgentCommand): AgentCommand | { readonly
     }
   }
   return { ...command, env, params };
+}
+
+/** A parameter `written` (NAME-file), which gives the parameter `name` its value from `path`. */
+export interface ParamFile {
+  readonly written: string;
+  readonly name: string;
+  readonly path: string;
+}
+
+export function paramFiles(agent: AgentName, params: AgentCommand["params"]): ParamFile[] {
+  if (agent.class !== "ocf") return [];
+  return Object.entries(params)
+    .filter(([written, path]) => written.endsWith(FROM_FILE) && path.startsWith("/"))
+    .map(([written, path]) => ({ written, name: written.slice(0, -FROM_FILE.length), path }));
 }
 
 function firstLine(path: string): string | { readonly code: string } {

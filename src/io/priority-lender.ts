@@ -2,10 +2,13 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { type Note, note } from "../core/note.ts";
 import type { Millis } from "../core/units.ts";
 import { OWN_AGENT_DIR } from "./agent-lookup.ts";
+import { HelperWatch } from "./helper-watch.ts";
 import { ownThreadId } from "./thread-priority.ts";
 
 /** Pause before a helper that was killed is started again. */
 const RETRY_MS: Millis = 1_000;
+
+const NAME = "priority lender";
 
 /**
  * The helper that lends the main thread real-time priority: agents/lib/perl/priority-lender, whose first lines
@@ -14,12 +17,14 @@ const RETRY_MS: Millis = 1_000;
 export class PriorityLender {
   readonly #onNote: (note: Note) => void;
   readonly #program: string;
+  readonly #helpers = new HelperWatch();
   #child: ChildProcess | undefined;
   #retry: NodeJS.Timeout | undefined;
 
   constructor(onNote: (note: Note) => void, program = `${OWN_AGENT_DIR}/lib/perl/priority-lender`) {
     this.#onNote = onNote;
     this.#program = program;
+    this.#helpers.onNote = onNote;
     this.#start([]);
   }
 
@@ -29,6 +34,7 @@ export class PriorityLender {
   }
 
   close(): void {
+    this.#helpers.release(NAME);
     clearTimeout(this.#retry);
     this.#child?.removeAllListeners("close").unref();
     this.#child?.stdin?.destroy();
@@ -52,6 +58,7 @@ export class PriorityLender {
   }
 
   #watch(child: ChildProcess): void {
+    this.#helpers.watch(NAME, child);
     let reason = "";
     child.on("error", ({ code, message }: NodeJS.ErrnoException) => {
       reason = code === "ENOENT" ? `Perl or ${this.#program} is missing` : message;
@@ -71,6 +78,7 @@ export class PriorityLender {
   }
 
   #giveUp(reason: string): void {
+    this.#helpers.release(NAME);
     const message = `takeovers get no real-time priority of their own, and may be slower on a busy machine: ${reason}`;
     this.#onNote(note("info", "no-takeover-priority", message, { reason }));
   }

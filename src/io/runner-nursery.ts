@@ -1,4 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import { helperWatch } from "./helper-watch.ts";
+import { killGroup } from "./process-group.ts";
 import { shellWord } from "./shell-word.ts";
 
 /** What becomes of a shell that was asked for: it is refused, or begins when its pipes are there. */
@@ -53,7 +55,14 @@ export class RunnerNursery {
       detached: true,
       stdio: ["pipe", "pipe", "ignore"],
     });
-    if (shell.pid !== undefined) this.#onMade(shell.pid);
+    const { pid } = shell;
+    if (pid !== undefined) {
+      this.#onMade(pid);
+      shell.on(
+        "exit",
+        helperWatch.whenStopped("runner nursery", pid, () => killGroup(pid)),
+      );
+    }
     const ended = (): void => this.#ended(shell);
     shell.on("error", ended);
     shell.on("exit", ended);

@@ -54,17 +54,17 @@ export class RunnerPool {
   }
 
   /**
-   * Runs a program with these variables and no others, and no standard input. False if it must be
+   * Runs a program with these variables and no others, and no standard input. Undefined if it must be
    * started in the ordinary way: a shell can't run it, or it looks as if it could not be
    * started (the ordinary way then shows why). `onTaken` is called with the shell first.
    */
-  run(run: ShellRun, onTaken: (shell: number) => void): boolean {
+  run(run: ShellRun, onTaken: (shell: number) => void): RunnerShell | undefined {
     const script = RunnerShell.scriptFor(run.program, run.env);
-    if (script === undefined || !isProgram(run.program[0])) return false;
+    if (script === undefined || !isProgram(run.program[0])) return undefined;
     const shell = this.#ready()[0] ?? (this.#all.size < RUNNERS_MAX ? this.#add() : undefined);
     shell?.run(script, run, onTaken);
     this.#refillSoon();
-    return shell !== undefined;
+    return shell;
   }
 
   /** Lets those that wait go. */

@@ -1,7 +1,10 @@
 import { closeSync, constants as files, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { Socket } from "node:net";
 import { constants as system } from "node:os";
+import { AGENT_PROCESS_VARIABLE } from "./agent-orphans.ts";
+import { helperWatch } from "./helper-watch.ts";
 import type { OutputTail } from "./output-tail.ts";
+import { killGroup } from "./process-group.ts";
 import { PIPES, type RunnerNursery } from "./runner-nursery.ts";
 import { shellWord } from "./shell-word.ts";
 
@@ -33,6 +36,9 @@ const NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;
 const BUFFER = Buffer.allocUnsafe(64 * 1024);
 const SETSID = "/usr/bin/setsid";
 
+/** If the daemon no longer listens, the answer fails and the program does not run. */
+const BEGIN = `read -r stat </proc/self/stat; set -- $stat; echo b $1 >&5 || exit; exec 5>&-; export ${AGENT_PROCESS_VARIABLE}=$1:\${22}`;
+
 /**
  * A shell that runs one program after another.
  *
@@ -53,6 +59,8 @@ export class RunnerShell {
   #isEnded = false;
   #isSpoilt = false;
   #signalled = false;
+  #hasBegun = false;
+  #unwatch: (() => void) | undefined;
   #run: ShellRun | undefined;
   /** Begins the run that it was given before it was ready. */
   #waiting: (() => void) | undefined;
@@ -126,8 +134,7 @@ export class RunnerShell {
     const [, , to, errorsTo] = PIPES.map((name) => shellWord(`${this.#path}.${name}`));
     // Opened for reading too at first: else a daemon that just died would hold the shell up (fifo(7)).
     const output = `exec 3<>${to} 4<>${errorsTo} 5>&1 >${to} 2>${errorsTo} 3<&- 4<&-`;
-    const begin = "read -r pid _ </proc/self/stat; echo b $pid >&5; exec 5>&-; unset pid _";
-    if (this.#say(`( ${output}\n${begin}\n${script} )\necho e $?\n`)) return;
+    if (this.#say(`( ${output}\n${BEGIN}\n${script} )\necho e $?\n`)) return;
     // Without its closing parenthesis nothing of the script was run.
     this.close();
     this.#finish(run.onRefused);
@@ -143,6 +150,23 @@ export class RunnerShell {
     } catch {
       return false;
     }
+  }
+
+  /** Kills the shell, so that it cannot begin a run that the daemon has given up. */
+  abandon(): void {
+    if (this.#isEnded) return;
+    this.close();
+    // The end of its answers shows whether the run had begun.
+    if (this.#pid === undefined) setImmediate(() => this.#ended());
+    else killGroup(this.#pid);
+  }
+
+  /** Only this shell can report the exit status of a program that has begun, so it finishes that run. */
+  #recover(): void {
+    if (this.#hasBegun) {
+      this.close();
+      killGroup(this.#pid, "SIGCONT");
+    } else this.abandon();
   }
 
   /** Ends it when what it runs has ended. */
@@ -192,9 +216,11 @@ export class RunnerShell {
     const [verb, value] = line.split(" ");
     if (verb === "r") {
       this.#pid = Number(value);
+      this.#unwatch = helperWatch.whenStopped("runner shell", this.#pid, () => this.#recover());
       if (this.#waiting === undefined) this.#onChange();
       else this.#waiting();
     } else if (verb === "b" && /^\d+$/.test(value ?? "")) {
+      this.#hasBegun = true;
       this.#timer = setInterval(() => this.#drain(), DRAIN_EVERY_MS);
       this.#run?.onStarted(Number(value));
     } else if (verb === "e" && /^\d+$/.test(value ?? "")) this.#exited(Number(value));
@@ -210,7 +236,7 @@ export class RunnerShell {
       if (signal === undefined) run.onEnd(status, null);
       else run.onEnd(null, signal);
     };
-    if (this.#drain()) {
+    if (this.#drain() || this.#isSpoilt) {
       this.#finish(end);
       return;
     }
@@ -222,6 +248,7 @@ export class RunnerShell {
 
   #finish(tell: () => void): void {
     this.#open = [];
+    this.#hasBegun = false;
     this.#run = undefined;
     // A shell that waits must not keep the daemon from ending.
     this.#answers?.unref();
@@ -233,11 +260,11 @@ export class RunnerShell {
     if (this.#isEnded) return;
     this.#isEnded = true;
     clearInterval(this.#timer);
-    const wasReady = this.#pid !== undefined;
+    this.#unwatch?.();
     const run = this.#run;
     this.close();
     if (run === undefined) this.#onChange();
-    else this.#finish(wasReady ? run.onLost : run.onRefused);
+    else this.#finish(this.#hasBegun ? run.onLost : run.onRefused);
     this.#answers?.destroy();
     for (const handle of this.#outputs ?? []) closeSync(handle);
     this.#outputs = undefined;

@@ -1,4 +1,4 @@
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import {
   closeSync,
   constants,
@@ -15,6 +15,7 @@ import type { WatchdogOrder } from "../fencing/self-fence.ts";
 import type { WatchdogState } from "../model/watchdog.ts";
 import type { WatchdogFinding } from "../model/watchdog-words.ts";
 import { OWN_AGENT_DIR } from "./agent-lookup.ts";
+import { SupervisedScript } from "./supervised-script.ts";
 
 export interface WatchdogOptions {
   /**
@@ -109,44 +110,35 @@ export class WatchdogDevice {
     writeFileSync(`${runDir}/watchdog.token`, `${token}\n`, { mode: 0o600 });
     const script = `${OWN_AGENT_DIR}/lib/bash/watchdog`;
     const args = [script, runDir, token, String(Math.floor(fireMs / 10)), String(process.pid)];
-    const child = spawn("/bin/bash", reboots ? [...args, sysrqFile] : args, {
-      cwd: "/",
-      detached: true,
-      stdio: ["pipe", "ignore", "ignore"],
-      env: { PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin" },
+    let fedAt = performance.now();
+    const dog = new SupervisedScript({
+      name: "software watchdog",
+      command: () => ["/bin/bash", ...args, ...(reboots ? [sysrqFile] : [])],
+      onStart: () => {
+        // The other nodes count from the last feeding, so a replacement must not extend the deadline.
+        dog.send([`unfed ${Math.floor((performance.now() - fedAt) / 10)}`]);
+        this.#sayArmed(fireMs, reboots);
+      },
+      onLost: (detail) => this.#say("none", 0, { code: "PROCESS_GONE", detail }),
     });
-    this.#follow(child);
+    this.#dog = {
+      feed: () => {
+        fedAt = performance.now();
+        dog.send(["feed"]);
+      },
+      restart: (ms) => dog.send([`restart ${Math.floor(ms / 10)}`]),
+      release: () => dog.release(),
+    };
+    dog.start();
+  }
+
+  #sayArmed(fireMs: Millis, reboots: boolean): void {
     if (reboots) {
       this.#say("software", fireMs + RESET_MS, { code: "PROCESS_RESETS", afterMs: fireMs });
     } else {
       const finding = { code: "PROCESS_STOPS", afterMs: fireMs } as const;
       this.#options.onState({ how: "software", proves: false, fireMs, finding });
     }
-  }
-
-  #follow(child: ChildProcess): void {
-    child.unref();
-    child.stdin?.on("error", () => {});
-    (child.stdin as unknown as { unref?: () => void } | null)?.unref?.();
-    const write = (line: string): void => {
-      if (child.stdin?.writable) child.stdin.write(`${line}\n`);
-    };
-    const dog = {
-      feed: () => write("feed"),
-      restart: (ms: Millis) => write(`restart ${Math.floor(ms / 10)}`),
-      release: () => {
-        write("release");
-        child.stdin?.end();
-      },
-    };
-    this.#dog = dog;
-    const lost = (why: string): void => {
-      if (this.#dog !== dog) return;
-      this.#dog = undefined;
-      this.#say("none", 0, { code: "PROCESS_GONE", detail: why });
-    };
-    child.on("error", (error) => lost(error.message));
-    child.on("exit", (code, signal) => lost(`it ended with ${signal ?? code}`));
   }
 
   #say(how: WatchdogState["how"], fireMs: Millis, finding: WatchdogFinding): void {

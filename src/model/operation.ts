@@ -96,14 +96,23 @@ export interface StartedResource {
   readonly promoted: boolean;
 }
 
-/** What the guardian must stop when the daemon is gone; the list is in order, first first. */
-export interface GuardEntry {
+/** One run of an agent by the guardian. */
+export type GuardCall = Pick<AgentCommand, "params" | "env" | "timeoutMs">;
+
+/** Lanes stop independently. Within a lane, a step waits for all lower steps. */
+export interface StopOrder {
+  readonly lane: number;
+  readonly step: number;
+}
+
+/** A stop for the guardian to run when the daemon is gone. Lists of these are sorted by step. */
+export interface GuardEntry extends GuardCall {
   readonly resource: string;
   readonly agent: AgentName;
-  readonly params: Readonly<Record<string, string>>;
-  /** The environment for the agent's stop. */
-  readonly env: Readonly<Record<string, string>>;
-  readonly timeoutMs: Millis;
+  /** Present if the instance may be promoted. */
+  readonly demote?: GuardCall;
+  /** Entries without it stop one after the other. */
+  readonly order?: StopOrder;
   /** Addresses (without prefix) that go first, and without the agent. */
   readonly addresses: readonly string[];
 }

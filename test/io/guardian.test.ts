@@ -1,15 +1,18 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { createSocket, type Socket } from "node:dgram";
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { AgentExecutor } from "../../src/io/agent-executor.ts";
 import { AGENT_PATHS } from "../../src/io/agent-lookup.ts";
 import { Guardian } from "../../src/io/guardian.ts";
 import { guardWords, parseGuardList, quoted } from "../../src/io/guardian-lines.ts";
 import { GuardianTold } from "../../src/io/guardian-told.ts";
 import { announceStart, endInterim, leaveInterim, removeInterim } from "../../src/io/interim.ts";
+import { readProc } from "../../src/io/proc-files.ts";
+import { STANDARD_PATH } from "../../src/io/process-environment.ts";
 import type { GuardEntry } from "../../src/model/operation.ts";
 
 const SCRIPT = new URL("../../agents/lib/guardian", import.meta.url).pathname;
@@ -167,18 +170,50 @@ describe("the guardian", () => {
     expect(done()).toBe("b stop\n");
   });
 
+  test.each([
+    ["UTF-8", Buffer.from(" pä$s \\ \nsecond line")],
+    ["CRLF and a byte-order mark", Buffer.from("\ufeff pä$s \\ \r\n")],
+    ["UTF-16", Buffer.from("\ufeff pä$s \\ \r\n", "utf16le")],
+  ])("gives an agent the executor's environment, with files in %s", async (_, secret) => {
+    const dump =
+      'tr "\\0" "\\n" </proc/$$/environ | grep -vE "^(PWD|_|SHLVL|PACELINE_GUARDIAN)=" | sort';
+    writeFileSync(join(dir, "writer"), `#!/bin/sh\n${dump} >${dir}/out\n`);
+    const file = join(dir, "a=b c");
+    const params = { "x-file": file, "a-b-file": file, "gone-file": `${file}~`, "c.d": "e 'f' $g" };
+    const env = Object.fromEntries(Object.entries(params).map(([k, v]) => [`OCF_RESKEY_${k}`, v]));
+    const stop = { ...entry("a"), params, env };
+    const input = line(1, stop);
+    writeFileSync(file, secret);
+    await new Promise((onDone) =>
+      new AgentExecutor({ ...paths(), onDone }).run({ ...stop, runId: 1, action: "stop" }),
+    );
+    const expected = done();
+    expect(expected).toContain("OCF_RESKEY_a-b= pä$s \\ \n");
+    rmSync(join(dir, "out"));
+    spawnSync("/bin/sh", [SCRIPT, dir, "t1", "0"], { input, env: { PATH: STANDARD_PATH } });
+    expect(done()).toBe(expected);
+  });
+
+  test("stops the steps of a lane in order, and lets no other stop wait", async () => {
+    const waits = `[ $OCF_RESKEY_x != slow ] || until [ "$(wc -l <${dir}/out)" = 2 ]; do sleep 0.02; done`;
+    writeFileSync(join(dir, "writer"), `#!/bin/sh\n${waits}\necho $OCF_RESKEY_x >>${dir}/out\n`);
+    const at = (name: string, lane: number, step: number) => ({
+      ...entry(name),
+      timeoutMs: 60_000,
+      order: { lane, step },
+    });
+    const entries = [at("slow", 0, 1), at("other", 0, 1), at("disk", 0, 2), at("other", 1, 2)];
+    const child = startScript("0");
+    child.stdin!.end(`${entries.map((each, slot) => line(slot, each)).join("")}order 0 1 2 3\n`);
+    await ended(child);
+    expect(done()).toBe("other\nother\nslow\ndisk\n");
+  });
+
   test("survives nonsense on its input", async () => {
     const child = startScript("0");
     child.stdin!.end(`nonsense\nset\nset x y\ndrop ;\n\n${line(7, entry("a"))}order 7 8 9\n`);
     expect(await ended(child)).toBe(0);
     expect(done()).toBe("a stop\n");
-  });
-
-  test("does nothing after a clean release", async () => {
-    const child = startScript("0");
-    child.stdin!.write(`${line(1, entry("a"))}order 1\nrelease\n`);
-    expect(await ended(child)).toBe(0);
-    expect(done()).toBe("");
   });
 
   test("stands down when a new daemon has taken over within the grace time", async () => {
@@ -395,11 +430,13 @@ describe("the daemon's hold on it", () => {
   });
 
   test("waits while an earlier guardian is at work", async () => {
-    const busy = spawn("sleep", ["0.2"], { stdio: "ignore" });
+    const busy = spawn("sleep", ["0.2"], { stdio: "ignore", argv0: SCRIPT });
+    await until(() => readProc(busy.pid!, "cmdline") !== "" || busy.exitCode === 0);
     writeFileSync(join(dir, "guardian.busy"), `${busy.pid}\n`);
     const guardian = daemon();
     await guardian.start();
-    expect(busy.exitCode).toBe(0);
+    expect(readProc(busy.pid!, "cmdline")).toBe("");
+    expect(await ended(busy)).toBe(0);
     guardian.release();
   });
 

@@ -1,8 +1,9 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { readdirSync, readlinkSync } from "node:fs";
+import { readdirSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { AgentExecutor } from "../../src/io/agent-executor.ts";
 import { OutputTail } from "../../src/io/output-tail.ts";
 import { RunnerPool } from "../../src/io/runner-pool.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
@@ -48,7 +49,10 @@ describe("shells that wait", () => {
     ["an empty one", { OCF_RESKEY_b: "" }],
     ["names that no shell knows: the ordinary way", odd],
   ])("the agent sees what it would see without: %s", async (_, env) => {
-    const type = lab.agent("shows", "#!/bin/sh\nexec env -0 -u PWD -u OLDPWD -u _\n");
+    const type = lab.agent(
+      "shows",
+      "#!/bin/sh\nexec env -0 -u PWD -u OLDPWD -u _ -u PACELINE_AGENT_PROCESS\n",
+    );
     const waiting = await lab.run(lab.command(type, { env }));
     lab.hasSpares = false;
     const ordinary = await lab.run(lab.command(type, { env }));
@@ -120,6 +124,33 @@ describe("shells that wait", () => {
     const [code, , next] = await runOnce("exit 3");
     expect([code, next === first]).toEqual([3, false]);
     pool.close();
+  });
+
+  test.each([
+    ["runs the operation in another way", 20_000, "exited", "stop\n"],
+    ["never runs an operation that has timed out", 1, "timeout", ""],
+  ])("with a stopped shell, the executor %s", async (_, timeoutMs, reason, runs) => {
+    const log = join(lab.dir, `${reason}.log`);
+    writeFileSync(log, "");
+    const type = lab.agent("logs", `#!/bin/sh\necho $1 >>${log}\n`);
+    const runnerDir = join(lab.dir, reason);
+    const onDone = vi.fn();
+    const executor = new AgentExecutor({ agentDirs: [lab.dir], runnerDir, onDone });
+    onTestFinished(() => executor.close());
+    await vi.waitUntil(() => executor.runnerCount === 2, { timeout: 10_000 });
+    const stopped = shellsOf(runnerDir);
+    for (const pid of stopped) process.kill(Number(pid), "SIGSTOP");
+    executor.run(lab.command(type, { action: "stop", timeoutMs }));
+    const [, outcome] = await vi.waitUntil(() => onDone.mock.calls[0], { timeout: 20_000 });
+    const areGone = () => !shellsOf(runnerDir).some((pid) => stopped.includes(pid));
+    await vi.waitUntil(areGone, { timeout: 10_000 });
+    expect([outcome.reason, readFileSync(log, "utf8")]).toEqual([reason, runs]);
+  });
+
+  test.each(["STOP", "KILL"])("a stop succeeds although its shell gets SIG%s", async (signal) => {
+    const body = `#!/bin/sh\n[ $PPID = ${process.pid} ] || kill -${signal} $PPID\n`;
+    const outcome = await lab.run(lab.command(lab.agent("signals", body), { action: "stop" }));
+    expect(outcome).toMatchObject({ reason: "exited", rc: 0 });
   });
 
   test("what they run heeds the signals that it would heed without them", async () => {

@@ -104,11 +104,10 @@ describe("the watchdog process", () => {
     expect(readFileSync(file("guardian.report"), "utf8")).toContain("watchdog not-fed-for 600ms");
   });
 
-  test("released: nothing happens", async () => {
-    dog.stdin?.write("feed\nrelease\n");
+  test("a replacement keeps the deadline of its predecessor", async () => {
+    dog.stdin?.write("restart 30000\nunfed 30000\n");
     await ended(dog);
-    expect(daemon.signalCode).toBeNull();
-    expect(existsSync(file("reset"))).toBe(false);
+    expect(readFileSync(file("reset"), "utf8")).toBe("b\n");
   });
 
   test("the daemon is gone and another has taken over: nothing happens", async () => {
