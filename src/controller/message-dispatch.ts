@@ -55,6 +55,7 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
       node.events.add("router", { kind: "ask", from, id: message.id, request: message.request });
       break;
     case "answer":
+      if (fencing.liveness.answered(node, from, message.id)) break;
       node.events.add("router", { kind: "answer", from, id: message.id, reply: message.reply });
       break;
     case "history":

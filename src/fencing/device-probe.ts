@@ -1,6 +1,7 @@
 import type { Instant } from "../core/units.ts";
+import { flawedDevice, flawText } from "../model/stock-fence-agents.ts";
 import type { DeviceCaller } from "./device-task.ts";
-import { type DeviceUse, hostCheckOf, proofOf } from "./device-use.ts";
+import { type DeviceUse, hostCheckOf, isRunnable, proofOf } from "./device-use.ts";
 import type { DeviceOutcome, ProbeAnswer } from "./fence-types.ts";
 import { plugFor } from "./plug-list.ts";
 
@@ -14,8 +15,8 @@ export class DeviceProbe {
   readonly #answers = new Map<string, ProbeAnswer>();
 
   constructor(
-    target: string,
-    uses: readonly DeviceUse[],
+    { target, devices }: { readonly target: string; readonly devices?: readonly string[] },
+    levels: readonly (readonly DeviceUse[])[],
     until: Instant,
     now: Instant,
     caller: DeviceCaller,
@@ -23,10 +24,15 @@ export class DeviceProbe {
     this.target = target;
     this.#until = until;
     this.#caller = caller;
-    for (const use of uses) {
+    const flawed = levels.map((level) => flawedDevice(level.map(({ device }) => device)));
+    const uses = new Map(levels.flat().map((use) => [use.device.name, use]));
+    for (const use of uses.values()) {
+      if (devices?.includes(use.device.name) === false) continue;
       const device = use.device.name;
       this.#order.push(device);
-      if (proofOf(use.device) === "none") {
+      if (flawed.includes(use.device) || !isRunnable(use.device)) {
+        this.#answers.set(device, { device, ok: false, detail: flawText(use.device) });
+      } else if (proofOf(use.device) === "none") {
         const detail = "it cannot tell whether a node has power";
         this.#answers.set(device, { device, ok: true, detail });
       } else this.#ask(now, use, needsList(use));
@@ -55,10 +61,14 @@ export class DeviceProbe {
       else
         this.#answers.set(device, { device, ok: false, detail: `it does not list ${this.target}` });
     } else {
-      const { ok, detail, power } = outcome;
-      this.#answers.set(device, { device, ok, detail, ...(power === undefined ? {} : { power }) });
+      this.#answers.set(device, { device, ...outcome });
     }
     return true;
+  }
+
+  /** A call has given way to a fencing: its device has neither answered nor failed. */
+  drop(runId: number): void {
+    this.#waiting.delete(runId);
   }
 
   #ask(now: Instant, use: DeviceUse, lists: boolean): void {

@@ -23,11 +23,13 @@ const RANK: Readonly<Record<Urgency, number>> = { fence: 0, ask: 1, check: 2 };
 export class DeviceQueue {
   readonly #emit: (output: FencerOutput) => void;
   readonly #running = new Map<number, Call>();
+  readonly #onDisplaced: (runId: number) => void;
   #waiting: Call[] = [];
   #count = 0;
 
-  constructor(emit: (output: FencerOutput) => void) {
+  constructor(emit: (output: FencerOutput) => void, onDisplaced: (runId: number) => void) {
     this.#emit = emit;
+    this.#onDisplaced = onDisplaced;
   }
 
   /** Runs the device as soon as it is free; the answer comes under the run id. */
@@ -54,6 +56,11 @@ export class DeviceQueue {
     this.#startNext(now);
   }
 
+  /** The device and node of a running call. */
+  useOf(runId: number): DeviceUse | undefined {
+    return this.#running.get(runId)?.use;
+  }
+
   /** It was answered: its place is free. */
   done(now: Instant, runId: number): void {
     this.#running.delete(runId);
@@ -70,7 +77,9 @@ export class DeviceQueue {
   #displaceCheck(now: Instant, use: DeviceUse): void {
     const running = [...this.#running.values()];
     const check = running.find((each) => each.urgency === "check" && isSameDevice(each.use, use));
-    if (check !== undefined) this.kill(now, check.runId);
+    if (check === undefined) return;
+    this.kill(now, check.runId);
+    this.#onDisplaced(check.runId);
   }
 
   #startNext(now: Instant): void {

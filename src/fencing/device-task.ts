@@ -16,6 +16,8 @@ import { plugFor } from "./plug-list.ts";
 export interface DeviceCaller {
   call(now: Instant, use: DeviceUse, action: DeviceAction, latest: Instant): number;
   kill(runId: number): void;
+  /** Whether to read the state before the order. */
+  looksFirst?(use: DeviceUse, goal: PowerState): boolean;
 }
 
 export interface TaskResult {
@@ -23,7 +25,7 @@ export interface TaskResult {
   readonly detail: string;
 }
 
-type Step = "check" | "order" | "look";
+type Step = "check" | "first-look" | "order" | "look";
 
 const PAUSE_MS: Millis = 1_000;
 
@@ -38,6 +40,8 @@ const LOOKS_PER_ORDER = 20;
  * "on" is asked again until the deadline, for some are late by many seconds. An order that fails is
  * repeated `retries` times; one that succeeded and cannot be verified is a failure. A device that
  * does not know the node by the definition (`host-check`) is asked first whether it can switch it.
+ * With `looksFirst`, the order is given only if the device reports the opposite state: a distrusted
+ * device must say "on" before it may fence, and a node that has power is not switched on again.
  */
 export class DeviceTask {
   #use: DeviceUse;
@@ -51,6 +55,7 @@ export class DeviceTask {
   #verifyUntil: Instant = Number.POSITIVE_INFINITY;
   #wakeAt: Instant | undefined;
   #ordered = false;
+  #mayOrder = true;
   #retriesLeft: number;
   #looks = 0;
   #blindLooks = 0;
@@ -67,7 +72,7 @@ export class DeviceTask {
     this.#order = goal === "off" ? offAction(use.device) : "on";
     this.#retriesLeft = retriesOf(use.device);
     const check = use.plug === undefined ? hostCheckOf(use.device) : "given";
-    this.#run(now, check === "given" || check === "none" ? "order" : "check");
+    this.#run(now, check === "given" || check === "none" ? this.#firstStep() : "check");
   }
 
   get use(): DeviceUse {
@@ -96,6 +101,7 @@ export class DeviceTask {
     this.#runId = undefined;
     if (this.#running === "order") this.#orderDone(now, outcome);
     else if (this.#running === "check") this.#checked(now, outcome);
+    else if (this.#running === "first-look") this.#lookedFirst(now, outcome);
     else this.#looked(now, outcome);
     return true;
   }
@@ -117,7 +123,37 @@ export class DeviceTask {
     if (this.result === undefined) this.#finish(false, "given up");
   }
 
+  /** Lets the present order finish, but gives no other. */
+  stopOrdering(): void {
+    this.#mayOrder = false;
+  }
+
+  /** The device has accepted the order, or has reported its result. */
+  get hasOrdered(): boolean {
+    return this.#ordered || this.#verifiedAt !== undefined;
+  }
+
+  #firstStep(): Step {
+    const canLook = proofOf(this.#use.device) !== "none";
+    return canLook && this.#caller.looksFirst?.(this.#use, this.#goal) ? "first-look" : "order";
+  }
+
+  #lookedFirst(now: Instant, { ok, power, detail }: DeviceOutcome): void {
+    if (!ok) this.#finish(false, detail);
+    else if (power !== this.#goal) this.#run(now, "order");
+    else if (power === "on") this.#finish(true, "verified on");
+    else
+      this.#finish(
+        false,
+        `not trusted: it reported "${detail}" while ${this.#use.target} was running`,
+      );
+  }
+
   #run(now: Instant, what: Step): void {
+    if (what === "order" && !this.#mayOrder) {
+      this.cancel();
+      return;
+    }
     this.#running = what;
     if (what === "order") this.#looks = 0;
     this.#runId = this.#caller.call(now, this.#use, this.#actionOf(what), this.#deadline);
@@ -125,7 +161,7 @@ export class DeviceTask {
 
   #actionOf(what: Step): DeviceAction {
     if (what === "order") return this.#order;
-    if (what === "look") return "status";
+    if (what !== "check") return "status";
     return hostCheckOf(this.#use.device) === "status" ? "status" : "list";
   }
 
@@ -146,9 +182,10 @@ export class DeviceTask {
     const check = hostCheckOf(device);
     this.#said = outcome.detail;
     if (outcome.permanent === true) this.#finish(false, outcome.detail);
-    else if (check === "list-if-known" && outcome.unsupported === true) this.#run(now, "order");
+    else if (check === "list-if-known" && outcome.unsupported === true)
+      this.#run(now, this.#firstStep());
     else if (!outcome.ok) this.#retry(now, "check");
-    else if (check === "status") this.#run(now, "order");
+    else if (check === "status") this.#run(now, this.#firstStep());
     else {
       const plug = plugFor(target, outcome.plugs ?? []);
       if (plug === undefined) {
@@ -156,7 +193,7 @@ export class DeviceTask {
         return;
       }
       this.#use = { ...this.#use, plug };
-      this.#run(now, "order");
+      this.#run(now, this.#firstStep());
     }
   }
 
@@ -177,7 +214,7 @@ export class DeviceTask {
   }
 
   #looked(now: Instant, outcome: DeviceOutcome): void {
-    if (outcome.power === this.#goal) {
+    if (outcome.power === this.#goal && (this.#ordered || outcome.isAmbiguous !== true)) {
       this.#verifiedAt = now;
       this.#finish(true, `verified ${this.#goal}`);
       return;

@@ -2,6 +2,7 @@ import type { Random } from "../core/random.ts";
 import type { Millis } from "../core/units.ts";
 import { parseDuration } from "../core/written-duration.ts";
 import type { FencingDevice, FencingSettings } from "../model/definition.ts";
+import { flawOf, isPowerAgent } from "../model/stock-fence-agents.ts";
 import type { DeviceAction, DeviceCommand } from "./fence-types.ts";
 
 /** One device as it is used for one node. */
@@ -43,7 +44,7 @@ export function levelsFor(settings: FencingSettings, target: string): DeviceUse[
 /** Of its levels, what gives a node power: a gate opens when the node joins, and not before. */
 export function powerLevels(settings: FencingSettings, target: string): DeviceUse[][] {
   const levels = levelsFor(settings, target).map((level) =>
-    level.filter(({ device }) => givesPower(device) && !isHeuristic(device)),
+    level.filter(({ device }) => givesPower(device) && flawOf(device) === undefined),
   );
   return levels.filter((level) => level.length > 0);
 }
@@ -57,7 +58,7 @@ export function unfencingLevels(settings: FencingSettings, target: string): Devi
   const beside = settings.devices.filter((device) => canFence(device, target));
   const all = [...levelsFor(settings, target).flat(), ...beside.map((each) => use(each, target))];
   for (const each of all) {
-    if (providesUnfencing(each.device) && !found.has(each.device.name)) {
+    if (providesUnfencing(each.device) && isRunnable(each.device) && !found.has(each.device.name)) {
       found.set(each.device.name, each);
     }
   }
@@ -222,11 +223,6 @@ export function delayOf({ device, target }: DeviceUse, random: Random): Millis {
   return max > base ? base + random.next() * (max - base) : base;
 }
 
-/** What a routine check asks: where the device's own list says whom it is for, that list. */
-export function checkAction(device: FencingDevice): DeviceAction {
-  return hostCheckOf(device) === "list" ? "list" : "status";
-}
-
 /** How often it is asked whether it still answers; undefined: never. */
 export function checkInterval(device: FencingDevice): Millis | undefined {
   const interval = durationOf(device, "check-interval") ?? CHECK_INTERVAL_MS;
@@ -242,8 +238,19 @@ export function staysOff(device: FencingDevice): boolean {
  * A device that fences by cutting off says `on` when the node joins again, and not before: until then
  * what was fenced may still run.
  */
-export function givesPower(device: FencingDevice): boolean {
+function givesPower(device: FencingDevice): boolean {
   return !providesUnfencing(device);
+}
+
+/** Its "off" means that the node has no power. */
+export function switchesPower(device: FencingDevice): boolean {
+  return givesPower(device) && isPowerAgent(device);
+}
+
+/** False for agents that cannot work here. fence_sbd, for one, would write to an SBD disk. */
+export function isRunnable(device: FencingDevice): boolean {
+  const flaw = flawOf(device);
+  return flaw === undefined || flaw.isAuxiliary === true;
 }
 
 /**

@@ -1,7 +1,8 @@
 import { earliest } from "../core/timers.ts";
 import type { Instant, Millis } from "../core/units.ts";
+import { flawedDevice, flawText } from "../model/stock-fence-agents.ts";
 import { type DeviceCaller, DeviceTask } from "./device-task.ts";
-import { type DeviceUse, givesPower, isHeuristic, staysOff, timeNeeded } from "./device-use.ts";
+import { type DeviceUse, isHeuristic, staysOff, switchesPower, timeNeeded } from "./device-use.ts";
 import type { DeviceOutcome, FenceOperation, PowerState } from "./fence-types.ts";
 
 /** A rebooted node has power again at the latest after so long, the result committed or not. */
@@ -27,9 +28,20 @@ export interface JobSettings {
   readonly unfence: boolean;
 }
 
+export interface JobPorts extends DeviceCaller {
+  isMember(): boolean;
+}
+
 /** What the fencer has to tell of a job. */
 export type JobEvent =
-  | { readonly kind: "fenced"; readonly ok: boolean; readonly device?: string; detail: string }
+  | {
+      readonly kind: "fenced";
+      readonly ok: boolean;
+      readonly device?: string;
+      readonly powerOn?: readonly string[];
+      detail: string;
+    }
+  | { readonly kind: "challenge"; readonly devices: readonly string[] }
   | { readonly kind: "powered"; readonly ok: boolean; readonly detail: string };
 
 /**
@@ -38,18 +50,20 @@ export type JobEvent =
  * supplies never loses power; and verified together: where one took long, somebody may have switched
  * another one on meanwhile. A node is fenced once it is off; that it gets power back is no part of
  * the result, and waits until the result is committed, so that nobody takes the node that boots for
- * the one that was fenced.
+ * the one that was fenced. A level fails if the node still answers after its power was verified off.
  */
 export class FenceJob {
   readonly settings: JobSettings;
   readonly keys: string[] = [];
-  readonly #io: DeviceCaller;
+  readonly #io: JobPorts;
   readonly #deadline: Instant;
   readonly #problems: string[] = [];
-  #phase: "delay" | "work" | "hold" | "power-on" | "over" = "delay";
+  #phase: "delay" | "work" | "challenge" | "hold" | "power-on" | "over" = "delay";
   #level = -1;
   #hasLookedAgain = false;
   #tasks: DeviceTask[] = [];
+  /** The power devices that have switched the node off, including those of levels that failed. */
+  readonly #switched = new Map<string, DeviceUse>();
   /** The devices of the level that wait for the consent of the first ones. */
   #after: {
     readonly level: readonly DeviceUse[];
@@ -62,7 +76,7 @@ export class FenceJob {
   #byHand: boolean;
   #result: JobEvent | undefined;
 
-  constructor(settings: JobSettings, io: DeviceCaller) {
+  constructor(settings: JobSettings, io: JobPorts) {
     this.settings = settings;
     this.#io = io;
     this.#wakeAt = settings.startedAt + settings.delayMs;
@@ -74,7 +88,7 @@ export class FenceJob {
 
   /** Not yet fenced, nor given up. */
   get isOpen(): boolean {
-    return this.#phase === "delay" || this.#phase === "work";
+    return this.#phase === "delay" || this.#phase === "work" || this.#phase === "challenge";
   }
   get isOver(): boolean {
     return this.#phase === "over";
@@ -109,6 +123,31 @@ export class FenceJob {
   keepOff(): void {
     this.#power = false;
     if (this.#phase === "hold") this.#phase = "over";
+  }
+
+  /** Runs only the second half of a reboot, with the devices of all levels. */
+  resume(now: Instant): JobEvent[] {
+    for (const use of this.settings.levels.flat()) this.#switched.set(use.device.name, use);
+    return this.#powerOn(now);
+  }
+
+  /** The node is back, or another DC decides now: `on` is not repeated. */
+  stopPoweringOn(): void {
+    if (this.#phase === "power-on") for (const task of this.#tasks) task.stopOrdering();
+  }
+
+  challenged(now: Instant, isAlive: boolean): JobEvent[] {
+    if (this.#phase !== "challenge") return [];
+    if (!isAlive) return this.#succeed(now);
+    this.#phase = "work";
+    const devices = this.#verifiedPower().join(" + ");
+    this.#problems.push(`${devices}: it reports off, but ${this.settings.target} still answers`);
+    return this.#nextLevel(now);
+  }
+
+  #verifiedPower(): string[] {
+    const verified = this.#tasks.filter((task) => task.isVerifiedBefore(Number.POSITIVE_INFINITY));
+    return verified.flatMap(({ use: { device } }) => (switchesPower(device) ? device.name : []));
   }
 
   tick(now: Instant): JobEvent[] {
@@ -158,6 +197,11 @@ export class FenceJob {
       return [{ kind: "fenced", ok: false, detail: this.#problems.join("; ") }];
     }
     if (level.length === 0) return this.#nextLevel(now);
+    const flawed = operation === "on" ? undefined : flawedDevice(level.map(({ device }) => device));
+    if (flawed !== undefined) {
+      this.#problems.push(`${flawed.name}: ${flawText(flawed)}`);
+      return this.#nextLevel(now);
+    }
     // What is left is shared out, so that a silent device does not eat the time of the others.
     const slots = this.#slots().slice(this.#level);
     const share = ((this.#deadline - now) * (slots[0] ?? 0)) / sum(slots);
@@ -182,17 +226,20 @@ export class FenceJob {
   #judge(now: Instant): JobEvent[] {
     if (this.#phase !== "work" && this.#phase !== "power-on") return [];
     const failed = this.#tasks.filter((task) => task.result?.ok === false);
-    const said = this.#tasks.map((task) => `${task.use.device.name}: ${task.result?.detail}`);
+    const isRunning = this.#tasks.some((task) => task.result === undefined);
+    if (this.#phase === "power-on") {
+      // One supply that fails must not keep the other off.
+      if (isRunning) return [];
+      return this.#over(failed.length === 0, resultsOf(failed.length === 0 ? this.#tasks : failed));
+    }
     if (failed.length > 0) {
-      const problems = failed.map((task) => `${task.use.device.name}: ${task.result?.detail}`);
+      this.#problems.push(resultsOf(failed));
+      this.#noteSwitched();
       for (const task of this.#tasks) task.cancel();
       this.#tasks = [];
-      if (this.#phase === "power-on") return this.#over(false, problems.join("; "));
-      this.#problems.push(...problems);
       return this.#nextLevel(now);
     }
-    if (this.#tasks.some((task) => task.result === undefined)) return [];
-    if (this.#phase === "power-on") return this.#over(true, said.join("; "));
+    if (isRunning) return [];
     const { level, goal, until } = this.#after;
     if (level.length > 0) {
       this.#after = { level: [], goal, until };
@@ -200,7 +247,18 @@ export class FenceJob {
       return this.#judge(now);
     }
     if (this.#lookAgain(now)) return [];
-    return this.#succeed(now, said.join("; "));
+    const devices = this.#verifiedPower();
+    if (goal === "on" || devices.length === 0 || !this.#io.isMember()) return this.#succeed(now);
+    this.#phase = "challenge";
+    return [{ kind: "challenge", devices }];
+  }
+
+  #noteSwitched(): void {
+    for (const { use, hasOrdered } of this.#tasks) {
+      const { device } = use;
+      if (hasOrdered && switchesPower(device) && !staysOff(device))
+        this.#switched.set(device.name, use);
+    }
   }
 
   /** True: what was verified long before the last one is looked at again, once for all of them. */
@@ -212,13 +270,18 @@ export class FenceJob {
     return this.#hasLookedAgain;
   }
 
-  #succeed(now: Instant, detail: string): JobEvent[] {
+  #succeed(now: Instant): JobEvent[] {
     const device = this.#tasks.map((task) => task.use.device.name).join(" + ");
     const before = this.#problems.length === 0 ? "" : ` (before: ${this.#problems.join("; ")})`;
-    const event: JobEvent = { kind: "fenced", ok: true, device, detail: `${detail}${before}` };
+    const detail = `${resultsOf(this.#tasks)}${before}`;
+    this.#noteSwitched();
+    this.#power &&= !this.#tasks.some(
+      ({ use }) => staysOff(use.device) && use.device.agent !== "watchdog",
+    );
+    this.#power &&= this.#switched.size > 0;
+    const powerOn = this.#power ? { powerOn: [...this.#switched.keys()] } : {};
+    const event: JobEvent = { kind: "fenced", ok: true, device, detail, ...powerOn };
     this.#result = event;
-    this.#power &&= !this.#tasks.some((task) => staysOff(task.use.device));
-    this.#power &&= this.#powers().length > 0;
     this.#phase = this.#power ? "hold" : "over";
     this.#wakeAt = now + COMMIT_WAIT_MS;
     return this.#power && this.#committed ? [event, ...this.#powerOn(now)] : [event];
@@ -226,21 +289,19 @@ export class FenceJob {
 
   #powerOn(now: Instant): JobEvent[] {
     this.#phase = "power-on";
-    const powers = this.#powers();
+    const powers = [...this.#switched.values()];
     this.#begin(now, powers, "on", now + Math.max(POWER_ON_MS, longest(powers, "on")));
     return this.#judge(now);
-  }
-
-  /** The devices of the level that give power back. */
-  #powers(): DeviceUse[] {
-    const level = this.settings.levels[this.#level] ?? [];
-    return level.filter(({ device }) => givesPower(device) && !isHeuristic(device));
   }
 
   #over(ok: boolean, detail: string): JobEvent[] {
     this.#phase = "over";
     return [{ kind: "powered", ok, detail }];
   }
+}
+
+function resultsOf(tasks: readonly DeviceTask[]): string {
+  return tasks.map((task) => `${task.use.device.name}: ${task.result?.detail}`).join("; ");
 }
 
 /** The devices of a level work at the same time. */

@@ -52,6 +52,8 @@ export interface DeviceOutcome {
   readonly ok: boolean;
   /** With `status`. */
   readonly power?: PowerState;
+  /** "Off" rests only on exit code 2, which a broken script returns too. It counts after a successful `off`. */
+  readonly isAmbiguous?: true;
   /** With `list`: what the device can switch. */
   readonly plugs?: readonly DevicePlug[];
   /** The device knows no such action. */
@@ -68,8 +70,6 @@ export type FencerInput =
       readonly kind: "configure";
       readonly settings: FencingSettings;
       readonly loop: FenceLoopLimits;
-      /** Devices are asked at their check-interval whether they still answer. */
-      readonly checks: boolean;
     }
   | {
       readonly kind: "fence";
@@ -97,6 +97,10 @@ export type FencerInput =
     }
   /** The result of a fencing is known to the cluster: a node that is rebooted may have power. */
   | { readonly kind: "committed"; readonly target: string }
+  /** Switches on those of the devices that are still off, unless the node has a job. */
+  | { readonly kind: "resume-reboot"; readonly target: string; readonly devices: readonly string[] }
+  /** The answer to `challenge`. */
+  | { readonly kind: "challenged"; readonly target: string; readonly isAlive: boolean }
   | { readonly kind: "device-done"; readonly runId: number; readonly outcome: DeviceOutcome }
   | { readonly kind: "confirm"; readonly target: string; readonly author: string }
   /**
@@ -120,6 +124,17 @@ export type FencerInput =
 export type FencerOutput =
   | { readonly kind: "run-device"; readonly command: DeviceCommand }
   | { readonly kind: "kill-device"; readonly runId: number }
+  /** These power devices report a member as off: find out whether it still answers. */
+  | { readonly kind: "challenge"; readonly target: string; readonly devices: readonly string[] }
+  /** A distrusted device has reported the node as on. */
+  | { readonly kind: "trusted"; readonly target: string; readonly device: string }
+  /** The result of the second half of a reboot. */
+  | {
+      readonly kind: "powered";
+      readonly target: string;
+      readonly ok: boolean;
+      readonly detail: string;
+    }
   | {
       readonly kind: "fenced";
       /** Everybody who asked for it. */
@@ -128,6 +143,8 @@ export type FencerOutput =
       readonly operation: FenceOperation;
       readonly ok: boolean;
       readonly device?: string;
+      /** The devices that are to give the power back. */
+      readonly powerOn?: readonly string[];
       /** It was not wanted any more: the node came back, say. */
       readonly withdrawn?: true;
       /** Who confirmed that the node is off. */
@@ -143,9 +160,7 @@ export type FencerOutput =
     }
   | Note;
 
-export interface ProbeAnswer {
+export interface ProbeAnswer
+  extends Pick<DeviceOutcome, "ok" | "power" | "isAmbiguous" | "detail"> {
   readonly device: string;
-  readonly ok: boolean;
-  readonly power?: PowerState;
-  readonly detail: string;
 }

@@ -5,19 +5,11 @@ import type { Instant, Millis } from "../core/units.ts";
 import type { FencingSettings } from "../model/definition.ts";
 import type { FencingHold } from "../model/status-codes.ts";
 import { fencingHoldWords } from "../model/status-words.ts";
-import { type DeviceCheck, DeviceChecks } from "./device-checks.ts";
 import { DeviceProbe } from "./device-probe.ts";
 import { DeviceQueue, type Urgency } from "./device-queue.ts";
 import type { DeviceCaller } from "./device-task.ts";
-import {
-  checkAction,
-  type DeviceUse,
-  delayOf,
-  levelsFor,
-  powerLevels,
-  unfencingLevels,
-} from "./device-use.ts";
-import { FenceJob, type JobEvent } from "./fence-job.ts";
+import { type DeviceUse, delayOf, levelsFor, powerLevels, unfencingLevels } from "./device-use.ts";
+import { FenceJob, type JobEvent, type JobPorts } from "./fence-job.ts";
 import { FenceLoopBreaker } from "./fence-loop-breaker.ts";
 import type { DeviceOutcome, FencerInput, FencerOutput } from "./fence-types.ts";
 
@@ -25,18 +17,27 @@ export interface FencerOptions {
   readonly random: Random;
   /** Why that node must not be fenced now (quorum could not spare it); undefined: it may be. */
   readonly guard?: (target: string) => string | undefined;
+  readonly isMember?: (target: string) => boolean;
+  /** Whether the device has reported that node as off while it ran. */
+  readonly isDistrusted?: (use: DeviceUse) => boolean;
 }
 
 type FenceRequest = Extract<FencerInput, { kind: "fence" }>;
+type Fenced = Extract<FencerOutput, { kind: "fenced" }>;
+type Verdict = Pick<Fenced, "ok" | "detail" | "withdrawn" | "confirmedBy">;
 
 /** Runs that nobody waits for any more are forgotten; run ids are never used twice. */
 export class Fencer implements Machine<FencerInput, FencerOutput> {
   readonly #options: FencerOptions;
   readonly #jobs = new Map<string, FenceJob>();
   readonly #probes = new Map<string, DeviceProbe>();
-  readonly #checks = new DeviceChecks();
   readonly #breaker = new FenceLoopBreaker();
-  readonly #queue = new DeviceQueue((output) => this.#outputs.push(output));
+  readonly #queue = new DeviceQueue(
+    (output) => this.#outputs.push(output),
+    (runId) => {
+      for (const probe of this.#probes.values()) probe.drop(runId);
+    },
+  );
   #settings: FencingSettings = { devices: [], topology: new Map() };
   #now: Instant = 0;
   #outputs: FencerOutput[] = [];
@@ -50,18 +51,18 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
     return [...this.#jobs.values()].filter((job) => job.isOpen).map((job) => job.settings.target);
   }
 
+  /** Nodes whose power is being switched, off or on. */
+  switching(): string[] {
+    return [...this.#jobs].flatMap(([target, job]) => (job.isWaiting ? [] : target));
+  }
+
   /** What the fence-loop breaker holds back, by node. */
   held(now: Instant): ReadonlyMap<string, FencingHold> {
     return this.#breaker.allHeld(now);
   }
 
-  /** When each device last answered its check, and what. */
-  lastCheck(device: string): DeviceCheck | undefined {
-    return this.#checks.last(device);
-  }
-
   nextDeadline(): Instant | undefined {
-    let next = this.#checks.nextDeadline() ?? Number.POSITIVE_INFINITY;
+    let next = Number.POSITIVE_INFINITY;
     for (const parts of [this.#jobs, this.#probes]) {
       for (const part of parts.values()) next = Math.min(next, part.nextDeadline() ?? next);
     }
@@ -83,7 +84,6 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
       case "configure":
         this.#settings = input.settings;
         this.#breaker.configure(input.loop);
-        this.#checks.configure(now, input.settings, input.checks);
         return;
       case "fence":
         this.#fence(now, input);
@@ -96,11 +96,19 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
         if (job !== undefined) this.#fromJob(now, job, job.committed(now));
         return;
       }
+      case "challenged": {
+        const job = this.#jobs.get(input.target);
+        if (job !== undefined) this.#fromJob(now, job, job.challenged(now, input.isAlive));
+        return;
+      }
+      case "resume-reboot":
+        if (!this.#jobs.has(input.target)) this.#resume(now, input.target, input.devices);
+        return;
       case "device-done":
         this.#deviceDone(now, input.runId, input.outcome);
         return;
       case "confirm":
-        this.#confirm(now, input.target, input.author);
+        this.#confirm(input.target, input.author);
         return;
       case "withdraw":
         this.#withdraw(now, input.target, input.why, input.begun === true);
@@ -117,6 +125,9 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
   #reset(now: Instant, keep: readonly string[]): void {
     for (const job of this.#jobs.values()) {
       const { target, operation } = job.settings;
+      // The node has taken the quorum with it.
+      if (!this.#options.isMember?.(target)) this.#fromJob(now, job, job.challenged(now, false));
+      job.stopPoweringOn();
       if (keep.includes(target) && operation !== "on" && !job.isWaiting) continue;
       // A node that is off and waits for its power gets it in time, or nobody would give it back.
       if (job.isOpen) job.cancel();
@@ -124,7 +135,6 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
     }
     for (const probe of this.#probes.values()) probe.cancel();
     this.#probes.clear();
-    this.#checks.configure(now, this.#settings, false);
   }
 
   #tick(now: Instant): void {
@@ -136,14 +146,7 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
       }
     }
     for (const [key, probe] of this.#probes) {
-      if (probe.expired(now)) this.#probeOver(key, probe);
-    }
-    for (const use of this.#checks.due(now)) {
-      const action = checkAction(use.device);
-      this.#checks.started(
-        use.device.name,
-        this.#queue.call(now, use, action, now + 60_000, "check"),
-      );
+      if (probe.isOver || probe.expired(now)) this.#probeOver(key, probe);
     }
   }
 
@@ -164,13 +167,28 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
     const { timeoutMs, unfence = false } = request;
     const job = new FenceJob(
       { target, operation, levels, startedAt: now, delayMs, timeoutMs, byHand, unfence },
-      this.#callerFor("fence"),
+      this.#portsFor(target, false),
     );
     job.keys.push(key);
     this.#jobs.set(target, job);
     const wait = delayMs > 0 ? ` in ${Math.ceil(delayMs / 1_000)} s, unless it joins before` : "";
     const message = `${operation} of ${target}${wait}: ${request.reason}`;
     this.#outputs.push(note("warn", "fencing", message, { target, operation, delayMs }));
+  }
+
+  #resume(now: Instant, target: string, devices: readonly string[]): void {
+    const all = powerLevels(this.#settings, target);
+    const named = all.flat().filter(({ device }) => devices.includes(device.name));
+    // A broken device may have been replaced under another name.
+    const levels = named.length > 0 ? [named] : all.slice(0, 1);
+    if (levels.length === 0) return;
+    const rest = { startedAt: now, delayMs: 0, timeoutMs: 0, byHand: false, unfence: false };
+    const job = new FenceJob(
+      { target, operation: "on", levels, ...rest },
+      this.#portsFor(target, true),
+    );
+    this.#jobs.set(target, job);
+    this.#fromJob(now, job, job.resume(now));
   }
 
   /** A request for what is under way already shares its result. */
@@ -180,7 +198,11 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
     const same =
       (operation === "on") === isOn && job.settings.unfence === (request.unfence === true);
     if (job.isOpen && operation === "on" && !isOn) {
-      this.#giveUp(now, job, `${request.operation} of ${target} was requested instead`);
+      this.#drop(job);
+      this.#answer(job, {
+        ok: false,
+        detail: `${request.operation} of ${target} was requested instead`,
+      });
       return false;
     }
     if (job.isOpen && !same) {
@@ -198,14 +220,15 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
     return true;
   }
 
-  /** Nobody is let in who is to be fenced. */
-  #giveUp(now: Instant, job: FenceJob, detail: string): void {
-    const { target, operation, startedAt } = job.settings;
+  #drop(job: FenceJob): void {
     job.cancel();
-    this.#jobs.delete(target);
-    const durationMs = now - startedAt;
-    const { keys } = job;
-    this.#outputs.push({ kind: "fenced", keys, target, operation, ok: false, detail, durationMs });
+    this.#jobs.delete(job.settings.target);
+  }
+
+  #answer({ keys, settings }: FenceJob, result: Verdict): void {
+    const { target, operation, startedAt } = settings;
+    const durationMs = this.#now - startedAt;
+    this.#outputs.push({ kind: "fenced", keys, target, operation, durationMs, ...result });
   }
 
   /** Judged when the delay is over: meanwhile things may have changed. */
@@ -229,19 +252,11 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
       this.#fromJob(now, job, job.tick(now));
       return;
     }
-    const { target, operation, startedAt } = job.settings;
-    job.cancel();
-    this.#jobs.delete(target);
+    const { target } = job.settings;
+    this.#drop(job);
     const message = `${target} is not fenced: ${refusal}`;
-    this.#outputs.push(note("error", "fencing-refused", message, { target }), {
-      kind: "fenced",
-      keys: job.keys,
-      target,
-      operation,
-      ok: false,
-      detail: refusal,
-      durationMs: now - startedAt,
-    });
+    this.#outputs.push(note("error", "fencing-refused", message, { target }));
+    this.#answer(job, { ok: false, detail: refusal });
   }
 
   #refuse(request: FenceRequest, detail: string): void {
@@ -255,6 +270,8 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
   #fromJob(now: Instant, job: FenceJob, events: readonly JobEvent[]): void {
     const { target, operation, startedAt } = job.settings;
     for (const event of events) {
+      if (event.kind !== "fenced") this.#outputs.push({ ...event, target });
+      if (event.kind === "challenge") continue;
       if (event.kind === "powered") {
         const message = event.ok ? `${target} has power again` : `${target} stays without power`;
         const level = event.ok ? "info" : "warn";
@@ -277,54 +294,35 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
 
   #withdraw(now: Instant, target: string, detail: string, begun: boolean): void {
     const job = this.#jobs.get(target);
+    job?.stopPoweringOn();
     if (job === undefined || !job.isOpen) return;
-    const { operation, startedAt } = job.settings;
+    const { operation } = job.settings;
     if (!job.isWaiting && (!begun || job.byHand || operation === "on")) return;
     if (job.isWaiting) job.cancel();
     else this.#fromJob(now, job, job.giveUp(now));
     if (job.isOver) this.#jobs.delete(target);
-    this.#outputs.push(note("info", "fencing-withdrawn", detail, { target }), {
-      kind: "fenced",
-      keys: job.keys,
-      target,
-      operation,
-      ok: false,
-      withdrawn: true,
-      detail,
-      durationMs: now - startedAt,
-    });
+    this.#outputs.push(note("info", "fencing-withdrawn", detail, { target }));
+    this.#answer(job, { ok: false, withdrawn: true, detail });
   }
 
-  #confirm(now: Instant, target: string, author: string): void {
+  #confirm(target: string, author: string): void {
     this.#breaker.forget(target);
     const job = this.#jobs.get(target);
-    if (job === undefined || !job.isOpen) return;
-    const { operation, startedAt } = job.settings;
-    job.cancel();
-    this.#jobs.delete(target);
+    if (job === undefined) return;
+    const { isOpen } = job;
+    this.#drop(job);
+    if (!isOpen) return;
     const detail = `${author} confirmed that it is off`;
-    this.#outputs.push({
-      kind: "fenced",
-      keys: job.keys,
-      target,
-      operation,
-      ok: true,
-      confirmedBy: author,
-      detail,
-      durationMs: now - startedAt,
-    });
+    this.#answer(job, { ok: true, confirmedBy: author, detail });
   }
 
   // --- Asking.
 
   #probe(now: Instant, request: Extract<FencerInput, { kind: "probe" }>): void {
-    const uses = new Map<string, DeviceUse>();
-    for (const use of levelsFor(this.#settings, request.target).flat()) {
-      if (request.devices?.includes(use.device.name) !== false) uses.set(use.device.name, use);
-    }
     const until = now + request.timeoutMs;
     const caller = this.#callerFor(request.devices === undefined ? "ask" : "check");
-    const probe = new DeviceProbe(request.target, [...uses.values()], until, now, caller);
+    const levels = levelsFor(this.#settings, request.target);
+    const probe = new DeviceProbe(request, levels, until, now, caller);
     this.#probes.set(request.key, probe);
     if (probe.isOver) this.#probeOver(request.key, probe);
   }
@@ -335,6 +333,10 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
   }
 
   #deviceDone(now: Instant, runId: number, outcome: DeviceOutcome): void {
+    const use = this.#queue.useOf(runId);
+    if (use !== undefined && outcome.power === "on" && this.#options.isDistrusted?.(use)) {
+      this.#outputs.push({ kind: "trusted", target: use.target, device: use.device.name });
+    }
     this.#queue.done(now, runId);
     for (const job of this.#jobs.values()) {
       const events = job.done(now, runId, outcome);
@@ -347,7 +349,15 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
       if (probe.isOver) this.#probeOver(key, probe);
       return;
     }
-    this.#outputs.push(...this.#checks.done(now, runId, outcome));
+  }
+
+  #portsFor(target: string, isResumed: boolean): JobPorts {
+    const { isMember, isDistrusted } = this.#options;
+    return {
+      ...this.#callerFor("fence"),
+      isMember: () => isMember?.(target) === true,
+      looksFirst: (use, goal) => (goal === "on" ? isResumed : isDistrusted?.(use) === true),
+    };
   }
 
   #callerFor(urgency: Urgency): DeviceCaller {

@@ -153,7 +153,8 @@ async function agentCall(command: DeviceCommand, ask: AskAgent): Promise<FenceCa
   const lines = new Map<string, string>([["action", named]]);
   for (const [name, value] of Object.entries(params)) {
     if (name === "password-file") lines.set("password", readSecret(value));
-    else lines.set(name.replaceAll("-", "_"), value);
+    // An `action` among the parameters would turn every status check into that action.
+    else if (name !== "action") lines.set(name.replaceAll("-", "_"), value);
   }
   if (action !== "list") lines.set("nodename", target);
   const argument = command.hostArgument ?? plugArgument(known.parameters);
@@ -240,7 +241,9 @@ function readByCode(
   if (command.action === "status" && (exit.code === 0 || exit.code === 2)) {
     const power =
       exit.code === 2 || /^(power is )?off$/i.test(lastLine(exit.stdout)) ? "off" : "on";
-    return { ok: true, power, detail: `power is ${power}` };
+    if (!isAmbiguous(command, exit)) return { ok: true, power, detail: `power is ${power}` };
+    const complaint = exit.stderr.trim() === "" ? "" : ` (exit code 2: ${said})`;
+    return { ok: true, power, isAmbiguous: true, detail: `power is off${complaint}` };
   }
   if (exit.code === 0 && command.action === "list") {
     const plugs = parsePlugs(exit.stdout);
@@ -250,6 +253,15 @@ function readByCode(
   const permanent = exit.code === 127 && command.agent === "exec";
   const detail = said === "" ? `it ended with ${exit.code} and does not say why` : said;
   return { ok: false, detail, ...(permanent ? { permanent } : {}) };
+}
+
+/**
+ * Python and sh also exit with 2 for a missing script or a usage error. A fence agent is doubted only
+ * if it complains without the state line that its library prints.
+ */
+function isAmbiguous({ agent }: DeviceCommand, { code, stdout, stderr }: CallExit): boolean {
+  if (code !== 2) return false;
+  return agent === "exec" || (stderr.trim() !== "" && !/^Status: OFF/im.test(stdout));
 }
 
 // --- ssh

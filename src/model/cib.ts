@@ -100,6 +100,10 @@ export interface FencingRecord {
   /** Withdrawn: it was no longer wanted, and nothing says that the node is off. */
   readonly outcome: "pending" | "succeeded" | "failed" | "withdrawn" | "confirmed-by-operator";
   readonly detail?: string;
+  /** In a reboot, the devices that are to give the power back. */
+  readonly powerOn?: readonly string[];
+  /** Only in reports: they have not done so yet. */
+  readonly isStillOff?: true;
   /** The node was a member again since: that it was fenced says nothing any more. */
   readonly over?: true;
 }

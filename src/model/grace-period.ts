@@ -10,12 +10,16 @@ export const GRACE_PERIOD = "grace-period";
 export const GRACE_RECORD = "#grace-period";
 /** The prefix of permanent node attributes, one per topology level whose devices have said "on". */
 export const POWER_RECORD = "#power-on-";
+/** The prefix of permanent node attributes, one per device that has said "off" while the node ran. */
+export const DISTRUST_RECORD = "#power-distrusted-";
+/** A permanent node attribute: the id of the last fencing after which the power was given back. */
+export const REBOOT_RECORD = "#power-restored";
 /** A transient attribute, by which a member without quorum tells its coordinator that its grace is over. */
 export const GRACE_OVER = "#grace-over";
 
 /** These attributes are bookkeeping: they are not for rules or alerts. */
 export function isGraceAttribute(name: string): boolean {
-  return name === GRACE_RECORD || name === GRACE_OVER || name.startsWith(POWER_RECORD);
+  return name === GRACE_RECORD || name === GRACE_OVER || name.startsWith("#power-");
 }
 
 /** A little more than Corosync's default token timeout for three nodes, 3.65 s. */

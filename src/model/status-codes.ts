@@ -214,6 +214,10 @@ export interface WarningValues {
   readonly UNFENCING_FAILED: FencingFailure;
   /** `isSpared`: the cluster needs its vote, so no device was asked. */
   readonly FENCING_FAILED: FencingFailure & { readonly isSpared: boolean };
+  readonly FENCE_DEVICE_DISTRUSTED: { readonly device: string; readonly target: string };
+  readonly FENCE_DEVICE_UNSAFE: Readonly<Record<"device" | "reason" | "remedy", string>>;
+  readonly FENCE_DEVICES_UNCHECKED: { readonly devices: readonly string[] };
+  readonly LEFT_OFF: { readonly target: string; readonly detail: string };
   /** Fenced so often in a day; a window of `windowMs` would see the loop. */
   readonly FENCING_LOOP: {
     readonly target: string;

@@ -86,6 +86,22 @@ const WARNINGS: {
       ? `bring the other nodes back; or cut its power all the same: paceline fence reboot ${target}`
       : `repair the device; or if you know that ${target} is off: paceline fence confirm ${target}`,
   }),
+  FENCE_DEVICE_DISTRUSTED: ({ device, target }) => ({
+    message: `fencing device ${device} reported ${target} as off while it was running, and is not trusted until it reports "on"`,
+    hint: `it is broken, wired to another machine, or a redundant outlet that is off; correct that, then: paceline fence test ${target}`,
+  }),
+  FENCE_DEVICE_UNSAFE: ({ device, reason, remedy }) => ({
+    message: `fencing device ${device} is unsafe and is not used: ${reason}`,
+    hint: remedy,
+  }),
+  FENCE_DEVICES_UNCHECKED: ({ devices }) => ({
+    message: `fencing is not verified yet: the first check of ${devices.join(", ")} has not finished`,
+    hint: "paceline fence status",
+  }),
+  LEFT_OFF: ({ target, detail }) => ({
+    message: `${target} was fenced, but its power could not be switched on again: ${detail}`,
+    hint: `repair the device, and it is retried automatically; to leave the node off: paceline fence off ${target}`,
+  }),
   FENCING_LOOP: ({ target, times, windowMs }) => ({
     message:
       `${target} was fenced ${times} times in a day, and each time the cluster did it by ` +

@@ -164,14 +164,14 @@ describe("action-limit", () => {
       chassis: (command, l) =>
         command.action === "status" && l.now < 35_000 ? "silent" : honest(command, l),
     });
-    const settings = both("1");
-    lab.configure(settings, { checks: true });
-    lab.run(31_000);
+    lab.run(30_000);
+    lab.give({ kind: "probe", key: "check", target: "b", devices: ["chassis"], timeoutMs: 60_000 });
     expect(lab.order()).toEqual(["chassis status"]);
     lab.run(36_000);
     lab.fence("a", "off");
     expect(lab.order().slice(1)).toEqual(["chassis off"]);
     expect(lab.outputs.some(({ output }) => output.kind === "kill-device")).toBe(true);
+    expect(lab.probes()).toMatchObject([{ answers: [] }]);
     lab.run(lab.now + 10_000);
     expect(lab.results()).toMatchObject([{ ok: true }]);
   });

@@ -46,7 +46,6 @@ export const unreachable: Behaviour = () => ({
 });
 
 interface FenceLabRules {
-  readonly checks: boolean;
   readonly loop: FenceLoopLimits;
 }
 
@@ -74,9 +73,9 @@ export class FenceLab {
 
   configure(
     settings: FencingSettings,
-    { checks = false, loop = fenceLoopLimits([]) }: Partial<FenceLabRules> = {},
+    { loop = fenceLoopLimits([]) }: Partial<FenceLabRules> = {},
   ): void {
-    this.give({ kind: "configure", settings, checks, loop });
+    this.give({ kind: "configure", settings, loop });
   }
 
   setPower(command: DeviceCommand, state: "on" | "off"): void {

@@ -1,5 +1,4 @@
 import { describe, expect, test } from "vitest";
-import type { FencingSettings } from "../../src/model/definition.ts";
 import { fencingHoldWords } from "../../src/model/status-words.ts";
 import { BMC, device, FenceLab, SUPPLIES, settings, unreachable } from "./fence-lab.ts";
 
@@ -164,45 +163,5 @@ describe("by hand", () => {
       { device: "left", ok: false },
       { device: "right", ok: false },
     ]);
-  });
-
-  test("devices are checked at their interval, and a failing one is said once", () => {
-    const conf = settings([device("bmc", ["a"], { "check-interval": "10min" })]);
-    const lab = new FenceLab(conf, { bmc: unreachable });
-    lab.configure(conf, { checks: true });
-    lab.run(25 * 60_000);
-    expect(lab.order()).toEqual(["bmc status", "bmc status", "bmc status"]);
-    expect(lab.notes().filter((message) => message.includes("fails its check"))).toHaveLength(1);
-    expect(lab.fencer.lastCheck("bmc")).toMatchObject({ ok: false });
-  });
-});
-
-describe("a definition applied while a device is being checked", () => {
-  const INTERVAL = { "check-interval": "10min" };
-  const conf = settings([device("bmc", ["a"], INTERVAL)]);
-
-  function checkedInTime(next: FencingSettings): FenceLab {
-    const lab = new FenceLab(conf, { bmc: () => ({ after: 5_000, outcome: GOOD }) });
-    lab.configure(conf, { checks: true });
-    lab.run(32_000);
-    expect(lab.order()).toEqual(["bmc status"]);
-    lab.configure(next, { checks: true });
-    lab.run(40_000);
-    return lab;
-  }
-  const GOOD = { ok: true, power: "on", detail: "power is on" } as const;
-
-  test("the answer counts where the device is what it was", () => {
-    const other = settings([device("bmc", ["a"], INTERVAL), device("new", ["b"], INTERVAL)]);
-    expect(checkedInTime(other).fencer.lastCheck("bmc")).toMatchObject({ ok: true });
-  });
-
-  test("where it is another one it does not, and that one is asked soon", () => {
-    const other = settings([device("bmc", ["a"], INTERVAL, "ipmi", { port: "624" })]);
-    const lab = checkedInTime(other);
-    expect(lab.fencer.lastCheck("bmc")).toBeUndefined();
-    lab.run(70_000);
-    expect(lab.order()).toEqual(["bmc status", "bmc status"]);
-    expect(lab.fencer.lastCheck("bmc")).toMatchObject({ ok: true });
   });
 });

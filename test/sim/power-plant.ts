@@ -5,8 +5,8 @@ import type { EventQueue } from "./event-queue.ts";
 import type { SimulatedHost } from "./simulated-host.ts";
 
 /**
- * What is wrong with a fencing device. All of it is within what any design must bear; a device that
- * says "off" of a node that runs on is not: nothing could be started anywhere on its word.
+ * What is wrong with a fencing device. Random faults use `DEVICE_MOODS` only: a device that begins to
+ * say "off" about a running node while that node is cut off cannot be found out.
  */
 export type DeviceMood =
   | "works"
@@ -21,7 +21,11 @@ export type DeviceMood =
   /** Carries orders out, and says that it failed. */
   | "denies"
   /** Says that an order was accepted, and does nothing; its state is the true one. */
-  | "ignores";
+  | "ignores"
+  /** A missing script: every call exits with 2. */
+  | "exits-2"
+  /** Accepts orders, does nothing, and always says "off". */
+  | "lies-off";
 
 export const DEVICE_MOODS = [
   "slow",
@@ -230,6 +234,11 @@ export class PowerPlant {
   #carryOut(supply: Supply, command: DeviceCommand, mood: DeviceMood): DeviceOutcome | undefined {
     if (this.#isDead(supply)) return undefined;
     if (mood === "fails") return failure("the device reports an error");
+    const off = { ok: true, power: "off", detail: "power is off" } as const;
+    if (mood === "lies-off") return off;
+    if (mood === "exits-2") {
+      return command.action === "status" ? { ...off, isAmbiguous: true } : failure("no such file");
+    }
     const isWilling = mood !== "ignores" && (mood !== "hangs" || this.#random.next() < 0.5);
     if (command.action !== "status" && isWilling) this.#switch(supply, command);
     if (mood === "hangs") return undefined;

@@ -41,10 +41,10 @@ const STYLES: Readonly<Partial<Record<FencingRecord["outcome"], Style>>> = {
 };
 
 function historyRow(context: CliContext, record: FencingRecord): string[] {
-  const style = STYLES[record.outcome] ?? "green";
+  const style = record.isStillOff ? "yellow" : (STYLES[record.outcome] ?? "green");
   const took =
     record.finishedAt === undefined ? "" : `in ${spanText(record.finishedAt - record.startedAt)}`;
-  const outcome = record.outcome.replaceAll("-", " ");
+  const outcome = record.isStillOff ? "still off" : record.outcome.replaceAll("-", " ");
   return [
     clockText(record.startedAt, context.now()),
     plain(record.action),

@@ -6,6 +6,7 @@ import { isDc, type NodeFacts } from "../node-facts.ts";
 import type { CollectedStatus } from "../planning/collected-status.ts";
 import type { ThisNode } from "../this-node.ts";
 import { hearSpared, settleDepartures } from "./departures.ts";
+import { challengeFenced } from "./device-questions.ts";
 import { configureFencing, watchdogWait } from "./fencer-settings.ts";
 import {
   askedFor,
@@ -185,6 +186,9 @@ export function fromFencer(
 ): void {
   for (const output of outputs) {
     if (output.kind === "fenced") fenced(node, status, fencing, output);
+    else if (output.kind === "challenge") challengeFenced(node, fencing, output);
+    else if (output.kind === "trusted") fencing.trust.restore(node, output.device, output.target);
+    else if (output.kind === "powered") fencing.reboots.powered(node, output);
     else if (output.kind === "probed") {
       const probes = fencing.probes.has(output.key) ? fencing.probes : fencing.routineProbes;
       const answer = probes.get(output.key);
@@ -256,6 +260,7 @@ function failed(node: ThisNode, fencing: FencingState, result: Fenced, wish: Ask
   const { target } = result;
   const code = wish.unfence === true ? "UNFENCING_FAILED" : "FENCING_FAILED";
   tell(node, { code, node: target, detail: result.detail });
+  fencing.checks.repeat(node, target);
   const key = failureKey(wish);
   const before = failures.get(key);
   const { id, startedAt: since } = wish;
@@ -367,6 +372,8 @@ export function confirmOff(
     node.events.add("fencer", { kind: "confirm", target, author: requestedBy });
     return;
   }
+  // The operator may be working on the machine: an earlier reboot must not switch it on.
+  node.events.add("fencer", { kind: "confirm", target, author: requestedBy });
   fencing.asked.set(key, askedFor(node, fencing, wish));
   fenced(node, status, fencing, {
     kind: "fenced",

@@ -4,7 +4,7 @@ import type { Definition, FencingDevice, FencingSettings } from "../../model/def
 import { fenceLoopLimits } from "../../model/fence-loop.ts";
 import { configuredGraceMs } from "../../model/grace-period.ts";
 import { isProven, watchdogTimes } from "../../model/watchdog-times.ts";
-import { isDc, type NodeFacts } from "../node-facts.ts";
+import type { NodeFacts } from "../node-facts.ts";
 import { propertyOf } from "../planning/cluster-properties.ts";
 import type { ThisNode } from "../this-node.ts";
 import type { FencingState } from "./fencing-state.ts";
@@ -86,5 +86,5 @@ function withFacts(device: FencingDevice, fencing: FencingState): FencingDevice 
 export function configureFencing(node: ThisNode, fencing: FencingState): void {
   const settings = withWatchdog(node, fencing);
   const loop = fenceLoopLimits(node.definition.policy.properties);
-  node.events.add("fencer", { kind: "configure", settings, loop, checks: isDc(node) });
+  node.events.add("fencer", { kind: "configure", settings, loop });
 }

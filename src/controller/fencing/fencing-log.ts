@@ -22,10 +22,7 @@ export function askedFor(node: NodeFacts, fencing: FencingState, wish: FencingWi
 }
 
 /** Failures to let a node in say nothing of its fencing. */
-export function failureKey(of: {
-  readonly target: string;
-  readonly operation: FenceOperation;
-}): string {
+export function failureKey(of: { readonly target: string; readonly operation: string }): string {
   return of.operation === "on" ? `on ${of.target}` : of.target;
 }
 
@@ -35,7 +32,7 @@ export function recordOf(
   wish: AskedFencing,
   outcome: FencingRecord["outcome"],
 ): FencingRecord {
-  const { target, operation, device, detail, confirmedBy } = result;
+  const { target, operation, device, detail, confirmedBy, powerOn } = result;
   const { incarnation, reason, startedAt, id } = wish;
   return {
     id,
@@ -43,6 +40,7 @@ export function recordOf(
     ...(incarnation === undefined ? {} : { incarnation }),
     action: operation,
     ...(device === undefined ? {} : { device }),
+    ...(powerOn === undefined ? {} : { powerOn }),
     requestedBy: confirmedBy ?? wish.requestedBy,
     reason,
     startedAt,

@@ -10,7 +10,11 @@ import type { WatchdogState } from "../../model/watchdog.ts";
 import type { ForSuccessor } from "../leadership/dc-handover.ts";
 import type { NodeFacts } from "../node-facts.ts";
 import type { Coordination, NodeMessage } from "../node-message.ts";
+import { DeviceChecks } from "./device-checks.ts";
+import { DeviceTrust } from "./device-trust.ts";
 import { reasonNotToFence } from "./fencing-priority.ts";
+import { Liveness } from "./liveness.ts";
+import { UnfinishedReboots } from "./unfinished-reboots.ts";
 import type { WatchdogWait } from "./watchdog-fencing.ts";
 
 /** The answer to a request for a fencing, once the result is committed. */
@@ -102,6 +106,10 @@ export interface FencedIncarnation {
  */
 export class FencingState {
   readonly fencer: Fencer;
+  readonly checks = new DeviceChecks();
+  readonly trust = new DeviceTrust();
+  readonly liveness = new Liveness();
+  readonly reboots = new UnfinishedReboots();
   readonly asked = new Map<string, AskedFencing>();
   readonly probes = new Map<string, (output: Extract<FencerOutput, { kind: "probed" }>) => void>();
   /** Questions to devices for which no person waits. */
@@ -143,22 +151,20 @@ export class FencingState {
   count = 0;
   retryAt: Instant | undefined;
 
-  constructor(options: {
-    readonly seed: number;
-    readonly now: Instant;
-    readonly boot: string;
-    readonly guard: (target: string, busy: readonly string[]) => string | undefined;
-  }) {
-    this.startedAt = options.now;
-    this.boot = options.boot;
+  constructor(node: NodeFacts, seed: number, boot: string) {
+    this.startedAt = node.now;
+    this.boot = boot;
     this.fencer = new Fencer({
-      random: new SeededRandom(options.seed),
-      guard: (target) => options.guard(target, this.fencer.busy()),
+      random: new SeededRandom(seed),
+      guard: (target) => reasonNotToFence(node.definition, node.view, target, this.fencer.busy()),
+      isMember: (target) => node.members().has(target),
+      isDistrusted: ({ device, target }) => this.trust.isDistrusted(node, device.name, target),
     });
   }
 
-  /** Some request waits for its result, or a result for its commit. */
+  /** Some request waits for its result, a result for its commit, or a node for its power. */
   get isBusy(): boolean {
+    if (this.fencer.switching().length > 0) return true;
     return this.asked.size > 0 || this.probes.size > 0 || this.uncommitted.length > 0;
   }
 
@@ -167,7 +173,14 @@ export class FencingState {
     const echoes = [...this.fencedIncarnations.values()].map(
       ({ said, silentBy }) => said && silentBy,
     );
-    return earliest([this.fencer.nextDeadline(), this.retryAt, first?.until, ...echoes]);
+    const routine = [this.checks.dueAt, this.reboots.dueAt, this.liveness.nextDeadline()];
+    return earliest([
+      this.fencer.nextDeadline(),
+      this.retryAt,
+      first?.until,
+      ...echoes,
+      ...routine,
+    ]);
   }
 }
 
@@ -175,10 +188,5 @@ export function makeFencingState(node: NodeFacts, boot: string): FencingState {
   const { self, incarnation } = node;
   let seed = incarnation;
   for (const letter of self) seed = (seed * 31 + (letter.codePointAt(0) ?? 0)) % 0x1f_ffff_ffff;
-  return new FencingState({
-    seed,
-    now: node.now,
-    boot,
-    guard: (target, busy) => reasonNotToFence(node.definition, node.view, target, busy),
-  });
+  return new FencingState(node, seed, boot);
 }

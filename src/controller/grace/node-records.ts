@@ -2,7 +2,11 @@ import type { NodeFacts } from "../node-facts.ts";
 import type { ThisNode } from "../this-node.ts";
 
 /** Reads a permanent node attribute from the CIB. */
-export function recorded({ cib }: NodeFacts, node: string, name: string): string | undefined {
+export function recorded(
+  { cib }: Pick<NodeFacts, "cib">,
+  node: string,
+  name: string,
+): string | undefined {
   return cib.attributes?.find((each) => each.node === node && each.name === name)?.value;
 }
 

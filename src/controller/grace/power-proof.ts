@@ -1,10 +1,10 @@
 import type { Instant, Millis } from "../../core/units.ts";
 import {
   checkInterval,
-  givesPower,
   isHeuristic,
   levelsFor,
   proofOf,
+  switchesPower,
 } from "../../fencing/device-use.ts";
 import type { FencingDevice } from "../../model/definition.ts";
 import { POWER_RECORD } from "../../model/grace-period.ts";
@@ -16,17 +16,13 @@ import { peerGraceMs } from "./grace-agreement.ts";
 import { RecordWriter, recorded } from "./node-records.ts";
 import type { Silence } from "./silences.ts";
 
-/** Pauses between two questions to the same devices, by the answer that is hoped for. */
-const PAUSE_MS = { off: 500, on: 600_000 } as const;
+/** The pause between two questions to the same devices. */
+const PAUSE_MS: Millis = 500;
 const TIMEOUT_MS: Millis = 20_000;
-
-/** Stock agents whose "off" is about storage, a switch port or a message, not about power. */
-const NOT_POWER = /^fence_(brocade|cisco_mds|ifmib|kdump|mpath|sanbox2|sbd|scsi)$/;
 
 interface Question {
   readonly target: string;
   readonly devices: readonly string[];
-  readonly expected: "on" | "off";
   /** The incarnation of the target and the version of the definition. */
   readonly stamp: string;
 }
@@ -34,7 +30,8 @@ interface Question {
 /**
  * Asks the power devices of a silent node for its state. "Off" from all devices of a topology level ends
  * the wait before its fencing, but only if they said "on" about the same incarnation under the same
- * definition. The DC asks that in advance and records it in the CIB, since the DC may be the one to die.
+ * definition. The DC learns that from its checks and records it in the CIB, since it may be the one to die.
+ * An ambiguous "off" and that of a distrusted device prove nothing.
  */
 export class PowerProof {
   readonly #writer = new RecordWriter();
@@ -49,7 +46,7 @@ export class PowerProof {
 
   /** `silent`: the peers that this node would fence when their grace period ends. */
   settle(node: ThisNode, fencing: FencingState, silent: readonly Silence[]): void {
-    const facts = [node.view, node.cib, node.by, fencing.agentFacts];
+    const facts = [node.view, node.cib, node.by, fencing.agentFacts, fencing.checks.revision];
     if (node.now < this.#dueAt && facts.every((each, i) => each === this.#looked[i])) return;
     this.#looked = facts;
     this.#dueAt = Number.POSITIVE_INFINITY;
@@ -59,7 +56,7 @@ export class PowerProof {
       const [target, stamp] = [silence.name, `${silence.incarnation}/${version}`];
       for (const { record, devices } of powerLevelsOf(node, fencing, target)) {
         if (recorded(node, target, record) !== stamp) continue;
-        this.#ask(node, fencing, { target, devices, stamp, expected: "off" }, () => {
+        this.#ask(node, fencing, { target, devices, stamp }, () => {
           silence.isOff = true;
         });
       }
@@ -67,18 +64,16 @@ export class PowerProof {
     for (const [target, incarnation] of isDc(node) ? node.members() : []) {
       const stamp = `${incarnation}/${version}`;
       for (const { record, devices } of powerLevelsOf(node, fencing, target)) {
-        if (recorded(node, target, record) === stamp) continue;
-        this.#ask(node, fencing, { target, devices, stamp, expected: "on" }, () => {
-          if (node.members().get(target) === incarnation)
-            this.#writer.write(node, target, record, stamp);
-        });
+        if (devices.every((device) => fencing.checks.saidOn(device, target, incarnation))) {
+          this.#writer.write(node, target, record, stamp);
+        }
       }
     }
   }
 
   #ask(node: ThisNode, fencing: FencingState, question: Question, onAgreed: () => void): void {
-    const { target, devices, expected, stamp } = question;
-    const key = `power ${expected} ${target} ${stamp} ${node.by?.term} ${devices.join()}`;
+    const { target, devices, stamp } = question;
+    const key = `power ${target} ${stamp} ${node.by?.term} ${devices.join()}`;
     const askAt = this.#askAt.get(key);
     if (askAt !== undefined) {
       this.#dueAt = Math.min(this.#dueAt, askAt);
@@ -86,9 +81,12 @@ export class PowerProof {
     }
     this.#askAt.set(key, Number.POSITIVE_INFINITY);
     fencing.routineProbes.set(key, ({ answers }) => {
-      this.#askAt.set(key, node.now + PAUSE_MS[expected]);
-      this.#dueAt = Math.min(this.#dueAt, node.now + PAUSE_MS[expected]);
-      const agreeing = answers.filter(({ ok, power }) => ok && power === expected);
+      this.#askAt.set(key, node.now + PAUSE_MS);
+      this.#dueAt = Math.min(this.#dueAt, node.now + PAUSE_MS);
+      const agreeing = answers.filter(
+        ({ device, power, isAmbiguous }) =>
+          power === "off" && !isAmbiguous && !fencing.trust.isDistrusted(node, device, target),
+      );
       if (devices.every((name) => agreeing.some(({ device }) => device === name))) onAgreed();
     });
     node.events.add("fencer", { kind: "probe", key, target, devices, timeoutMs: TIMEOUT_MS });
@@ -111,6 +109,7 @@ function powerLevelsOf(
 
 /** A device whose checks are turned off is not asked routinely for this either. */
 function reportsPower(device: FencingDevice): boolean {
-  const isPower = givesPower(device) && !NOT_POWER.test(device.agent);
-  return isPower && proofOf(device) === "state" && checkInterval(device) !== undefined;
+  return (
+    switchesPower(device) && proofOf(device) === "state" && checkInterval(device) !== undefined
+  );
 }

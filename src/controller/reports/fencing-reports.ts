@@ -1,11 +1,14 @@
 import type { Millis } from "../../core/units.ts";
+import { levelsFor } from "../../fencing/device-use.ts";
 import { fenceLoopLimits } from "../../model/fence-loop.ts";
 import type { StatusReport, StatusWarning } from "../../model/status-report.ts";
 import { heldBackText } from "../../model/status-words.ts";
+import { flawedDevice, flawOf, flawText } from "../../model/stock-fence-agents.ts";
 import { warning } from "../../model/warning-words.ts";
 import { reasonNotToFence } from "../fencing/fencing-priority.ts";
 import { recentFencings } from "../fencing/fencing-records.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
+import { fencingHistory, unfinishedReboot } from "../fencing/unfinished-reboots.ts";
 import { watchdogReport } from "../fencing/watchdog-fencing.ts";
 import { isDc, type NodeFacts } from "../node-facts.ts";
 
@@ -26,7 +29,7 @@ export function fencingReport(node: NodeFacts, fencing: FencingState): FencingRe
       targets: device.targets,
       lastCheck: lastCheck(node, fencing, device.name),
     })),
-    history: [...node.cib.fencing].reverse().slice(0, 20),
+    history: fencingHistory(node.cib).slice(0, 20),
     held: heldBackText({ holds, held: null }),
     ...(holds.length === 0 ? {} : { holds }),
     ...watchdogReport(node, fencing),
@@ -38,7 +41,7 @@ function lastCheck(
   fencing: FencingState,
   device: string,
 ): FencingReport["devices"][number]["lastCheck"] {
-  const check = fencing.fencer.lastCheck(device);
+  const check = fencing.checks.last(device);
   if (check === undefined) return null;
   return { at: node.wall() - (node.now - check.at), ok: check.ok, detail: check.detail };
 }
@@ -56,7 +59,51 @@ export function fencingWarnings(node: NodeFacts, fencing: FencingState): StatusW
     const isSpared = reasonNotToFence(node.definition, node.view, key, []) !== undefined;
     return [warning("FENCING_FAILED", "error", { target: key, ...failure, isSpared })];
   });
-  return [...failed, ...slowLoops(node, held)];
+  return [
+    ...failed,
+    ...deviceWarnings(node, fencing),
+    ...leftOff(node, fencing),
+    ...slowLoops(node, held),
+  ];
+}
+
+function deviceWarnings(node: NodeFacts, { trust, checks }: FencingState): StatusWarning[] {
+  const { nodes, fencing: settings, choices } = node.definition;
+  if (!choices.fencingEnabled) return [];
+  const found = new Map<string, StatusWarning>();
+  for (const level of nodes.flatMap(({ name }) => levelsFor(settings, name))) {
+    const flawed = flawedDevice(level.map(({ device }) => device));
+    if (flawed !== undefined) {
+      const values = {
+        device: flawed.name,
+        reason: flawText(flawed),
+        remedy: flawOf(flawed)!.remedy,
+      };
+      found.set(flawed.name, warning("FENCE_DEVICE_UNSAFE", "error", values));
+    }
+    for (const use of level) {
+      const [device, target] = [use.device.name, use.target];
+      if (!trust.isDistrusted(node, device, target)) continue;
+      found.set(
+        `${target} ${device}`,
+        warning("FENCE_DEVICE_DISTRUSTED", "error", { device, target }),
+      );
+    }
+  }
+  const devices = checks.unanswered();
+  const unchecked =
+    devices.length === 0 ? [] : [warning("FENCE_DEVICES_UNCHECKED", "warn", { devices })];
+  return [...found.values(), ...unchecked];
+}
+
+function leftOff(node: NodeFacts, { reboots }: FencingState): StatusWarning[] {
+  return node.definition.nodes.flatMap(({ name: target }) => {
+    const record = unfinishedReboot(node.cib, target);
+    const detail = record && reboots.failure(record);
+    return detail === undefined
+      ? []
+      : warning("LEFT_OFF", "warn", { target, detail }, { node: target });
+  });
 }
 
 /**

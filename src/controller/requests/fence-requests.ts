@@ -1,5 +1,6 @@
 import type { ControlRequest, FenceReport } from "../../model/control.ts";
 import { confirmOff, startFencing } from "../fencing/cluster-fencing.ts";
+import { askDevices } from "../fencing/device-questions.ts";
 import { fencingTimeout } from "../fencing/fencing-priority.ts";
 import type { FencingAnswer, FencingState } from "../fencing/fencing-state.ts";
 import { leaveToSuccessor } from "../leadership/dc-handover.ts";
@@ -115,7 +116,9 @@ function probe(
 ): void {
   const { key, target, action } = request;
   const startedAt = node.now;
-  fencing.probes.set(key, ({ answers }) => {
+  const record = fencing.checks.recorder(node, target);
+  askDevices(node, fencing, { key, target, timeoutMs: 30_000 }, (answers) => {
+    record(answers);
     const good = answers.filter((answer) => answer.ok);
     const isFine = action === "test" ? good.length === answers.length : good.length > 0;
     const none = `no fencing device is for ${target}`;
@@ -129,5 +132,4 @@ function probe(
     };
     respond(ok(report));
   });
-  node.events.add("fencer", { kind: "probe", key, target, timeoutMs: 30_000 });
 }

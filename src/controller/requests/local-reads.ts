@@ -1,5 +1,6 @@
 import type { Cib } from "../../model/cib.ts";
 import type { ControlFailure, ControlReply, ControlRequest } from "../../model/control.ts";
+import { fencingHistory } from "../fencing/unfinished-reboots.ts";
 import { fail, ok } from "./replies.ts";
 import type { RequestPorts } from "./request-handler.ts";
 
@@ -13,7 +14,7 @@ export function readAtOnce(
 ): ControlReply {
   const cib = ports.cib();
   if (request.method === "timeline") return ok(ports.timeline().last(request.limit ?? 100));
-  if (request.method === "fence-history") return ok([...cib.fencing].reverse());
+  if (request.method === "fence-history") return ok(fencingHistory(cib));
   const all = [...cib.history, ...(cib.definition === undefined ? [] : [cib.definition])];
   if (request.method === "config-history") return ok(all.map(({ text: _text, ...rest }) => rest));
   const wanted = request.version ?? cib.definition?.version;

@@ -1,0 +1,196 @@
+import { note } from "../../core/note.ts";
+import type { Instant, Millis } from "../../core/units.ts";
+import {
+  checkInterval,
+  type DeviceUse,
+  hostCheckOf,
+  isRunnable,
+  levelsFor,
+  proofOf,
+  switchesPower,
+} from "../../fencing/device-use.ts";
+import type { ProbeAnswer } from "../../fencing/fence-types.ts";
+import { isSpared } from "../grace/silences.ts";
+import { isDc } from "../node-facts.ts";
+import type { ThisNode } from "../this-node.ts";
+import { askDevices } from "./device-questions.ts";
+import { withAgentFacts } from "./fencer-settings.ts";
+import type { FencingState } from "./fencing-state.ts";
+
+const NEVER: Instant = Number.POSITIVE_INFINITY;
+const TIMEOUT_MS: Millis = 60_000;
+
+/** Checks yield to a failover, and look again after this time. */
+const POSTPONE_MS: Millis = 1_000;
+
+/** The pause after a failure grows with its age, because BMCs lock an account after many bad logins. */
+const RETRY_MS = { min: 5_000, max: 300_000 } as const;
+
+export interface DeviceCheck extends ProbeAnswer {
+  readonly at: Instant;
+}
+
+/** One device for one node. */
+interface Subject {
+  readonly use: DeviceUse;
+  /** Undefined while the node is not a member. */
+  incarnation: number | undefined;
+  dueAt: Instant;
+  last?: DeviceCheck;
+  failingSince?: Instant | undefined;
+  /** The last answer was "on", and about this incarnation. */
+  isOn: boolean;
+}
+
+/**
+ * The routine checks of fence devices. The DC asks each device about each of its nodes when it takes the
+ * role, when the node joins, when the device changes or fails a fencing, and every `check-interval`.
+ */
+export class DeviceChecks {
+  #subjects = new Map<string, Subject>();
+  /** Devices with an open question. */
+  readonly #asking = new Set<string>();
+  #facts: readonly unknown[] = [];
+  dueAt: Instant = NEVER;
+  /** Changes with every answer. */
+  revision = 0;
+
+  /** The answer that stands for a device: a failure, if there is one. */
+  last(device: string): DeviceCheck | undefined {
+    const subjects = this.#of(device);
+    const checks = subjects.flatMap(({ last }) => last ?? []).sort((a, b) => b.at - a.at);
+    // A device that finds its nodes itself need not know all of them.
+    const needsAll = subjects.every(({ use }) => /given|none/.test(hostCheckOf(use.device)));
+    return checks.find(({ ok }) => ok !== needsAll) ?? checks[0];
+  }
+
+  /** The devices whose first answer is outstanding. */
+  unanswered(): string[] {
+    const names = new Set([...this.#subjects.values()].map(({ use }) => use.device.name));
+    return [...names].filter((name) => this.last(name) === undefined);
+  }
+
+  saidOn(device: string, target: string, incarnation: number): boolean {
+    const subject = this.#of(device).find(({ use }) => use.target === target);
+    return subject?.isOn === true && subject.incarnation === incarnation;
+  }
+
+  /** Makes the checks for a node due. */
+  repeat(node: ThisNode, target: string): void {
+    for (const subject of this.#subjects.values()) {
+      if (subject.use.target === target) subject.dueAt = node.now;
+    }
+    this.dueAt = node.now;
+  }
+
+  /** Returns the function that takes the answers to a question that is asked now. */
+  recorder(node: ThisNode, target: string): (answers: readonly ProbeAnswer[]) => void {
+    const subjects = [...this.#subjects.values()].filter(({ use }) => use.target === target);
+    const incarnation = node.members().get(target);
+    return (answers) => {
+      for (const subject of subjects) {
+        const answer = answers.find(({ device }) => device === subject.use.device.name);
+        if (answer && subject.incarnation === incarnation) this.#record(node, subject, answer);
+      }
+      this.dueAt = node.now;
+    };
+  }
+
+  settle(node: ThisNode, fencing: FencingState): void {
+    const facts = [node.view, node.definition, node.by, fencing.agentFacts];
+    if (facts.some((each, i) => each !== this.#facts[i])) this.#update(node, fencing);
+    else if (node.now < this.dueAt) return;
+    this.#facts = facts;
+    this.dueAt = NEVER;
+    const mustYield = isFailingOver(node, fencing);
+    for (const subject of [...this.#subjects.values()].sort((a, b) => a.dueAt - b.dueAt)) {
+      if (this.#asking.has(subject.use.device.name)) continue;
+      if (mustYield) subject.dueAt = Math.max(subject.dueAt, node.now + POSTPONE_MS);
+      if (subject.dueAt <= node.now) this.#ask(node, fencing, subject);
+      else this.dueAt = Math.min(this.dueAt, subject.dueAt);
+    }
+  }
+
+  #of(device: string): Subject[] {
+    return [...this.#subjects.values()].filter(({ use }) => use.device.name === device);
+  }
+
+  #update(node: ThisNode, fencing: FencingState): void {
+    const before = this.#subjects;
+    this.#subjects = new Map();
+    for (const use of isDc(node) ? usesToCheck(node, fencing) : []) {
+      const { name, agent, params, options } = use.device;
+      const key = JSON.stringify([name, agent, [...params], [...options], use.target]);
+      const incarnation = node.members().get(use.target);
+      const subject = before.get(key) ?? { use, incarnation, dueAt: node.now, isOn: false };
+      if (incarnation !== subject.incarnation) {
+        subject.incarnation = incarnation;
+        subject.isOn = false;
+        if (incarnation !== undefined) subject.dueAt = node.now;
+      }
+      this.#subjects.set(key, subject);
+    }
+  }
+
+  #ask(node: ThisNode, fencing: FencingState, subject: Subject): void {
+    const [name, target] = [subject.use.device.name, subject.use.target];
+    // This stays if the call gives way to a fencing.
+    subject.dueAt = node.now + POSTPONE_MS;
+    const record = this.recorder(node, target);
+    const question = { key: `check ${name}`, target, devices: [name], timeoutMs: TIMEOUT_MS };
+    this.#asking.add(name);
+    askDevices(node, fencing, question, (answers) => {
+      this.#asking.delete(name);
+      record(answers);
+    });
+  }
+
+  #record(node: ThisNode, subject: Subject, answer: ProbeAnswer): void {
+    const { now } = node;
+    const { device, ok, power } = answer;
+    const wasFailing = this.last(device)?.ok === false;
+    // An "off" about a member that did not answer the challenge is not settled either.
+    const isDoubtful =
+      power === "off" && subject.incarnation !== undefined && switchesPower(subject.use.device);
+    subject.last = { ...answer, at: now };
+    subject.isOn = ok && power === "on";
+    subject.failingSince = ok && !isDoubtful ? undefined : (subject.failingSince ?? now);
+    const retryMs =
+      subject.failingSince === undefined ? NEVER : retryPause(now - subject.failingSince);
+    subject.dueAt = now + Math.min(retryMs, checkInterval(subject.use.device) ?? NEVER);
+    this.revision += 1;
+    node.out.push({ kind: "changed" });
+    if (wasFailing === (this.last(device)?.ok === false)) return;
+    const news = wasFailing ? "answers again" : `fails its check: ${answer.detail}`;
+    const message = `the fencing device ${device} ${news}`;
+    node.out.push(note(wasFailing ? "info" : "error", "fence-device", message, { device }));
+  }
+}
+
+/** The pause before the next call of a device that has been failing for `ageMs`. */
+export function retryPause(ageMs: Millis): Millis {
+  return Math.min(RETRY_MS.max, Math.max(RETRY_MS.min, ageMs / 4));
+}
+
+/** Each device for each member. A device without members is asked about one absent node. */
+function usesToCheck(node: ThisNode, fencing: FencingState): DeviceUse[] {
+  const settings = withAgentFacts(node, fencing);
+  const uses = node.definition.nodes.flatMap(({ name }) => levelsFor(settings, name).flat());
+  return settings.devices.flatMap((device) => {
+    if (proofOf(device) !== "state" || checkInterval(device) === undefined) return [];
+    const own = uses.filter((use) => use.device === device && isRunnable(device));
+    const wanted = own.filter(
+      ({ target }) =>
+        node.members().has(target) || fencing.trust.isDistrusted(node, device.name, target),
+    );
+    return wanted.length > 0 ? wanted : own.slice(0, 1);
+  });
+}
+
+function isFailingOver(node: ThisNode, fencing: FencingState): boolean {
+  const silences = node.definition.nodes.map(({ name }) => node.silenceOf(name));
+  const isInGrace = silences.some(
+    (each) => each?.incarnation !== undefined && isSpared(node, each),
+  );
+  return isInGrace || fencing.fencer.switching().length > 0;
+}

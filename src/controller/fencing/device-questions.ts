@@ -1,0 +1,59 @@
+import type { Millis } from "../../core/units.ts";
+import { switchesPower } from "../../fencing/device-use.ts";
+import type { FencerInput, FencerOutput, ProbeAnswer } from "../../fencing/fence-types.ts";
+import type { ThisNode } from "../this-node.ts";
+import { withAgentFacts } from "./fencer-settings.ts";
+import type { FencingState } from "./fencing-state.ts";
+
+/** A machine may run for a moment after its device has reported "off". */
+const POWER_DOWN_MS: Millis = 2_000;
+
+type Question = Omit<Extract<FencerInput, { kind: "probe" }>, "kind">;
+
+/**
+ * Asks devices for the power state of a node. If a power device says "off" and the node was heard before
+ * and after the question, the device is distrusted. "Off" from a distrusted device is a failure.
+ */
+export function askDevices(
+  node: ThisNode,
+  fencing: FencingState,
+  question: Question,
+  done: (answers: readonly ProbeAnswer[]) => void,
+): void {
+  const { key, target } = question;
+  const { trust } = fencing;
+  const incarnation = node.members().get(target);
+  const { devices } = withAgentFacts(node, fencing);
+  const saysPowerOff = ({ device, power }: ProbeAnswer): boolean =>
+    power === "off" && devices.some((each) => each.name === device && switchesPower(each));
+  const judged = (answer: ProbeAnswer): ProbeAnswer => {
+    if (!saysPowerOff(answer) || !trust.isDistrusted(node, answer.device, target)) return answer;
+    const detail = `it reported "${answer.detail}" while ${target} was running`;
+    return { device: answer.device, ok: false, detail };
+  };
+  const probes = question.devices === undefined ? fencing.probes : fencing.routineProbes;
+  probes.set(key, ({ answers }) => {
+    const off = answers.filter(saysPowerOff);
+    const finish = (isAlive: boolean): void => {
+      for (const { device } of isAlive ? off : []) trust.distrust(node, device, target);
+      done(answers.map(judged));
+    };
+    const isMember = incarnation !== undefined && node.members().get(target) === incarnation;
+    // During a fencing, one of two power supplies may be off while the node runs.
+    if (off.length === 0 || !isMember || fencing.fencer.switching().includes(target)) finish(false);
+    else fencing.liveness.challenge(node, target, 0, finish);
+  });
+  node.events.add("fencer", { kind: "probe", ...question });
+}
+
+/** Tells the fencer whether a member that was verified off still answers, and if so distrusts the devices. */
+export function challengeFenced(
+  node: ThisNode,
+  fencing: FencingState,
+  { target, devices }: Extract<FencerOutput, { kind: "challenge" }>,
+): void {
+  fencing.liveness.challenge(node, target, POWER_DOWN_MS, (isAlive) => {
+    for (const device of isAlive ? devices : []) fencing.trust.distrust(node, device, target);
+    node.events.add("fencer", { kind: "challenged", target, isAlive });
+  });
+}

@@ -1,0 +1,65 @@
+import { earliest } from "../../core/timers.ts";
+import type { Instant, Millis } from "../../core/units.ts";
+import type { ThisNode } from "../this-node.ts";
+
+const ANSWER_MS: Millis = 3_000;
+
+interface Challenge {
+  readonly target: string;
+  readonly incarnation: number | undefined;
+  readonly done: (isAlive: boolean) => void;
+  /** When to send it, and then when to give up. */
+  dueAt: Instant;
+  isSent: boolean;
+}
+
+/**
+ * Proves by a round trip that a member is running. The view cannot prove that: it keeps a dead node
+ * until the failure detector notices. Every release answers a forwarded request, if only to refuse it.
+ * The ids are negative, to keep them apart from those of the request router.
+ */
+export class Liveness {
+  readonly #open = new Map<number, Challenge>();
+  #lastId = 0;
+
+  /** Challenges the present incarnation of the target after a delay. Calls `done` once. */
+  challenge(node: ThisNode, target: string, delayMs: Millis, done: Challenge["done"]): void {
+    const incarnation = node.members().get(target);
+    this.#lastId -= 1;
+    const dueAt = node.now + delayMs;
+    this.#open.set(this.#lastId, { target, incarnation, done, dueAt, isSent: false });
+  }
+
+  /** Handles the answer to a challenge; returns false for other answers. */
+  answered(node: ThisNode, from: string, id: number): boolean {
+    const challenge = this.#open.get(id);
+    if (challenge?.target !== from) return false;
+    this.#finish(id, node.incarnations.get(from) === challenge.incarnation);
+    return true;
+  }
+
+  nextDeadline(): Instant | undefined {
+    return earliest([...this.#open.values()].map(({ dueAt }) => dueAt));
+  }
+
+  settle(node: ThisNode): void {
+    for (const [id, challenge] of this.#open) {
+      const { target, incarnation, isSent } = challenge;
+      const isGone = incarnation === undefined || node.members().get(target) !== incarnation;
+      if (!isGone && node.now < challenge.dueAt) continue;
+      if (isGone || isSent) this.#finish(id, false);
+      else if (target === node.self) this.#finish(id, true);
+      else {
+        challenge.isSent = true;
+        challenge.dueAt = node.now + ANSWER_MS;
+        node.tell(target, { t: "ask", id, request: { method: "fence-history" } });
+      }
+    }
+  }
+
+  #finish(id: number, isAlive: boolean): void {
+    const challenge = this.#open.get(id);
+    this.#open.delete(id);
+    challenge?.done(isAlive);
+  }
+}

@@ -1,0 +1,26 @@
+import type { Plan } from "../../model/plan.ts";
+import { isDc } from "../node-facts.ts";
+import type { ThisNode } from "../this-node.ts";
+import { failureKey } from "./fencing-log.ts";
+import type { FencingState } from "./fencing-state.ts";
+
+/** Runs the work around fencings that no request waits for. Called at the end of each step. */
+export function settleFencing(node: ThisNode, fencing: FencingState, plan: Plan | undefined): void {
+  fencing.liveness.settle(node);
+  fencing.trust.settle(node);
+  fencing.reboots.settle(node, fencing);
+  fencing.checks.settle(node, fencing);
+  if (plan !== undefined && isDc(node)) forgetFailures(fencing, plan);
+}
+
+/** A failure is a problem while the fencing is needed. After that, the checks report a broken device. */
+function forgetFailures(fencing: FencingState, plan: Plan): void {
+  for (const key of fencing.failures.keys()) {
+    const isAsked = [...fencing.asked.values()].some((wish) => failureKey(wish) === key);
+    const isPlanned = plan.actions.some(
+      ({ kind, node: target = "", operation }) =>
+        kind === "fence" && failureKey({ target, operation }) === key,
+    );
+    if (!isAsked && !isPlanned) fencing.failures.delete(key);
+  }
+}

@@ -1,0 +1,237 @@
+import { describe, expect, test } from "vitest";
+import type { ControlRequest, FenceReport } from "../../src/model/control.ts";
+import { findProblems } from "../../src/views/problems.ts";
+import { graceCluster, holderOf, isolate } from "./grace-cluster.ts";
+import type { SimulatedCluster } from "./simulated-cluster.ts";
+import {
+  asked,
+  dcOf,
+  powerControllers,
+  profileOf,
+  smallCluster,
+  smallDefinition,
+  statusOf,
+} from "./small-cluster.ts";
+
+const BMC = "bmc-node1";
+type Action = Extract<ControlRequest, { method: "fence" }>["action"];
+
+/** The resource runs on node1, and the simulator fails if it ever runs twice. */
+function fencedCluster(nodes = 3) {
+  const built = graceCluster({ nodes, fencing: "devices" });
+  return { ...built, node1: built.cluster.hosts[0]! };
+}
+
+function fence(cluster: SimulatedCluster, action: Action): FenceReport | undefined {
+  const reply = asked(cluster, { method: "fence", action, target: "node1", author: "jo" }, 90_000);
+  return reply?.ok ? (reply.result as FenceReport) : undefined;
+}
+
+function problems(cluster: SimulatedCluster): string {
+  return findProblems(statusOf(cluster))
+    .map(({ text }) => text)
+    .join("\n");
+}
+
+function calls(cluster: SimulatedCluster, action: string): number {
+  return cluster.trace.lines().filter((line) => line.includes(`calls ${BMC}: ${action}`)).length;
+}
+
+function powerCycleDc(cluster: SimulatedCluster): void {
+  const dc = dcOf(cluster);
+  dc.powerOff();
+  dc.powerOn(500);
+  cluster.runFor(30_000);
+}
+
+describe("a device that reports a running node as off", () => {
+  test("exit code 2 neither ends the grace period nor verifies a failed off", () => {
+    const { cluster, acts, timeUntil } = fencedCluster();
+    cluster.power.setMood(BMC, "exits-2");
+    isolate(cluster, "node1");
+    expect(timeUntil(/fence node1/)).toBeGreaterThan(4_000);
+    cluster.runFor(30_000);
+    expect(acts.filter((act) => act.startsWith("start"))).toEqual([]);
+    expect(problems(cluster)).toMatch(/fencing of node1 failed.*no such file/);
+  });
+
+  test("fails its test, and no later DC uses it until it reports on", () => {
+    const { cluster, acts, timeUntil } = fencedCluster(5);
+    cluster.power.setMood(BMC, "lies-off");
+    expect(fence(cluster, "test")?.outcome).toBe("failed");
+    cluster.runFor(500);
+    isolate(cluster, "node1");
+    powerCycleDc(cluster);
+    expect(acts.filter((act) => /^start|fence node1/.test(act))).toEqual([]);
+    expect(problems(cluster)).toContain(`${BMC} reported node1 as off while it was running`);
+    cluster.power.setMood(BMC, "works");
+    expect(timeUntil(/start r1/)).toBeLessThan(30_000);
+    expect(problems(cluster)).not.toContain("not trusted");
+  });
+
+  test("does not give one of two nodes quorum", () => {
+    const { cluster, acts } = fencedCluster(2);
+    cluster.power.setMood(BMC, "lies-off");
+    cluster.power.setMood("bmc-node2", "fails");
+    fence(cluster, "test");
+    cluster.runFor(500);
+    isolate(cluster, "node1");
+    cluster.runFor(40_000);
+    expect(acts.filter((act) => /^start|fence node1/.test(act))).toEqual([]);
+  });
+
+  test("fails the fencing of a member that still answers", () => {
+    const { cluster, acts } = fencedCluster();
+    cluster.power.setMood(BMC, "lies-off");
+    expect(fence(cluster, "reboot")?.detail).toContain("node1 still answers");
+    expect(acts).toEqual(["fence node1"]);
+    expect(problems(cluster)).toContain("not trusted");
+  });
+
+  test("is not suspected if the node has just died and is still a member", () => {
+    const { cluster, node1, timeUntil } = fencedCluster();
+    node1.powerOff();
+    expect(fence(cluster, "test")?.outcome).toBe("succeeded");
+    expect(timeUntil(/start r1/)).toBeLessThan(4_000);
+  });
+});
+
+describe("routine checks", () => {
+  function starting(options: string) {
+    const { cluster } = smallCluster(1, profileOf("fencing", 3), (names) => {
+      const devices = powerControllers(names).replaceAll("params:", `options: { ${options} }, $&`);
+      return smallDefinition(names, { fencing: `  devices:\n${devices}` });
+    });
+    cluster.startAll();
+    return cluster;
+  }
+
+  test.each([
+    ["hangs", `the first check of ${BMC} has not finished`],
+    ["fails", `${BMC} does not answer`],
+    ["exits-2", "not trusted"],
+  ] as const)("a device that %s is reported from the start until it is repaired", (mood, text) => {
+    const cluster = starting("");
+    cluster.power.setMood(BMC, mood);
+    cluster.runFor(8_000);
+    expect(problems(cluster)).toContain(text);
+    cluster.power.mendAll();
+    cluster.runFor(30_000);
+    expect(problems(cluster)).toBe("");
+  });
+
+  test.each([
+    ["20s", 3],
+    ["0s", 0],
+  ])("check-interval %s makes %i calls in a minute", (interval, count) => {
+    const cluster = starting(`check-interval: ${interval}`);
+    cluster.runFor(15_000);
+    const before = calls(cluster, "status");
+    cluster.runFor(60_000);
+    expect(calls(cluster, "status") - before).toBe(count);
+    expect(problems(cluster)).toBe("");
+  });
+
+  test("a new definition has only the changed device asked again", () => {
+    const cluster = starting("retries: 1");
+    cluster.runFor(15_000);
+    const before = statusOf(cluster).fencing.devices;
+    const text = cluster.hosts[0]!.definitionText!.replace("retries: 1", "retries: 2");
+    asked(cluster, { method: "config-apply", text, author: "jo" });
+    cluster.runFor(3_000);
+    const isNew = statusOf(cluster).fencing.devices.map(
+      ({ lastCheck }, i) => lastCheck!.at > before[i]!.lastCheck!.at + 1_000,
+    );
+    expect(isNew).toEqual([true, false, false]);
+  });
+});
+
+describe("a failed fencing is no longer reported", () => {
+  test.each(["fails", "hangs"] as const)("after the node has rejoined (the device %s)", (mood) => {
+    const { cluster } = fencedCluster();
+    cluster.power.cutOff(mood === "hangs" ? dcOf(cluster).name : "nobody", BMC);
+    cluster.power.setMood(BMC, "fails");
+    isolate(cluster, "node1");
+    cluster.runFor(mood === "hangs" ? 80_000 : 9_000);
+    expect(problems(cluster)).toContain("fencing of node1 failed");
+    cluster.network.healAll();
+    cluster.runFor(90_000);
+    expect(problems(cluster)).toMatch(/^fencing device bmc-node1 does not answer.*$/);
+    cluster.power.mendAll();
+    cluster.runFor(60_000);
+    expect(problems(cluster)).toBe("");
+  });
+
+  test("if only an operator wanted it", () => {
+    const { cluster } = fencedCluster();
+    cluster.power.setMood(BMC, "fails");
+    expect(fence(cluster, "off")?.outcome).toBe("failed");
+    cluster.power.mendAll();
+    cluster.runFor(7_000);
+    expect(problems(cluster)).toBe("");
+  });
+});
+
+describe("a node that a reboot has left off", () => {
+  function leftOff(nodes = 3) {
+    const built = fencedCluster(nodes);
+    const { cluster, node1 } = built;
+    node1.pause(60_000);
+    cluster.runUntil(() => !node1.isOn, 30_000, 1);
+    // The device fails from the call after the one that verifies "off".
+    const call = cluster.power.call.bind(cluster.power);
+    cluster.power.call = (by, command, done) => {
+      if (command.action === "on") {
+        cluster.power.setMood(BMC, "fails");
+        cluster.power.call = call;
+      }
+      return call(by, command, done);
+    };
+    cluster.runFor(15_000);
+    expect(holderOf(cluster)).toBeDefined();
+    expect(statusOf(cluster).fencing.history).toMatchObject([{ isStillOff: true }]);
+    expect(problems(cluster)).toContain("its power could not be switched on again");
+    return built;
+  }
+
+  test.each([2, 3])("of %i nodes is switched on when the device works again", (nodes) => {
+    const { cluster } = leftOff(nodes);
+    cluster.power.mendAll();
+    cluster.runFor(20_000);
+    expect(problems(cluster)).toBe("");
+    expect(statusOf(cluster).fencing.history[0]).not.toHaveProperty("isStillOff");
+  });
+
+  test("is switched on by the next DC", () => {
+    const { cluster } = leftOff();
+    cluster.power.mendAll();
+    powerCycleDc(cluster);
+    expect(problems(cluster)).toBe("");
+  });
+
+  test.each([
+    ["off", "works"],
+    ["off", "fails"],
+    ["confirm", "fails"],
+  ] as const)("stays off after fence %s with a device that %s", (action, mood) => {
+    const { cluster, node1 } = leftOff();
+    cluster.power.setMood(BMC, mood);
+    fence(cluster, action);
+    cluster.power.mendAll();
+    cluster.runFor(20_000);
+    powerCycleDc(cluster);
+    expect(node1.isOn).toBe(false);
+  });
+
+  test("gets no order once it has power, even if it is switched off again", () => {
+    const { cluster, node1 } = leftOff();
+    const before = calls(cluster, "on");
+    isolate(cluster, "node1");
+    cluster.power.pressButton("node1");
+    cluster.power.mendAll();
+    cluster.runFor(20_000);
+    node1.powerOff();
+    powerCycleDc(cluster);
+    expect(calls(cluster, "on")).toBe(before);
+  });
+});
