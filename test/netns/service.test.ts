@@ -114,7 +114,7 @@ describe.skipIf(lacks(CONTAINERS))("the service under systemd", { timeout: 120_0
     test("was started by its agent, which keeps systemd from restarting it by itself", async () => {
       expect(await state("ActiveState")).toBe("active");
       expect(await state("Restart")).toBe("no");
-      expect(await state("Before")).toContain("paceline.service");
+      expect(await state("Before")).toContain("paceline-units.target");
     });
 
     test("is found stopped by the monitor, and started again", async () => {

@@ -9,6 +9,8 @@ import { CONTAINERS, lacks } from "../support/prerequisites.ts";
 const NODE = "pclunits";
 /** Units and agents write here what they do, and when. */
 const LOG = "/var/tmp/pcl-order";
+/** No unit finishes its stop while this file exists. */
+const HOLD = "/var/tmp/pcl-hold";
 
 const DEFINITION = `cluster: units
 nodes: { ${NODE}: 127.0.0.1 }
@@ -25,7 +27,7 @@ resources:
 function unit(name: string): string {
   return `[Service]
 ExecStart=/bin/sleep 1000000
-ExecStop=/bin/sh -c 'echo ${name} stops >>${LOG}; sleep 1; echo ${name} stopped >>${LOG}'
+ExecStop=/bin/sh -c 'echo ${name} stops >>${LOG}; sleep 1; while [ -e ${HOLD} ]; do sleep 0.1; done; echo ${name} stopped >>${LOG}'
 Restart=always
 `;
 }
@@ -122,11 +124,11 @@ describe.skipIf(lacks(CONTAINERS))("units of systemd as resources", { timeout: 1
     await writeUnit("pclolder", unit("older"));
     expect((await act("start", "pclolder")).code).toBe(0);
     const directory = "/run/systemd/system/pclolder.service.d";
-    await write(`${directory}/50-paceline.conf`, "[Unit]\nAfter=paceline.service\n");
+    await write(`${directory}/50-paceline.conf`, "[Unit]\nBefore=paceline.service\n");
     await container.must("systemctl", "daemon-reload");
     expect((await act("monitor", "pclolder")).code).toBe(0);
     const before = await container.must("systemctl", "show", "-pBefore", "pclolder");
-    expect(before).toContain("paceline.service");
+    expect(before).toContain("paceline-units.target");
     expect((await act("stop", "pclolder")).code).toBe(0);
     expect((await container.run("ls", directory)).code).not.toBe(0);
   });
@@ -161,8 +163,43 @@ describe.skipIf(lacks(CONTAINERS))("units of systemd as resources", { timeout: 1
       expect(done()).toEqual(orderOfStops);
     });
 
-    test("so does a poweroff", async () => {
+    const show = async (property: string, name: string): Promise<string> =>
+      (await container.must("systemctl", "show", "--value", `-p${property}`, name)).trim();
+    const paceline = (...args: string[]) => container.run("/usr/local/bin/paceline", ...args);
+    const isWell = async () => (await paceline("status", "--check")).code === 0;
+
+    test("a daemon that is restarted together with a slow unit does not wait for it", async () => {
       await container.must("systemctl", "start", "paceline");
+      await until("the resources run", started);
+      await container.must("sh", "-c", `rm ${LOG}; touch ${HOLD}`);
+      await container.must("systemctl", "restart", "--no-block", "pcllower");
+      await container.must(
+        "timeout",
+        "60",
+        "systemctl",
+        "restart",
+        "paceline",
+        "paceline-resources",
+      );
+      await until("the new daemon has probed the unit", async () =>
+        (await paceline("explain", "lower")).stdout.includes("restarted outside the cluster"),
+      );
+      expect(await show("ActiveState", "pcllower")).toBe("deactivating");
+      await container.must("rm", HOLD);
+      await until("it runs", async () => (await show("ActiveState", "pcllower")) === "active");
+      await until("all is well", isWell);
+      expect(done()).toEqual(["lower stops", "lower stopped"]);
+    });
+
+    test("needrestart is told to leave the daemon and the managed units alone", async () => {
+      const script = `do "/etc/needrestart/conf.d/paceline.conf"; die $@ if $@;
+        for $unit (@ARGV) { print "$unit " if grep { $unit =~ $_ } keys %{$nrconf{override_rc}} }`;
+      const units = ["paceline.service", "pcllower.service", "pclolder.service"];
+      const spared = await container.must("perl", "-e", script, ...units);
+      expect(spared).toBe("paceline.service pcllower.service ");
+    });
+
+    test("a poweroff stops them in the cluster's order", async () => {
       await until("the resources run", started);
       await container.must("rm", "-f", LOG);
       await container.powerOff();

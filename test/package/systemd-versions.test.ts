@@ -38,6 +38,7 @@ const SINCE: Readonly<Record<string, number>> = {
   ProtectKernelModules: 232,
   ProtectKernelTunables: 232,
   ProtectSystem: 214,
+  RefuseManualStop: 0,
   Restart: 0,
   RestartKillSignal: 244,
   RestartPreventExitStatus: 189,
@@ -52,6 +53,7 @@ const SINCE: Readonly<Record<string, number>> = {
   StartLimitIntervalSec: 230,
   StateDirectory: 235,
   StateDirectoryMode: 235,
+  StopWhenUnneeded: 0,
   TasksMax: 227,
   TimeoutStartSec: 188,
   TimeoutStopSec: 188,
@@ -69,7 +71,7 @@ const DISPENSABLE: Readonly<Record<string, string>> = {
   RestrictSUIDSGID: "the arbiter has no other reason to make such files",
 };
 
-const units = readdirSync(join(ROOT, "systemd")).filter((name) => name.endsWith(".service"));
+const units = readdirSync(join(ROOT, "systemd")).filter((name) => /\.(service|target)$/.test(name));
 const files = [...units.map((name) => `systemd/${name}`), "agents/lib/systemd-unit"];
 
 describe.each(files)("%s", (file) => {

@@ -11,6 +11,12 @@ import { launcherText, type ProgramName, startOf, unitText } from "./program-sta
 /** Where Pacemaker and paceline look for OCF agents: resource.d/PROVIDER/TYPE. */
 export const AGENT_DIR = "/usr/lib/ocf/resource.d/paceline";
 export const CONFIG_DIR = "/etc/paceline";
+export const NEEDRESTART_FILE = "/etc/needrestart/conf.d/paceline.conf";
+export const NODE_UNITS = [
+  "paceline.service",
+  "paceline-resources.service",
+  "paceline-units.target",
+] as const;
 const KEY_NOTE = "the same file belongs on every node";
 
 /** What a machine is to be: a node of a cluster, or an arbiter, which runs nothing. */
@@ -37,7 +43,7 @@ export function installSteps(prefix: string, root: string, role: InstallRole): S
     };
     return [
       ...program,
-      unitStep(source, home, prefix, "paceline-arbiter"),
+      unitStep(source, home, prefix, "paceline-arbiter.service"),
       { kind: "directory", path: CONFIG_DIR, mode: 0o755 },
       key,
     ];
@@ -45,8 +51,8 @@ export function installSteps(prefix: string, root: string, role: InstallRole): S
   return [
     ...program,
     ...agentSteps(source),
-    unitStep(source, home, prefix, "paceline-resources"),
-    unitStep(source, home, prefix, "paceline"),
+    ...NODE_UNITS.map((unit) => unitStep(source, home, prefix, unit)),
+    needrestartStep(source),
     { kind: "directory", path: CONFIG_DIR, mode: 0o755 },
     ...exampleSteps(source),
     { kind: "secret", path: `${CONFIG_DIR}/key`, note: KEY_NOTE, create: createKey },
@@ -144,13 +150,17 @@ function commandStep(
 }
 
 function unitStep(source: string, home: string, prefix: string, unit: string): InstallStep {
-  const text = readFileSync(join(source, `systemd/${unit}.service`), "utf8");
+  const text = readFileSync(join(source, `systemd/${unit}`), "utf8");
   return {
     kind: "file",
-    path: `${prefix}/lib/systemd/system/${unit}.service`,
+    path: `${prefix}/lib/systemd/system/${unit}`,
     mode: 0o644,
     content: Buffer.from(unitText(text, source, home)),
   };
+}
+
+export function needrestartStep(source: string): FileStep {
+  return fileStep(join(source, "systemd/needrestart.conf"), NEEDRESTART_FILE);
 }
 
 export function completionStep(prefix: string): FileStep {

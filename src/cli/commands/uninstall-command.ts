@@ -13,16 +13,12 @@ import { CliError, usageError } from "../cli-error.ts";
 import { EXIT, type ExitCode } from "../cli-exit-codes.ts";
 import type { UninstallOptions } from "../program-setup.ts";
 import { asRoot, refuseForPackage } from "./install-command.ts";
-import { AGENT_DIR, CONFIG_DIR } from "./install-steps.ts";
+import { AGENT_DIR, CONFIG_DIR, NEEDRESTART_FILE, NODE_UNITS } from "./install-steps.ts";
 import { isReleaseOf } from "./install-tree.ts";
 import { isLauncher } from "./program-start.ts";
 import { hasSystemd, systemctl } from "./service-manager.ts";
 
-const UNITS = [
-  "paceline.service",
-  "paceline-resources.service",
-  "paceline-arbiter.service",
-] as const;
+const UNITS = [...NODE_UNITS, "paceline-arbiter.service"] as const;
 
 /** What belongs to the cluster and its operator: it stays, unless all is to go. */
 const PRECIOUS = [CONFIG_DIR, "/var/lib/paceline", "/var/lib/paceline-arbiter"];
@@ -102,6 +98,7 @@ function installedPaths(root: string, prefix: string): string[] {
       `/run/${unit}.starts`,
     ]),
     AGENT_DIR,
+    NEEDRESTART_FILE,
     `${CONFIG_DIR}/examples`,
     `${lib}/paceline`,
     ...releases.map((name) => `${lib}/${name}`),

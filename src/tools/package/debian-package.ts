@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { NEEDRESTART_FILE } from "../../cli/commands/install-steps.ts";
 import { ROOT } from "../build/checkout.ts";
 import { XZ_LEVEL } from "./package-formats.ts";
 import { runTool } from "./packaging-tools.ts";
@@ -33,7 +34,7 @@ export function buildDeb(
   };
   const size = all.reduce((sum, { content }) => sum + Math.ceil(content.length / 1024), 0);
   write("control", controlText(release, ARCHITECTURE[architecture], size));
-  write("conffiles", `${DEBIAN_DEFAULTS}\n`);
+  write("conffiles", `${DEBIAN_DEFAULTS}\n${NEEDRESTART_FILE}\n`);
   write("md5sums", all.map(md5Line).join(""));
   for (const name of SCRIPTS) write(name, scriptText(name), 0o755);
   const file = `paceline_${release.version}_${ARCHITECTURE[architecture]}.deb`;

@@ -88,7 +88,7 @@ if [ "$1" -eq 0 ] && [ -d /run/systemd/system ]; then systemctl daemon-reload ||
 ${ownDirectories(files)
   .map((path) => `%dir "${path}"`)
   .join("\n")}
-${files.map(({ path }) => (path === RPM_DEFAULTS ? `%config(noreplace) ${path}` : `"${path}"`)).join("\n")}
+${files.map(({ path }) => (path.startsWith("/etc/") ? `%config(noreplace) ${path}` : `"${path}"`)).join("\n")}
 `;
 }
 

@@ -4,6 +4,8 @@ import { gzipSync } from "node:zlib";
 import {
   agentSteps,
   completionStep,
+  NODE_UNITS,
+  needrestartStep,
   programFiles,
   treeSteps,
 } from "../../cli/commands/install-steps.ts";
@@ -40,14 +42,18 @@ export function packagedFiles(source: string, runtime: Runtime, defaults: string
   };
   return [
     ...programFiles(source, `${HOME}/program`).filter(
-      ({ path }) => !/\/program\/etc\/(?!reference\.yaml$|monitoring\/)|\.service$/.test(path),
+      ({ path }) =>
+        !/\/program\/etc\/(?!reference\.yaml$|monitoring\/)|\/systemd\/.*\.(service|target|conf)$/.test(
+          path,
+        ),
     ),
     { path: `${HOME}/program/bin/node`, mode: 0o755, content: runtime.binary },
     command("/usr/bin/paceline", "cli"),
     command("/usr/sbin/pacelined", "daemon"),
     ...agentSteps(source),
     completionStep("/usr"),
-    ...["paceline.service", "paceline-resources.service", "paceline-arbiter.service"].map(unit),
+    needrestartStep(source),
+    ...[...NODE_UNITS, "paceline-arbiter.service"].map(unit),
     text(
       defaults,
       '# Options of pacelined; see pacelined(8).\n#PACELINE_OPTIONS="--log-level debug"\n',
