@@ -54,6 +54,17 @@ export function addNodeCommands(program: Command, maker: CommandMaker): void {
     async (context, [name], options) => (await load()).readyNode(context, name, options),
     [WAIT],
   );
+  addRepairCommands(node, maker);
+}
+
+function addRepairCommands(node: Command, maker: CommandMaker): void {
+  maker.add<YesOptions>(
+    node,
+    "recover",
+    "stop waiting for lost state, and continue with the newest state that is left",
+    async (context, _args, options) => (await load()).recoverNodes(context, options),
+    [YES],
+  );
   maker.add<NodeCheckOptions>(
     node,
     "check [node]",

@@ -1,4 +1,5 @@
 import { becomeLeader } from "./leadership.ts";
+import { reaches } from "./lost-state.ts";
 import type { RaftCore } from "./raft-core.ts";
 import type { RaftMessage } from "./raft-types.ts";
 import { slownessOf, votersDigest } from "./voters.ts";
@@ -63,8 +64,7 @@ function grantPreVote(core: RaftCore, to: string, term: number): void {
     granted: true,
     disk: core.disk,
     leader: "",
-    lastIndex: core.log.lastIndex,
-    lastTerm: core.log.lastTerm,
+    ...core.lost.position(),
   });
 }
 
@@ -97,7 +97,7 @@ export function startPreVote(core: RaftCore, awaitsGrants = false): void {
   if (!awaitsGrants) core.elections += 1;
   armRetry(core);
   for (const [name, early] of [...core.earlyGrants].sort(byName)) {
-    if (early.term === core.term + 1 && isBehindUs(core, early)) core.granted.add(name);
+    if (early.term === core.term + 1 && reaches(core.log, early)) core.granted.add(name);
   }
   if (hasWon(core)) {
     startVote(core, false);
@@ -110,7 +110,12 @@ export function startPreVote(core: RaftCore, awaitsGrants = false): void {
   const { lastIndex, lastTerm } = core.log;
   const term = core.term + 1;
   const digest = votersDigest(core.voters);
-  for (const name of core.electorate()) {
+  // The committed voter set may have to agree, so its lost disks must be known too.
+  const hasLosses = core.lost.peers().length > 0;
+  const former = core.log
+    .votersAt(core.commit)
+    .voters.filter(({ name, weight }) => hasLosses && weight > 0 && core.isAlive(name));
+  for (const name of new Set([...core.electorate(), ...former.map((voter) => voter.name)])) {
     if (name === core.self || core.granted.has(name)) continue;
     core.send(name, { kind: "pre-vote", term, digest, lastIndex, lastTerm });
   }
@@ -120,17 +125,12 @@ function byName(a: readonly [string, unknown], b: readonly [string, unknown]): n
   return a[0] < b[0] ? -1 : 1;
 }
 
-function isBehindUs(core: RaftCore, end: { lastIndex: number; lastTerm: number }): boolean {
-  const { lastIndex, lastTerm } = core.log;
-  return lastTerm > end.lastTerm || (lastTerm === end.lastTerm && lastIndex >= end.lastIndex);
-}
-
 function hasWon(core: RaftCore): boolean {
   const founding = core.log.lastIndex === 0;
   if (founding && core.options.foundingNeedsAll) {
     return core.voters.every((voter) => voter.weight === 0 || core.granted.has(voter.name));
   }
-  return core.isQuorumOf(core.granted);
+  return core.isQuorumOf(core.granted, core.lost.consentingPeers());
 }
 
 export function startVote(core: RaftCore, transfer: boolean): void {
@@ -169,7 +169,7 @@ function isStranger(core: RaftCore, digest: string): boolean {
 
 export function onPreVote(core: RaftCore, from: string, m: PreVote): void {
   if (core.muted) return;
-  const upToDate = core.log.isUpToDate(m.lastIndex, m.lastTerm);
+  const upToDate = core.lost.mayVoteFor(m);
   const founding = m.lastIndex === 0;
   if (founding && isStranger(core, m.digest)) {
     core.noteOnce(
@@ -216,13 +216,13 @@ function refusePreVote(core: RaftCore, to: string): void {
     granted: false,
     disk: core.disk,
     leader: core.hasLiveLeader() ? (core.leader ?? "") : "",
-    lastIndex: core.log.lastIndex,
-    lastTerm: core.log.lastTerm,
+    ...core.lost.position(),
   });
 }
 
 export function onPreVoteReply(core: RaftCore, from: string, m: PreVoteReply): void {
   core.learnDisk(from, m.disk);
+  core.lost.reported.set(from, m);
   if (!m.granted) {
     const late = m.term > core.term;
     const wasAsking = core.role === "pre-candidate";
@@ -235,7 +235,7 @@ export function onPreVoteReply(core: RaftCore, from: string, m: PreVoteReply): v
   }
   if (m.term !== core.term + 1 || !core.countsFrom(from, m.disk)) return;
   if (core.role === "pre-candidate") {
-    if (!isBehindUs(core, m)) return;
+    if (!reaches(core.log, m)) return;
     core.granted.add(from);
     if (hasWon(core)) startVote(core, false);
   } else if (core.role === "follower") {
@@ -251,11 +251,7 @@ export function onVote(core: RaftCore, from: string, m: Vote): void {
   if (core.hasLiveLeader() && !m.transfer && m.term > core.term) return;
   if (m.term > core.term) core.becomeFollower(m.term, undefined);
   const free = core.vote === undefined || core.vote === from;
-  const granted =
-    m.term === core.term &&
-    free &&
-    core.role !== "leader" &&
-    core.log.isUpToDate(m.lastIndex, m.lastTerm);
+  const granted = m.term === core.term && free && core.role !== "leader" && core.lost.mayVoteFor(m);
   const reply = { kind: "vote-reply", term: core.term, granted, disk: core.disk } as const;
   if (!granted) {
     core.send(from, reply);

@@ -1,5 +1,15 @@
 import { type Fields, isCount, isFields, isFlag, isText } from "../core/json-fields.ts";
-import type { Entry, HardState, LoadedRaft, RaftMessage, Snapshot, Write } from "./raft-types.ts";
+import { LAST_CHANGE_KEY } from "../model/last-change.ts";
+import {
+  type Entry,
+  FIRST_POSITION,
+  type HardState,
+  type LoadedRaft,
+  type LogEnd,
+  type RaftMessage,
+  type Snapshot,
+  type Write,
+} from "./raft-types.ts";
 import type { Voter, VoterSet } from "./voters.ts";
 
 /**
@@ -36,6 +46,10 @@ export function snapshotWrite(snapshot: Snapshot): Write {
   return { key: SNAPSHOT_KEY, bytes: encode(snapshot) };
 }
 
+export function lastChangeWrite(position: LogEnd | undefined): Write {
+  return { key: LAST_CHANGE_KEY, bytes: position && encode(position) };
+}
+
 export function entryRemoval(index: number): Write {
   return { key: entryKey(index), bytes: undefined };
 }
@@ -67,7 +81,9 @@ export function loadRaftState(stored: ReadonlyMap<string, Uint8Array>): LoadRaft
   if (hard === undefined && (snapshot !== undefined || entries.length > 0)) {
     return damaged(HARD_KEY, "there is a log but no term");
   }
-  return { ok: true, state: { hard, snapshot, entries } };
+  const position = readKey(stored, LAST_CHANGE_KEY, parsePosition);
+  const lastChange = position === "bad" ? FIRST_POSITION : position;
+  return { ok: true, state: { hard, snapshot, entries, ...(lastChange && { lastChange }) } };
 }
 
 function damaged(key: string, message = "not readable"): LoadRaftResult {
@@ -98,6 +114,12 @@ function parseHard(value: unknown): HardState | undefined {
   if (!isCount(term) || !isText(disk) || !isCount(commit)) return undefined;
   if (vote !== undefined && !isText(vote)) return undefined;
   return { term, vote, disk, commit };
+}
+
+function parsePosition(value: unknown): LogEnd | undefined {
+  if (!isFields(value)) return undefined;
+  const { lastIndex, lastTerm } = value;
+  return isCount(lastIndex) && isCount(lastTerm) ? { lastIndex, lastTerm } : undefined;
 }
 
 function parseVoters(value: unknown): VoterSet | undefined {

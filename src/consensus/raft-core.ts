@@ -2,6 +2,7 @@ import { type NoteLevel, note } from "../core/note.ts";
 import { Timers } from "../core/timers.ts";
 import type { Instant } from "../core/units.ts";
 import { compareRank } from "./acting-coordinator.ts";
+import { LostState } from "./lost-state.ts";
 import { Outbox } from "./outbox.ts";
 import type { Progress } from "./progress.ts";
 import { entryWrite, hardWrite } from "./raft-codec.ts";
@@ -31,10 +32,6 @@ import {
   votersOf,
 } from "./voters.ts";
 
-interface Dismissal {
-  readonly why: DismissReason;
-}
-
 /**
  * The state of one replica and what all parts of the machine do with it. Outputs and writes are
  * collected during a step; `finish` turns the writes into one persist.
@@ -46,7 +43,7 @@ export class RaftCore {
   disk: string;
   readonly log: RaftLog;
   readonly timers = new Timers<RaftTimer>();
-  readonly isFresh: boolean;
+  readonly lost: LostState;
 
   now: Instant = 0;
   role: RaftRole = "follower";
@@ -62,7 +59,7 @@ export class RaftCore {
 
   alive = new Map<string, Peer>();
   /** Names dismissed; see the head of `raft.ts`. */
-  readonly dismissed = new Map<string, Dismissal>();
+  readonly dismissed = new Map<string, DismissReason>();
   /** Which disk each living peer answered from last. */
   readonly seenDisks = new Map<string, string>();
   inSync = false;
@@ -114,7 +111,6 @@ export class RaftCore {
     this.self = options.self;
     this.rules = options.rules;
     this.priority = options.priority;
-    this.isFresh = loaded.hard === undefined;
     this.term = loaded.hard?.term ?? 0;
     this.vote = loaded.hard?.vote;
     this.disk = loaded.hard?.disk ?? `${options.self}:${options.incarnation}`;
@@ -126,7 +122,8 @@ export class RaftCore {
     this.durableIndex = this.log.lastIndex;
     this.loadedUntil = this.log.lastIndex;
     this.#toldVoters = this.voters;
-    if (this.isFresh) this.#hardDirty = true;
+    this.#hardDirty = loaded.hard === undefined;
+    this.lost = new LostState(this, loaded.lastChange);
   }
 
   // --- What is known of the cluster.
@@ -153,16 +150,16 @@ export class RaftCore {
    * be elected against this log. It wins by the votes of the others alone.
    */
   get canStand(): boolean {
-    if (this.muted || this.storageTrouble) return false;
+    if (this.muted || this.storageTrouble || this.lost.required !== undefined) return false;
     if (this.countsFrom(this.self, this.disk)) return true;
     const own = findVoter(this.log.votersAt(this.commit).voters, this.self);
     return (own?.weight ?? 0) > 0 && (own?.disk === "" || own?.disk === this.disk);
   }
 
   /** Voters that half of the votes may do without: see rule 6 in `raft.ts`. */
-  absentees(): ReadonlySet<string> {
-    const names = new Set([...this.seenDisks.keys()].filter((name) => this.hasLostDisk(name)));
-    for (const [name, { why }] of this.dismissed) {
+  absentees(lost = this.lost.peers()): ReadonlySet<string> {
+    const names = new Set(lost);
+    for (const [name, why] of this.dismissed) {
       if (this.inSync || why === "operator") names.add(name);
     }
     return names;
@@ -172,12 +169,14 @@ export class RaftCore {
    * Half of a voter set shares no voter with a majority of the set before it. So where dismissals are
    * needed, and the newest set is not known to be committed, the last committed one must agree too.
    */
-  isQuorumOf(counted: ReadonlySet<string>): boolean {
-    const absent = this.absentees();
-    if (!isQuorum(this.voters, counted, absent)) return false;
+  isQuorumOf(counted: ReadonlySet<string>, lost = this.lost.peers()): boolean {
+    const absent = this.absentees(lost);
+    const suffices = (voters: VoterSet): boolean =>
+      isQuorum(voters, counted, absent) || this.lost.areAllIntact(voters, counted, lost);
+    if (!suffices(this.voters)) return false;
     if (this.log.latestVoters().index <= this.commit) return true;
     const committed = this.log.votersAt(this.commit).voters;
-    return isQuorum(this.voters, counted, new Set()) || isQuorum(committed, counted, absent);
+    return isQuorum(this.voters, counted, new Set()) || suffices(committed);
   }
 
   /** Whether the nodes alive could elect and commit. */
@@ -335,6 +334,7 @@ export class RaftCore {
 
   /** Ends a step: one persist for all writes, with the promises that depend on it. */
   finish(): readonly RaftOutput[] {
+    this.lost.record();
     if (this.#hardDirty) {
       const { term, vote, disk, commit } = this;
       this.write(hardWrite({ term, vote, disk, commit }));

@@ -140,9 +140,4 @@ export class RaftLog {
     if (base !== undefined) return { voters: base.voters, founding: base.founding };
     return { voters: this.#initialVoters, founding: "" };
   }
-
-  /** Raft §5.4.1: whether a log that ends so is at least as complete as this one. */
-  isUpToDate(lastIndex: number, lastTerm: number): boolean {
-    return lastTerm > this.lastTerm || (lastTerm === this.lastTerm && lastIndex >= this.lastIndex);
-  }
 }

@@ -45,6 +45,8 @@ export interface LoadedRaft {
   readonly hard: HardState | undefined;
   readonly snapshot: Snapshot | undefined;
   readonly entries: readonly Entry[];
+  /** See `lost-state.ts`. */
+  readonly lastChange?: LogEnd;
 }
 
 interface Addressed {
@@ -53,10 +55,13 @@ interface Addressed {
   readonly founding: string;
 }
 
-interface LogEnd {
+export interface LogEnd {
   readonly lastIndex: number;
   readonly lastTerm: number;
 }
+
+/** Every log that is not empty reaches this position. */
+export const FIRST_POSITION: LogEnd = { lastIndex: 1, lastTerm: 0 };
 
 /** Messages between the replicas; `term` and `founding` are in all of them. */
 export type RaftMessage = Addressed &
@@ -153,6 +158,8 @@ export type RaftInput =
    * has to know first whose votes count (`SplitArbitration`).
    */
   | { readonly kind: "admit"; readonly names: readonly string[] | undefined }
+  /** An operator accepts that changes may have been lost with the state of some nodes. */
+  | { readonly kind: "accept-loss" }
   /** Own rank. */
   | { readonly kind: "priority"; readonly priority: number }
   /** Hand leadership over (to that node, or the best one). */
@@ -248,6 +255,8 @@ export interface RaftOptions {
   /** Founding a cluster waits for every voter of the definition instead of a majority. */
   readonly foundingNeedsAll: boolean;
   readonly maxProposals: number;
+  /** Selects the commands whose loss only an operator may accept: see `lost-state.ts`. */
+  readonly isUserChange?: (command: Command) => boolean;
 }
 
 export const RAFT_DEFAULTS = {

@@ -66,9 +66,9 @@ import type { VoterSet } from "./voters.ts";
  * 5. Votes count by disk: see `voters.ts`. A node without the state it had (new, or lost disk)
  *    follows, and counts once the leader has admitted its disk. Limits: while a cluster is being
  *    founded (no committed entry yet) disks are not told apart, so a disk must not be lost between a
- *    node's first vote and its admission; and if a majority lost their disks at once, they found
- *    the cluster anew. Every message carries the founding's id, so survivors of the old cluster
- *    refuse the new one and say so instead of mixing both.
+ *    node's first vote and its admission; and a majority with empty directories that hears no
+ *    other node founds a new cluster (see `lost-state.ts`). Every message carries the founding's id,
+ *    so survivors of the old cluster refuse the new one and say so instead of mixing both.
  * 6. **Dismissed peers.** With exactly half of the votes alive (two nodes, one left) a majority is
  *    out of reach. Half is enough if every other voter is *dismissed*: certain not to act, because
  *    fencing is confirmed, it left cleanly, an exclusive tie-breaker refused it, or an operator
@@ -89,8 +89,8 @@ import type { VoterSet } from "./voters.ts";
  *       may restart alone and lead, the other cannot lead without it. When the other is back and
  *       has caught up its votes are restored.
  *    e. A living voter that says it lost its disk counts as absent in the same way, `inSync` or not:
- *       its old self can never act again, and its new self is with us. (What only that disk held,
- *       after it had led alone, is lost with it whatever we do.)
+ *       its old self can never act again, and its new self is with us. (If that disk alone held a
+ *       user's change, an operator must accept the loss.)
  *    f. All of this is about committed voter sets: half of a set that only this node knows is no half
  *       of the one by which the others elect, who may be a majority of that.
  *    A dismissal ends when the node is seen again (`peers` with it after one without it, or with a
@@ -176,6 +176,10 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     return rules.nodes.filter((n) => n.votes > 0 && !counting.has(n.name)).map((n) => n.name);
   }
 
+  get lost(): Pick<RaftCore["lost"], "isLost" | "required" | "peers" | "conflicting"> {
+    return this.#core.lost;
+  }
+
   /** See `possibleElectorate`. */
   electorate(): readonly string[] | undefined {
     return possibleElectorate(this.#core);
@@ -258,6 +262,9 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
       core.storageTrouble = input.on;
       if (input.on) stepDown(core, `it cannot write its state: ${input.message}`);
       considerElection(core);
+    } else if (input.kind === "accept-loss") {
+      core.lost.accept();
+      considerElection(core);
     } else if (input.kind === "admit") {
       core.admitted = input.names === undefined ? undefined : new Set(input.names);
     } else if (input.kind === "transfer") startTransfer(core, input.to);
@@ -279,7 +286,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
   #onDismissed(node: string, why: "fenced" | "left" | "tie-break" | "operator"): void {
     const core = this.#core;
     if (node === core.self) return;
-    core.dismissed.set(node, { why });
+    core.dismissed.set(node, why);
     core.note("debug", "peer-dismissed", `${node} counts as absent: ${why}`);
     if (core.role === "leader") {
       onPeersChanged(core);
@@ -302,6 +309,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
       if (!isSame(name) && before.has(name)) core.earlyGrants.delete(name);
     }
     const arrived = [...core.alive.keys()].filter((name) => !isSame(name)).sort();
+    if (arrived.length > 0 || before.size !== core.alive.size) core.lost.peersChanged(isSame);
     for (const name of arrived) core.dismissed.delete(name);
     if (core.role === "leader") {
       onPeersChanged(core);
@@ -328,6 +336,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     if (core.muted || from === core.self || core.dismissed.has(from)) return;
     if (known !== undefined && known !== incarnation) return;
     if (this.#isForeign(from, m)) return;
+    if (m.founding !== "") core.lost.founded.add(from);
     if (m.kind === "pre-vote") onPreVote(core, from, m);
     else if (m.kind === "pre-vote-reply") onPreVoteReply(core, from, m);
     else if (m.kind === "vote") onVote(core, from, m);
@@ -379,6 +388,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     if (m.founding === "" || core.founding === "" || m.founding === core.founding) return false;
     const advice = "clear the state directory of the one that is wrong";
     const message = `${from} belongs to another cluster of that name (${m.founding}): ${advice}`;
+    core.lost.conflicting.add(from);
     core.noteOnce("error", "foreign-founding", from, message);
     return true;
   }

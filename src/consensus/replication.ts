@@ -208,6 +208,7 @@ export function onAppend(core: RaftCore, from: string, m: Append): void {
   };
   if (contradictsCommitted(core, m)) {
     const message = `${from} leads with a log that contradicts what is committed here`;
+    core.lost.conflicting.add(from);
     core.noteOnce("error", "log-conflict", from, message);
     return;
   }

@@ -1,5 +1,6 @@
 import { parseRaftMessage } from "../consensus/raft-codec.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
+import { acceptLoss } from "./definition/state-recovery.ts";
 import { acceptUnfenced, unfenceHere } from "./fencing/node-unfencing.ts";
 import { acceptCondemned, condemned, mayStart } from "./fencing/watchdog-fencing.ts";
 import { askToLeave } from "./leadership/clean-leave.ts";
@@ -30,12 +31,12 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
   const { held, begun } = parts.standing;
   const { force } = parts.definition;
   switch (message.t) {
-    case "raft": {
-      const body = parseRaftMessage(message.body);
-      const incarnation = node.incarnations.get(from) ?? 0;
-      if (body !== undefined) node.events.add("cib", { kind: "message", from, incarnation, body });
+    case "raft":
+    case "definition":
+    case "disk":
+    case "accept-loss":
+      receiveAboutState(parts, from, message);
       break;
-    }
     case "collect":
       receiveQuestion(parts, from, message.by);
       break;
@@ -82,15 +83,28 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
     case "ask-me":
       askMember(node, coordinator.status, from);
       break;
-    case "definition":
-      hearDefinition(parts, from, message);
-      break;
     case "leaving":
       wantsToLeave(node, force, coordinator, from, message);
       break;
     default:
       if (message.by.term === node.by?.term) receiveReport(parts, from, message);
   }
+}
+
+/** Handles messages about the replicated state and its storage. */
+function receiveAboutState(
+  parts: NodeParts,
+  from: string,
+  message: Extract<NodeMessage, { t: "raft" | "definition" | "disk" | "accept-loss" }>,
+): void {
+  const { node } = parts;
+  if (message.t === "raft") {
+    const body = parseRaftMessage(message.body);
+    const incarnation = node.incarnations.get(from) ?? 0;
+    if (body !== undefined) node.events.add("cib", { kind: "message", from, incarnation, body });
+  } else if (message.t === "definition") hearDefinition(parts, from, message);
+  else if (message.t === "disk") parts.peers.trust.disks.receive(node, from, message.detail);
+  else acceptLoss(node, message.author);
 }
 
 /** A coordinator asks for the status of this node. */

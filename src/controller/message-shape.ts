@@ -75,6 +75,8 @@ const SHAPES: Readonly<Record<string, Check>> = {
   answer: has({ id: isInteger, reply: has({ ok: isFlag }) }),
   "self-fence": has({ by: isCoordination, key: isText, reason: isText }),
   unfence: has({ by: isCoordination, key: isText, device: isText, timeoutMs: isInteger }),
+  disk: has({ detail: optional(isText) }),
+  "accept-loss": has({ author: isText }),
   clock: has({ wall: isNumber }),
   load: has({ part: isNumber }),
   "back-soon": has({ forMs: isInteger }),

@@ -28,6 +28,7 @@ import type { ThisNode } from "./this-node.ts";
 /** Does what the replicated CIB asks for. */
 export function fromCib(parts: NodeParts, outputs: readonly ReplicatedCibOutput[]): void {
   const { node } = parts;
+  parts.definition.force.isStateLost = parts.definition.store.lost.isLost;
   for (const output of outputs) {
     switch (output.kind) {
       case "send":
@@ -101,7 +102,9 @@ function cibChanged(
     }
   }
   // Bookkeeping aborts no transition. An idle DC plans nevertheless, to renew its standing orders.
-  const isBookkeeping = command?.kind === "set-attribute" && isGraceAttribute(command.name);
+  const isBookkeeping =
+    (command?.kind === "set-attribute" && isGraceAttribute(command.name)) ||
+    (command?.kind === "remove-overrides" && command.ids.length === 0);
   if (isBookkeeping && parts.planning.coordinator.runner.isWalking) return;
   node.events.add("coordinator", { kind: "replan", reason: changeReason(command) });
 }

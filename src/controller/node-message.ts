@@ -71,6 +71,10 @@ export type NodeMessage =
       readonly device: string;
       readonly timeoutMs: number;
     }
+  /** To all members, since 0.3: why the sender cannot write its state; without `detail`, it can. */
+  | { readonly t: "disk"; readonly detail?: string }
+  /** To all members, since 0.3: an operator has run `paceline node recover`. */
+  | { readonly t: "accept-loss"; readonly author: string }
   /** Member to coordinator: my wall clock shows that. */
   | { readonly t: "clock"; readonly wall: number }
   /** Member to coordinator: by the load of my host I can take this part of the usual work. */

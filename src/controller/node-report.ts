@@ -15,6 +15,7 @@ import { tieBreakerWords } from "../model/tie-breaker-words.ts";
 import { warning } from "../model/warning-words.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
 import { newerElsewhere } from "./definition/definition-gossip.ts";
+import { stateWarnings } from "./definition/state-recovery.ts";
 import { unfencedAttributes } from "./fencing/node-unfencing.ts";
 import { graceWait, graceWarnings, withGrace } from "./grace-report.ts";
 import { bootWarnings } from "./host/boot-starts.ts";
@@ -231,7 +232,7 @@ function awaitedBy(
 
 function warnings(parts: NodeParts, coordinatorName: string | undefined): StatusWarning[] {
   const { node } = parts;
-  const found: StatusWarning[] = [];
+  const found = stateWarnings(node, parts.definition.store);
   const here = { node: node.self };
   if (coordinatorName === undefined) {
     found.push(warning("NO_DC", "error", { quorum: quorumOf(node) }));

@@ -1,4 +1,5 @@
 import type { ControlReply, ControlRequest } from "../model/control.ts";
+import { recover } from "./definition/state-recovery.ts";
 import { coordinatorOf, isDc, isQuorate } from "./node-facts.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { asItStands, statusReport } from "./node-report.ts";
@@ -26,6 +27,7 @@ export function routerPorts(parts: NodeParts): RouterPorts {
     handle: (request, respond) => node.events.add("requests", { kind: "handle", request, respond }),
     alone: (request) => answerAlone(ports, request),
     readLog: (request, respond) => node.events.add("logs", { kind: "ask", request, respond }),
+    recover: (author) => recover(node, parts.definition.store, author),
     isMember: (name) => node.members().has(name),
     send: (to, message) => node.tell(to, message),
   };

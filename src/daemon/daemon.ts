@@ -34,7 +34,7 @@ import { openTimeline, tellOfDownTime } from "./kept-timeline.ts";
 import { kernelForwarder } from "./kernel-forwarding.ts";
 import { localPlanners } from "./local-planner.ts";
 import { LocalTroubles } from "./local-troubles.ts";
-import { withLocalView } from "./local-view.ts";
+import { localHandler } from "./local-view.ts";
 import { MonitoringDoor } from "./monitoring-door.ts";
 import { nodeOptions } from "./node-options.ts";
 import { overheard } from "./overheard.ts";
@@ -95,6 +95,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
     onFenceAgents: (facts) => driver.push({ kind: "fence-agents", facts }),
     tieBreakers: new TieBreakers(options.node, prepared.definition, prepared.keys),
     promise,
+    history: () => machine.observe().cib.history,
     editedFile: new EditedFile(options, log),
     finish: (code, reason) => {
       log.info({ event: "exit", code }, `pacelined exits: ${reason}`);
@@ -128,16 +129,8 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
   memory.own(guardian.token, leftHere);
   await tellOfBefore(guardian, options.runDir, log);
   world.messenger = startMessaging(options, prepared, { machine, driver, log, troubles });
-  const handler = (request: ControlRequest): Promise<ControlReply> =>
-    new Promise((resolve) => {
-      const answer = (reply: ControlReply): void => {
-        const traces = traceDirectory(options.stateDir);
-        resolve(
-          withLocalView(request, reply, { file: prepared.file, troubles, traces }, Date.now()),
-        );
-      };
-      driver.push({ kind: "request", requestId: world.expectReply(answer), request });
-    });
+  const traces = traceDirectory(options.stateDir);
+  const handler = localHandler(world, driver, { file: prepared.file, troubles, traces });
   world.agentFiles = watchAgentFiles(options, handler);
   const doorParts = { world, handler, log, troubles };
   await openDoors(options, prepared.definition, doorParts);

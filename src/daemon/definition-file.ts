@@ -22,7 +22,14 @@ export class DefinitionFile {
   /** What was found when the file was last looked at: it is read again only if it was touched. */
   #looked: { readonly mark: string; readonly differs: boolean } | undefined;
 
-  /** `copy`: where the committed text is kept too, for a start with a file that cannot be used. */
+  #keptText: string | undefined;
+  /** Why the file could not be replaced by the committed text; undefined once it has been. */
+  problem: string | undefined;
+
+  /**
+   * `copy` keeps the last committed text that the file held. It is the base of any edit, and the
+   * fallback for a start with a file that cannot be used.
+   */
   constructor(path: string, copy?: string) {
     this.path = path;
     this.#copy = copy;
@@ -112,6 +119,16 @@ export class DefinitionFile {
     return this.#looked.differs;
   }
 
+  /** Whether `text` is the content of the file, and the file has missed a committed change. */
+  isOutdated(text: string): boolean {
+    if (this.problem === undefined || text === this.#committed) return false;
+    try {
+      return this.#text() === text;
+    } catch {
+      return false;
+    }
+  }
+
   /** A text that somebody wrote and the cluster never took, until that file is gone. */
   get keptAs(): string | undefined {
     return this.#kept !== undefined && existsSync(this.#kept) ? this.#kept : undefined;
@@ -133,11 +150,13 @@ export class DefinitionFile {
   /**
    * Puts the newest committed text in place. A text that was never committed is kept beside it, because
    * someone wrote it; returns where, and what it would have changed. `edited`: the file is left alone,
-   * since it was edited from just this text.
+   * since it was edited from just this text. One of the `earlier` committed texts is not an edit: it
+   * may come from a backup or a system image.
    */
   replace(
     text: string,
     stamp: string,
+    earlier: readonly string[] = [],
   ): {
     edited?: true;
     kept?: { readonly as: string; readonly changes: readonly string[] };
@@ -145,10 +164,10 @@ export class DefinitionFile {
   } {
     const isEdited = this.#editedFrom === text;
     this.#editedFrom = undefined;
-    const committed = [this.#committed, this.#older];
+    const committed = [this.#committed, this.#older, this.#readCopy()];
     this.#committed = text;
     this.#looked = undefined;
-    this.#keepCopy(text);
+    this.problem = undefined;
     let current: string | undefined;
     // It may hold passwords, and what mode it has on the other nodes is not known here.
     let mode = 0o600;
@@ -158,19 +177,26 @@ export class DefinitionFile {
     } catch {
       current = undefined;
     }
-    if (current === text) return {};
-    if (isEdited) return { edited: true };
+    if (current === text) {
+      this.#keepCopy(text);
+      return {};
+    }
+    if (isEdited && !earlier.includes(current ?? "")) return { edited: true };
     try {
-      const isOurs = current === undefined || committed.includes(current);
+      const isKept = this.keptAs !== undefined && current === this.#keptText;
+      const isOurs = current === undefined || committed.includes(current) || isKept;
       const as = `${this.path}.before-${stamp}`;
       if (!isOurs) {
         replaceFile(as, current ?? "", { mode, lasting: true });
         this.#kept = as;
+        this.#keptText = current;
       }
       rewriteFile(this.path, text, mode);
+      this.#keepCopy(text);
       return isOurs ? {} : { kept: { as, changes: changesOf(text, current ?? "") } };
     } catch (error) {
-      return { problem: error instanceof Error ? error.message : String(error) };
+      this.problem = error instanceof Error ? error.message : String(error);
+      return { problem: this.problem };
     }
   }
 }

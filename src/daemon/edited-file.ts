@@ -1,4 +1,4 @@
-import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { unlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Logger } from "pino";
 import { applyDefinition } from "./reload.ts";
@@ -26,8 +26,13 @@ export class EditedFile {
     this.#options = options;
     this.#log = log;
     this.#endMark = join(options.stateDir, "was-stopped");
-    this.#wasStopped = existsSync(this.#endMark);
-    rmSync(this.#endMark, { force: true });
+    try {
+      unlinkSync(this.#endMark);
+      this.#wasStopped = true;
+    } catch {
+      // A mark on a read-only disk may be from any earlier run.
+      this.#wasStopped = false;
+    }
   }
 
   /** The daemon ends on request. */

@@ -2,13 +2,31 @@ import type { WallTime } from "../core/units.ts";
 import type { ControlReply, ControlRequest } from "../model/control.ts";
 import type { StatusReport, StatusWarning } from "../model/status-report.ts";
 import type { DefinitionFile } from "./definition-file.ts";
+import type { Driver } from "./driver.ts";
 import type { LocalTroubles } from "./local-troubles.ts";
+import type { RealWorld } from "./real-world.ts";
 
 /** `traces`: the directory with traces of agents. */
 interface LocalKnowledge {
   readonly file: DefinitionFile;
   readonly troubles: LocalTroubles;
   readonly traces?: string;
+}
+
+/** Answers the control requests that arrive at this node. */
+export function localHandler(
+  world: RealWorld,
+  driver: Driver,
+  knowledge: LocalKnowledge,
+): (request: ControlRequest) => Promise<ControlReply> {
+  return async (asked) => {
+    const request = world.definitionSync.guard(asked);
+    if (!("method" in request)) return request;
+    const reply = await new Promise<ControlReply>((resolve) => {
+      driver.push({ kind: "request", requestId: world.expectReply(resolve), request });
+    });
+    return withLocalView(request, reply, knowledge, Date.now());
+  };
 }
 
 /**
@@ -24,13 +42,25 @@ export function withLocalView(
   if (request.method !== "status" || !reply.ok) return reply;
   const report = reply.result as StatusReport;
   const definition =
-    report.definition !== null && file.differs()
+    report.definition !== null && file.problem === undefined && file.differs()
       ? { ...report.definition, localFileDiffers: true }
       : report.definition;
   const kept = keptWarnings(file, report.node);
-  const warnings = [...troubles.warnings(at), ...kept, ...report.warnings];
+  const own = [...troubles.warnings(at), ...outdatedWarnings(file, report.node), ...kept];
+  const others = report.warnings.filter(
+    ({ code, node }) => !own.some((each) => each.code === code && each.node === node),
+  );
+  const warnings = [...own, ...others];
   const traces = traceDirectory === undefined ? {} : { traceDirectory };
   return { ok: true, result: { ...report, definition, warnings, ...traces } };
+}
+
+function outdatedWarnings({ path, problem }: DefinitionFile, node: string): StatusWarning[] {
+  if (problem === undefined) return [];
+  const message = `${path} on ${node} is out of date, because it cannot be replaced: ${problem}`;
+  const hint =
+    "make the file and its directory writable (a bind mount must cover the directory); it is then updated automatically";
+  return [{ code: "FILE_NOT_WRITTEN", severity: "warn", message, hint, node }];
 }
 
 /** Somebody edited the file while others changed the definition: theirs is in force. */

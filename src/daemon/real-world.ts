@@ -40,6 +40,7 @@ import type { MessagingCommand } from "../model/peer.ts";
 import type { TieBreakerAnswer, TieBreakerAsk } from "../model/vote-register.ts";
 import type { ClusterKey } from "../wire/cluster-key.ts";
 import type { DefinitionFile } from "./definition-file.ts";
+import { DefinitionSync } from "./definition-sync.ts";
 import type { World } from "./driver.ts";
 import type { EditedFile } from "./edited-file.ts";
 import { DAEMON_EXIT } from "./exit-codes.ts";
@@ -58,6 +59,8 @@ export interface RealParts {
   readonly tieBreakers: TieBreakers;
   readonly promise: ReturnPromise;
   readonly editedFile: EditedFile;
+  /** The earlier versions of the definition. */
+  readonly history: () => readonly { readonly text: string }[];
   readonly finish: (code: number, reason: string) => void;
   readonly onFenceAgents: (facts: ReadonlyMap<string, FenceAgentFacts>) => void;
 }
@@ -68,6 +71,7 @@ export class RealWorld implements World {
   readonly #replies = new Map<number, (reply: ControlReply) => void>();
   readonly #runs = new Map<number, (outcome: AgentOutcome) => void>();
   readonly #devices = new FenceDeviceRunner();
+  readonly definitionSync: DefinitionSync;
   #requestCount = 0;
   /** This node has held standing orders since its start. */
   hasHeldOrders = false;
@@ -86,6 +90,7 @@ export class RealWorld implements World {
 
   constructor(parts: RealParts) {
     this.#parts = parts;
+    this.definitionSync = new DefinitionSync(parts.file, parts.editedFile, parts.log);
   }
 
   now(): number {
@@ -209,8 +214,8 @@ export class RealWorld implements World {
     await this.#parts.timeline.close(isInGoodOrder ? this.wall() : undefined);
   }
   definition(committed: Extract<NodeOutput, { kind: "definition" }>): void {
-    const { log, file, tieBreakers } = this.#parts;
-    const { definition, text, version, isCurrent } = committed;
+    const { tieBreakers } = this.#parts;
+    const { definition } = committed;
     if (definition !== undefined) {
       tieBreakers.configure(definition);
       this.learnFenceAgents(definition);
@@ -219,27 +224,7 @@ export class RealWorld implements World {
       this.forwarder?.configure(definition);
       this.troubles?.nodes(definition.nodes);
     }
-    if (!isCurrent) {
-      if (file.expect(text)) {
-        const message = `${file.path} differs from definition ${version}, the last one known to be in force: this node uses that one until it hears from the cluster, and does not change the file`;
-        log.info({ event: "definition-differs", version }, message);
-      }
-      return;
-    }
-    const stamp = new Date().toISOString().replace(/[:.]/g, "-");
-    const { edited, kept, problem } = file.replace(text, stamp);
-    if (edited) this.#parts.editedFile.found(version);
-    else if (problem !== undefined) {
-      log.error({ event: "definition-file", version }, `cannot write ${file.path}: ${problem}`);
-    } else if (kept !== undefined) {
-      const changes = kept.changes.map((each) => `\n  ${each}`).join("");
-      log.warn(
-        { event: "definition-replaced", version, keptAs: kept.as },
-        `definition ${version} of the cluster is now in ${file.path}. The previous text was not applied, and is kept as ${kept.as}. It would change:${changes}`,
-      );
-    } else {
-      log.info({ event: "definition", version }, `definition ${version} is in force`);
-    }
+    this.definitionSync.update({ ...committed, history: this.#parts.history() });
   }
   exit(code: number, reason: string, guardMs?: Millis, isAwaited = false): void {
     if (guardMs !== undefined) {

@@ -1,9 +1,18 @@
 import { constants } from "node:fs";
-import { type FileHandle, mkdir, open, rename, rm } from "node:fs/promises";
+import { type FileHandle, mkdir, open, rename, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { Diagnostic } from "../model/diagnostic.ts";
+import { LAST_CHANGE_KEY } from "../model/last-change.ts";
+import { writeLastChange } from "./last-change-file.ts";
 import { allocatedFor, encodeHeader, encodeRecord, type StateWrite } from "./state-journal.ts";
-import { JOURNAL, keepPrevious, loadState, NewerState, syncDirectory } from "./state-loading.ts";
+import {
+  JOURNAL,
+  keepPrevious,
+  loadState,
+  NewerState,
+  readLastChange,
+  syncDirectory,
+} from "./state-loading.ts";
 import { lockDirectory } from "./state-lock.ts";
 import { fromSystemError, takesNothing } from "./state-problem.ts";
 
@@ -22,6 +31,8 @@ import { fromSystemError, takesNothing } from "./state-problem.ts";
  * 4. A damaged journal is not used and not overwritten: it is moved aside with its predecessor. The
  *    node then starts like one that lost its disk and gets everything from the others; an old
  *    version in its place could make it break promises that it does not remember.
+ * 5. `LAST_CHANGE_KEY` has a file of its own, which is written after the rest of its batch.
+ * 6. A journal that is deleted, replaced or truncated while in use is written again from memory.
  */
 export interface FileStorageOptions {
   /** A damaged journal's readable part is used: right only where no other node has the state. */
@@ -61,6 +72,8 @@ export class FileStorage {
   #queue: Batch[] = [];
   #file: FileHandle | undefined;
   #generation: number;
+  #inode = 0;
+  #hasLastChange = false;
   #end = 0;
   #allocated = 0;
   #writing: Promise<void> | undefined;
@@ -97,8 +110,10 @@ export class FileStorage {
       const retryMs = options.retryMs ?? RETRY_MS;
       const storage = new FileStorage(directory, loaded, retryMs, lock.release);
       await storage.#begin();
-      const { values, diagnostics } = loaded;
-      return { ok: true, storage, values: new Map(values), diagnostics };
+      const values = new Map(loaded.values);
+      const lastChange = await readLastChange(directory);
+      if (lastChange !== undefined) values.set(LAST_CHANGE_KEY, lastChange);
+      return { ok: true, storage, values, diagnostics: loaded.diagnostics };
     } catch (error) {
       await lock.release().catch(() => undefined);
       if (error instanceof NewerState) return { ok: false, diagnostic: error.diagnostic };
@@ -164,7 +179,9 @@ export class FileStorage {
       try {
         // After a failure nothing is known of the file: begin a new one.
         if (again) await this.#startAnew();
-        await this.#append(writes);
+        await this.#append(writes.filter(({ key }) => key !== LAST_CHANGE_KEY));
+        const lastChange = writes.findLast(({ key }) => key === LAST_CHANGE_KEY);
+        if (lastChange !== undefined) await this.#writeLastChange(lastChange.bytes);
         this.#tell(undefined);
         return true;
       } catch (error) {
@@ -173,6 +190,17 @@ export class FileStorage {
         await new Promise((resolve) => setTimeout(resolve, this.#retryMs));
       }
     }
+  }
+
+  async #writeLastChange(bytes: Uint8Array | undefined): Promise<void> {
+    await writeLastChange(this.#directory, bytes);
+    if (!this.#hasLastChange || bytes === undefined) await syncDirectory(this.#directory);
+    this.#hasLastChange = bytes !== undefined;
+  }
+
+  async #isInPlace(): Promise<boolean> {
+    const found = await stat(join(this.#directory, JOURNAL)).catch(() => undefined);
+    return found?.ino === this.#inode && found.size === this.#allocated;
   }
 
   async #startAnew(): Promise<void> {
@@ -190,13 +218,16 @@ export class FileStorage {
   async #append(writes: readonly StateWrite[]): Promise<void> {
     const record = encodeRecord(writes);
     await this.#allocate(this.#end + record.length);
-    await writeAll(this.#file!, record, this.#end);
+    const [isInPlace] = await Promise.all([
+      this.#isInPlace(),
+      writeAll(this.#file!, record, this.#end),
+    ]);
     this.#end += record.length;
     for (const { key, bytes } of writes) {
       if (bytes === undefined) this.#values.delete(key);
       else this.#values.set(key, bytes);
     }
-    if (this.#isBloated()) await this.#rewrite();
+    if (!isInPlace || this.#isBloated()) await this.#rewrite();
   }
 
   #isBloated(): boolean {
@@ -241,6 +272,7 @@ export class FileStorage {
     }
     await file.close();
     this.#file = await open(path, constants.O_RDWR | constants.O_DSYNC);
+    this.#inode = (await this.#file.stat()).ino;
     this.#generation += 1;
     this.#end = content.length;
     this.#allocated = size;

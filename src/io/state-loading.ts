@@ -1,6 +1,8 @@
 import { link, mkdir, open, readFile, rename, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { Diagnostic } from "../model/diagnostic.ts";
+import { LAST_CHANGE_KEY } from "../model/last-change.ts";
+import { writeLastChange } from "./last-change-file.ts";
 import { newerFormat, readJournal, STATE_FORMAT } from "./state-journal.ts";
 import { stateProblem } from "./state-problem.ts";
 
@@ -50,6 +52,10 @@ export async function loadState(directory: string, salvage: boolean): Promise<Lo
   return { values: contents.values, generation: contents.generation, diagnostics };
 }
 
+export function readLastChange(directory: string): Promise<Uint8Array | undefined> {
+  return readIfThere(join(directory, LAST_CHANGE_KEY));
+}
+
 /** Keeps what is damaged for a person to look at, and begins anew. */
 async function setAside(
   directory: string,
@@ -58,6 +64,11 @@ async function setAside(
   diagnostics: readonly Diagnostic[],
 ): Promise<LoadedState> {
   const path = join(directory, JOURNAL);
+  // Every later start must know of the loss too.
+  if ((await readLastChange(directory)) === undefined) {
+    await writeLastChange(directory, new Uint8Array());
+    await syncDirectory(directory);
+  }
   let number = 1;
   while (await exists(join(directory, `damaged-${number}`))) number += 1;
   const aside = join(directory, `damaged-${number}`);

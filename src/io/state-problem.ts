@@ -29,7 +29,7 @@ const BY_ERRNO: Readonly<Record<string, readonly [StateProblemCode, string, stri
     "see why (dmesg), repair and remount it",
   ],
   EACCES: ["STATE_PERMISSION", "permission denied", "the daemon's user must own it, mode 0700"],
-  EPERM: ["STATE_PERMISSION", "not permitted", "the daemon's user must own it, mode 0700"],
+  EPERM: ["STATE_READ_ONLY", "not permitted", "check whether it is immutable (lsattr -a)"],
   ENOENT: ["STATE_IO", "it does not exist", "create it, owned by the daemon's user, mode 0700"],
   ENOTDIR: ["STATE_IO", "it is not a directory", "give a directory with --state-dir"],
 };

@@ -57,6 +57,8 @@ export type ControlRequest =
   | TicketRequest
   | AttributeRequest
   | LogRequest
+  /** Stop waiting for lost state, and continue with the newest that the members have. */
+  | { readonly method: "recover"; readonly author: string }
   /** Move everything away, say goodbye and end the daemon. */
   | { readonly method: "leave" };
 
@@ -152,6 +154,7 @@ export interface ControlResults {
   readonly attribute: AttributeAnswer;
   /** Bounded: the oldest lines are left out first. */
   readonly log: { readonly text: string };
+  readonly recover: { readonly nodes: readonly string[] };
   readonly leave: Readonly<Record<string, never>>;
 }
 

@@ -176,6 +176,12 @@ export interface FencingHold {
 /** The warnings that a daemon gives, by code, each with its values. */
 export interface WarningValues {
   readonly NO_DC: { readonly quorum: string | null };
+  /** No DC can be elected because `nodes` have lost their stored state; `absent` may still have it. */
+  readonly STATE_LOST: { readonly nodes: readonly string[]; readonly absent: readonly string[] };
+  readonly STATE_CONFLICT: { readonly node: string; readonly others: readonly string[] };
+  readonly STATE_NOT_WRITTEN: { readonly node: string; readonly detail: string };
+  /** `nodes` cannot write, so every commit takes all of `needed`; empty: no commit is possible. */
+  readonly NO_FAILOVER: { readonly nodes: readonly string[]; readonly needed: readonly string[] };
   /** The node hears nobody and is not heard, until then. */
   readonly CUT_OFF: { readonly until: WallTime };
   /** The same, because the node kept falling silent. */

@@ -25,6 +25,25 @@ const WARNINGS: {
     message: "there is no DC: nothing is decided, nothing is started",
     hint: quorum ?? "the view of the cluster has not formed yet",
   }),
+  STATE_LOST: ({ nodes, absent }) => ({
+    message: `${nodes.join(", ")} lost the stored state: nothing is started until the last change is found on another node`,
+    hint: `${absent.length === 0 ? "if this persists, no node has it" : `start ${absent.join(", ")}`}; to continue without it (see \`paceline help recovery\`): paceline node recover`,
+  }),
+  STATE_CONFLICT: ({ node, others }) => ({
+    message: `the stored state of ${others.join(", ")} contradicts that of ${node}: they cannot replicate changes`,
+    hint: "compare `paceline config show` on both sides; on the nodes whose state is to be discarded: systemctl stop paceline; rm -r /var/lib/paceline; systemctl start paceline",
+  }),
+  STATE_NOT_WRITTEN: ({ node, detail }) => ({
+    message: `${node} cannot write its state, and takes no part in decisions: ${detail}`,
+    hint: `free space or repair the file system on ${node}; it then continues automatically`,
+  }),
+  NO_FAILOVER: ({ nodes, needed }) => ({
+    message:
+      needed.length === 0
+        ? "the cluster cannot fail over or commit changes: too few nodes can write their state"
+        : `the cluster could not fail over if ${needed.join(" or ")} failed: too few other nodes can write their state`,
+    hint: `repair the state directory on ${nodes.join(", ")}`,
+  }),
   CUT_OFF: ({ until }) => ({
     message: `this node is cut off from the others for a drill, until ${new Date(until).toISOString()}`,
     hint: "nothing to do: it ends by itself; `paceline history` on another node says who asked for it",

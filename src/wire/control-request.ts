@@ -112,6 +112,7 @@ const SHAPES: Readonly<Record<ControlMethod, Shape>> = {
     scope: { oneOf: ["transient", "permanent", "cluster"] },
   },
   log: { "node?": "string", from: "integer", to: "integer" },
+  recover: { author: "string" },
   leave: {},
 };
 

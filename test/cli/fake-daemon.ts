@@ -52,7 +52,9 @@ class FakeDaemon {
 
   /** The requests that change something, without those that only look. */
   get changes(): ControlRequest[] {
-    return this.requests.filter((each) => each.method !== "status" && each.method !== "wait");
+    return this.requests.filter(
+      (each) => each.method !== "status" && each.method !== "wait" && !isBarrier(each),
+    );
   }
 
   #answer(request: ControlRequest): ControlReply {
@@ -71,6 +73,10 @@ class FakeDaemon {
     }
     return { ok: true, result: { settled: true } };
   }
+}
+
+function isBarrier(request: ControlRequest): boolean {
+  return request.method === "override-remove" && request.ids.length === 0;
 }
 
 export interface CliRun {

@@ -24,6 +24,8 @@ import {
 import type { Diagnostic } from "../../src/model/diagnostic.ts";
 import { lacks, optional, required } from "../support/prerequisites.ts";
 
+const LOSS_MARK = { "last-change": " ".repeat(64) };
+
 let base: string;
 let directory: string;
 const opened: FileStorage[] = [];
@@ -183,13 +185,13 @@ describe("damage", () => {
     const { file } = journal();
     const spoilt = Buffer.from(spoil(file));
     const { values, codes, result, storage } = await openWith(spoilt);
-    expect(values).toEqual({});
+    expect(values).toEqual(LOSS_MARK);
     expect(codes).toEqual(["STATE_DAMAGED"]);
     expect(result.diagnostics[0]?.message).toContain("damaged-1");
     const kept = await readFile(join(directory, "damaged-1", "state"));
     expect(kept.equals(spoilt)).toBe(true);
     await storage.persist([set("new", "1")]);
-    expect((await reopen(storage)).values).toEqual({ new: "1" });
+    expect((await reopen(storage)).values).toEqual({ ...LOSS_MARK, new: "1" });
   });
 
   test("with salvage, what is readable before the damage is used", async () => {
@@ -204,8 +206,31 @@ describe("damage", () => {
     await (await reopen(storage)).storage.close();
     await rm(join(directory, "state"));
     const { values, codes } = await openOk();
-    expect(values).toEqual({});
+    expect(values).toEqual(LOSS_MARK);
     expect(codes).toEqual(["STATE_DAMAGED"]);
+  });
+
+  test("the position of the last change survives the journal", async () => {
+    const { storage } = await openOk();
+    await storage.persist([set("a", "1"), set("last-change", "a longer one")]);
+    await storage.persist([set("last-change", "7")]);
+    await storage.close();
+    await truncate(join(directory, "state"));
+    const damaged = await openOk();
+    expect(damaged.values).toEqual({ "last-change": "7".padEnd(64) });
+    await damaged.storage.persist([unset("last-change")]);
+    expect((await reopen(damaged.storage)).values).toEqual({});
+  });
+
+  test.each([
+    ["deleted", rm],
+    ["truncated", truncate],
+  ])("a journal that is %s while in use is restored by the next write", async (_, spoil) => {
+    const { storage } = await openOk();
+    await storage.persist([set("a", "1")]);
+    await spoil(join(directory, "state"));
+    await storage.persist([set("b", "2")]);
+    expect((await reopen(storage)).values).toEqual({ a: "1", b: "2" });
   });
 
   test("damage twice is kept twice", async () => {

@@ -1,5 +1,7 @@
+import { statSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { diffDefinitions } from "../../config/diff-definitions.ts";
-import { loadDefinition } from "../../config/load-definition.ts";
+import { decodeDefinition, loadDefinition } from "../../config/load-definition.ts";
 import type { ControlClient } from "../../io/control-client.ts";
 import type { ApplyReport } from "../../model/control.ts";
 import { maskLine } from "../../model/secret-mask.ts";
@@ -125,9 +127,18 @@ export async function applySource(
     ...comment,
     ...base,
   } as const;
-  return await carryOut(context, options, (client, dryRun) =>
-    client.request({ ...request, ...dryRun }, { timeoutMs: 60_000 }),
-  );
+  return await carryOut(context, options, async (client, dryRun) => {
+    await refuseIfReplaced(source);
+    return await client.request({ ...request, ...dryRun }, { timeoutMs: 60_000 });
+  });
+}
+
+/** A daemon that catches up replaces its file: the text read before that would undo the change. */
+async function refuseIfReplaced({ file, text }: CheckedSource): Promise<void> {
+  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return;
+  if (decodeDefinition(await readFile(file)).text === text) return;
+  const message = `${file} changed while it was being checked: nothing was applied`;
+  throw new CliError("VERSION_CONFLICT", message, `see: paceline config diff ${file}`);
 }
 
 /** Mistakes that a release before let pass are no reason to refuse the text that is in force. */

@@ -13,6 +13,7 @@ import { authorOf, type CliContext, confirm, printJson, withClient } from "../cl
 import { CliError, usageError } from "../cli-error.ts";
 import { EXIT, type ExitCode } from "../cli-exit-codes.ts";
 import type { YesOptions } from "../program-options.ts";
+import { currentStatus } from "./override-change.ts";
 import { activeNodes, knownNode } from "./report-names.ts";
 
 /** A BMC may take minutes over a power cycle. */
@@ -136,6 +137,11 @@ export async function fenceNode(
     const report = await client.request({ method: "status" });
     const node = knownNode(report, name);
     isDone = options.unlessOff === true && isKnownOff(report, node);
+    // The node may have returned since this one was cut off.
+    isDone &&= await currentStatus(client).then(
+      (current) => isKnownOff(current, node),
+      () => false,
+    );
     if (action === "on" || isDone) return undefined;
     const running = report.resources.filter((each) => activeNodes([each]).includes(node));
     const what =

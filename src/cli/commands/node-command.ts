@@ -1,10 +1,16 @@
 import type { OverrideKind } from "../../model/cib.ts";
 import type { StatusReport } from "../../model/status-report.ts";
-import { type CliContext, withClient } from "../cli-context.ts";
-import { CliError } from "../cli-error.ts";
-import type { ExitCode } from "../cli-exit-codes.ts";
-import type { OverrideOptions } from "../program-options.ts";
-import { nothingToDo, removeOverrides, setOverride, type Verify } from "./override-change.ts";
+import { authorOf, type CliContext, confirm, printJson, withClient } from "../cli-context.ts";
+import { CliError, usageError } from "../cli-error.ts";
+import { EXIT, type ExitCode } from "../cli-exit-codes.ts";
+import type { OverrideOptions, YesOptions } from "../program-options.ts";
+import {
+  currentStatus,
+  nothingToDo,
+  removeOverrides,
+  setOverride,
+  type Verify,
+} from "./override-change.ts";
 import { knownNode } from "./report-names.ts";
 
 /** A drain waits as long as slow databases need to stop. */
@@ -51,6 +57,28 @@ export async function readyNode(
   return await takeBack(context, "maintenance", name, options);
 }
 
+/** `paceline node recover`. */
+export async function recoverNodes(context: CliContext, options: YesOptions): Promise<ExitCode> {
+  const question =
+    "Changes that no running node has stored will be lost, so resources that were stopped by hand may start. Continue?";
+  if (!(await confirm(context, question, options.yes === true))) {
+    if (!context.interactive) {
+      throw usageError(
+        `not done, because there is no terminal to ask on: ${question}`,
+        "if so: --yes",
+      );
+    }
+    context.err("nothing was done\n");
+    return EXIT.failed;
+  }
+  const result = await withClient(context, (client) =>
+    client.request({ method: "recover", author: authorOf(context) }),
+  );
+  if (context.json) printJson(context, result);
+  else context.out(`accepted the loss on ${result.nodes.join(", ")}; see: paceline status\n`);
+  return EXIT.ok;
+}
+
 async function setForNode(
   context: CliContext,
   kind: OverrideKind,
@@ -72,7 +100,7 @@ async function takeBack(
   options: OverrideOptions,
 ): Promise<ExitCode> {
   return await withClient(context, async (client) => {
-    const report = await client.request({ method: "status" });
+    const report = await currentStatus(client);
     const wanted = name ?? report.node;
     // What was set for a node outlives it in the definition.
     const found = report.overrides.filter((each) => each.kind === kind && each.target === wanted);

@@ -85,6 +85,15 @@ async function sayWhyNothing(
   context.out(`nothing changes now: ${verdict.message}${hint}\n`);
 }
 
+/**
+ * A status that includes every acknowledged change; fails without a quorum. A node that is cut off
+ * answers `status` from its own copy, so an empty change, which every release knows, is committed first.
+ */
+export async function currentStatus(client: ControlClient): Promise<StatusReport> {
+  await client.request({ method: "override-remove", ids: [] });
+  return await client.request({ method: "status" });
+}
+
 /** Takes overrides back. Which ones is known to exist from the report. */
 export async function removeOverrides(
   context: CliContext,

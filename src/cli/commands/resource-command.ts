@@ -7,7 +7,7 @@ import { CliError, usageError } from "../cli-error.ts";
 import { EXIT, type ExitCode } from "../cli-exit-codes.ts";
 import { type OverrideOptions, waitMs } from "../program-options.ts";
 import type { PlaceOptions } from "../program-resource.ts";
-import { nothingToDo, removeOverrides, setOverride } from "./override-change.ts";
+import { currentStatus, nothingToDo, removeOverrides, setOverride } from "./override-change.ts";
 import { activeNodes, knownNode, knownRows, rowsOf } from "./report-names.ts";
 import { isFine, isOff, isOn, isStarted, isStopped } from "./resource-verdicts.ts";
 import { settleAndVerify } from "./settle.ts";
@@ -131,7 +131,8 @@ export async function restart(
   options: OverrideOptions,
 ): Promise<ExitCode> {
   const timeoutMs = waitMs(options) ?? RESTART_WAIT_MS;
-  return await withReport(context, async (client, report) => {
+  return await withClient(context, async (client) => {
+    const report = await client.request({ method: "status" });
     const target = id ?? "";
     const rows = knownRows(report, target);
     if (rows.some((row) => !row.managed)) {
@@ -207,11 +208,14 @@ export async function cleanup(
   id: Id,
   options: PlaceOptions,
 ): Promise<ExitCode> {
-  return await withReport(context, async (client, report) => {
+  return await withClient(context, async (client) => {
+    const report = await client.request({ method: "status" });
     if (id !== undefined) knownRows(report, id);
     const node = options.node === undefined ? {} : { node: knownNode(report, options.node) };
     const resource = id === undefined ? {} : { resource: id };
     const result = await client.request({ method: "cleanup", ...resource, ...node });
+    // A partition without quorum may clean up its own nodes, but knows nothing of the others.
+    if (result.cleaned.length === 0) await currentStatus(client);
     if (!context.json) {
       for (const resource of new Set(result.cleaned.map((each) => each.resource))) {
         const nodes = result.cleaned.filter((each) => each.resource === resource);
@@ -250,9 +254,7 @@ async function withReport(
   context: CliContext,
   use: (client: ControlClient, report: StatusReport) => Promise<ExitCode>,
 ): Promise<ExitCode> {
-  return await withClient(context, async (client) =>
-    use(client, await client.request({ method: "status" })),
-  );
+  return await withClient(context, async (client) => use(client, await currentStatus(client)));
 }
 
 /** A ban beats a move to the same node: the newer wish is the one that counts. */

@@ -12,7 +12,7 @@ import { type CliContext, printJson, withClient } from "../cli-context.ts";
 import { CliError } from "../cli-error.ts";
 import { EXIT, type ExitCode } from "../cli-exit-codes.ts";
 import type { OverrideOptions } from "../program-options.ts";
-import { nothingToDo, overrideFor } from "./override-change.ts";
+import { currentStatus, nothingToDo, overrideFor } from "./override-change.ts";
 
 /** `paceline server list`. */
 export async function listServers(context: CliContext): Promise<ExitCode> {
@@ -72,7 +72,7 @@ function tellShortage(
 /** `paceline server enable NAME`. */
 export async function enableServer(context: CliContext, name: string): Promise<ExitCode> {
   return await withClient(context, async (client) => {
-    const report = await client.request({ method: "status" });
+    const report = await currentStatus(client);
     const taken = report.overrides.filter(({ kind }) => isServerOverride(kind));
     const found = serversOf(report, name).map(({ target }) => target);
     // What was set for a server outlives it in the definition.

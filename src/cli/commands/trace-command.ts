@@ -15,6 +15,7 @@ import { authorOf, type CliContext, printJson, withClient } from "../cli-context
 import { CliError, usageError } from "../cli-error.ts";
 import { EXIT, type ExitCode } from "../cli-exit-codes.ts";
 import type { OverrideOptions } from "../program-options.ts";
+import { currentStatus } from "./override-change.ts";
 import { rowsOf, unknownResource } from "./report-names.ts";
 
 export interface TraceOptions extends OverrideOptions {
@@ -46,7 +47,7 @@ export async function traceResource(
     throw usageError(`there is no operation ${operation}`, hint);
   }
   return await withClient(context, async (client) => {
-    const status = await client.request({ method: "status" });
+    const status = await currentStatus(client);
     const names = namesOf(status, target);
     const directory = state === "on" ? directoryOf(status) : status.traceDirectory;
     const folders =

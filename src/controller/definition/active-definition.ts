@@ -58,6 +58,8 @@ export class ActiveDefinition {
   moved: readonly NodeSettings[] | undefined;
   /** How often these and the committed addresses have taken turns; undefined: they need not. */
   turns: number | undefined;
+  /** This node has lost stored changes, so its definition and overrides may be incomplete. */
+  isStateLost = false;
   #leftOutBy: DefinitionVersion | undefined;
   #loaded: { readonly text: string; readonly result: LoadResult } | undefined;
   /** The version that a peer told of, where that is newer than the newest known to be committed. */

@@ -7,6 +7,7 @@ import { ActiveDefinition } from "./active-definition.ts";
 import { DefinitionNews } from "./definition-news.ts";
 import { nextTurn } from "./moved-nodes.ts";
 import { ReplicatedCib } from "./replicated-cib.ts";
+import { isUserChange } from "./state-recovery.ts";
 
 /** What the cluster has committed, and what this node makes of it. */
 export class ClusterDefinition {
@@ -17,7 +18,10 @@ export class ClusterDefinition {
   constructor({ self, incarnation, definition, stored }: NodeOptions) {
     const { nodes, quorum } = definition;
     const rules = { nodes, quorum };
-    this.store = new ReplicatedCib({ ...RAFT_DEFAULTS, self, incarnation, rules }, stored);
+    this.store = new ReplicatedCib(
+      { ...RAFT_DEFAULTS, self, incarnation, rules, isUserChange },
+      stored,
+    );
     this.force = new ActiveDefinition(self, definition);
   }
 

@@ -85,6 +85,10 @@ export class ReplicatedCib {
     return this.#raft.isCurrent;
   }
 
+  get lost(): Raft["lost"] {
+    return this.#raft.lost;
+  }
+
   get isTransferring(): boolean {
     return this.#raft.isTransferring;
   }

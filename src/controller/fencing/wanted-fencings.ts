@@ -70,6 +70,8 @@ export function fenceForQuorum(
 ): void {
   const { view, definition } = node;
   if (view === undefined || !isActing(node) || awaitsRestart(peers.restarts)) return;
+  // The target may have the only copy of the state.
+  if (force.isStateLost) return;
   // Others may have left this node out, and serve; or only this one is not heard.
   if (newerElsewhere(node, peers.membership, force).length > 0 || peers.links.isMute) return;
   if (!definition.choices.fencingEnabled || definition.fencing.devices.length === 0) return;

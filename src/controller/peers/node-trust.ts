@@ -12,6 +12,7 @@ import type { CollectedStatus } from "../planning/collected-status.ts";
 import type { OrderExecutor } from "../planning/order-executor.ts";
 import type { ThisNode } from "../this-node.ts";
 import { judgeClocks } from "./clock-comparison.ts";
+import { FailingDisks } from "./failing-disks.ts";
 
 /**
  * Members that cannot be trusted though they are alive: their disk takes nothing, or their clock is
@@ -36,9 +37,10 @@ const DISK_MS: Millis = 30_000;
  * So often something is written, though nothing changes, under a token that is nobody else's: a disk
  * that takes nothing, or never answers, is to be known before it is needed.
  */
-const PROBE_EVERY_MS: Millis = 60_000;
+const PROBE_EVERY_MS: Millis = 10_000;
 const PROBE_TOKEN = -1;
 const PROBE_KEY = "probe";
+const WRITE_HANGS = "a write does not end";
 
 /** How often nodes report their clocks; at once when one was set. */
 const CLOCK_EVERY_MS: Millis = 30_000;
@@ -52,7 +54,8 @@ type TrustPolicy = "warn" | "move" | "fence";
 /** What a node knows of its own troubles and, as the DC, of those of others. */
 export class Trust {
   diskSince: Instant | undefined;
-  diskMessage = "";
+  readonly disks = new FailingDisks();
+  isProbing = false;
   probeDue: Instant;
   clockDue: Instant;
   /** What the clocks of members showed at 0 of this node's monotonic time: its own may be set meanwhile. */
@@ -77,7 +80,7 @@ export class Trust {
 
 export function diskRefuses(node: NodeFacts, trust: Trust, message: string): void {
   trust.diskSince ??= node.now;
-  trust.diskMessage = message;
+  trust.disks.own = message.split("\n")[0]?.slice(0, 200);
 }
 
 /** Something was written. */
@@ -87,17 +90,22 @@ export function diskWorks(
   member: OrderExecutor,
   token: number,
 ): void {
-  if (token === PROBE_TOKEN) trust.probeDue = node.now + PROBE_EVERY_MS;
+  if (token === PROBE_TOKEN) trust.isProbing = false;
+  trust.disks.own = undefined;
   if (trust.diskSince === undefined) return;
   trust.diskSince = undefined;
   setDiskTrouble(node, member, undefined);
 }
 
-/** Beginning the wait for an answer: until then nothing more is written for its own sake. */
+/** Writes a probe, unless the previous one is still pending. */
 function probeDisk(node: ThisNode, trust: Trust): void {
-  trust.probeDue = Number.POSITIVE_INFINITY;
+  trust.probeDue = node.now + PROBE_EVERY_MS;
   trust.diskSince ??= node.now;
-  trust.diskMessage = "a write does not end";
+  if (trust.isProbing) {
+    trust.disks.own ??= WRITE_HANGS;
+    return;
+  }
+  trust.isProbing = true;
   const bytes = new TextEncoder().encode(String(node.now));
   node.out.push({ kind: "persist", token: PROBE_TOKEN, writes: [{ key: PROBE_KEY, bytes }] });
 }
@@ -114,7 +122,7 @@ export function clockRead(node: ThisNode, trust: Trust, before: WallTime): void 
 
 export function tickTrust(node: ThisNode, trust: Trust, member: OrderExecutor): void {
   if (trust.diskSince !== undefined && node.now >= trust.diskSince + DISK_MS) {
-    setDiskTrouble(node, member, trust.diskMessage.slice(0, 200));
+    setDiskTrouble(node, member, trust.disks.own ?? WRITE_HANGS);
     trust.diskSince = Number.POSITIVE_INFINITY;
   }
   if (node.now >= trust.probeDue) probeDisk(node, trust);
@@ -133,6 +141,7 @@ export function clockTold(node: NodeFacts, trust: Trust, from: string, wall: Wal
 
 /** To be called after every step. */
 export function settleTrust(node: ThisNode, trust: Trust, status: CollectedStatus): void {
+  trust.disks.report(node);
   const before = trust.distrusted;
   if (!isDc(node)) {
     trust.distrusted = new Map();
@@ -250,5 +259,6 @@ export function trustWarnings(node: NodeFacts, trust: Trust): StatusWarning[] {
   for (const [name, offsetMs] of clocks(node, trust).doubtful) {
     found.push(warning("CLOCK_OFF", "warn", { node: name, offsetMs }, { node: name }));
   }
-  return found;
+  const disks = [...trust.distrusted].flatMap(([name, { code }]) => (code === "DISK" ? name : []));
+  return [...found, ...trust.disks.warnings(node, disks)];
 }

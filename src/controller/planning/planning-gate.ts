@@ -32,7 +32,8 @@ export function policyNow(
 
 /**
  * What this node goes by without quorum. `ignore` does not hold for one that others may have left out. One
- * that can send nothing to anybody keeps what it runs, and does not take the others for dead.
+ * that can send nothing to anybody keeps what it runs, and does not take the others for dead. One that
+ * has lost its state starts nothing either: it does not know what was stopped by hand.
  */
 export function noQuorumPolicyOf(
   node: NodeFacts,
@@ -45,7 +46,7 @@ export function noQuorumPolicyOf(
   if (cutOff.until !== undefined && goesOn(noQuorumPolicy) && !isQuorate(node)) return "stop";
   if (noQuorumPolicy !== "ignore" || isQuorate(node)) return noQuorumPolicy;
   if (newerElsewhere(node, membership, force).length > 0) return "stop";
-  return links.isMute ? "freeze" : "ignore";
+  return links.isMute || force.isStateLost ? "freeze" : "ignore";
 }
 
 function goesOn(policy: NoQuorumPolicy): boolean {

@@ -21,6 +21,8 @@ export interface RouterPorts {
   alone(request: ControlRequest): ControlReply | undefined;
   /** Answers what each node can only say of itself. */
   readLog(request: LogRequest, respond: Respond): void;
+  /** Answers `recover`, which is needed only where no DC can be elected. */
+  recover(author: string): ControlReply;
   isMember(node: string): boolean;
   send(node: string, message: NodeMessage): void;
 }
@@ -130,6 +132,10 @@ export class RequestRouter {
   #route(now: Instant, request: ControlRequest, respond: Respond): void {
     if (request.method === "log") {
       this.#handleLog(now, request, respond);
+      return;
+    }
+    if (request.method === "recover") {
+      respond(this.#ports.recover(request.author));
       return;
     }
     const go = (at: Instant): void => this.#toCoordinator(at, request, respond);

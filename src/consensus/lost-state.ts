@@ -1,0 +1,139 @@
+import { lastChangeWrite } from "./raft-codec.ts";
+import type { RaftCore } from "./raft-core.ts";
+import { FIRST_POSITION, type LogEnd } from "./raft-types.ts";
+import { findVoter, isQuorum, type VoterSet, votersOf, weightOf } from "./voters.ts";
+
+/** Puts a recovered cluster beyond any term that an absent node may have seen. */
+const RECOVERY_TERMS = 1_000;
+
+/** Whether a log that ends at `a` is at least as up to date as one that ends at `b` (Raft §5.4.1). */
+export function reaches(a: LogEnd, b: LogEnd): boolean {
+  return a.lastTerm > b.lastTerm || (a.lastTerm === b.lastTerm && a.lastIndex >= b.lastIndex);
+}
+
+/**
+ * Elections after nodes have lost their stored state.
+ *
+ * 1. Each node stores the position of the last user change apart from its log. A node whose log does
+ *    not reach that position does not stand, and votes only for a log that does.
+ * 2. A node with an empty log does not found a cluster while it hears a member of an existing one.
+ * 3. The intact voters together are a quorum if all other voters are alive and have lost their disks:
+ *    the winner then has the best log that still exists. In an election, this requires that none of
+ *    the others remembers a later position.
+ * 4. An operator can accept the loss. That lifts rule 1, and until the peers change, rule 3 does
+ *    without absent voters.
+ */
+export class LostState {
+  /** Living peers that belong to a founded cluster. */
+  readonly founded = new Set<string>();
+  /** Living peers whose committed log contradicts this node's. */
+  readonly conflicting = new Set<string>();
+  /** The position that each living peer reported last. */
+  readonly reported = new Map<string, LogEnd>();
+  readonly #core: RaftCore;
+  #stored: LogEnd | undefined;
+  #missing: LogEnd | undefined;
+  #scannedAt: LogEnd | undefined;
+  #isAccepted = false;
+
+  constructor(core: RaftCore, stored: LogEnd | undefined) {
+    this.#core = core;
+    this.#stored = stored;
+    if (stored === undefined || reaches(core.log, stored)) return;
+    this.#missing = stored;
+    // A leader of an earlier term lacks the change.
+    if (stored.lastTerm > core.term) core.setTerm(stored.lastTerm, undefined);
+  }
+
+  /** This node knows from its own disk that it has lost a change. */
+  get isLost(): boolean {
+    return this.#missing !== undefined;
+  }
+
+  /** The position beyond this node's own log that a candidate must reach (rules 1 and 2). */
+  get required(): LogEnd | undefined {
+    const isNew = this.#core.log.lastIndex === 0 && this.founded.size > 0;
+    return this.#missing ?? (isNew ? FIRST_POSITION : undefined);
+  }
+
+  /** The position that this node reports to candidates. */
+  position(): LogEnd {
+    const { log, voters, self, disk, commit } = this.#core;
+    // No commit depends on the entries of a disk that has not been admitted.
+    const isAdmitted = ["", disk].includes(findVoter(voters, self)?.disk ?? "");
+    const lastIndex = isAdmitted ? log.lastIndex : commit;
+    return this.required ?? { lastIndex, lastTerm: log.termAt(lastIndex) ?? 0 };
+  }
+
+  mayVoteFor(candidate: LogEnd): boolean {
+    return reaches(candidate, this.required ?? this.#core.log);
+  }
+
+  /** Living peers that have lost their disks. */
+  peers(): string[] {
+    const core = this.#core;
+    return [...core.seenDisks.keys()].filter((name) => core.hasLostDisk(name));
+  }
+
+  /** Those of them that remember nothing beyond this node's log. */
+  consentingPeers(): string[] {
+    return this.peers().filter((name) => {
+      const position = this.reported.get(name);
+      return position !== undefined && reaches(this.#core.log, position);
+    });
+  }
+
+  /** Rule 3. */
+  areAllIntact(voters: VoterSet, counted: ReadonlySet<string>, lost: readonly string[]): boolean {
+    if (lost.length === 0 || weightOf(voters, counted) === 0) return false;
+    const present = new Set([...counted, ...lost]);
+    const core = this.#core;
+    const absent = voters.filter(({ name, weight }) => weight > 0 && !present.has(name));
+    if (absent.length === 0) return true;
+    return (
+      this.#isAccepted &&
+      absent.every(({ name }) => name !== core.self && !core.isAlive(name)) &&
+      isQuorum(votersOf(core.rules), present, core.absentees())
+    );
+  }
+
+  /** Rule 4. */
+  accept(): void {
+    const core = this.#core;
+    if (core.hasLiveLeader()) return;
+    this.#missing = undefined;
+    this.#isAccepted = true;
+    core.becomeFollower(core.term + RECOVERY_TERMS, undefined);
+  }
+
+  /** Forgets the peers that have gone or restarted. */
+  peersChanged(isSame: (name: string) => boolean): void {
+    this.#isAccepted = false;
+    for (const known of [this.founded, this.conflicting, this.reported]) {
+      for (const name of [...known.keys()]) if (!isSame(name)) known.delete(name);
+    }
+  }
+
+  /** Ends a step: the position of the last change is written together with the entry. */
+  record(): void {
+    const { log, isCurrent, options } = this.#core;
+    if (options.isUserChange === undefined) return;
+    if (this.#missing !== undefined && !isCurrent && !reaches(log, this.#missing)) return;
+    this.#missing = undefined;
+    if (isSamePosition(this.#scannedAt, log)) return;
+    this.#scannedAt = { lastIndex: log.lastIndex, lastTerm: log.lastTerm };
+    let lastIndex = log.lastIndex;
+    for (; lastIndex > log.baseIndex; lastIndex--) {
+      const entry = log.entryAt(lastIndex);
+      if (entry?.kind === "command" && options.isUserChange(entry.command)) break;
+    }
+    const last = lastIndex === 0 ? undefined : { lastIndex, lastTerm: log.termAt(lastIndex) ?? 0 };
+    if (isSamePosition(this.#stored, last)) return;
+    this.#stored = last;
+    this.#core.write(lastChangeWrite(last));
+  }
+}
+
+function isSamePosition(a: LogEnd | undefined, b: LogEnd | undefined): boolean {
+  return a?.lastIndex === b?.lastIndex && a?.lastTerm === b?.lastTerm;
+}

@@ -1,0 +1,58 @@
+import { note } from "../../core/note.ts";
+import type { CibCommand } from "../../model/cib.ts";
+import type { ControlReply } from "../../model/control.ts";
+import type { StatusWarning } from "../../model/status-report.ts";
+import { warning } from "../../model/warning-words.ts";
+import type { NodeFacts } from "../node-facts.ts";
+import { fail, ok } from "../requests/replies.ts";
+import type { ThisNode } from "../this-node.ts";
+import type { ReplicatedCib } from "./replicated-cib.ts";
+
+/* The operator's side of `consensus/lost-state.ts`. */
+
+/** Whether a person or an agent asked for the command, as opposed to the cluster's own bookkeeping. */
+export function isUserChange(logged: unknown): boolean {
+  const command = logged as CibCommand;
+  if (command.kind === "remove-overrides") return command.ids.length > 0;
+  if (command.kind === "set-attribute") return !command.name.startsWith("#");
+  return ["apply-definition", "set-override", "set-ticket"].includes(command.kind);
+}
+
+/** The nodes that are known to lack their state, while there is no DC to restore it. */
+function waitingNodes({ self, election }: NodeFacts, { lost }: ReplicatedCib): string[] {
+  if (election.leader !== undefined) return [];
+  return [...(lost.required === undefined ? [] : [self]), ...lost.peers()].sort();
+}
+
+export function stateWarnings(node: NodeFacts, store: ReplicatedCib): StatusWarning[] {
+  const found: StatusWarning[] = [];
+  const nodes = waitingNodes(node, store);
+  if (nodes.length > 0) {
+    const absent = node.definition.nodes
+      .filter(({ name, votes }) => votes > 0 && !node.members().has(name))
+      .map(({ name }) => name);
+    found.push(warning("STATE_LOST", "error", { nodes, absent }));
+  }
+  const others = [...store.lost.conflicting].sort();
+  if (others.length > 0)
+    found.push(warning("STATE_CONFLICT", "error", { node: node.self, others }));
+  return found;
+}
+
+/** Handles `paceline node recover` for all members of the view. */
+export function recover(node: ThisNode, store: ReplicatedCib, author: string): ControlReply {
+  if (waitingNodes(node, store).length === 0) {
+    const message = `${node.self} is not waiting for lost state: nothing was changed`;
+    return fail("NOT_WAITING", message, "see `paceline status`");
+  }
+  const nodes = [...node.members().keys()].sort();
+  for (const name of nodes) node.tell(name, { t: "accept-loss", author });
+  return ok({ nodes });
+}
+
+export function acceptLoss(node: ThisNode, author: string): void {
+  const message = `${author} accepted the loss of stored state: continuing with the newest state that is left`;
+  node.out.push(note("warn", "loss-accepted", message, { author }));
+  node.events.add("cib", { kind: "accept-loss" });
+  node.events.add("coordinator", { kind: "replan", reason: "the loss of state was accepted" });
+}

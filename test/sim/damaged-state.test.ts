@@ -1,0 +1,187 @@
+import { describe, expect, test } from "vitest";
+import type { ControlReply, ControlRequest } from "../../src/model/control.ts";
+import { LAST_CHANGE_KEY } from "../../src/model/last-change.ts";
+import type { StatusReport } from "../../src/model/status-report.ts";
+import type { SimulatedCluster } from "./simulated-cluster.ts";
+import type { SimulatedHost } from "./simulated-host.ts";
+import {
+  asked,
+  busyHostOf,
+  dcOf,
+  profileOf,
+  smallCluster,
+  smallDefinition,
+} from "./small-cluster.ts";
+
+const STOP = { id: "stop:r1", kind: "stop", target: "r1", author: "ann" } as const;
+const RECOVER = { method: "recover", author: "ann" } as const;
+const WAIT = expect.objectContaining({
+  code: "STATE_LOST",
+  hint: expect.stringContaining("paceline node recover"),
+});
+
+let cluster: SimulatedCluster;
+
+function start(size: number, properties = "fencing-enabled: false") {
+  const resources = "  r1: { agent: dummy, meta: { harmless-twice: true } }\n";
+  const built = smallCluster(3, profileOf("calm", size), (names) =>
+    smallDefinition(names, { properties, resources, fencing: "" }),
+  );
+  cluster = built.cluster;
+  cluster.startAll();
+  expect(startsResource()).toBe(true);
+  cluster.runFor(5_000);
+  return cluster.hosts as [SimulatedHost, SimulatedHost, SimulatedHost, ...SimulatedHost[]];
+}
+
+/** Stops the resource by hand, cuts all power, and destroys the journals of `damaged`. */
+function stopAndDamage(damaged: readonly SimulatedHost[]): void {
+  cluster.runFor(10_000);
+  expect(asked(cluster, { method: "override-set", override: STOP })?.ok).toBe(true);
+  cluster.runFor(1_000);
+  for (const host of cluster.hosts) host.powerOff();
+  for (const host of damaged) {
+    host.loseDisk(new Map([...host.disk.contents()].filter(([key]) => key === LAST_CHANGE_KEY)));
+  }
+}
+
+/** Boots the hosts, and checks that the resource does not start. */
+function boot(...hosts: SimulatedHost[]): void {
+  for (const { name } of hosts) cluster.power.pressButton(name, 10);
+  expect(startsResource()).toBe(false);
+}
+
+function startsResource(): boolean {
+  return cluster.runUntil(() => busyHostOf(cluster) !== undefined, 20_000);
+}
+
+function ask(host: SimulatedHost, request: ControlRequest): ControlReply | undefined {
+  const replies: ControlReply[] = [];
+  host.request(request, (reply) => replies.push(reply));
+  cluster.runUntil(() => replies.length > 0, 5_000, 10);
+  return replies[0];
+}
+
+function errorsOn(host: SimulatedHost) {
+  const { result } = ask(host, { method: "status" }) as { result: StatusReport };
+  return result.warnings.filter(({ severity }) => severity === "error");
+}
+
+function expectRestored(hosts = cluster.hosts): void {
+  for (const host of hosts) {
+    expect(cluster.observe(host)?.cib?.overrides).toMatchObject([STOP]);
+    expect(errorsOn(host)).toEqual([]);
+  }
+}
+
+describe("nodes with damaged state", () => {
+  test.each([
+    [3, 1],
+    [4, 1],
+    [5, 1],
+    [5, 2],
+  ])("in a cluster of %i wait for the %i intact, also after a second restart", (size, count) => {
+    const hosts = start(size);
+    const damaged = hosts.slice(count);
+    stopAndDamage(damaged);
+    boot(...damaged);
+    for (const host of damaged) host.powerOff();
+    boot(...damaged);
+    for (const host of damaged) expect(errorsOn(host)).toContainEqual(WAIT);
+    boot(...hosts.slice(0, count));
+    expectRestored();
+    // The restored nodes vote again.
+    hosts[0].powerOff();
+    boot();
+    expectRestored(hosts.slice(1));
+  });
+
+  test.each([2, 3])("in a cluster of %i refuse an intact node that missed the change", (size) => {
+    const [stale, ...damaged] = start(size, "no-quorum-policy: stop");
+    stale.deliver({ kind: "shutdown", mode: "leave" });
+    stopAndDamage(damaged);
+    boot(...cluster.hosts);
+    for (const host of cluster.hosts) expect(errorsOn(host)).toContainEqual(WAIT);
+    cluster.foundAnew();
+    expect(ask(damaged[0], RECOVER)?.ok).toBe(true);
+    expect(startsResource()).toBe(true);
+    expect(cluster.trace.lines().filter((line) => line.includes("cluster-founded"))).toHaveLength(
+      1,
+    );
+  });
+
+  test("wait for an absent voter, until an operator continues without it", () => {
+    const [intact, damaged] = start(3);
+    stopAndDamage([damaged]);
+    boot(intact, damaged);
+    expect(errorsOn(intact)).toContainEqual(WAIT);
+    expect(ask(intact, RECOVER)?.ok).toBe(true);
+    boot();
+    expectRestored([intact, damaged]);
+    expect(ask(intact, RECOVER)).toMatchObject({ code: "NOT_WAITING" });
+  });
+
+  test("found a new cluster only on request, and report a survivor of the old one", () => {
+    const [survivor, ...damaged] = start(3);
+    stopAndDamage(damaged);
+    boot(...damaged);
+    cluster.foundAnew();
+    expect(ask(damaged[0], RECOVER)?.ok).toBe(true);
+    expect(startsResource()).toBe(true);
+    cluster.foundAnew();
+    cluster.power.pressButton(survivor.name, 10);
+    cluster.runFor(10_000);
+    for (const host of cluster.hosts) {
+      expect(errorsOn(host).map(({ code }) => code)).toContain("STATE_CONFLICT");
+    }
+  });
+
+  test("start nothing alone with no-quorum-policy: ignore", () => {
+    const [, damaged] = start(2, "no-quorum-policy: ignore");
+    stopAndDamage([damaged]);
+    boot(damaged);
+    expect(errorsOn(damaged)).toContainEqual(WAIT);
+    expect(ask(damaged, RECOVER)?.ok).toBe(true);
+    expect(startsResource()).toBe(true);
+  });
+});
+
+test("a majority with empty directories joins the intact node that it hears", () => {
+  const [first, second, intact] = start(3);
+  stopAndDamage([]);
+  for (const host of [first, second]) host.loseDisk();
+  boot(intact);
+  boot(first, second);
+  expectRestored();
+});
+
+describe("an idle bystander that cannot write its state", () => {
+  function breakBystander(): SimulatedHost {
+    const busy = [dcOf(cluster), busyHostOf(cluster)];
+    const bystander = cluster.hosts.find((host) => !busy.includes(host))!;
+    bystander.disk.isFull = true;
+    cluster.runFor(11_000);
+    return bystander;
+  }
+  const codesOn = (host: SimulatedHost) => errorsOn(host).map(({ code }) => code);
+
+  test("is reported as preventing a failover, which follows when the disk recovers", () => {
+    start(3);
+    const bystander = breakBystander();
+    const dc = dcOf(cluster);
+    expect(codesOn(dc)).toEqual(["STATE_NOT_WRITTEN", "NO_FAILOVER"]);
+    const [third] = cluster.hosts.filter((host) => host !== dc && host !== bystander);
+    dc.powerOff();
+    cluster.runFor(10_000);
+    expect(codesOn(third!)).toEqual(["NO_DC", "STATE_NOT_WRITTEN", "NO_FAILOVER"]);
+    bystander.disk.isFull = false;
+    cluster.runFor(10_000);
+    expect(codesOn(third!)).toEqual([]);
+  });
+
+  test("does not endanger a failover among five nodes", () => {
+    const [first] = start(5);
+    breakBystander();
+    expect(codesOn(first)).toEqual(["STATE_NOT_WRITTEN"]);
+  });
+});
