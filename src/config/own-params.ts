@@ -1,5 +1,6 @@
 import { didYouMean } from "../core/suggestion.ts";
 import { parseBoolean } from "../core/written-boolean.ts";
+import { DURATION_HINT, parseDuration } from "../core/written-duration.ts";
 import { parsePrefix } from "../model/ip-literal.ts";
 import { type ParameterContent, wantedInstead } from "../model/parameter-content.ts";
 import type { LoadContext } from "./load-context.ts";
@@ -23,6 +24,7 @@ export const OWN_PARAMS: Readonly<Record<string, Readonly<Record<string, Paramet
     label: TEXT,
     duplicate_check: { type: "select", choices: ["after", "before", "off"] },
     announce_count: NUMBER,
+    announce_interval: TEXT,
     link_check: { type: "boolean" },
     routes: TEXT,
     rules: TEXT,
@@ -87,6 +89,12 @@ function wantedOf(content: ParameterContent, name: string, text: string) {
   }
   if (name === "nic" && !/^[\w.@:-]{0,15}$/.test(text)) {
     return { what: "the name of an interface", hint: "`ip link` lists them" };
+  }
+  if (name === "label" && /[\s\p{Cc}#"'\\]/u.test(text)) {
+    return { what: "one word", hint: "leave out white space, quotes, backslashes and #" };
+  }
+  if (name === "announce_interval" && text !== "" && parseDuration(text) === undefined) {
+    return { what: "a duration", hint: DURATION_HINT };
   }
   if (COUNTS.includes(name) && !/^\s*\d*\s*$/.test(text)) {
     return { what: "a whole number, 0 or more", hint: "digits only" };

@@ -77,7 +77,10 @@ function newView(parts: NodeParts, view: View): void {
   for (const lost of view.lost) {
     if (lost.reason === "left") status.setGoodbye(lost.node, lost.incarnation);
   }
-  if (before !== undefined && view.joined.length > 0) announcing.joined();
+  if (before !== undefined && view.joined.length > 0) {
+    announcing.joined();
+    parts.host.addresses.announcer.request(node.now, "join");
+  }
   noteTakeovers(node, peers.takeovers, view);
   noteReunions(node, peers.reunions, status, member.lastChangeAt, view);
   memberCame(node, fencing, view.joined);

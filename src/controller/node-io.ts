@@ -5,6 +5,7 @@ import type { Millis, WallTime } from "../core/units.ts";
 import type { DeviceCommand, DeviceOutcome, FenceAgentFacts } from "../fencing/fence-types.ts";
 import type { WatchdogOrder } from "../fencing/self-fence.ts";
 import type { ChecksInput } from "../lrm/health-checks.ts";
+import type { AddressClaim } from "../model/announcement.ts";
 import type { BootServices } from "../model/boot-services.ts";
 import type { ControlReply, ControlRequest, TimelineEntry } from "../model/control.ts";
 import type { CheckSettings, Definition } from "../model/definition.ts";
@@ -60,6 +61,7 @@ export type NodeInput =
   | { readonly kind: "forwarding"; readonly services: readonly ServiceForwarding[] }
   /** The interfaces of this host: all of them, at the start and after every change. */
   | { readonly kind: "network"; readonly state: NetworkState }
+  | { readonly kind: "address-claimed"; readonly claim: AddressClaim }
   /** How many processes want to run on each core of this host; told while agents run. */
   | { readonly kind: "host-load"; readonly perCore: number }
   /** The daemon before this one went down then without leaving, and what it ran is not running. */

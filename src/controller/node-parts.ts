@@ -11,6 +11,8 @@ import { maySoonBeQuorate } from "./peers/lost-quorum.ts";
 import { trustAttributes } from "./peers/node-trust.ts";
 import { Peers } from "./peers/peers.ts";
 import type { CoordinatorContext } from "./planning/coordinator-ports.ts";
+import { withoutEarlyReturns } from "./planning/early-returns.ts";
+import { withSurplusAddressesFirst } from "./planning/kept-resources.ts";
 import { leftActiveOn } from "./planning/left-active.ts";
 import { Planning } from "./planning/node-planning.ts";
 import { OrderExecutor } from "./planning/order-executor.ts";
@@ -87,7 +89,16 @@ export class NodeParts {
         standing.delaysPlans(node, this.planning.coordinator)
           ? undefined
           : policyNow(node, peers, force, wall),
-      restrict: (plan) => this.grace.restrict(node, status(), plan),
+      restrict: (plan) =>
+        this.grace.restrict(
+          node,
+          status(),
+          withoutEarlyReturns(
+            node.definition,
+            this.planning.coordinator,
+            withSurplusAddressesFirst(plan),
+          ),
+        ),
       cib: () => node.cib,
       leftActive: (name) => leftActiveOn(node, status(), name),
       attributes: (name) => ({

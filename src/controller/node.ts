@@ -27,6 +27,7 @@ import { settleArbitration } from "./peers/tie-breaker-input.ts";
 import { tickDrills } from "./planning/drill-schedule.ts";
 import { awaitsLost } from "./planning/planning-gate.ts";
 import { keepTimelineAtExit } from "./reports/timeline-rules.ts";
+import { settleAddressRights } from "./settle-address-rights.ts";
 import { settleGrace } from "./settle-grace.ts";
 import { carryOut, carryOutRest } from "./standing/begun-starts.ts";
 import { askForLease, mayActAlone } from "./standing/held-orders.ts";
@@ -175,6 +176,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     this.#settle();
     this.#isUnsettled = false;
     settleGrace(parts);
+    settleAddressRights(parts);
     this.#takeEvents();
     settleWatchdog(node, coordinator.status, member, parts.fencing);
     this.#takeEvents();

@@ -168,6 +168,9 @@ export function fromMember(parts: NodeParts, outputs: readonly MemberOutput[]): 
       case "released":
         releaseHere(node, parts.leadership.leave, parts.definition.force, parts.planning.member);
         break;
+      case "announce":
+        parts.host.addresses.announcer.request(node.now, "order");
+        break;
       case "cut-off":
         beginCutOff(node, parts.peers.cutOff, output);
         break;

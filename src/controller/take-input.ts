@@ -22,7 +22,6 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
   switch (input.kind) {
     case "clock":
       readClock(parts, input.wall);
-      parts.planning.coordinator.setWall(input.wall);
       break;
     case "peer":
       if (input.event.kind === "message") readMessage(parts, input.event);
@@ -58,6 +57,7 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
       node.events.add("balancer", input);
       break;
     case "network":
+    case "address-claimed":
       break;
     case "host-load":
       hostLoad(node, parts.host.load, input.perCore);
@@ -97,6 +97,7 @@ function readClock(parts: NodeParts, wall: WallTime): void {
   const expected = node.wall();
   node.clock.read(wall, node.now);
   clockRead(node, parts.peers.trust, expected);
+  parts.planning.coordinator.setWall(wall);
 }
 
 /** A peer may see us in its view a moment before we see it in ours: Raft needs no view. */

@@ -35,10 +35,12 @@ function paramsOf(
   const { nic, label } = first.addresses[at]!;
   const nics = [...same].map(([host, { addresses }]) => [host, addresses[at]?.nic ?? nic] as const);
   const isSame = nics.every(([, each]) => each === nic);
+  const refresh = [...same.values()].find((each) => each.refresh)?.refresh ?? first.refresh;
   const common: Plain = {
     ip: oneOrList(places.map((place) => withLength(first.addresses[place]!))),
     ...(isSame && nic !== undefined ? { nic } : {}),
     ...(label === undefined ? {} : { label }),
+    ...(refresh === undefined ? {} : { announce_interval: `${refresh}s` }),
     ...(ways.routes?.length ? { routes: oneOrList(ways.routes) } : {}),
     ...(ways.rules?.length ? { rules: oneOrList(ways.rules) } : {}),
   };

@@ -40,6 +40,8 @@ export interface VrrpInstance {
   readonly routes: readonly string[];
   readonly rules: readonly string[];
   readonly tracked: readonly Tracked[];
+  /** `garp_master_refresh`, in seconds. */
+  readonly refresh: number | undefined;
   readonly ownAddress: string | undefined;
   readonly peers: readonly string[];
   readonly notify: Notify;
@@ -74,7 +76,11 @@ interface Known {
   readonly checks: Map<string, TrackedCheck>;
   /** `vrrp_strict`: no `preempt_delay` (vrrp.c, vrrp_complete_instance). */
   readonly isStrict: boolean;
+  /** `vrrp_garp_master_refresh`, the default of the instances. */
+  readonly refresh: number | undefined;
 }
+
+const REFRESH_RANGE = [0, 2 ** 32 - 1] as const;
 
 /** The priority of the host to which the addresses belong; it never waits, and no check counts for it. */
 export const OWNER = 255;
@@ -90,7 +96,8 @@ export function readHost(
   const globals = blocks.filter(({ words }) => words[0] === "global_defs").flatMap((b) => b.inner);
   remarkRoot(blocks, remarks);
   remarkGlobals(globals, remarks);
-  const known = { checks, isStrict: has(globals, "vrrp_strict") };
+  const refresh = numberOf(globals, "vrrp_garp_master_refresh", REFRESH_RANGE, remarks);
+  const known = { checks, refresh, isStrict: has(globals, "vrrp_strict") };
   // In their order: keepalived tracks nothing that is defined below (vrrp_track.c, find_script_by_name).
   for (const block of blocks) {
     const [kind, id = ""] = block.words;
@@ -115,7 +122,7 @@ export function readHost(
 /** None: it has nothing that could run here, which is remarked. */
 function instanceOf(
   block: KeepalivedBlock,
-  { checks, isStrict }: Known,
+  { checks, isStrict, refresh }: Known,
   remarks: KeepalivedRemarks,
 ): VrrpInstance[] {
   const { inner, words } = block;
@@ -145,6 +152,7 @@ function instanceOf(
     routes: waysIn(inner, "virtual_routes", remarks),
     rules: waysIn(inner, "virtual_rules", remarks),
     tracked: [...trackedIn(inner, checks, nic, remarks), ...ownLink],
+    refresh: numberOf(inner, "garp_master_refresh", REFRESH_RANGE, remarks) ?? refresh,
     ownAddress: own[0]?.words[1],
     peers: linesOf(inner, "unicast_peer")
       .filter((line) => isHostAddress(line, 0, remarks))

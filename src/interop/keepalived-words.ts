@@ -14,17 +14,16 @@ const NOT_NEEDED = words(
    garp_interval gna_interval version dont_track_primary accept debug strict_mode skip_check_adv_addr
    native_ipv6 lower_prio_no_advert higher_prio_send_advert use_ipvlan group global_tracking
    unicast_ttl check_unicast_src garp_extra_if vmac_garp_intvl garp_master_refresh_repeat mcast_dst_ip
+   garp_master_refresh
    no_virtual_ipaddress promote_secondaries linkbeat_use_polling v3_checksum_as_v2 old_unicast_checksum
    kernel_rx_buf_size down_timer_adverts owner_ignore_adverts unicast_fault_no_peer track_src_ip vmac_xmit_base
    use_vmac_addr notify_priority_changes sync_group_tracking_weight`,
 );
 
 const LVS_SYNC = "connections through a service outlive a takeover without it";
-const REFRESH = "an address is announced after a takeover, not for ever";
 
 const ADVICE: Readonly<Record<string, string>> = {
   use_vmac: "an address has the hardware address of its host; neighbours learn it by announcements",
-  garp_master_refresh: REFRESH,
   lvs_sync_daemon_interface: LVS_SYNC,
   lvs_sync_daemon: LVS_SYNC,
   notify_master_rx_lower_pri:
@@ -45,7 +44,6 @@ const GLOBAL_ADVICE: Readonly<Record<string, string>> = {
   notify_fifo_script: FIFO,
   vrrp_notify_fifo: FIFO,
   vrrp_notify_fifo_script: FIFO,
-  vrrp_garp_master_refresh: REFRESH,
   lvs_sync_daemon: LVS_SYNC,
   vrrp_startup_delay: UNIT,
   vrrp_delay_after_boot: UNIT,

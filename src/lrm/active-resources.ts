@@ -89,20 +89,6 @@ export class ActiveResources {
     );
   }
 
-  /** The request that repeats the start of something active, as it was; undefined: it is not active. */
-  restoration(resource: string, term: number): OperationRequest | undefined {
-    const request = this.requestOf(resource);
-    return request === undefined ? undefined : ownRequest(request, "restore", term);
-  }
-
-  /** Requests that repeat the announcement of the addresses which are up here. */
-  announcements(term: number): OperationRequest[] {
-    return this.#sorted()
-      .map(({ started }) => started.request)
-      .filter(({ agent }) => agent.provider === "paceline" && agent.type === "vip")
-      .map((request) => ownRequest(request, "announce", term));
-  }
-
   /** A request that looks whether the resource is still there, with what it was started with. */
   look(resource: string, term: number): OperationRequest | undefined {
     const started = this.requestOf(resource);

@@ -57,7 +57,12 @@ export class EmergencyStop {
   }
 }
 
-function stopRequest(request: OperationRequest, operation: string, term: number): OperationRequest {
+/** A stop or demote that the node runs without an order. */
+export function stopRequest(
+  request: OperationRequest,
+  operation: string,
+  term: number,
+): OperationRequest {
   return {
     ...ownRequest(request, operation, term),
     timeoutMs: Math.max(request.timeoutMs, STOP_TIMEOUT_MIN_MS),

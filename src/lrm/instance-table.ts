@@ -42,14 +42,6 @@ export class InstanceTable {
     };
   }
 
-  /** Leaves out each request whose operation is already last in the queue of its instance. */
-  notWaiting(requests: readonly OperationRequest[]): OperationRequest[] {
-    return requests.filter(({ resource, operation }) => {
-      const { queue = [] } = this.#instances.get(resource) ?? {};
-      return queue.at(-1)?.request.operation !== operation;
-    });
-  }
-
   dropIdle(instance: LocalInstance): void {
     if (!instance.isIdle()) return;
     this.#instances.delete(instance.resource);

@@ -1,6 +1,7 @@
 import type { Tick } from "../core/machine.ts";
 import type { Note } from "../core/note.ts";
 import type { Millis } from "../core/units.ts";
+import type { AnnounceMode } from "../model/announcement.ts";
 import type {
   AgentCommand,
   AgentOutcome,
@@ -52,8 +53,14 @@ export type LocalInput =
   | { readonly kind: "set-services"; readonly services: readonly ServiceStanding[] }
   /** What an earlier daemon started here and did not stop: it is looked at before it is reported. */
   | { readonly kind: "remembered"; readonly resources: readonly StartedResource[] }
-  /** Addresses that are up here are announced to the network once more (a split has healed). */
-  | { readonly kind: "announce" }
+  /** Announces the addresses of these instances again; by default, all that are up here. */
+  | {
+      readonly kind: "announce";
+      readonly mode?: AnnounceMode;
+      readonly resources?: readonly string[];
+    }
+  /** Stops these addresses without waiting for an order. The coordinator receives the results. */
+  | { readonly kind: "release"; readonly resources: readonly string[] }
   /** Something active has lost its address: its agent is to put it up again. */
   | { readonly kind: "restore"; readonly resource: string }
   /** There are signs of it here though it was not started: the DC is to probe it anew. */

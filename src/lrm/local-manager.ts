@@ -9,6 +9,7 @@ import type {
   OperationRequest,
 } from "../model/operation.ts";
 import { type ActiveAddress, ActiveResources } from "./active-resources.ts";
+import { addressRequests } from "./address-requests.ts";
 import { Answerer, CANCELLED, DONE } from "./answerer.ts";
 import { EmergencyStop } from "./emergency-stop.ts";
 import { FailureInjection } from "./failure-injection.ts";
@@ -170,10 +171,11 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
         for (const { request } of input.resources) this.#look(request.resource);
         break;
       case "announce":
-        this.#runOwn(this.#instances.notWaiting(this.#active.announcements(this.#term)));
-        break;
       case "restore":
-        this.#restore(input.resource);
+      case "release":
+        for (const each of addressRequests(input, this.#active, this.#instances, this.#term)) {
+          this.#enqueue(this.#instances.of(each.resource), each, input.kind !== "release");
+        }
         break;
       case "doubt":
         if (!this.#active.has(input.resource)) this.#records.forgetHistory(input.resource);
@@ -232,7 +234,8 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     if (request.operation === "monitor" && !own) instance.dropLook();
     const eligibleAt = this.#now + request.startDelayMs;
     instance.queue.push({ request, callId: ++this.#lastCallId, eligibleAt, own });
-    this.#records.markChanged();
+    if (request.operation === "announce") this.#monitors.recheckDegraded(this.#now, instance);
+    else this.#records.markChanged();
   }
 
   #cancelRequested(input: Extract<LocalInput, { kind: "cancel" }>): void {
@@ -260,14 +263,6 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     const when = { callId: ++this.#lastCallId, eligibleAt: this.#now };
     this.#looks.begin(this.#instances.of(resource), this.#term, when);
     return true;
-  }
-
-  /** Monitors continue beside it; an operation that changes the resource takes care of the address itself. */
-  #restore(resource: string): void {
-    const request = this.#active.restoration(resource, this.#term);
-    const instance = this.#instances.of(resource);
-    if (request === undefined || instance.isChanging() || instance.isRestoring()) return;
-    this.#runOwn([request]);
   }
 
   #stopAll(reason: string): void {

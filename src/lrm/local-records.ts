@@ -117,7 +117,7 @@ export class LocalRecords {
 
   recordPending(request: OperationRequest): void {
     this.#history.recordPending(request, this.wallSeconds());
-    this.#changed = true;
+    this.#changed ||= request.operation !== "announce";
   }
 
   /** Records the end of a run; a failure is counted where `count` says so. */
@@ -125,7 +125,8 @@ export class LocalRecords {
     const { callId, startedAt } = run;
     const request = { ...run.request, ...this.agents.restartParts(run.request) };
     if (count && hasFailed(request, outcome)) this.#countFailure(request);
-    this.#changed = true;
+    // A new revision would invalidate this node's standing orders at every periodic announcement.
+    this.#changed ||= request.operation !== "announce";
     return this.#history.recordResult(request, callId, outcome, startedAt, this.wallSeconds());
   }
 

@@ -1,4 +1,5 @@
 import { type Note, type NoteLevel, note } from "../core/note.ts";
+import { ANNOUNCE_MODE } from "../model/announcement.ts";
 import { describeExitCode, EXECUTION, isActiveCode, OCF } from "../model/exit-code.ts";
 import type { AgentOutcome, OperationRequest } from "../model/operation.ts";
 import { doneWords } from "../model/operation-words.ts";
@@ -24,6 +25,9 @@ export function outcomeNote(
   const { resource, operation, intervalMs } = request;
   const failed = hasFailed(request, recorded);
   if (intervalMs > 0 && !failed) return undefined;
+  // Routine announcements are frequent, and the monitor reports a missing address.
+  if (ANNOUNCE_MODE in request.meta && (!failed || recorded.rc === OCF.notRunning))
+    return undefined;
   const isProbe = operation === "monitor" && intervalMs === 0;
   const took = `${Math.round(outcome.durationMs)} ms`;
   const said = failed ? furtherWords(request, outcome) : "";

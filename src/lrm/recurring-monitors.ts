@@ -1,4 +1,5 @@
 import type { Instant, Millis } from "../core/units.ts";
+import { OCF } from "../model/exit-code.ts";
 import type { OperationRequest } from "../model/operation.ts";
 import type { Answerer } from "./answerer.ts";
 import { type AgentRun, type LocalInstance, monitorLabel } from "./local-instance.ts";
@@ -48,6 +49,13 @@ export class RecurringMonitors {
     const { resource, operation, intervalMs } = monitor.request;
     this.#records.removeRecurring(resource, operation, intervalMs);
     if (monitor.last === undefined) this.#answers.cancelled(monitor.request);
+  }
+
+  /** Makes the monitors due that last found the instance degraded. */
+  recheckDegraded(now: Instant, instance: LocalInstance): void {
+    for (const monitor of instance.monitors.values()) {
+      if (monitor.last?.rc === OCF.degraded) monitor.nextAt = now;
+    }
   }
 
   /** The most frequent one seems to have failed just now; false: there is none. */

@@ -1,3 +1,11 @@
+import type { AgentName } from "./policy-definition.ts";
+
+/** Whether an agent puts an address on an interface of its node. */
+export function isLocalAddress(agent: Pick<AgentName, "provider" | "type"> | undefined): boolean {
+  if (agent?.provider === "paceline") return agent.type === "vip";
+  return agent?.provider === "heartbeat" && ["IPaddr", "IPaddr2", "IPv6addr"].includes(agent.type);
+}
+
 /** The addresses that the parameter `ip` of the agent vip lists, each as it is written there. */
 export function listedAddresses(text: string): string[] {
   return text.split(/[\s,]+/).filter((word) => word !== "");

@@ -1,11 +1,15 @@
+import type { Millis, WallTime } from "../core/units.ts";
 import { parseBoolean } from "../core/written-boolean.ts";
+import { parseDuration } from "../core/written-duration.ts";
 import type {
   AgentName,
   PolicyDefinition,
   ResourceDefinition,
 } from "../model/policy-definition.ts";
-import { listedAddresses } from "../model/vip-addresses.ts";
+import { isLocalAddress, listedAddresses } from "../model/vip-addresses.ts";
+import { followersOfInterfaceMakers } from "./interface-makers.ts";
 import type { Resource } from "./resource.ts";
+import { topOf } from "./resource-state.ts";
 
 import { unpack } from "./unpack/unpack.ts";
 import { finish } from "./work.ts";
@@ -29,10 +33,18 @@ export interface AddressResource {
   readonly isManaged: boolean;
   /** Something other than addresses goes where it goes. */
   readonly hasCompany: boolean;
+  /** A resource that starts before it may create its interface. */
+  readonly followsInterfaceMaker?: boolean;
+  /** A vip outside a clone: it has a single holder, which refreshes it and defends it against other hosts. */
+  readonly isDefended?: boolean;
+  /** The parameter `announce_interval`, if it is set. */
+  readonly announceMs?: Millis | undefined;
 }
 
 /** The agents whose rules are known here, and where each keeps its address. */
 const ADDRESS_AGENTS = ["ocf:paceline:vip", "ocf:heartbeat:IPaddr2", "ocf:heartbeat:IPaddr"];
+
+const ANNOUNCE_MIN_MS: Millis = 1_000;
 
 function isAddressAgent(agent: AgentName | undefined): boolean {
   return ADDRESS_AGENTS.includes(`${agent?.class}:${agent?.provider}:${agent?.type}`);
@@ -45,15 +57,34 @@ export function addressResources(policy: PolicyDefinition, self: string): Addres
   finish(unpack(ws));
   const node = ws.nodeByName.get(self);
   if (node === undefined) return [];
+  const followers = followersOfInterfaceMakers(ws);
   const found = new Map<string, AddressResource>();
   for (const resource of ws.resourceById.values()) {
     if (!isAddressAgent(resource.config.agent) || found.has(resource.baseId)) continue;
     const params = ws.services.paramsOn(resource, node);
     const isManaged = resource.managed && !node.maintenance;
     const read = readAddress(resource, params, isManaged, hasCompany(ws, resource));
-    if (read !== undefined) found.set(resource.baseId, read);
+    if (read !== undefined)
+      found.set(read.id, { ...read, followsInterfaceMaker: followers.has(read.id) });
   }
   return [...found.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
+}
+
+/** The ids of the addresses that the node `self` must stop when it has no quorum. */
+export function addressesNeedingQuorum(
+  policy: PolicyDefinition,
+  self: string,
+  wall: WallTime,
+): Set<string> {
+  const ws = new WorkingSet(policy, aloneIn(self), Math.floor(wall / 1_000));
+  finish(unpack(ws));
+  const continues = ["ignore", "freeze"].includes(ws.options.noQuorumPolicy);
+  if (continues || ws.nodeByName.get(self)?.maintenance) return new Set();
+  const bound = [...ws.resourceById.values()].filter(
+    ({ config, managed }) =>
+      isLocalAddress(config.agent) && managed && (config.needsQuorum || config.needsFencing),
+  );
+  return new Set(bound.map(({ baseId }) => baseId));
 }
 
 function readAddress(
@@ -72,6 +103,7 @@ function readAddress(
   const zone = words[0]!.split("/")[0]!.split("%")[1];
   // `eth0:1` was an interface of its own once; both agents take it for a label.
   const nic = (params.get("nic") || zone)?.trim().split(":")[0];
+  const announceMs = parseDuration(params.get("announce_interval") ?? "");
   const check = params.get(isOurs ? "link_check" : "check_link_status");
   return {
     id: resource.baseId,
@@ -82,6 +114,8 @@ function readAddress(
     needsLink: parseBoolean(check) !== false,
     isManaged,
     hasCompany: company,
+    isDefended: isOurs && topOf(resource).variant !== "clone",
+    announceMs: announceMs && Math.max(ANNOUNCE_MIN_MS, announceMs),
   };
 }
 

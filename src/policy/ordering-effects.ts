@@ -1,6 +1,6 @@
 import { ACT, type Action, ORDER } from "./action.ts";
 import { causeWords } from "./plain-reasons.ts";
-import { roleOf } from "./resource-state.ts";
+import { primitivesOf, roleOf } from "./resource-state.ts";
 import { type Node, ROLE } from "./working-set.ts";
 
 /** What has changed by an ordering, as bits. */
@@ -103,8 +103,21 @@ export function applyPair(first: Action, next: Action, effect: Effect): void {
   if (type & ORDER.restart) applyRestart(first, next, about);
 }
 
+/** Whether a demote or stop cannot run only because no instance is left to demote or stop. */
+function isAlreadyDone({ resource, slot }: Action): boolean {
+  if (resource === undefined) return false;
+  if (primitivesOf(resource).some(({ found }) => /stop|demote/.test(found.pendingTask ?? "")))
+    return false;
+  // The slot also names the task of a mark, such as confirmed-post_notify_demoted_0.
+  if (slot.includes("demote"))
+    return primitivesOf(resource).every(({ found }) => found.role !== ROLE.promoted);
+  return slot.includes("stop") && resource.found.runningOn.length === 0;
+}
+
 function applyAsymmetric(first: Action, next: Action): void {
   if (!next.resource || first.is(ACT.runnable)) return;
+  // Pacemaker blocks here, so that "demote, then stop" never stops if a new plan is made between the two.
+  if ((next.task === "stop" || next.task === "demote") && isAlreadyDone(first)) return;
   if (next.is(ACT.optional)) {
     const role = roleOf(next.resource, true);
     if (role === ROLE.stopped && next.task === "stop") return;

@@ -1,5 +1,6 @@
 import { ACT, Action, ORDER } from "./action.ts";
 import { actionsInSlot, orderActions, resourceAction } from "./actions.ts";
+import { orderAcrossReleasedAddresses } from "./address-gaps.ts";
 import { blockColocationDependents } from "./colocation-block.ts";
 import { breakInvalidOrderings } from "./graph-inputs.ts";
 import { updateAllActions } from "./ordering-update.ts";
@@ -81,6 +82,7 @@ function firstActions(
 
 /** Turns the collected orderings into links, and lets them have their effect on the actions. */
 export function* applyOrderings(ws: WorkingSet): Work {
+  orderAcrossReleasedAddresses(ws);
   yield* linkOrderings(ws);
   for (let i = ws.actions.length - 1; i >= 0; i--) blockColocationDependents(ws, ws.actions[i]!);
   yield ws.actions.length / 100;

@@ -16,6 +16,7 @@ test("the parameters are read as the agent reads them", () => {
   expect(read({ ip: "10.0.0.100", cidr_netmask: "24", announce_count: "2" })).toEqual({
     targets: [
       {
+        resource: "web-ip",
         address: "10.0.0.100",
         family: 4,
         prefix: 24,

@@ -1,5 +1,6 @@
 import type { Random } from "../../src/core/random.ts";
 import type { Instant, Millis } from "../../src/core/units.ts";
+import { ANNOUNCE_MODE } from "../../src/model/announcement.ts";
 import type { AgentCommand, AgentOutcome, GuardEntry } from "../../src/model/operation.ts";
 import type { AgentName } from "../../src/model/policy-definition.ts";
 import type { EventQueue } from "./event-queue.ts";
@@ -87,6 +88,11 @@ export class AgentWorld {
     const run: Run = { command, begun: this.#queue.now, done, ended: false };
     this.#runs.add(run);
     this.onRun(command);
+    // Routine announcements take the address helper one round trip, and draw nothing from the seed.
+    if (`OCF_RESKEY_${ANNOUNCE_MODE}` in command.env) {
+      this.#queue.after(1, () => this.#finish(run, undefined));
+      return;
+    }
     const fault = this.faults(this.host, command.resource, command.action);
     if (mayTakeEffectEarly(command.action) && this.#takesEffect(fault)) this.#apply(command);
     this.#queue.after(command.timeoutMs, () => this.#end(run, "timeout", undefined));

@@ -12,8 +12,12 @@ my ($ETH_ARP, $ETH_IPV6) = (0x0806, 0x86dd);
 my ($GET_FLAGS, $GET_HARDWARE, $GET_INDEX) = (0x8913, 0x8927, 0x8933);
 my ($IFF_LOOPBACK, $IFF_NOARP) = (0x8, 0x80);
 my ($ICMPV6_FILTER, $SOLICITATION, $ADVERTISEMENT) = (1, 135, 136);
+# include/uapi/asm-generic/socket.h, include/uapi/linux/bpf_common.h
+my ($SOL_SOCKET, $ATTACH_FILTER, $DETACH_FILTER, $MSG_DONTWAIT) = (1, 26, 27, 0x40);
+my ($BPF_LOAD, $BPF_EQUAL, $BPF_RETURN) = (0x20, 0x15, 0x06);
 
 my $WAIT = 1;
+my $CLAIM_PAUSE = 0.5;
 my $EVERYBODY = "\xff" x 6;
 my $ALL_NODES = pack("H32", "ff020000000000000000000000000001");
 
@@ -22,8 +26,10 @@ my $ALL_NODES = pack("H32", "ff020000000000000000000000000001");
 socket(my $sender, $AF_PACKET, $SOCK_DGRAM, 0) or die "no packet sockets: $!\n";
 
 my ($arp, $icmp);
-my %asked;    # NIC ADDRESS => [when to answer, its bytes, who answered]
+my %asked;    # NIC ADDRESS => [when to answer, its bytes, who answered, index of the interface]
+my %watched;  # BYTES => index of the interface => [NIC ADDRESS, when to report the next claim]
 my %own;      # Hardware addresses of this host.
+my ($own_at, $is_filter_stale) = (-1, 0);
 
 # Those on which answers are awaited.
 sub neighbour_sockets { return grep { $_ } $arp, $icmp }
@@ -48,14 +54,43 @@ sub announce {
 	send_arp($_->[0], 2, $_->[1], $_->[0]{mac}, $_->[1]) for @v4;
 }
 
-# ask NIC ADDRESS BYTES: the answer is printed a second later, or as soon as somebody has it.
+# ask [NIC, ADDRESS, BYTES]...: each answer is printed a second later, or as soon as somebody has the address.
 sub ask {
+	my @probes;
+	for (@_) {
+		my ($nic, $address, $bytes) = @$_;
+		my $link = link_of($nic);
+		print("free $nic $address\n"), next unless $link->{index};
+		listen_for($bytes);
+		$asked{"$nic $address"} = [now() + $WAIT, $bytes, undef, $link->{index}];
+		push @probes, [$link, $bytes];
+	}
+	filter_arp() if $is_filter_stale;
+	probe(@$_) for @probes;
+}
+
+# watch NIC ADDRESS BYTES: takes effect with the next call of `ask`.
+sub watch {
 	my ($nic, $address, $bytes) = @_;
-	my $link = link_of($nic);
-	return print "free $nic $address\n" unless $link->{index};
+	my $index = link_of($nic)->{index} or return;
 	listen_for($bytes);
-	$asked{"$nic $address"} = [now() + $WAIT, $bytes];
-	probe($link, $bytes);
+	$watched{$bytes}{$index} //= ["$nic $address", 0];
+}
+
+sub unwatch {
+	my ($index, $bytes) = @_;
+	delete $watched{$bytes}{$index} if $watched{$bytes};
+}
+
+# Lets only packets from the addresses of interest wake this process (Documentation/networking/filter.rst).
+# If the kernel refuses the program, all packets do.
+sub filter_arp {
+	$is_filter_stale = 0;
+	return unless $arp;
+	my @tests = map { ($BPF_EQUAL, 0, 1, unpack('N', $_), $BPF_RETURN, 0, 0, 128) } grep { length == 4 } keys %watched;
+	my $program = pack('(S C C L)*', $BPF_LOAD, 0, 0, 14, @tests, $BPF_RETURN, 0, 0, 0);
+	setsockopt($arp, $SOL_SOCKET, $ATTACH_FILTER, pack('S x![P] P', length($program) / 8, $program))
+		or setsockopt($arp, $SOL_SOCKET, $DETACH_FILTER, 0);
 }
 
 # Seconds since the host was started (proc(5)).
@@ -126,10 +161,11 @@ sub probe {
 	send_icmp($link, "\0" x 16, $group, pack('C C n N a16', $SOLICITATION, 0, 0, 0, $address));
 }
 
-# Sockets that hear answers are there only while some are awaited.
+# Opens the socket of that address family on first use.
 sub listen_for {
 	my ($address) = @_;
-	read_own() unless %asked;
+	$is_filter_stale = 1 unless $watched{$address};
+	$watched{$address} //= {};
 	if (length $address == 4) {
 		return if $arp;
 		socket($arp, $AF_PACKET, $SOCK_DGRAM, unpack('S', pack('n', $ETH_ARP))) or undef $arp;
@@ -153,24 +189,34 @@ sub read_own {
 }
 
 sub hear_arp {
-	recv($arp, my $packet, 128, 0);
+	my $from = recv($arp, my $packet, 128, $MSG_DONTWAIT) or return;
 	return unless length $packet >= 28;
 	my ($hardware, $address) = unpack('x8 a6 a4', $packet);
-	heard($hardware, $address);
+	heard($hardware, $address, unpack('x4 i', $from));
 }
 
 sub hear_icmp {
-	recv($icmp, my $message, 1500, 0);
+	my $from = recv($icmp, my $message, 1500, $MSG_DONTWAIT) or return;
 	return unless length $message >= 32 && unpack('C', $message) == $ADVERTISEMENT;
 	my ($address, $option, $hardware) = unpack('x8 a16 C x a6', $message);
-	heard($hardware, $address) if $option == 2;
+	# The scope is the interface if the sender is link-local, and otherwise 0 (ipv6(7)).
+	heard($hardware, $address, unpack('x24 L', $from)) if $option == 2;
 }
 
+# heard HARDWARE ADDRESS INDEX: an INDEX of 0 stands for any interface.
 sub heard {
-	my ($hardware, $address) = @_;
+	my ($hardware, $address, $index) = @_;
+	my $places = $watched{$address} or return;
 	my $written = join ':', map { sprintf '%02x', $_ } unpack('C6', $hardware);
+	my $now = now();
+	read_own(), $own_at = $now if $now > $own_at + $CLAIM_PAUSE;
 	return if $own{$written};
-	for (values %asked) { $_->[2] = $written if $_->[1] eq $address }
+	for (values %asked) { $_->[2] = $written if $_->[1] eq $address && (!$index || $index == $_->[3]) }
+	for my $place ($index ? $places->{$index} // () : values %$places) {
+		next if $now < $place->[1];
+		$place->[1] = $now + $CLAIM_PAUSE;
+		print "claimed $place->[0] $written\n";
+	}
 }
 
 sub answer {
@@ -181,7 +227,6 @@ sub answer {
 		print defined $holder ? "taken $key $holder\n" : "free $key\n";
 		delete $asked{$key};
 	}
-	undef $arp, undef $icmp unless %asked;
 }
 
 1;

@@ -22,6 +22,11 @@ export class OwnGrace {
     return this.#since;
   }
 
+  /** Whether the quorum was last lost through goodbyes alone, which are not an interruption. */
+  get havePeersLeft(): boolean {
+    return this.#missed.length > 0 && this.#missed.every(({ reason }) => reason === "left");
+  }
+
   /** This node did not run for `ms` until `at`. Of several pauses in a row, the longest counts. */
   paused(node: NodeFacts, at: Instant, ms: Millis): void {
     const { from, to } = this.#pause;
@@ -32,10 +37,8 @@ export class OwnGrace {
   viewed(node: NodeFacts, { quorum, lost }: View): void {
     if (quorum.quorate || this.#since !== undefined) return;
     const heardAt = Math.min(node.now, ...lost.map(({ lastHeard }) => lastHeard));
-    // A goodbye is not an interruption.
-    const haveLeft = lost.length > 0 && lost.every(({ reason }) => reason === "left");
-    this.#since = haveLeft ? NEVER : this.#beforePause(node, heardAt);
     this.#missed = lost;
+    this.#since = this.havePeersLeft ? NEVER : this.#beforePause(node, heardAt);
   }
 
   /** Returns how long contact was interrupted, unless peers have restarted or were dismissed instead. */

@@ -12,6 +12,7 @@ import {
 import type { NetworkState } from "../../model/network-state.ts";
 import type { AddressResource } from "../../policy/address-resources.ts";
 import { interfaceFault, placesOf } from "./address-place.ts";
+import { MadeInterfaces } from "./made-interfaces.ts";
 
 export interface AddressFacts {
   readonly state: NetworkState;
@@ -86,6 +87,7 @@ export class AddressWatch {
   readonly #missing = new Map<string, Missing>();
   /** Where each address of an active instance was last seen. */
   readonly #places = new Map<string, string>();
+  readonly #made = new MadeInterfaces();
   #routes: Missing | undefined;
   #next: Instant = Number.POSITIVE_INFINITY;
 
@@ -139,7 +141,15 @@ export class AddressWatch {
     holder: ActiveAddress | undefined,
   ): AddressOutput[] {
     const place = holder === undefined ? undefined : this.#places.get(keyOf(holder));
-    const fault = interfaceFault(state, resource, place);
+    const shown = interfaceFault(state, resource, place);
+    const { fault, until: expiry } = this.#made.judge(
+      now,
+      state,
+      resource,
+      shown,
+      holder !== undefined,
+    );
+    if (expiry !== undefined) this.#wakeAt(expiry);
     const wasFaulty = this.#standings.get(resource.id)?.fault !== undefined;
     const standing = this.#standing(now, resource.id, fault);
     const isBack = wasFaulty && fault === undefined && holder !== undefined;

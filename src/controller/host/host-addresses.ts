@@ -11,6 +11,7 @@ import type { NodeFacts } from "../node-facts.ts";
 import type { NodeInput } from "../node-io.ts";
 import type { OrderExecutor } from "../planning/order-executor.ts";
 import type { ThisNode } from "../this-node.ts";
+import { AddressAnnouncer } from "./address-announcer.ts";
 import { type AddressOutput, AddressWatch } from "./address-watch.ts";
 import { StrayAddresses } from "./stray-addresses.ts";
 
@@ -37,9 +38,16 @@ export class HostAddresses {
   isPutOff = false;
 
   readonly strays = new StrayAddresses();
+  readonly announcer = new AddressAnnouncer();
+  /** The addresses that this node has released since it lost quorum. */
+  released: "quick" | "all" | undefined;
 
   nextDeadline(): Instant | undefined {
-    return earliest([this.lookDueAt(), this.isPutOff ? this.restsUntil : undefined]);
+    return earliest([
+      this.lookDueAt(),
+      this.announcer.nextDeadline(),
+      this.isPutOff ? this.restsUntil : undefined,
+    ]);
   }
 
   /** When a look is needed though nothing changes. */
@@ -59,6 +67,7 @@ export function settleAddresses(
   const { now } = node;
   const before = addresses.state;
   if (input.kind === "network") addresses.state = input.state;
+  if (input.kind === "address-claimed") addresses.announcer.claimed(now, input.claim);
   const { state } = addresses;
   if (state === undefined) return;
   const isDue = (addresses.lookDueAt() ?? Number.POSITIVE_INFINITY) <= now;
@@ -80,7 +89,10 @@ export function settleAddresses(
     active,
     graceMs: (id: string): Millis => (waiting.has(id) ? ms : 0),
   };
-  carryOut(node, [...addresses.watch.look(now, facts), ...addresses.strays.look(now, facts)]);
+  carryOut(node, addresses.announcer, [
+    ...addresses.watch.look(now, facts),
+    ...addresses.strays.look(now, facts),
+  ]);
 }
 
 function haveSameLinks(before: NetworkState | undefined, state: NetworkState): boolean {
@@ -89,7 +101,11 @@ function haveSameLinks(before: NetworkState | undefined, state: NetworkState): b
   return before === state || (before !== undefined && linksOf(before) === linksOf(state));
 }
 
-function carryOut(node: ThisNode, outputs: readonly AddressOutput[]): void {
+function carryOut(
+  node: ThisNode,
+  announcer: AddressAnnouncer,
+  outputs: readonly AddressOutput[],
+): void {
   // Together: each change of the status is a message to the DC.
   const changes = outputs.filter((output) => output.kind === "attribute");
   if (changes.length > 0) node.events.add("lrm", { kind: "set-attributes", changes });
@@ -98,7 +114,7 @@ function carryOut(node: ThisNode, outputs: readonly AddressOutput[]): void {
       case "attribute":
         break;
       case "announce":
-        node.events.add("lrm", { kind: "announce" });
+        announcer.request(node.now, "link");
         break;
       case "restore":
         restore(node, output.resource, output.address);

@@ -1,5 +1,6 @@
 import { type Note, note } from "../../core/note.ts";
 import type { Plan } from "../../model/plan.ts";
+import { isLocalAddress } from "../../model/vip-addresses.ts";
 
 /** Something that was active on several nodes, as after a healed split, and stays on one of them. */
 export interface KeptResource {
@@ -26,6 +27,30 @@ export function keptBy({ placements, actions }: Plan): KeptResource[] {
     );
     return others.length === 0 || isStarted ? [] : [{ resource, node, others }];
   });
+}
+
+/**
+ * Lets the surplus copies of an address stop at once, whatever is ordered before: until then they draw clients away
+ * from the copy that stays. Actions that followed such a stop inherit its predecessors.
+ */
+export function withSurplusAddressesFirst(plan: Plan): Plan {
+  const kept = new Map(keptBy(plan).map(({ resource, others }) => [resource, others]));
+  const early = plan.actions.filter(
+    ({ kind, operation, resource = "", node = "", agent, after }) =>
+      kind === "resource" &&
+      operation === "stop" &&
+      after.length > 0 &&
+      isLocalAddress(agent) &&
+      kept.get(resource)?.includes(node),
+  );
+  if (early.length === 0) return plan;
+  const skipped = new Map(early.map(({ id, after }) => [id, after]));
+  const actions = plan.actions.map((action) => {
+    const after = new Set(skipped.has(action.id) ? [] : action.after);
+    for (const id of after) for (const earlier of skipped.get(id) ?? []) after.add(earlier);
+    return { ...action, after: [...after] };
+  });
+  return { ...plan, actions };
 }
 
 /** Of these notes the alerts tell as of a start. */

@@ -18,7 +18,7 @@ export type MemberOutput =
   | Extract<LocalOutput, { kind: "guard" | "remember" }>
   /** The coordinator says that nothing is left here: the node may leave. */
   | { readonly kind: "released" }
-  | Extract<NodeOrder, { kind: "cut-off" }>
+  | Extract<NodeOrder, { kind: "cut-off" | "announce" }>
   | { readonly kind: "all-stopped"; readonly failed: readonly string[] }
   | Note;
 
@@ -192,7 +192,7 @@ export class OrderExecutor {
       case "shutdown":
         return [{ kind: "released" }];
       case "announce":
-        return [...this.lrm(now, { kind: "announce" }), ...(order.kept ?? []).map(keptNote)];
+        return [order, ...(order.kept ?? []).map(keptNote)];
       case "cut-off":
         return [order];
       case "fail":

@@ -22,6 +22,7 @@ const RETRY_USELESS_MS = 60_000;
 export class AddressKeeper {
   readonly #before: readonly string[];
   readonly #onHolder: (place: PlacedAddress, isTaken: boolean) => void;
+  readonly #onClaim: ((place: PlacedAddress, mac: string) => void) | undefined;
   readonly #asked = new Map<number, (answer: string | undefined) => void>();
   #count = 0;
   #child: ChildProcess | undefined;
@@ -34,12 +35,14 @@ export class AddressKeeper {
 
   /**
    * `before`: a command that runs the program given after it elsewhere, as `ip netns exec NAME`. `onHolder` is called
-   * once for every `askNeighbours`.
+   * once for every `askNeighbours`, and `onClaim` when another host claims a watched address.
    */
   constructor(
     before: readonly string[],
     onHolder: (place: PlacedAddress, isTaken: boolean) => void,
+    onClaim?: (place: PlacedAddress, mac: string) => void,
   ) {
+    this.#onClaim = onClaim;
     this.#before = before;
     this.#onHolder = onHolder;
     this.#start();
@@ -69,6 +72,11 @@ export class AddressKeeper {
 
   askNeighbours({ nic, address }: PlacedAddress): void {
     this.#say(`ask ${nic} ${address}`);
+  }
+
+  /** Listens for claims of other hosts until the address is deleted. */
+  watch({ nic, address }: PlacedAddress): void {
+    this.#say(`watch ${nic} ${address}`);
   }
 
   close(): void {
@@ -142,10 +150,11 @@ export class AddressKeeper {
     const lines = (this.#text + text).split("\n");
     this.#text = lines.pop() ?? "";
     for (const line of lines) {
-      const [first = "", nic = "", address = ""] = line.split(" ");
+      const [first = "", nic = "", address = "", mac = ""] = line.split(" ");
       const resolve = this.#asked.get(Number(first));
       if (first === "taken" || first === "free")
         this.#onHolder({ nic, address }, first === "taken");
+      else if (first === "claimed") this.#onClaim?.({ nic, address }, mac);
       else if (resolve !== undefined) {
         this.#asked.delete(Number(first));
         resolve(line.slice(first.length + 1));

@@ -1,3 +1,4 @@
+import type { AddressClaim } from "../../model/announcement.ts";
 import type { AgentCommand, AgentOutcome } from "../../model/operation.ts";
 import { OWN_AGENT_DIR } from "../agent-lookup.ts";
 import { QuickVip, ROUTES_ONLY } from "./quick-vip.ts";
@@ -8,6 +9,11 @@ export class QuickRuns {
   #vip: QuickVip | undefined;
   /** Whether each was cancelled meanwhile. */
   readonly #running = new Map<number, { isCancelled: boolean }>();
+  readonly #onClaim: ((claim: AddressClaim) => void) | undefined;
+
+  constructor(onClaim?: (claim: AddressClaim) => void) {
+    this.#onClaim = onClaim;
+  }
 
   get count(): number {
     return this.#running.size;
@@ -15,7 +21,7 @@ export class QuickRuns {
 
   /** Starts the helper now. */
   prepare(): QuickVip {
-    this.#vip ??= new QuickVip();
+    this.#vip ??= new QuickVip([], this.#onClaim);
     return this.#vip;
   }
 

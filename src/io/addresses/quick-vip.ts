@@ -1,3 +1,4 @@
+import { type AddressClaim, ANNOUNCE_MODE } from "../../model/announcement.ts";
 import { OCF } from "../../model/exit-code.ts";
 import { isLinkLocal } from "../../model/vip-addresses.ts";
 import { AddressKeeper, type PlacedAddress } from "./address-keeper.ts";
@@ -26,12 +27,20 @@ export const ROUTES_ONLY = { PACELINE_ADDRESSES: "done" } as const;
 export class QuickVip {
   readonly #keeper: AddressKeeper;
   readonly #announcements: Announcements;
-  /** Addresses for which neighbours were asked about another holder. */
-  readonly #doubted = new Map<string, VipTarget>();
+  /** The addresses for which the helper reports other holders. */
+  readonly #watched = new Map<string, VipTarget>();
 
   /** `before`: a command that runs the program given after it elsewhere. */
-  constructor(before: readonly string[] = []) {
-    this.#keeper = new AddressKeeper(before, (place, isTaken) => this.#heard(place, isTaken));
+  constructor(before: readonly string[] = [], onClaim?: (claim: AddressClaim) => void) {
+    this.#keeper = new AddressKeeper(
+      before,
+      (place, isTaken) => this.#heard(place, isTaken),
+      (place, mac) => {
+        const target = this.#watched.get(keyOf(place));
+        if (target !== undefined)
+          onClaim?.({ resource: target.resource, address: target.address, mac });
+      },
+    );
     this.#announcements = new Announcements(this.#keeper);
   }
 
@@ -48,7 +57,7 @@ export class QuickVip {
     action: string,
     env: Readonly<Record<string, string>>,
   ): Promise<number | "routes" | undefined> {
-    const params = readVipParams(env);
+    const params = readVipParams(env, action);
     if (params === undefined || !this.#keeper.isReady) return undefined;
     const rc = await this.#act(action, env, params);
     return rc === OCF.success && params.hasRoutes && action !== "announce" ? "routes" : rc;
@@ -67,7 +76,7 @@ export class QuickVip {
       case "monitor":
         return Number(env["OCF_CHECK_LEVEL"] || 0) > 0 ? undefined : await this.#monitor(params);
       case "announce":
-        return await this.#announceAgain(params);
+        return await this.#announceAgain(params, env[`OCF_RESKEY_${ANNOUNCE_MODE}`]);
       default:
         return undefined;
     }
@@ -102,27 +111,35 @@ export class QuickVip {
     return OCF.success;
   }
 
-  async #monitor({ targets }: VipParams): Promise<number | undefined> {
+  async #monitor({ targets, looksForDuplicates }: VipParams): Promise<number | undefined> {
     // The agent looks for the other holder again.
     if (targets.some(hasDuplicate)) return undefined;
     const places = await this.#look(targets);
     if (places === undefined) return undefined;
     const found = places.filter((place) => place !== "absent");
+    // The address may have been started by the agent, or before this helper.
+    if (looksForDuplicates) for (const place of found) this.#watch(place);
     if (found.length === targets.length) return OCF.success;
     // If some are missing, or where they were put up before, the agent reports which.
     const isMoved = targets.some((target) => homesOf(target).length > 1);
     return found.length === 0 && !isMoved ? OCF.notRunning : undefined;
   }
 
-  async #announceAgain(params: VipParams): Promise<number | undefined> {
+  async #announceAgain(params: VipParams, mode: string | undefined): Promise<number | undefined> {
+    if (mode === "cancel")
+      for (const { stateFile } of params.targets) this.#announcements.end(stateFile);
     const places = await this.#look(params.targets);
     if (places === undefined) return undefined;
     const found = places.filter((place) => place !== "absent");
     if (found.length < places.length) return OCF.notRunning;
     for (const place of found) {
-      writePlace(place, place);
-      if (announcementsOf(place, params) > 0) this.#keeper.tellNeighbours(place);
-      this.#follow(place, params);
+      // This also ends the repetitions of an agent that started the address.
+      if (mode === undefined || mode === "cancel") writePlace(place, place);
+      if (mode === "cancel") continue;
+      if (mode !== "probe" && announcementsOf(place, params) > 0)
+        this.#keeper.tellNeighbours(place);
+      if (mode === undefined) this.#follow(place, params);
+      else this.#probe(place, params);
     }
     return OCF.success;
   }
@@ -130,14 +147,22 @@ export class QuickVip {
   /** After the first announcement. */
   #follow(place: Place, params: VipParams): void {
     this.#announcements.repeat(place.stateFile, place, params.announceCount);
+    this.#probe(place, params);
+  }
+
+  #probe(place: Place, params: VipParams): void {
     if (!params.looksForDuplicates) return;
-    this.#doubted.set(keyOf(place), place);
+    this.#watch(place);
     this.#keeper.askNeighbours(place);
   }
 
+  #watch(place: Place): void {
+    this.#watched.set(keyOf(place), place);
+    this.#keeper.watch(place);
+  }
+
   #heard(place: PlacedAddress, isTaken: boolean): void {
-    const target = this.#doubted.get(keyOf(place));
-    this.#doubted.delete(keyOf(place));
+    const target = this.#watched.get(keyOf(place));
     // A stop may have removed the files meanwhile: none may be left after it.
     if (target !== undefined && readPlace(target) !== undefined) noteDuplicate(target, isTaken);
   }

@@ -1,9 +1,11 @@
 import { isIP, SocketAddress } from "node:net";
 import { parseBoolean } from "../../core/written-boolean.ts";
+import { parsePrefix } from "../../model/ip-literal.ts";
 import { listedAddresses } from "../../model/vip-addresses.ts";
 
 /** One address of a resource, from the parameters of its agent. */
 export interface VipTarget {
+  readonly resource: string;
   /** As ip(8) prints it. */
   readonly address: string;
   readonly family: 4 | 6;
@@ -28,17 +30,22 @@ export interface VipParams {
  * The parameters of the agent vip from its environment, where they ask for nothing but what can be done
  * without it. Undefined for all others, also wrong ones: the agent reports those.
  */
-export function readVipParams(env: Readonly<Record<string, string>>): VipParams | undefined {
+export function readVipParams(
+  env: Readonly<Record<string, string>>,
+  action = "start",
+): VipParams | undefined {
   const of = (name: string): string | undefined => env[`OCF_RESKEY_${name}`];
   const check = (of("duplicate_check") ?? "after").toLowerCase();
-  const looksForDuplicates = check === "after" || parseBoolean(check) === true;
+  const looksForDuplicates =
+    check === "after" || (check === "before" && action !== "start") || parseBoolean(check) === true;
   if (!looksForDuplicates && parseBoolean(check) !== false) return undefined;
   const looksAtLink = parseBoolean(of("link_check") ?? "true") !== false;
   if (looksAtLink && env["PACELINE_LINKS"] !== "watched") return undefined;
   const hasRoutes = `${of("routes") ?? ""}${of("rules") ?? ""}`.trim() !== "";
   const label = of("label") ?? "pcl";
   const count = of("announce_count") || "5";
-  if (!/^[\w.-]*$/.test(label) || !/^\d{1,3}$/.test(count)) return undefined;
+  if ((action === "start" && !/^[\w.-]*$/.test(label)) || !/^\d{1,3}$/.test(count))
+    return undefined;
   const targets = readTargets(env);
   if (targets === undefined) return undefined;
   return { targets, label, looksForDuplicates, announceCount: Number(count), hasRoutes };
@@ -47,22 +54,26 @@ export function readVipParams(env: Readonly<Record<string, string>>): VipParams 
 function readTargets(env: Readonly<Record<string, string>>): VipTarget[] | undefined {
   const words = listedAddresses(env["OCF_RESKEY_ip"] ?? "");
   const directory = env["HA_RSCTMP"] || "/run/resource-agents";
-  const file = `${directory}/paceline-vip-${env["OCF_RESOURCE_INSTANCE"] || "default"}`;
+  const resource = env["OCF_RESOURCE_INSTANCE"] || "default";
+  const file = `${directory}/paceline-vip-${resource}`;
   const targets = words.map((word, index) => {
     const [, ip = "", zone, length] = /^([^/%]+)(?:%([^/]+))?(?:\/(.+))?$/.exec(word) ?? [];
     const family = isIP(ip);
     const nic = env["OCF_RESKEY_nic"] || zone;
-    const prefix = length ?? (env["OCF_RESKEY_cidr_netmask"] || (family === 4 ? "32" : "128"));
+    const prefix = parsePrefix(
+      length ?? (env["OCF_RESKEY_cidr_netmask"] || (family === 4 ? "32" : "128")),
+    );
     if (family !== 4 && family !== 6) return undefined;
     if (nic !== undefined && !/^[\w.@-]{1,15}$/.test(nic)) return undefined;
-    if (!/^(0|[1-9]\d{0,2})$/.test(prefix) || Number(prefix) > (family === 4 ? 32 : 128)) {
+    if (prefix === undefined || prefix > (family === 4 ? 32 : 128)) {
       return undefined;
     }
     return {
+      resource,
       address: canonicalAddress(ip),
       family,
       // There the kernel takes the whole network of an address for this host's own; see the agent.
-      prefix: nic === "lo" && family === 4 ? 32 : Number(prefix),
+      prefix: nic === "lo" && family === 4 ? 32 : prefix,
       nic,
       stateFile: index === 0 ? file : `${file}+${ip}`,
     } as const;

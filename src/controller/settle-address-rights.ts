@@ -1,0 +1,79 @@
+import { resourceIdOf } from "../model/instance-id.ts";
+import { addressesNeedingQuorum } from "../policy/address-resources.ts";
+import { quickness } from "../policy/quick-resources.ts";
+import type { AnnounceRight } from "./host/address-announcer.ts";
+import { isQuorate } from "./node-facts.ts";
+import type { NodeParts } from "./node-parts.ts";
+import { propertyOf } from "./planning/cluster-properties.ts";
+import { mustWait, policyNow } from "./planning/planning-gate.ts";
+
+/** Releases and announces the addresses of this node according to its right to them. Called at the end of each step. */
+export function settleAddressRights(parts: NodeParts): void {
+  const { node } = parts;
+  const { addresses } = parts.host;
+  const right = announceRight(parts);
+  if (right === "none") releaseAddresses(parts);
+  else addresses.released = undefined;
+  const outputs = addresses.announcer.look(node.now, {
+    right,
+    advertIntervalMs: node.definition.messaging.advertIntervalMs,
+    resources: addresses.resources,
+    quick: quickness(node.definition).quick,
+    active: parts.planning.member.activeResources(),
+  });
+  for (const output of outputs) {
+    if (output.kind === "note") node.out.push(output);
+    else node.events.add("lrm", output);
+  }
+}
+
+function announceRight({ node, peers, planning, definition }: NodeParts): AnnounceRight {
+  if (isQuorate(node)) return planning.member.servesDc ? "quorum" : "pending";
+  if (!peers.listening.isOver || node.definition.choices.noQuorumPolicy !== "ignore") return "none";
+  const { policy } = policyNow(node, peers, definition.force, node.wall());
+  return propertyOf(policy, "no-quorum-policy")?.toLowerCase() === "ignore" ? "alone" : "none";
+}
+
+/**
+ * Stops the addresses that the other side may now take over. The plan would stop them too, but only after the
+ * operations that are ordered before, which may hang or fail.
+ */
+function releaseAddresses(parts: NodeParts): void {
+  const { node, peers, grace } = parts;
+  const { addresses } = parts.host;
+  const { member, coordinator } = parts.planning;
+  if (addresses.released === "all" || !appliesQuorumPolicy(parts)) return;
+  const scope = grace.waits(node, coordinator.status).ownUntil === undefined ? "all" : "quick";
+  const { policy } = policyNow(node, peers, parts.definition.force, node.wall());
+  if (scope === addresses.released || propertyOf(policy, "no-quorum-policy") === "freeze") return;
+  addresses.released = scope;
+  const { quick } = quickness(node.definition);
+  const held = new Set(member.activeAddresses().map(({ resource }) => resource));
+  // Addresses alone do not hold each other up.
+  if (
+    held.size === 0 ||
+    (held.size === member.activeResources().length && node.members().size === 1)
+  )
+    return;
+  const bound = addressesNeedingQuorum(policy, node.self, node.wall());
+  const isLost = (id: string): boolean => bound.has(id) && (scope === "all" || quick.has(id));
+  const resources = [...held].filter((instance) => isLost(resourceIdOf(instance)));
+  node.events.add("lrm", { kind: "release", resources });
+}
+
+/** Whether an acting coordinator may stop resources now. Peers that said goodbye take nothing over. */
+function appliesQuorumPolicy({
+  node,
+  peers,
+  grace,
+  planning,
+  definition,
+  fencing,
+}: NodeParts): boolean {
+  const { member, coordinator } = planning;
+  if (!peers.listening.isOver || member.coordinator === undefined || member.servesDc) return false;
+  if (grace.own.havePeersLeft) return false;
+  if (node.graceMs === 0 && node.now < (peers.lostQuorum.waitsUntil(node.definition) ?? 0))
+    return false;
+  return !mustWait(node, peers, definition.force, coordinator.status, fencing);
+}

@@ -1,0 +1,22 @@
+import type { Resource } from "./resource.ts";
+import { startOrder } from "./start-order.ts";
+import type { WorkingSet } from "./working-set.ts";
+
+/** Of the agents of these providers, only those in MAKERS can create an interface. Any other agent or unit may. */
+const KNOWN_PROVIDERS: readonly string[] = ["paceline", "heartbeat", "pacemaker", "linbit"];
+const MAKERS =
+  /^(iface-.*|service|anything|Route|ipsec|docker.*|podman|lx[cd].*|VirtualDomain|Xen|openstack-.*)$/;
+
+/** The ids of the primitives that start after a resource which may create their network interface. */
+export function followersOfInterfaceMakers(ws: WorkingSet): ReadonlySet<string> {
+  const { after } = startOrder(ws.definition);
+  const makers = [...ws.resourceById.values()].filter(mayMakeInterface);
+  const followers = new Set(makers.flatMap(({ baseId }) => [...(after.get(baseId) ?? [])]));
+  for (const id of followers) for (const next of after.get(id) ?? []) followers.add(next);
+  return followers;
+}
+
+function mayMakeInterface({ config: { agent } }: Resource): boolean {
+  if (agent === undefined) return false;
+  return !KNOWN_PROVIDERS.includes(agent.provider ?? "") || MAKERS.test(agent.type);
+}
