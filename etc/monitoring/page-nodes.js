@@ -36,7 +36,7 @@ function cables(name, links) {
 
 function node(each, now, seesAll) {
   const tags = [each.isDc ? "DC" : undefined, each.role === "witness" ? "witness" : undefined].filter(Boolean);
-  const none = each.role === "witness" ? "votes, and runs nothing" : seesAll || each.state === "online" ? "runs nothing" : `what it runs is ${UNKNOWN}`;
+  const none = each.role === "witness" ? "votes, and runs nothing" : !each.isUnreachable && (seesAll || each.state === "online") ? "runs nothing" : `what it runs is ${UNKNOWN}`;
   const shownNow = make("div", {},
     make("div", { class: "head" },
       make("h3", {}, each.name),

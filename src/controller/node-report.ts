@@ -30,7 +30,8 @@ import type { Restarts } from "./peers/restart-grace.ts";
 import type { CollectedStatus } from "./planning/collected-status.ts";
 import type { Question } from "./planning/coordinator-ports.ts";
 import { noQuorumPolicyOf, policyNow } from "./planning/planning-gate.ts";
-import { failoverTimes } from "./reports/failover-times.ts";
+import { withAbsentNodes } from "./reports/absent-nodes.ts";
+import { failoverTimes, worstFailoverTimes } from "./reports/failover-times.ts";
 import { fencingReport, fencingWarnings } from "./reports/fencing-reports.ts";
 import { lastDrills } from "./reports/last-drills.ts";
 import { leaveWarnings, leftActiveWarnings } from "./reports/leave-reports.ts";
@@ -109,7 +110,7 @@ export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusRe
     timeline: node.incidents.timeline.last(TIMELINE_LOOK_BACK),
     drills: lastDrills(node.incidents.timeline.last(TIMELINE_KEPT)),
     longest: (resource, operation) => node.incidents.times.longest(resource, operation),
-    ...(active ? { failovers: failovers(node, parts.planning.coordinator.status) } : {}),
+    ...(active ? failovers(node, parts.planning.coordinator.status) : {}),
     warnings: [
       ...warnings(parts, coordinatorName),
       ...leaveWarnings(node, parts.planning.coordinator.status, plan),
@@ -119,12 +120,17 @@ export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusRe
     fencing: fencingReport(node, parts.fencing),
     behind: behind(node, parts.peers.membership),
   });
-  return withGrace(parts, report);
+  const { status } = parts.planning.coordinator;
+  return withAbsentNodes(withGrace(parts, report), plan, status, node.incidents.timeline);
 }
 
-function failovers(node: NodeFacts, status: CollectedStatus): ReturnType<typeof failoverTimes> {
+function failovers(node: NodeFacts, status: CollectedStatus) {
   const statuses = status.memberNames().flatMap((name) => status.get(name) ?? []);
-  return failoverTimes(node.definition, measuredTimes(statuses, node.cib.fencing));
+  const measured = measuredTimes(statuses, node.cib.fencing);
+  return {
+    failovers: failoverTimes(node.definition, measured),
+    worstFailovers: worstFailoverTimes(node.definition, measured.timeouts),
+  };
 }
 
 /** Members that say they run an earlier definition than the committed one. */

@@ -3,7 +3,7 @@ import type { ExplainReport, TimelineEntry } from "../model/control.ts";
 import { placementWords } from "../model/placement-words.ts";
 import { hasQuorum } from "../model/service-report.ts";
 import type { ResourceReport, StatusReport } from "../model/status-report.ts";
-import { isUnknown } from "../model/status-words.ts";
+import { isUnreachable } from "../model/status-words.ts";
 import { type Incident, incidentsOf } from "../monitoring/incidents.ts";
 import { type HeardLinks, linkEnds } from "../monitoring/link-ends.ts";
 import { type Observed, wholeReport } from "../monitoring/observed.ts";
@@ -13,7 +13,7 @@ import { stateWords } from "../views/explain-view.ts";
 import { nodeDetail } from "../views/node-problems.ts";
 import { isGone } from "../views/problem.ts";
 import { findProblems } from "../views/problems.ts";
-import { isQuiet, shownRole } from "../views/resource-view.ts";
+import { isQuiet, isUnconfirmed, shownRole } from "../views/resource-view.ts";
 import { listenText, serverWords } from "../views/service-view.ts";
 import { clusterFacts, summaryLine } from "../views/status-view.ts";
 
@@ -45,7 +45,7 @@ export function pageState(source: PageSource, at: WallTime): object {
     ...{ self, version: source.version, at },
     ...{ cluster: report.cluster, headline: summaryLine(aged, problems) },
     // Cut off, it knows what it runs itself, and no more.
-    seesAll: wholeReport(source)?.resources.some(isUnknown) === false,
+    seesAll: wholeReport(source)?.resources.some(isUnconfirmed) === false,
     isWell: !problems.some(({ severity }) => severity === "error"),
     worst: problems[0]?.severity ?? "info",
     facts: [`seen by ${self}`, ...clusterFacts(report)],
@@ -53,6 +53,7 @@ export function pageState(source: PageSource, at: WallTime): object {
     nodes: report.nodes.map((node) => ({
       ...{ name: node.name, state: node.state, role: node.role, isDc: node.isDc },
       detail: nodeDetail(node),
+      isUnreachable: isUnreachable(node) || node.state === "unclean",
       links: ends.get(node.name) ?? [],
       resources: resources.filter(({ nodes }) => nodes.includes(node.name)).map(shownResource),
     })),
@@ -113,15 +114,18 @@ function serviceRows({ services = [] }: StatusReport): object[] {
   }));
 }
 
-function shownResource({ id, role, since, group, failed, blocked }: ResourceReport): object {
-  return { id, role, since, group, isBad: failed || blocked !== null };
+function shownResource(row: ResourceReport): object {
+  const { id, group, failed, blocked } = row;
+  const since = isUnconfirmed(row) ? null : row.since;
+  return { id, role: shownRole(row), since, group, isBad: failed || blocked !== null };
 }
 
 function addressRows({ addresses }: PageSource, report: StatusReport): object[] {
   return addresses.flatMap(({ id, address }) =>
     report.resources
       .filter((row) => row.resource === id)
-      .map(({ id: resource, nodes, since }) => {
+      .map(({ id: resource, nodes: last, since, mayRunOn = [] }) => {
+        const nodes = last.filter((node) => !mayRunOn.includes(node));
         return { address, resource, nodes, since: nodes.length === 0 ? null : since };
       }),
   );

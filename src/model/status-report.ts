@@ -177,6 +177,12 @@ export interface ResourceReport {
   /** Why it is not running although it should, one sentence; null: it runs, or is meant not to. */
   readonly stoppedReason: string | null;
   readonly whyStopped?: StoppedReason;
+  /** Unreachable nodes on which it may be active. If present, `role` and `nodes` are not confirmed. */
+  readonly mayRunOn?: readonly string[];
+  /** This stopped instance of a clone was lost with that node. */
+  readonly missingOn?: string;
+  /** It needs this ticket, directly or through a dependency, and the site does not hold it. */
+  readonly awaitsTicket?: string;
   /** It failed, could run, and is tried again at that time; absent: nothing of that is so. */
   readonly nextTry?: WallTime;
   /** It goes back to that node then, if the node stays fit (`failback: after`); absent: it does not wait for that. */
@@ -187,8 +193,10 @@ export interface ResourceReport {
   readonly failcounts: readonly FailcountReport[];
   /** Since when it is in this role, where known. */
   readonly since: WallTime | null;
-  /** How long it may be gone at worst; absent: other instances serve meanwhile, or the DC is older. */
+  /** The expected outage, by measurements; absent: other instances serve meanwhile, or the DC is older. */
   readonly failover?: FailoverTimes;
+  /** The same by timeouts alone, as `config check` computes it. */
+  readonly worstFailover?: FailoverTimes;
   /** How long it waits when its node is silent, and why: 0 if it is quick. Absent without a grace period. */
   readonly grace?: { readonly ms: Millis; readonly why?: GraceReason };
   /** Absent: the timeline knows of none, or the DC is older. */

@@ -92,6 +92,11 @@ export function isUnknown({ whyStopped }: { readonly whyStopped?: StoppedReason 
   return whyStopped?.code === "UNKNOWN" || whyStopped?.code === "NO_DC";
 }
 
+/** Whether a node is absent without having left or been fenced, so that it may run anything. */
+export function isUnreachable({ why }: { readonly why?: NodeReason }): boolean {
+  return why?.code === "LOST" || why?.code === "UNHEARD" || why?.code === "UNSEEN";
+}
+
 export function stoppedWords(reason: StoppedReason): string | undefined {
   return wordsFrom(STOPPED, reason);
 }

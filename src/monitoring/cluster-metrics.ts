@@ -172,7 +172,7 @@ function resourceMetrics({ resources }: StatusReport): Metric[] {
     ),
     gauge(
       "expected_failover_seconds",
-      "How long it may be down at worst when its node is lost, or when it fails itself.",
+      "The outage to expect, by measured times, when its node is lost or it fails itself.",
       known.flatMap(({ id, failover: { nodeLost, failed } = {} }) => [
         ...(nodeLost ? [sample({ resource: id, cause: "node-lost" }, nodeLost.ms / 1_000)] : []),
         ...(failed ? [sample({ resource: id, cause: "failed" }, failed.ms / 1_000)] : []),

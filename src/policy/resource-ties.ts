@@ -1,3 +1,4 @@
+import type { TicketRecord } from "../model/cib.ts";
 import type {
   Constraint,
   PolicyDefinition,
@@ -34,6 +35,38 @@ export function tiedFamilies(
     for (const resource of merged) families.set(resource, merged);
   }
   return [...new Set(families.values())];
+}
+
+/** Maps each primitive that depends on a ticket that the site does not hold to that ticket. */
+export function awaitedTickets(
+  policy: PolicyDefinition,
+  tickets: readonly TicketRecord[],
+): Map<string, string> {
+  const held = tickets.filter(({ granted, standby }) => granted && !standby).map(({ id }) => id);
+  const unmet = policy.constraints.flatMap((each) =>
+    each.kind === "ticket" && !held.includes(each.ticket) ? [each] : [],
+  );
+  if (unmet.length === 0) return new Map();
+  const resolve = resolver(policy);
+  const waiting = new Map<ResourceDefinition, string>();
+  for (const { ticket, resource, sets = [] } of unmet) {
+    const ids = [resource, ...sets.flatMap(({ members }) => members)];
+    for (const each of ids.flatMap(resolve)) waiting.set(each, ticket);
+  }
+  const ties = policy.constraints
+    .filter((each) => each.kind !== "colocation" || (each.score ?? 0) >= 0)
+    .flatMap((each) => sidesOf(each) ?? []);
+  // The loop also visits the entries that it adds.
+  for (const [resource, ticket] of waiting) {
+    for (const { basis, dependents } of ties) {
+      const tied = dependents.flatMap(resolve);
+      if (!(basis === undefined ? tied : resolve(basis)).includes(resource)) continue;
+      for (const each of tied) waiting.set(each, waiting.get(each) ?? ticket);
+    }
+  }
+  return new Map(
+    [...waiting].flatMap(([top, ticket]) => leavesOf(top).map(({ id }) => [id, ticket] as const)),
+  );
 }
 
 interface Sides {

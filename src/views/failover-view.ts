@@ -3,16 +3,17 @@ import type { FailoverTime, FailoverTimes, StatusReport } from "../model/status-
 import { columns } from "./columns.ts";
 import { type Paint, plain } from "./paint.ts";
 
-/** How long each resource may be gone at worst, with the part that takes most of it. */
-export function failoverLines(report: StatusReport, paint: Paint): string[] {
-  const shown = new Set<string>();
-  const rows = report.resources.flatMap(({ resource, failover }) => {
-    if (failover === undefined || shown.has(resource)) return [];
-    shown.add(resource);
-    return [timesRow(resource, failover)];
-  });
-  if (rows.length === 0) return [];
-  return ["", paint("bold", "Down at worst"), ...columns(rows, "  ")];
+/** The worst and the expected outage of each resource, with the part that takes most of it. */
+export function failoverLines({ resources }: StatusReport, paint: Paint): string[] {
+  const section = (title: string, field: "failover" | "worstFailover"): string[] => {
+    const times = new Map(resources.map((row) => [row.resource, row[field]]));
+    const rows = [...times].flatMap(([id, own]) => (own === undefined ? [] : [timesRow(id, own)]));
+    return rows.length === 0 ? [] : ["", paint("bold", title), ...columns(rows, "  ")];
+  };
+  return [
+    ...section("Down at worst", "worstFailover"),
+    ...section("Expected outage, by measured times", "failover"),
+  ];
 }
 
 function timesRow(resource: string, { nodeLost, failed }: FailoverTimes): string[] {

@@ -69,7 +69,8 @@ function stateProblem(
   if (blocked !== null) {
     const text = `${blockedText(resource)}${cause && `; ${cause}`}`;
     const isTriedAgain = resource.nextTry !== undefined;
-    return problem("error", text, isTriedAgain ? cleanupHelp(resource, report) : blocked.command);
+    const help = isTriedAgain ? cleanupHelp(resource, report) : blocked.command;
+    return { ...problem("error", text, help), isExpected: blocked.why?.code === "TICKET_FROZEN" };
   }
   const trouble = troubleProblem(resource, report, cause);
   if (trouble !== undefined) return trouble;
@@ -81,6 +82,10 @@ function stateProblem(
       : problem("error", text, cleanupHelp(resource, report));
   }
   if (!decides(report)) return undefined;
+  if (resource.mayRunOn !== undefined && !resource.failcounts.some(isBarred)) {
+    const text = `the state of ${id} is unknown: ${listed(resource.mayRunOn)} cannot be reached`;
+    return { ...transient(resource, report, text), isExpected: false };
+  }
   const stopped = stoppedText(resource);
   if (stopped === null || resource.role !== "Stopped") return pendingProblem(resource, report);
   return isUnknown(resource) ? undefined : stoppedProblem(resource, stopped, cause, report);
@@ -121,15 +126,17 @@ function stoppedProblem(
 ): Problem {
   const isBanned = banCauses(resource).some(({ code }) => code === "FAILED");
   const barred = isBanned || resource.failcounts.some(isBarred);
+  const ticketHelp = barred ? undefined : missingTicket(resource, report);
   const help = barred
     ? cleanupHelp(resource, report)
-    : (missingTicket(resource, report) ?? `paceline explain ${resource.resource}`);
+    : (ticketHelp ?? `paceline explain ${resource.resource}`);
   // During a transition, most of what is stopped only waits for its turn.
   const waits = isYoung(report) && !barred;
   const reason = `${stopped}${barred && cause !== "" ? `; ${cause}` : ""}`;
   const text = `${resource.id} does not run: ${reason}`;
   return {
     ...(waits ? transient(resource, report, text, help) : problem("error", text, help)),
+    isExpected: waits || ticketHelp !== undefined,
     stopped: { row: resource, reason },
   };
 }
@@ -176,8 +183,13 @@ function unpromotedProblems(report: StatusReport): Problem[] {
       // An instance that has just started may not have set its promotion score yet.
       const isNew = rows.some(({ since }) => since !== null && report.at - since < PATIENCE_MS);
       const text = `no instance of ${id} is promoted`;
-      const isExpected = isNew || isYoung(report);
-      return { ...problem("error", text, `paceline explain ${id}`), rows, isExpected };
+      const ticketHelp = missingTicket(rows[0]!, report);
+      const isExpected = isNew || isYoung(report) || ticketHelp !== undefined;
+      return {
+        ...problem("error", text, ticketHelp ?? `paceline explain ${id}`),
+        rows,
+        isExpected,
+      };
     });
 }
 

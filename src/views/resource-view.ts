@@ -89,23 +89,30 @@ function cloneLines(
 
 /** Stopped, and nobody wants it otherwise. */
 export function isQuiet(resource: ResourceReport): boolean {
-  const { role, failed, blocked, stoppedReason, pending } = resource;
+  const { role, failed, blocked, stoppedReason, pending, missingOn } = resource;
+  if (missingOn !== undefined) return false;
   return role === "Stopped" && !failed && !blocked && stoppedReason === null && pending === null;
 }
 
 /** It may run already, so whatever must be careful counts it as running; it is not usable yet. */
-export function isStarting({ role, pending }: ResourceReport): boolean {
+function isStarting({ role, pending }: ResourceReport): boolean {
   return role !== "Stopped" && pending?.operation === "start";
 }
 
 /** Whether an instance can serve clients now. */
-export function isServing({ role, failed, pending }: ResourceReport): boolean {
-  return role !== "Stopped" && !failed && !["start", "stop"].includes(pending?.operation ?? "");
+export function isServing({ role, failed, pending, mayRunOn }: ResourceReport): boolean {
+  if (role === "Stopped" || failed || mayRunOn !== undefined) return false;
+  return !["start", "stop"].includes(pending?.operation ?? "");
+}
+
+/** Whether the reported role is a guess, because a node has not reported or cannot be reached. */
+export function isUnconfirmed(resource: ResourceReport): boolean {
+  return isUnknown(resource) || resource.mayRunOn !== undefined;
 }
 
 /** Its role for people: a report says `Stopped` also where nothing is known. */
 export function shownRole(resource: ResourceReport): string {
-  return isUnknown(resource) ? "Unknown" : resource.role;
+  return isUnconfirmed(resource) ? "Unknown" : resource.role;
 }
 
 function resourceCells(resource: ResourceReport, report: StatusReport, paint: Paint): string[] {
@@ -121,6 +128,7 @@ function resourceCells(resource: ResourceReport, report: StatusReport, paint: Pa
 
 function roleStyle(resource: ResourceReport): Style {
   if (resource.failed || resource.blocked !== null) return "red";
+  if (isUnconfirmed(resource)) return "yellow";
   if (resource.role !== "Stopped") return resource.role === "Unpromoted" ? "cyan" : "green";
   return resource.targetRole === "Stopped" ? "dim" : "yellow";
 }
@@ -132,6 +140,8 @@ function notes(resource: ResourceReport, report: StatusReport): string[] {
     const span = spanText(report.at - pending.since);
     found.push(`${pending.operation} on ${pending.node} for ${span}`);
   }
+  if (resource.mayRunOn !== undefined) found.push(`may run on ${resource.mayRunOn.join(" or ")}`);
+  else if (resource.missingOn !== undefined) found.push(`${resource.missingOn} is offline`);
   if (resource.blocked !== null) found.push("BLOCKED");
   if (resource.failed) found.push("FAILED");
   if (resource.orphan) found.push(resource.clone === null ? "orphan" : "one too many");

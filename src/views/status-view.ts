@@ -1,13 +1,12 @@
 import { spanText } from "../core/span-text.ts";
 import type { NodeReport, NodeState, StatusReport } from "../model/status-report.ts";
-import { isUnknown } from "../model/status-words.ts";
 import { columns } from "./columns.ts";
 import { failureRows, overrideRows, traceRows } from "./memory-view.ts";
 import { nodeDetail } from "./node-problems.ts";
 import { type Paint, plain, type Style } from "./paint.ts";
 import { isGone, type Problem } from "./problem.ts";
 import { findProblems } from "./problems.ts";
-import { isQuiet, isStarting, resourceLines } from "./resource-view.ts";
+import { isQuiet, isServing, isUnconfirmed, resourceLines } from "./resource-view.ts";
 import { serviceRows } from "./service-view.ts";
 import { ticketRows } from "./ticket-rows.ts";
 import { clockText } from "./time-text.ts";
@@ -56,9 +55,9 @@ export function summaryLine(report: StatusReport, problems: readonly Problem[]):
 
 function resourceFacts({ resources }: StatusReport): string[] {
   const shown = resources.filter((each) => !isGone(each));
-  const unknown = shown.filter(isUnknown).length;
-  const known = shown.filter((each) => !isUnknown(each));
-  const running = known.filter((each) => each.role !== "Stopped" && !isStarting(each)).length;
+  const unknown = shown.filter(isUnconfirmed).length;
+  const known = shown.filter((each) => !isUnconfirmed(each));
+  const running = known.filter(isServing).length;
   const meant = known.filter((each) => !isQuiet(each)).length;
   const onPurpose = known.filter((each) => isQuiet(each) && each.clone === null).length;
   const facts: string[] = [];

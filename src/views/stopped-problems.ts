@@ -21,7 +21,9 @@ export function missingTicket(resource: ResourceReport, report: StatusReport): s
   const wanted = banCauses(resource).flatMap((cause) =>
     cause.code === "TICKET" ? [cause.ticket] : [],
   );
-  const ticket = report.tickets?.find(({ id }) => wanted.includes(id));
+  const ticket = report.tickets?.find(
+    ({ id }) => id === resource.awaitsTicket || wanted.includes(id),
+  );
   if (ticket === undefined) return undefined;
   return ticket.granted
     ? `paceline ticket activate ${ticket.id}`
@@ -30,7 +32,8 @@ export function missingTicket(resource: ResourceReport, report: StatusReport): s
 
 /** What does not run for one and the same reason is one problem, where it was found first. */
 export function oncePerReason(found: readonly Problem[], report: StatusReport): Problem[] {
-  const keyOf = ({ severity, stopped }: Problem) => `${severity} ${stopped?.reason}`;
+  const keyOf = ({ severity, isExpected, stopped }: Problem) =>
+    `${severity} ${isExpected} ${stopped?.reason}`;
   const alike = new Map<string, ResourceReport[]>();
   for (const each of found) {
     if (each.stopped === undefined) continue;

@@ -5,6 +5,8 @@ import { checkNotify } from "../../config/notify-checks.ts";
 import { SourceText } from "../../config/source-text.ts";
 import { readAgentFacts } from "../../io/agent-facts.ts";
 import { installedNames, isInstalled } from "../../io/agent-presence.ts";
+import { advertisedTimeouts } from "../../lrm/advertised-timeouts.ts";
+import type { AgentTimeouts } from "../../model/operation.ts";
 import { isNode } from "./boot-checks.ts";
 import type { CheckedSource } from "./definition-source.ts";
 
@@ -12,7 +14,9 @@ import type { CheckedSource } from "./definition-source.ts";
  * Adds what the agents installed on this host know better, and which are missing. A definition with
  * errors is not worth their time.
  */
-export async function checkWithAgents(source: CheckedSource): Promise<CheckedSource> {
+export async function checkWithAgents(
+  source: CheckedSource,
+): Promise<CheckedSource & { readonly timeouts?: AgentTimeouts }> {
   const { agentUses = [], definition, diagnostics } = source;
   if (definition === undefined) return source;
   const facts = await readAgentFacts(agentUses.flatMap(({ agent }) => agent ?? []));
@@ -24,5 +28,8 @@ export async function checkWithAgents(source: CheckedSource): Promise<CheckedSou
     ...checkForeignParams(agentUses, metaDataOf, text),
     ...checkNotify(definition.policy, agentUses, metaDataOf, text),
   ];
-  return { ...source, diagnostics: inOrder([...diagnostics, ...found]) };
+  const timeouts = Object.fromEntries(
+    [...facts].map(([name, metaData]) => [name, advertisedTimeouts(metaData)]),
+  );
+  return { ...source, timeouts, diagnostics: inOrder([...diagnostics, ...found]) };
 }

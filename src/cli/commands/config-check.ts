@@ -1,5 +1,5 @@
 import { renderDiagnostics } from "../../config/render-diagnostics.ts";
-import { failoverTimes, UNMEASURED } from "../../controller/reports/failover-times.ts";
+import { worstFailoverTimes } from "../../controller/reports/failover-times.ts";
 import { longestFailovers } from "../../views/failover-view.ts";
 import { type CliContext, printJson } from "../cli-context.ts";
 import { EXIT, type ExitCode } from "../cli-exit-codes.ts";
@@ -15,14 +15,14 @@ export async function checkConfig(
   file: string | undefined,
   options: { readonly strict?: boolean },
 ): Promise<ExitCode> {
-  const source = checkFailovers(
-    checkWithBoot(await checkWithAgents(await readDefinition(file))),
-    context.now(),
-  );
+  const checked = await checkWithAgents(await readDefinition(file));
+  const source = checkFailovers(checkWithBoot(checked), context.now());
   const { errors, warnings } = countDiagnostics(source);
   const valid = errors === 0 && (options.strict !== true || warnings === 0);
   const failovers =
-    source.definition === undefined ? new Map() : failoverTimes(source.definition, UNMEASURED);
+    source.definition === undefined
+      ? new Map()
+      : worstFailoverTimes(source.definition, checked.timeouts);
   const drills = nextDrills(source.definition, context.now());
   if (context.json) {
     const more = {

@@ -72,6 +72,14 @@ export function failoverTimes(
   return found;
 }
 
+/** The outages if every step takes its whole timeout. `timeouts`: those that the agents advertise. */
+export function worstFailoverTimes(
+  definition: Definition,
+  timeouts: AgentTimeouts = {},
+): ReadonlyMap<string, FailoverTimes> {
+  return failoverTimes(definition, { ...UNMEASURED, timeouts });
+}
+
 function timeOf(spans: Partial<Record<FailoverPart["part"], Span>>): FailoverTime {
   const parts = (["detection", "grace", "fencing", "stop", "start"] as const).flatMap((part) => {
     const span = spans[part];

@@ -34,6 +34,7 @@ export type ResourceSource = Pick<
   | "drills"
   | "longest"
   | "failovers"
+  | "worstFailovers"
 > & { readonly stateOf: StateOf };
 
 /** One row per primitive instance, in the order of the definition. */
@@ -140,6 +141,7 @@ function row(
   const nextTry = isDown ? source.nextTry?.(base) : undefined;
   const whyStopped = idle ? stoppedReason(source, base, placement, among) : undefined;
   const failover = source.failovers?.get(base);
+  const worstFailover = source.worstFailovers?.get(base);
   const lastDrill = source.drills?.get(base);
   const report: ResourceReport = {
     id,
@@ -164,6 +166,7 @@ function row(
     failcounts: failcountsOf(source, id, recordedAs),
     since: sinceOf(source, recordedAs, role, nodes),
     ...(failover === undefined ? {} : { failover }),
+    ...(worstFailover === undefined ? {} : { worstFailover }),
     ...(lastDrill === undefined ? {} : { lastDrill }),
   };
   const trouble = troubleOf({ ...report, isOutdated: placement?.outdated === true }, source);

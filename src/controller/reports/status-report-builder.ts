@@ -23,6 +23,7 @@ import type {
   TransitionReport,
 } from "../../model/status-report.ts";
 import { distrustWords, nodeWords } from "../../model/status-words.ts";
+import { awaitedTickets } from "../../policy/resource-ties.ts";
 import { interfaceWarnings } from "../host/interface-warnings.ts";
 import type { CollectedStatus } from "../planning/collected-status.ts";
 import { ticketsKnown } from "../requests/ticket-requests.ts";
@@ -73,6 +74,7 @@ export interface ReportSource {
   readonly longest: TroubleSource["longest"];
   /** By the ids of primitives; absent without a coordinator. */
   readonly failovers?: ReadonlyMap<string, FailoverTimes>;
+  readonly worstFailovers?: ReadonlyMap<string, FailoverTimes>;
   readonly warnings: readonly StatusWarning[];
   readonly fencing: StatusReport["fencing"];
   readonly behind: readonly string[];
@@ -84,7 +86,11 @@ export function buildReport(source: ReportSource): StatusReport {
   const nodes = definition.nodes.map((node) => nodeReport(source, node.name));
   const traces = tracesIn(cib.attributes, source.wall);
   const stateOf = (name: string) => nodes.find((node) => node.name === name)?.state;
-  const resources = resourceReports({ ...source, stateOf });
+  const tickets = awaitedTickets(definition.policy, cib.tickets);
+  const resources = resourceReports({ ...source, stateOf }).map((row) => {
+    const awaitsTicket = tickets.get(row.resource);
+    return awaitsTicket === undefined ? row : { ...row, awaitsTicket };
+  });
   const services = serviceReports(source, (id) => {
     return resources.find(({ resource, role }) => resource === id && role !== "Stopped")?.nodes[0];
   });
