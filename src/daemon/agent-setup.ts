@@ -7,6 +7,7 @@ import { AGENT_PATHS, type AgentPaths, OWN_AGENT_DIR } from "../io/agent-lookup.
 import { traceDirectory } from "../io/agent-traces.ts";
 import { Guardian } from "../io/guardian.ts";
 import type { Definition } from "../model/definition.ts";
+import type { Driver } from "./driver.ts";
 import { guardianGraceMs, type RealWorld } from "./real-world.ts";
 
 interface Directories {
@@ -47,6 +48,7 @@ export function makeExecutor(
   options: Directories,
   { policy }: Definition,
   world: RealWorld,
+  driver: Driver,
 ): AgentExecutor {
   const { runDir, stateDir } = options;
   const executor = new AgentExecutor({
@@ -55,6 +57,7 @@ export function makeExecutor(
     runnerDir: join(runDir, "agent-runs"),
     traceDir: traceDirectory(stateDir),
     onDone: (runId, outcome) => world.agentDone(runId, outcome),
+    onClaim: (claim) => driver.push({ kind: "address-claimed", claim }),
   });
   executor.prepare(
     policy.resources.flatMap(primitivesIn).some(({ agent }) => agent?.type === "vip"),

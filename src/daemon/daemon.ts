@@ -116,7 +116,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
   });
   const { watched, scripts } = overheard(machine, options, prepared.definition, log);
   const driver = new Driver(counted(watched, world), world);
-  world.executor = makeExecutor(options, prepared.definition, world);
+  world.executor = makeExecutor(options, prepared.definition, world, driver);
   world.load = new HostLoad((perCore) => driver.push({ kind: "host-load", perCore }));
   world.watchdogDevice = makeWatchdog(options, driver);
   const troubles = new LocalTroubles(options.node, prepared.definition.messaging.keyFile);

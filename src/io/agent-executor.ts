@@ -1,3 +1,4 @@
+import type { AddressClaim } from "../model/announcement.ts";
 import { OCF } from "../model/exit-code.ts";
 import type { AgentCommand, AgentOutcome } from "../model/operation.ts";
 import { QuickRuns } from "./addresses/quick-runs.ts";
@@ -26,6 +27,8 @@ export interface AgentExecutorOptions extends Partial<AgentPaths> {
   readonly runnerDir?: string;
   /** Where traced runs are written down. */
   readonly traceDir?: string;
+  /** Called when another host claims an address of this node. */
+  readonly onClaim?: (claim: AddressClaim) => void;
 }
 
 const OUTPUT_MAX = 16 * 1024;
@@ -65,7 +68,7 @@ export class AgentExecutor {
     this.#traces = traceDir === undefined ? undefined : new AgentTraces(traceDir);
     const separate = (pid: number): void => this.#separate(pid);
     this.#runners = runnerDir === undefined ? undefined : new RunnerPool(runnerDir, separate);
-    this.#quick = runnerDir === undefined ? undefined : new QuickRuns();
+    this.#quick = runnerDir === undefined ? undefined : new QuickRuns(options.onClaim);
     this.#paths = { ...AGENT_PATHS, ...definedOnly(options) };
   }
 

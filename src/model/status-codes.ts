@@ -122,6 +122,13 @@ export type ResourceTrouble =
       readonly interface: string;
       readonly address: string;
     }
+  /** Another host answers for an address that `node` holds. A monitor alone does not say which address or host. */
+  | {
+      readonly code: "ADDRESS_CONFLICT";
+      readonly node: string;
+      readonly address?: string;
+      readonly mac?: string;
+    }
   /** It runs as an earlier definition had it, since nobody manages it. */
   | { readonly code: "FORMER_DEFINITION" }
   /** Its last monitor failed, and nothing is done about that. */

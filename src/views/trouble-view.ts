@@ -18,6 +18,10 @@ const TROUBLES: {
     text: `${address} of ${id} is up on ${node}${nodes.length === 0 ? "" : ` as well as on ${nodes.join(", ")}`}, and the cluster does not run it there`,
     help: `see who set it, then on ${node}: ip address delete ${address} dev ${name}`,
   }),
+  ADDRESS_CONFLICT: ({ node, address = "an address", mac }, { id }) => ({
+    text: `another host${mac === undefined ? "" : ` (${mac})`} answers for ${address} of ${id}, so clients may not reach ${node}`,
+    help: `remove the address from that host; if it is an ARP proxy, set duplicate_check: off on ${id}`,
+  }),
   FORMER_DEFINITION: (_, row, report) => ({
     // Somebody said that it is to be left alone.
     severity: "warn",

@@ -240,6 +240,16 @@ exit 1
     },
   );
 
+  test.each(versions)("a routine announcement reaches the neighbours: %s", async (_, address) => {
+    const params = { ip: address, nic: "eth0", duplicate_check: "off" };
+    const [plain] = address.split("/");
+    ip(`-n ${lab.here} addr add ${address} dev eth0${address.includes(":") ? " nodad" : ""}`);
+    ip(`-n ${lab.there} neigh replace ${plain} lladdr 02:00:00:00:00:01 dev eth1 nud stale`);
+    expect(await act("announce", { ...params, OCF_RESKEY_CRM_meta_announce: "once" })).toBe(0);
+    const mac = ip(`-n ${lab.here} -o link show dev eth0`).match(/link\/ether (\S+)/)?.[1];
+    expect(await until(() => ip(`-n ${lab.there} neigh show ${plain}`).includes(mac!))).toBe(true);
+  });
+
   test("several addresses of both families are one resource", async () => {
     const params = { ip: "10.9.0.100/24, fd09::100/64 10.9.0.101", nic: "eth0" };
     const shown = ["10.9.0.100/24", "fd09::100/64", "10.9.0.101/32"];

@@ -89,3 +89,26 @@ test("an address that is up where the cluster does not run it", () => {
   };
   expect([codeOn("node1"), codeOn("node2")]).toEqual([stray, undefined]);
 });
+
+test.each([
+  ["vip", 190, "ADDRESS_CONFLICT"],
+  ["vip", 0, undefined],
+  ["dummy", 190, undefined],
+])("a monitor of %s that returns %i means %s", (agentType, rc, code) => {
+  const operations = [
+    { id: "ip_monitor_2000", operation: "monitor", intervalMs: 2_000, rc } as OperationRecord,
+  ];
+  const history = [
+    { resource: "ip", agentClass: "ocf", agentProvider: "paceline", agentType, operations },
+  ];
+  const status = {
+    node: "node1",
+    incarnation: 1,
+    revision: 1,
+    inFlight: [],
+    attributes: {},
+    history,
+  };
+  const collected = { memberNames: () => ["node1"], get: () => status };
+  expect(troubleOf(resource("ip", { nodes: ["node1"] }), source({ collected }))?.code).toBe(code);
+});

@@ -14,6 +14,17 @@ test("an address with its priorities", () => {
   expect(text).not.toContain("constraints:");
 });
 
+test.each([
+  ["", "garp_master_refresh 5", "5s"],
+  ["vrrp_garp_master_refresh 60", "", "60s"],
+  ["vrrp_garp_master_refresh 60", "garp_master_refresh 0", "0s"],
+])("the refresh of global_defs { %s } and an instance with '%s' is %s", (global, own, interval) => {
+  const conf = `global_defs {\n${global}\n}\n${instance(100, own)}`;
+  const text = imported([`a=${file("a.conf", conf)}`], ADDRESS);
+  expect(text).toContain(`announce_interval: ${interval}`);
+  expect(text).not.toContain("garp_master_refresh");
+});
+
 test("priorities that are alike stay numbers", () => {
   const alike = ["a", "b"].map((name) => `${name}=${file(`${name}.conf`, instance(100))}`);
   expect(imported(alike, ADDRESSES)).toContain("{ resource: WEB, node: b, score: 100 }");

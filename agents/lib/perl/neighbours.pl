@@ -12,7 +12,8 @@ my ($ETH_ARP, $ETH_IPV6) = (0x0806, 0x86dd);
 my ($GET_FLAGS, $GET_HARDWARE, $GET_INDEX) = (0x8913, 0x8927, 0x8933);
 my ($IFF_LOOPBACK, $IFF_NOARP) = (0x8, 0x80);
 my ($ICMPV6_FILTER, $SOLICITATION, $ADVERTISEMENT) = (1, 135, 136);
-# include/uapi/asm-generic/socket.h, include/uapi/linux/bpf_common.h
+# include/uapi/asm-generic/socket.h, include/uapi/linux/{bpf_common,in6}.h
+my ($IPPROTO_IPV6, $MULTICAST_HOPS, $MULTICAST_LOOP) = (41, 18, 19);
 my ($SOL_SOCKET, $ATTACH_FILTER, $DETACH_FILTER, $MSG_DONTWAIT) = (1, 26, 27, 0x40);
 my ($BPF_LOAD, $BPF_EQUAL, $BPF_RETURN) = (0x20, 0x15, 0x06);
 
@@ -153,12 +154,16 @@ sub send_icmp {
 	deliver($link, $ETH_IPV6, "\x33\x33" . substr($to, 12), $header . $message);
 }
 
-# A probe has no source address, so that no cache is updated by it (RFC 5227, 2.1.1; RFC 4862, 5.4.2).
+# An ARP probe has no source address, so that it updates no cache (RFC 5227, 2.1.1). For IPv6 that form is the last
+# resort: the other holder would answer it to all nodes, and so draw the clients (RFC 4861, 7.2.4).
 sub probe {
 	my ($link, $address) = @_;
 	return send_arp($link, 1, "\0" x 4, "\0" x 6, $address) if length $address == 4;
 	my $group = pack('H26', 'ff0200000000000000000001ff') . substr($address, 13);
-	send_icmp($link, "\0" x 16, $group, pack('C C n N a16', $SOLICITATION, 0, 0, 0, $address));
+	my $message = pack('C C n N a16', $SOLICITATION, 0, 0, 0, $address);
+	my $to = pack('S n N a16 L', $AF_INET6, 0, 0, $group, $link->{index});
+	return if $icmp && send($icmp, $message . pack('C C a6', 1, 1, $link->{mac}), $MSG_DONTWAIT, $to);
+	send_icmp($link, "\0" x 16, $group, $message);
 }
 
 # Opens the socket of that address family on first use.
@@ -175,6 +180,8 @@ sub listen_for {
 		my @closed = (0xffffffff) x 8;
 		$closed[$ADVERTISEMENT >> 5] &= ~(1 << ($ADVERTISEMENT & 31));
 		setsockopt($icmp, $IPPROTO_ICMPV6, $ICMPV6_FILTER, pack('L8', @closed));
+		setsockopt($icmp, $IPPROTO_IPV6, $MULTICAST_HOPS, 255);
+		setsockopt($icmp, $IPPROTO_IPV6, $MULTICAST_LOOP, 0);
 	}
 }
 

@@ -1,4 +1,5 @@
 import type { Millis, WallTime } from "../../core/units.ts";
+import { addressConflictName } from "../../model/announcement.ts";
 import type { TimelineEntry } from "../../model/control.ts";
 import { isDegradedCode } from "../../model/exit-code.ts";
 import type { LocalStatus } from "../../model/operation.ts";
@@ -31,7 +32,7 @@ type Row = Pick<
 type Check = (row: Row, source: TroubleSource) => ResourceTrouble | undefined;
 
 /** The first that finds something speaks: what is so now comes before what keeps happening. */
-const CHECKS: readonly Check[] = [strayAddress, failing, former, slow, flapping];
+const CHECKS: readonly Check[] = [strayAddress, addressConflict, failing, former, slow, flapping];
 
 export function troubleOf(row: Row, source: TroubleSource): ResourceTrouble | undefined {
   // Nothing more happens to it until a person acts, which another message says.
@@ -48,6 +49,25 @@ function strayAddress({ resource, nodes }: Row, { collected }: TroubleSource) {
     if (nodes.includes(node)) continue;
     const stray = readStrayAddress(collected?.get(node)?.attributes[strayAddressName(resource)]);
     if (stray !== undefined) return { code: "STRAY_ADDRESS", node, ...stray } as const;
+  }
+  return undefined;
+}
+
+/** Without the address helper, only the agent's monitor reports a conflict, as a degraded result. */
+function addressConflict(
+  { id, clone, nodes }: Row,
+  { collected }: TroubleSource,
+): ResourceTrouble | undefined {
+  for (const node of clone === null ? nodes : []) {
+    const status = collected?.get(node);
+    const [address, mac] = status?.attributes[addressConflictName(id)]?.split(" ") ?? [];
+    if (address && mac) return { code: "ADDRESS_CONFLICT", node, address, mac };
+    const history = status?.history.find(({ resource }) => resource === id);
+    if (history?.agentProvider !== "paceline" || history.agentType !== "vip") continue;
+    const isFound = history.operations.some(
+      ({ intervalMs, rc }) => intervalMs > 0 && isDegradedCode(rc),
+    );
+    if (isFound) return { code: "ADDRESS_CONFLICT", node };
   }
   return undefined;
 }
