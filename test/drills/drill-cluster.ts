@@ -6,7 +6,7 @@ import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { installHolder, type TakenLock, takenLocks } from "../support/holder-agent.ts";
 import { IpmiLab } from "../support/ipmi-lab.ts";
 import { startArbiter } from "../support/lab-arbiter.ts";
-import { type Cut, setCuts } from "../support/lab-switch.ts";
+import { apart, type Cut, lossy, setCuts } from "../support/lab-switch.ts";
 import { type Overlap, overlaps } from "../support/presence.ts";
 import { PresenceWatcher } from "../support/presence-watcher.ts";
 import type { DrilledCluster, DrilledRound, Served } from "./drill.ts";
@@ -191,22 +191,6 @@ function troubleIn(report: StatusReport | undefined, nodes: number): string {
   if (report.transition.state !== "idle") return `transition ${report.transition.state}`;
   const off = report.resources.filter((each) => each.role !== "Started" || each.nodes.length !== 1);
   return off.map((each) => `${each.id} ${each.role} on ${each.nodes.join(", ")}`).join("; ");
-}
-
-/** Both directions between all groups. */
-function apart(groups: readonly (readonly LabNode[])[]): Cut[] {
-  return groups.flatMap((group, i) =>
-    groups.flatMap((other, j) =>
-      i === j ? [] : group.flatMap((from) => other.map((to) => [from, to] as const)),
-    ),
-  );
-}
-
-/** Both directions between a node and all others. */
-function lossy(node: LabNode, nodes: readonly LabNode[], percent: number): Cut[] {
-  return nodes
-    .filter((other) => other !== node)
-    .flatMap((other) => [[node, other, percent] as const, [other, node, percent] as const]);
 }
 
 /** What agents keep in /run is gone with the power. */

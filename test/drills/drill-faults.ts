@@ -60,7 +60,7 @@ function drawFault(kind: DrillKind, random: Random): DrillFault {
 }
 
 /** Any way in which the nodes can fall apart, with at least two groups. */
-function drawGroups(nodes: number, random: Random): number[][] {
+export function drawGroups(nodes: number, random: Random): number[][] {
   for (;;) {
     const groups: number[][] = [];
     for (const node of indexes(nodes)) {

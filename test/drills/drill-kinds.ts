@@ -17,6 +17,14 @@ export interface DrillKind {
   readonly services?: true;
   /** The definition itself allows both sides of a split to serve. */
   readonly mayServeTwice?: true;
+  /** Runs under the safety checker, to which the following options apply. */
+  readonly safety?: true;
+  /** Nodes are fenced by their watchdogs instead of power switches. */
+  readonly watchdog?: true;
+  /** The nodes that run the previous release. */
+  readonly oldNodes?: readonly string[];
+  /** Fence devices report a successful `off` without cutting the power. */
+  readonly lyingDevices?: true;
 }
 
 /** The client of the lab, which stands where a gateway would. */
@@ -25,7 +33,19 @@ export const GATEWAY = "10.77.0.250";
 /** Where the arbiter listens, on the client of the lab. */
 export const ARBITER = `${GATEWAY}:7799`;
 
-/** Every quorum option, on two to five nodes, and services that change. */
+const SAFETY = { safety: true, fenced: true } as const;
+
+/** The profiles of the safety checker. */
+export const SAFETY_KINDS: readonly DrillKind[] = [
+  { ...SAFETY, name: "safety-three", nodes: 3 },
+  { ...SAFETY, name: "safety-five", nodes: 5 },
+  { ...SAFETY, name: "safety-two", nodes: 2, quorum: "two-node: true" },
+  { ...SAFETY, name: "safety-arbiter", nodes: 2, arbiter: true, quorum: `arbiter: "${ARBITER}"` },
+  { ...SAFETY, name: "safety-watchdog", nodes: 2, watchdog: true, quorum: "disk: KEYFILE.slots" },
+  { ...SAFETY, name: "safety-mixed", nodes: 3, oldNodes: ["node1"] },
+];
+
+/** Every quorum option on two to five nodes, services that change, and the safety profiles. */
 export const DRILL_KINDS: readonly DrillKind[] = [
   { name: "two-fenced", nodes: 2, quorum: "two-node: true", fenced: true },
   { name: "two-tie-breaker", nodes: 2, quorum: "auto-tie-breaker: true", fenced: false },
@@ -59,6 +79,7 @@ export const DRILL_KINDS: readonly DrillKind[] = [
   { name: "five-fenced", nodes: 5, fenced: true },
   { name: "two-services", nodes: 2, fenced: false, services: true },
   { name: "three-services", nodes: 3, fenced: false, services: true },
+  ...SAFETY_KINDS,
 ];
 
 /** The top-level lines of the definition beside nodes, devices and resources. */

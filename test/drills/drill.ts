@@ -5,6 +5,7 @@ import type { Overlap } from "../support/presence.ts";
 import { DrillCluster } from "./drill-cluster.ts";
 import { type Evidence, evidenceOf } from "./drill-evidence.ts";
 import type { DrillKind } from "./drill-kinds.ts";
+import { SafetyCluster } from "./safety/safety-cluster.ts";
 import { ServiceCluster } from "./service-cluster.ts";
 
 /**
@@ -17,10 +18,12 @@ const UNFENCED_OVERLAP_MS = 400;
 /** A cluster of real daemons under drill, with eyes on what is really active where. */
 export interface DrilledCluster {
   readonly nodes: readonly LabNode[];
+  /** Totals to report, by name. */
+  readonly counts?: Readonly<Record<string, number>>;
   start(): Promise<void>;
   rounds(count: number, random: Random): readonly DrilledRound[];
   /** The times at which the address was up on two nodes, and the lock was found taken. */
-  findings(): { readonly overlaps: readonly Overlap[]; readonly twice: readonly TakenLock[] };
+  findings?(): { readonly overlaps: readonly Overlap[]; readonly twice: readonly TakenLock[] };
   /** What was written down beside the daemons' logs. */
   records?(): Evidence;
   close(): void;
@@ -50,7 +53,7 @@ export interface DrillResult {
   readonly lockTakenMs: readonly (number | undefined)[];
   /** What must not be: two owners, or no service. Empty: passed. */
   readonly problems: readonly string[];
-  /** Empty without problems. */
+  readonly counts: Readonly<Record<string, number>>;
   readonly evidence: Evidence;
 }
 
@@ -67,8 +70,7 @@ export async function runDrill(options: DrillOptions): Promise<DrillResult> {
   const rounds: string[] = [];
   const healMs: number[] = [];
   const problems: string[] = [];
-  const cluster: DrilledCluster =
-    kind.services === true ? new ServiceCluster(kind) : new DrillCluster(kind);
+  const cluster = clusterOf(kind);
   let evidence: Evidence = {};
   let overlapMs: number[] = [];
   let lockTakenMs: (number | undefined)[] = [];
@@ -78,7 +80,7 @@ export async function runDrill(options: DrillOptions): Promise<DrillResult> {
       rounds.push(name);
       const { served } = await play();
       healMs.push(served);
-      const found = cluster.findings();
+      const found = cluster.findings?.() ?? { overlaps: [], twice: [] };
       const isNews =
         found.overlaps.length > overlapMs.length || found.twice.length > lockTakenMs.length;
       overlapMs = found.overlaps.map((overlap) => Math.round(overlap.ms));
@@ -102,9 +104,15 @@ export async function runDrill(options: DrillOptions): Promise<DrillResult> {
     );
   }
   try {
-    if (problems.length > 0) evidence = { ...evidenceOf(cluster.nodes), ...cluster.records?.() };
+    evidence = { ...evidenceOf(cluster.nodes), ...cluster.records?.() };
   } finally {
     cluster.close();
   }
-  return { kind: kind.name, seed, rounds, healMs, overlapMs, lockTakenMs, problems, evidence };
+  const measured = { healMs, overlapMs, lockTakenMs, counts: cluster.counts ?? {} };
+  return { kind: kind.name, seed, rounds, ...measured, problems, evidence };
+}
+
+function clusterOf(kind: DrillKind): DrilledCluster {
+  if (kind.safety) return new SafetyCluster(kind);
+  return kind.services ? new ServiceCluster(kind) : new DrillCluster(kind);
 }

@@ -56,10 +56,6 @@ export class ServiceCluster implements DrilledCluster {
     return Array.from({ length: count }, () => this.#draw(random));
   }
 
-  findings(): ReturnType<DrilledCluster["findings"]> {
-    return { overlaps: [], twice: [] };
-  }
-
   close(): void {
     this.#lab.close();
   }

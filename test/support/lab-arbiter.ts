@@ -1,12 +1,13 @@
+import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import type { Lab } from "../../src/tools/lab/lab.ts";
 
 /** Starts an arbiter in the client's namespace of a lab, with the key of its cluster. */
-export function startArbiter(lab: Lab, listen: string): void {
+export function startArbiter(lab: Lab, listen: string): ChildProcess {
   const directory = join(lab.directory, "arbiter");
   const program = join(ROOT, "dist/daemon/main.js");
   const places = ["--key-file", join(lab.directory, "key"), "--state-dir", directory];
   const args = [program, "--arbiter", "--listen", listen, ...places];
-  lab.spawn(lab.clientNamespace, process.execPath, args, { log: `${directory}.log` });
+  return lab.spawn(lab.clientNamespace, process.execPath, args, { log: `${directory}.log` });
 }

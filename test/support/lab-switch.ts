@@ -33,6 +33,22 @@ export function setCuts(lab: Lab, cuts: readonly Cut[]): void {
   });
 }
 
+/** Cuts both directions between all groups. */
+export function apart(groups: readonly (readonly LabNode[])[]): Cut[] {
+  return groups.flatMap((group, i) =>
+    groups.flatMap((other, j) =>
+      i === j ? [] : group.flatMap((from) => other.map((to) => [from, to] as const)),
+    ),
+  );
+}
+
+/** Drops frames in both directions between a node and all others. */
+export function lossy(node: LabNode, nodes: readonly LabNode[], percent: number): Cut[] {
+  return nodes
+    .filter((other) => other !== node)
+    .flatMap((other) => [[node, other, percent] as const, [other, node, percent] as const]);
+}
+
 /** The switch forgets who wants a multicast group, as one that snoops does where nobody queries. */
 export function forgetGroup(lab: Lab, group: string): void {
   dropAtSwitch(lab, `ip daddr ${group}`);

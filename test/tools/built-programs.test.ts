@@ -24,7 +24,8 @@ test("an installation has the license of every package in it, and no development
 });
 
 test.skipIf(lacks("shellcheck"))("shellcheck finds nothing in the build and test scripts", () => {
-  const command = "shellcheck src/tools/*.sh test/run.sh .ci/run";
-  const result = spawnSync("sh", ["-c", command], { cwd: ROOT, encoding: "utf8" });
+  const command =
+    "shellcheck src/tools/*.sh test/run.sh .ci/run test/drills/safety/{ledger-agent,call-checker}";
+  const result = spawnSync("bash", ["-c", command], { cwd: ROOT, encoding: "utf8" });
   expect(result).toMatchObject({ stdout: "", status: 0 });
 });

@@ -97,6 +97,11 @@ export class LabNode {
     return this.#daemon?.pid;
   }
 
+  /** The exit code of the daemon that was started last, if it has exited. */
+  get exitCode(): number | undefined {
+    return this.#daemon?.exitCode ?? undefined;
+  }
+
   /** Whether the daemon that was started last has not ended. */
   get isRunning(): boolean {
     const daemon = this.#daemon;

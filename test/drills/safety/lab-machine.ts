@@ -1,0 +1,108 @@
+import { execFileSync } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { closeSync, constants, openSync, readSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { DAEMON_EXIT } from "../../../src/daemon/exit-codes.ts";
+import { ip } from "../../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
+import { emptyDirectory } from "../../../src/tools/lab/own-host.ts";
+import { endAllIn } from "../../../src/tools/lab/power-cut.ts";
+import { MachineDisk } from "./machine-disk.ts";
+import { ADDRESS, WATCHDOG_RESET_MS } from "./safety-definition.ts";
+
+const BOOT_ID_DIRECTORY = "/proc/sys/kernel/random";
+
+/** The options of a lab whose nodes are machines. */
+export const MACHINE_OPTIONS = {
+  ownPlaces: [BOOT_ID_DIRECTORY],
+  daemonArgs: [
+    ...["--config", "NODEDIR/disk/cluster.yaml", "--state-dir", "NODEDIR/disk/state"],
+    ...["--watchdog", "NODEDIR/watchdog"],
+  ],
+};
+
+/** A node with a power supply, a disk, a hardware watchdog and a service manager. */
+export class Machine {
+  readonly node: LabNode;
+  readonly disk: MachineDisk;
+  /** The daemon of an earlier release, if this machine runs one. */
+  readonly program: string | undefined;
+  /** The position of the fence device's switch. */
+  isSwitchedOn = true;
+  isUp = false;
+  /** While this is above zero, the machine has no power, whatever the switch says. */
+  outages = 0;
+  /** While this is above zero, the daemon is not restarted. */
+  daemonHolds = 0;
+  readonly #watchdog: number;
+  #fedAt: number | undefined;
+
+  constructor(node: LabNode, definition: string, program?: string) {
+    this.node = node;
+    this.program = program;
+    this.disk = new MachineDisk(join(node.directory, "disk"), definition);
+    const watchdog = join(node.directory, "watchdog");
+    execFileSync("mkfifo", [watchdog]);
+    this.#watchdog = openSync(watchdog, constants.O_RDWR | constants.O_NONBLOCK);
+  }
+
+  get name(): string {
+    return this.node.name;
+  }
+
+  /** Boots the machine if it has power, and restarts a daemon that has ended. */
+  supervise(): void {
+    if (!this.isSwitchedOn || this.outages > 0 || this.node.isRunning) return;
+    if (!this.isUp) this.#boot();
+    else if (this.node.exitCode === DAEMON_EXIT.stayDown) return;
+    if (this.daemonHolds === 0) this.node.start(this.program);
+  }
+
+  /** Ends all processes, and discards memory and unsynced writes. */
+  halt(): void {
+    if (!this.isUp) return;
+    this.isUp = false;
+    const { namespace, runDir, agentRunDir } = this.node;
+    // A daemon that was just started may not have entered its namespace yet.
+    this.node.signal("SIGSTOP");
+    endAllIn(namespace);
+    this.node.signal("SIGKILL");
+    ip("-n", namespace, "addr", "flush", "dev", "eth0", "to", `${ADDRESS}/32`);
+    ip("-n", namespace, "link", "set", "eth0", "down");
+    execFileSync("ip", ["netns", "exec", namespace, "nft", "flush ruleset"]);
+    this.disk.cutPower();
+    rmSync(runDir, { recursive: true, force: true });
+    emptyDirectory(agentRunDir);
+    this.#readWatchdog();
+    this.#fedAt = undefined;
+  }
+
+  hasWatchdogExpired(): boolean {
+    const now = Date.now();
+    const written = this.#readWatchdog();
+    // "V" is the magic close of the kernel's watchdog API.
+    if (written !== "") this.#fedAt = written.endsWith("V") ? undefined : now;
+    return this.#fedAt !== undefined && now - this.#fedAt > WATCHDOG_RESET_MS;
+  }
+
+  close(): void {
+    closeSync(this.#watchdog);
+    this.disk.close();
+  }
+
+  #boot(): void {
+    this.isUp = true;
+    writeFileSync(join(this.node.host!.pathOf(BOOT_ID_DIRECTORY), "boot_id"), `${randomUUID()}\n`);
+    ip("-n", this.node.namespace, "link", "set", "eth0", "up");
+  }
+
+  #readWatchdog(): string {
+    const buffer = Buffer.allocUnsafe(1_024);
+    try {
+      return buffer.toString("latin1", 0, readSync(this.#watchdog, buffer));
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "EAGAIN") throw error;
+      return "";
+    }
+  }
+}

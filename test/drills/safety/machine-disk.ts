@@ -1,0 +1,87 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { atEnd } from "../../../src/tools/lab/at-end.ts";
+
+export const DAMAGES = ["truncated", "garbled", "replaced"] as const;
+export type Damage = (typeof DAMAGES)[number];
+
+type Condition = "healthy" | "full" | "read-only";
+
+/** EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH: nothing more reaches the device. */
+const SHUT_DOWN = 'open F, shift or die $!; ioctl F, 0x8004587d, $flags = pack "L", 2 or die $!';
+
+/** An ext4 file system for a node's definition and state. A power cut loses the writes that were not synced. */
+export class MachineDisk {
+  readonly #path: string;
+  readonly #image: string;
+  readonly #forget: () => void;
+  #condition: Condition = "healthy";
+
+  constructor(path: string, definition: string) {
+    this.#path = path;
+    this.#image = `${path}.img`;
+    mkdirSync(path);
+    execFileSync("mkfs.ext4", ["-q", "-m", "0", this.#image, "16M"]);
+    this.#forget = atEnd(() => this.#unmount());
+    this.#mount();
+    writeFileSync(join(path, "cluster.yaml"), definition);
+    this.#sync();
+  }
+
+  setCondition(condition: Condition): void {
+    this.#condition = condition;
+    const filler = join(this.#path, "filler");
+    // These commands are expected to fail: files come and go under chattr, and cp fills the disk.
+    spawnSync("chattr", ["-R", "-i", this.#path]);
+    rmSync(filler, { force: true });
+    if (condition === "full") spawnSync("cp", ["/dev/zero", filler]);
+    if (condition === "read-only") spawnSync("chattr", ["-R", "+i", this.#path]);
+    this.#sync();
+  }
+
+  cutPower(): void {
+    execFileSync("perl", ["-e", SHUT_DOWN, this.#path]);
+    this.#unmount();
+    // The mount namespaces of other daemons keep the old image mounted.
+    execFileSync("cp", ["--sparse=always", this.#image, `${this.#image}.new`]);
+    renameSync(`${this.#image}.new`, this.#image);
+    this.#mount();
+  }
+
+  damageState(damage: Damage): void {
+    const condition = this.#condition;
+    const file = join(this.#path, "state/state");
+    if (!existsSync(file)) return;
+    this.setCondition("healthy");
+    if (damage === "truncated") truncateSync(file);
+    if (damage === "garbled") writeFileSync(file, readFileSync(file).reverse());
+    if (damage === "replaced") rmSync(join(this.#path, "state"), { recursive: true });
+    this.setCondition(condition);
+  }
+
+  close(): void {
+    this.#forget();
+    this.#unmount();
+  }
+
+  #mount(): void {
+    execFileSync("mount", ["-o", "loop", this.#image, this.#path]);
+  }
+
+  #unmount(): void {
+    spawnSync("umount", ["--lazy", this.#path]);
+  }
+
+  #sync(): void {
+    execFileSync("sync", ["--file-system", this.#path]);
+  }
+}

@@ -1,0 +1,51 @@
+import type { DrillKind } from "../drill-kinds.ts";
+
+export const ADDRESS = "10.77.0.100";
+
+/** Faults last up to three times as long, and so end on both sides of the deadline. */
+export const GRACE_MS = 2_000;
+
+/** The daemon sets its watchdog to half of `fencing-watchdog-timeout`. */
+export const WATCHDOG_RESET_MS = 4_000;
+
+/** `db` is grouped with the address, `replica` is promotable, and the operator stops and starts `job`. */
+export const WRITERS = ["db", "replica", "job"] as const;
+
+export function nodeNames({ nodes }: DrillKind): string[] {
+  return Array.from({ length: nodes }, (_, i) => `node${i + 1}`);
+}
+
+/** The definition of a checked cluster. `lab` is the directory that all nodes share. */
+export function safetyDefinition(kind: DrillKind, lab: string, revision: string): string {
+  const names = nodeNames(kind);
+  const properties = [
+    "fencing-timeout: 10s",
+    "fencing-loop-limit: 0",
+    ...(kind.oldNodes === undefined ? [`grace-period: ${GRACE_MS}ms`] : []),
+    ...(kind.watchdog ? [`fencing-watchdog-timeout: ${2 * WATCHDOG_RESET_MS}ms`] : []),
+  ];
+  const devices = names.map(
+    (name) =>
+      `    pdu-${name}: { agent: exec, targets: [${name}], params: { command: ${lab}/call-checker } }\n`,
+  );
+  return `# revision ${revision}
+cluster: checked
+nodes: { ${names.map((name, i) => `${name}: 10.77.0.${i + 1}`).join(", ")} }
+messaging: { key-file: ${lab}/key, advert-interval: 200ms }
+quorum: { ${kind.quorum?.replace("KEYFILE", `${lab}/key`) ?? ""} }
+properties: { ${properties.join(", ")} }
+defaults: { resource: { failure-timeout: 5s }, operation: { timeout: 10s } }
+resources:
+  db: { agent: ocf:paceline:ledger, params: { lab: ${lab} }, operations: { monitor: { interval: 3s } } }
+  job: { agent: ocf:paceline:ledger, params: { lab: ${lab} }, operations: { monitor: { interval: 3s } } }
+  address: { agent: vip, params: { ip: ${ADDRESS}/24 } }
+  shop: { group: [db, address] }
+  replica:
+    agent: ocf:paceline:ledger
+    params: { lab: ${lab}, roles: "true" }
+    operations:
+      - { name: monitor, interval: 3s, role: Promoted }
+      - { name: monitor, interval: 5s, role: Unpromoted }
+  replicas: { clone: replica, meta: { promotable: true } }
+${kind.watchdog ? "" : `fencing:\n  devices:\n${devices.join("")}`}`;
+}
