@@ -30,7 +30,13 @@ export function withGrace(parts: NodeParts, report: StatusReport): StatusReport 
 function withSilence(parts: NodeParts, row: NodeReport): NodeReport {
   const { node, grace } = parts;
   const silence = grace.silences.get(row.name);
-  if (row.why?.code !== "LOST" || !isSpared(node, silence) || !judges(parts, row.name)) return row;
+  if (row.why?.code !== "LOST") return row;
+  if (!judges(parts, row.name)) {
+    if (grace.ownUntil(node) === undefined) return row;
+    const why = { ...row.why, isOwnGrace: true } as const;
+    return { ...row, why, detail: nodeWords(why) ?? null };
+  }
+  if (!isSpared(node, silence)) return row;
   const silentMs = Math.round(node.now - silence!.since);
   const why = {
     ...row.why,

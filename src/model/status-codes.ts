@@ -23,6 +23,8 @@ export type NodeReason =
       readonly code: "LOST";
       readonly mayRun: boolean;
       readonly contact?: Contact;
+      /** The reporting side has no quorum and is within its own grace period: it may be the one cut off. */
+      readonly isOwnGrace?: true;
       /** Present while it is only silent: its grace period has not ended. */
       readonly grace?: { readonly silentMs: Millis; readonly leftMs: Millis };
     }

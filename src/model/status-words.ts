@@ -27,8 +27,9 @@ const NODE: Words<NodeReason> = {
     active.length === 0 ? "left cleanly" : `left, and still runs ${active.join(", ")}`,
   LEAVING: () => "leaving",
   FENCED: () => "fenced",
-  LOST: ({ mayRun, contact, grace }) => {
+  LOST: ({ mayRun, contact, grace, isOwnGrace }) => {
     const how = contactWords(contact);
+    if (isOwnGrace) return `unreachable from this side: ${how ?? "no heartbeat"}`;
     if (grace !== undefined) {
       const next = `${mayRun ? "fencing" : "recovery"} in ${Math.ceil(grace.leftMs / 1000)} s`;
       const cause = how === undefined || contact?.code === "SILENT" ? "" : ` (${how})`;

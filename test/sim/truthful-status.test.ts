@@ -28,6 +28,8 @@ test.each(["none", "devices"] as const)(
     cluster.runFor(2_000);
     const during = shown(statusOn(cluster, "node3"));
     expect(during).toMatch(/r1 +Unknown .* may run on node1/);
+    expect(during).toMatch(/node1 .*unreachable from this side/);
+    expect(during).not.toContain("lost");
     expect(during).toContain("state of 2 resources unknown");
   },
 );
