@@ -1,13 +1,14 @@
 import { earliest } from "../core/timers.ts";
 import type { Instant, Millis, WallTime } from "../core/units.ts";
-import type { ForwardedService } from "../model/forwarding.ts";
+import type { ForwardedService, ServiceForwarding } from "../model/forwarding.ts";
+import { forwardingWords } from "../model/forwarding-words.ts";
 import {
   quorumStrength,
   type ServerSettings,
   type ServiceSettings,
   serverId,
 } from "../model/service-definition.ts";
-import type { ServerState, ServiceStanding } from "../model/service-standing.ts";
+import type { ForwardingFault, ServerState, ServiceStanding } from "../model/service-standing.ts";
 import type { ServiceFact } from "../model/timeline-fact.ts";
 import { type ToldFact, toldFact } from "../model/timeline-words.ts";
 import type { CheckResult, TakenOut } from "./balancer-events.ts";
@@ -16,6 +17,7 @@ import {
   type BalancedServer,
   forwardedService,
   hasQuorum,
+  pausedService,
   shownShares,
   workingServers,
 } from "./server-weights.ts";
@@ -43,21 +45,29 @@ export class BalancedService {
   /** As people were told; undefined: nothing yet. */
   #wasWorking: boolean | undefined;
   #standing: ServiceStanding | undefined;
+  #forwarded: ForwardedService | undefined;
 
-  /** Servers of `before` that are still checked in the same way keep their state. */
+  /** Servers keep their state from `before`, even under a new name or with a new check. */
   constructor(settings: ServiceSettings, before: BalancedService | undefined, wall: WallTime) {
     this.settings = settings;
     this.#isReady = before?.isReady ?? false;
     if (before !== undefined) {
       this.#wasWorking = before.#wasWorking;
       this.#hasQuorum = before.#hasQuorum;
+      this.#forwarded = before.#forwarded;
     }
-    const known = before === undefined ? new Map<string, Server>() : before.#servers;
+    const known = before === undefined ? [] : [...before.#servers.values()];
     this.#servers = new Map(
       settings.servers.map((server) => {
-        const same = known.get(server.name);
-        if (same !== undefined && isAskedAlike(same.settings, server)) {
-          return [server.name, { ...same, settings: server }];
+        const same =
+          known.find(
+            ({ settings: old }) => old.name === server.name && isSameServer(old, server),
+          ) ?? known.find(({ settings: old }) => isSameServer(old, server));
+        if (same !== undefined) {
+          return [
+            server.name,
+            { ...same, settings: server, health: same.health.withCheck(server.check) },
+          ];
         }
         const health = new ServerHealth(server.check);
         const rest = { takenOut: undefined, since: wall, startedAt: undefined };
@@ -185,8 +195,13 @@ export class BalancedService {
     return earliest(next);
   }
 
+  /** Returns the same object as long as nothing has changed. */
   forwarded(now: Instant): ForwardedService {
-    return forwardedService(this.settings, this.#balanced(now), this.#isSorry);
+    const forwarded = this.isReady
+      ? forwardedService(this.settings, this.#balanced(now), this.#isSorry)
+      : pausedService(this.settings);
+    if (JSON.stringify(forwarded) !== JSON.stringify(this.#forwarded)) this.#forwarded = forwarded;
+    return this.#forwarded!;
   }
 
   /** The server of last resort gets the connections. */
@@ -195,7 +210,7 @@ export class BalancedService {
   }
 
   /** The same object as long as nothing has changed. */
-  standing(now: Instant): ServiceStanding {
+  standing(now: Instant, kernel: ServiceForwarding | undefined): ServiceStanding {
     const balanced = this.#balanced(now);
     const { name, quorumWeight } = this.settings;
     const isSorry = this.#isSorry;
@@ -206,9 +221,11 @@ export class BalancedService {
         ...(health.detail === undefined ? {} : { detail: health.detail }),
       }),
     );
+    const faults = kernel === undefined ? [] : faultsOf(kernel);
     const standing = {
       name,
       servers,
+      ...(faults.length > 0 && { faults }),
       ...(isSorry ? { isSorry } : {}),
       ...(quorumWeight && { hasQuorum: this.#hasQuorum }),
     };
@@ -227,6 +244,19 @@ export class BalancedService {
       return { settings, state, isDraining, isRefused: health.isRefused, part };
     });
   }
+}
+
+/** Returns the remarks that mean failing clients. */
+function faultsOf({ name, by, remarks }: ServiceForwarding): ForwardingFault[] {
+  return remarks
+    .filter(
+      ({ code }) => by === "nothing" || ["FIREWALL", "REFUSED", "SETTING_REFUSED"].includes(code),
+    )
+    .map((remark) => ({ code: remark.code, ...forwardingWords(name, remark) }));
+}
+
+function isSameServer(a: ServerSettings, b: ServerSettings): boolean {
+  return a.address === b.address && a.port === b.port;
 }
 
 /** Whether the results of checks of one are valid for the other. */

@@ -2,7 +2,7 @@ import type { Machine } from "../core/machine.ts";
 import { textHash } from "../core/text-hash.ts";
 import { earliest, Timers } from "../core/timers.ts";
 import type { Instant, Millis, WallTime } from "../core/units.ts";
-import type { ForwardingTable } from "../model/forwarding.ts";
+import type { ForwardedService, ServiceForwarding } from "../model/forwarding.ts";
 import {
   type ServerSettings,
   type ServiceSettings,
@@ -18,6 +18,8 @@ export interface BalancerOptions {
   readonly self: string;
   /** Whether that resource is active on this node. */
   readonly holds: (resource: string) => boolean;
+  /** Whether the interface for that address works. */
+  readonly hasLink: (resource: string) => boolean;
   readonly wall: () => WallTime;
 }
 
@@ -41,10 +43,11 @@ const FIRST_GAP_MS: Millis = 20;
  * 2. A server is checked every `interval`, and one check of it runs at a time. Servers take turns, and nodes
  *    are not in step.
  * 3. `ServerHealth` turns results into states, `server-weights` turns states into shares.
- * 4. A service is forwarded once each of its servers was checked. Until that is true of all services of
- *    the first definition, the kernel keeps the table of the previous daemon.
- * 5. The number of servers that it reaches, or their weight, becomes a node attribute, by the rules of `ReachReports`; 0 if the
- *    kernel can't forward the service.
+ * 4. A service is paused until each of its servers was checked.
+ * 5. Once the kernel has the rules, the number of servers that the node reaches, or their weight, becomes a node
+ *    attribute, by the rules of `ReachReports`. It is 0 if the kernel cannot forward the service.
+ * 6. Checks that fail while the node has no link say nothing about the servers, and do not count. The rules are
+ *    therefore still in place when the link returns.
  */
 export class Balancer implements Machine<BalancerInput, BalancerOutput> {
   readonly #options: BalancerOptions;
@@ -57,12 +60,14 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
   readonly #runs = new Map<string, number>();
   readonly #reach = new ReachReports();
   #takenOut: ReadonlyMap<string, TakenOut> = new Map();
-  /** Services that the kernel of this node can't forward. */
-  #unforwarded: ReadonlySet<string> = new Set();
+  /** The kernel's state, by service. */
+  #kernel: ReadonlyMap<string, ServiceForwarding> = new Map();
+  /** Running checks that began without a link. */
+  readonly #unlinked = new Set<number>();
   #lastRunId = 0;
-  #hasBegun = false;
-  #forwarded: string | undefined;
-  #standing: readonly ServiceStanding[] = [];
+  /** The last outputs, by service. */
+  #forwarded: Map<string, ForwardedService> | undefined;
+  #standing = new Map<string, ServiceStanding>();
   #stepAt: Instant | undefined;
 
   constructor(options: BalancerOptions) {
@@ -87,28 +92,33 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
         return this.#takeOut() ? this.#settle(now) : [];
       case "resources-changed":
         return [...this.#services.values()].flatMap((service) => this.#reportReach(now, service));
-      case "forwarding": {
-        const lost = input.services.filter(({ by }) => by === "nothing").map(({ name }) => name);
-        const isNew = lost.join(" ") !== [...this.#unforwarded].join(" ");
-        this.#unforwarded = new Set(lost);
-        return isNew ? this.#settle(now) : [];
-      }
-      case "checked": {
-        const { id, runId } = input.run;
-        if (this.#runs.get(id) !== runId) return [];
-        this.#runs.delete(id);
-        const [service = "", server = ""] = id.split("/");
-        const balanced = this.#services.get(service);
-        const isNew = balanced?.take(server, input.result) === true;
-        const retryMs = input.result.ok ? undefined : balanced?.retryMs(server);
-        if (retryMs !== undefined) {
-          this.#timers.set(id, Math.min(now + retryMs, this.#timers.deadline(id) ?? Infinity));
-        }
-        return isNew ? this.#settle(now) : [];
-      }
+      case "forwarding":
+        this.#kernel = new Map(input.services.map((each) => [each.name, each]));
+        return this.#settle(now);
+      case "checked":
+        return this.#checked(now, input);
       case "tick":
         return this.#tick(now);
     }
+  }
+
+  #checked(
+    now: Instant,
+    { run: { id, runId }, result }: Extract<BalancerInput, { kind: "checked" }>,
+  ): BalancerOutput[] {
+    const beganUnlinked = this.#unlinked.delete(runId);
+    const [name = "", server = ""] = id.split("/");
+    const service = this.#services.get(name);
+    if (this.#runs.get(id) !== runId || service === undefined) return [];
+    this.#runs.delete(id);
+    const isSilent = !result.ok && !result.isRefused && service.isChecked(server);
+    if (isSilent && (beganUnlinked || !this.#options.hasLink(service.settings.resource))) return [];
+    const isNew = service.take(server, result);
+    const retryMs = result.ok ? undefined : service.retryMs(server);
+    if (retryMs !== undefined) {
+      this.#timers.set(id, Math.min(now + retryMs, this.#timers.deadline(id) ?? Infinity));
+    }
+    return isNew ? this.#settle(now, service) : [];
   }
 
   #configure(now: Instant, services: readonly ServiceSettings[]): BalancerOutput[] {
@@ -118,7 +128,9 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
     const before = new Map(this.#services);
     this.#services.clear();
     for (const settings of services) {
-      const known = before.get(settings.name);
+      const known =
+        before.get(settings.name) ??
+        [...before.values()].find((old) => listenOf(old.settings) === listenOf(settings));
       this.#services.set(settings.name, new BalancedService(settings, known, this.#options.wall()));
     }
     this.#takeOut();
@@ -171,21 +183,23 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
     { id, service, server: { check, name, address, port } }: KnownServer,
   ): BalancerOutput[] {
     if (check === undefined) return [];
-    const isFirst = this.#services.get(service)?.isChecked(name) === false;
+    const balanced = this.#services.get(service)!;
+    const isFirst = !balanced.isChecked(name);
     // After the first check each server finds its own place in the interval, on every node another one.
     const wait = isFirst ? 0.5 + textHash(`${this.#options.self} ${id}`) / HASHES / 2 : 1;
     this.#timers.set(id, now + check.intervalMs * wait);
     if (this.#runs.has(id)) return [];
     this.#lastRunId += 1;
     this.#runs.set(id, this.#lastRunId);
+    if (!this.#options.hasLink(balanced.settings.resource)) this.#unlinked.add(this.#lastRunId);
     const server = { name, address, port };
     return [{ kind: "check-server", run: { id, runId: this.#lastRunId, check, server } }];
   }
 
-  /** What follows for the kernel, the other nodes, and people. */
-  #settle(now: Instant): BalancerOutput[] {
+  /** Derives the outputs from the state of all services, or of the only one that has changed. */
+  #settle(now: Instant, only?: BalancedService): BalancerOutput[] {
     const outputs: BalancerOutput[] = [];
-    const services = [...this.#services.values()];
+    const services = only === undefined ? [...this.#services.values()] : [only];
     for (const service of services) {
       const { resource } = service.settings;
       for (const told of service.judge(now, this.#options.wall())) {
@@ -194,40 +208,50 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
       outputs.push(...this.#reportReach(now, service));
     }
     const steps = services.flatMap((service) => service.nextStep(now) ?? []);
-    this.#stepAt = earliest(steps);
-    return [...outputs, ...this.#forward(now, services), ...this.#reportStanding(now, services)];
+    this.#stepAt = earliest([...steps, only && this.#stepAt]);
+    // Each first result would otherwise be a message to the DC.
+    if (only?.isReady === false) return outputs;
+    const forwarded = new Map(only && this.#forwarded);
+    const standing = new Map(only && this.#standing);
+    for (const service of services) {
+      const { name } = service.settings;
+      forwarded.set(name, service.forwarded(now));
+      standing.set(name, service.standing(now, this.#kernel.get(name)));
+    }
+    if (differs(this.#forwarded, forwarded))
+      outputs.push({ kind: "forward", table: { services: [...forwarded.values()] } });
+    if (differs(this.#standing, standing))
+      outputs.push({ kind: "standing", services: [...standing.values()] });
+    this.#forwarded = forwarded;
+    this.#standing = standing;
+    return outputs;
   }
 
   #reportReach(
     now: Instant,
     { settings, isReady, strength, fullStrength, patienceMs }: BalancedService,
   ): BalancerOutput[] {
-    if (!isReady) return [];
+    const kernel = this.#kernel.get(settings.name);
+    if (!isReady || kernel === undefined || kernel.isPaused) return [];
     const isHolder = this.#options.holds(settings.resource);
     const facts = { isHolder, of: fullStrength, patienceMs };
     // A service that this kernel can't forward reaches no server, even if all are up.
-    const reached = this.#unforwarded.has(settings.name) ? 0 : strength;
+    const reached = kernel.by === "nothing" ? 0 : strength;
     const count = this.#reach.report(now, settings.name, reached, facts);
     if (count === undefined) return [];
     return [{ kind: "attribute", name: serviceAttribute(settings.name), value: String(count) }];
   }
+}
 
-  #forward(now: Instant, services: readonly BalancedService[]): BalancerOutput[] {
-    this.#hasBegun ||= services.every(({ isReady }) => isReady);
-    if (!this.#hasBegun) return [];
-    const ready = services.filter(({ isReady }) => isReady);
-    const table: ForwardingTable = { services: ready.map((service) => service.forwarded(now)) };
-    const text = JSON.stringify(table);
-    if (text === this.#forwarded) return [];
-    this.#forwarded = text;
-    return [{ kind: "forward", table }];
-  }
+function listenOf({ protocol, address, port }: ServiceSettings): string {
+  return `${protocol} ${address} ${port}`;
+}
 
-  #reportStanding(now: Instant, services: readonly BalancedService[]): BalancerOutput[] {
-    const standing = services.map((service) => service.standing(now));
-    const isSame = standing.length === this.#standing.length;
-    if (isSame && standing.every((each, index) => each === this.#standing[index])) return [];
-    this.#standing = standing;
-    return [{ kind: "standing", services: standing }];
-  }
+function differs<T>(
+  before: ReadonlyMap<string, T> | undefined,
+  after: ReadonlyMap<string, T>,
+): boolean {
+  return (
+    before?.size !== after.size || [...after].some(([name, each]) => before.get(name) !== each)
+  );
 }

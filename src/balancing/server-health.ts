@@ -31,6 +31,18 @@ export class ServerHealth {
     this.#state = check === undefined ? "up" : "unknown";
   }
 
+  /** Returns a copy for a new definition. */
+  withCheck(check: ServerCheck | undefined): ServerHealth {
+    const copy = new ServerHealth(check);
+    if (check === undefined) return copy;
+    copy.#state = this.#state;
+    copy.#inRow = this.#inRow;
+    copy.#lastOk = this.#lastOk;
+    copy.detail = this.detail;
+    copy.isRefused = this.isRefused;
+    return copy;
+  }
+
   get state(): Health {
     return this.#state;
   }

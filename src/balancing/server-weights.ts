@@ -69,6 +69,17 @@ export function forwardedService(
   return { ...head, servers: [...forwarded, ...last] };
 }
 
+/** Keeps the connections of all servers, and makes new ones wait. */
+export function pausedService(service: ServiceSettings): ForwardedService {
+  const servers = service.servers.map(({ name, address, port }) => ({
+    name,
+    address,
+    port,
+    weight: 0,
+  }));
+  return { ...forwardedService(service, [], false), servers, isPaused: true };
+}
+
 /** The weight of each server as it is now, for people: on the scale of the definition. */
 export function shownShares(
   service: Pick<ForwardedService, "persistence" | "scheduler">,

@@ -136,7 +136,8 @@ function readSections(context: LoadContext, fields: MapFields) {
   const safetyReadable = !context.report.hasErrors;
   const templates = readEntries(context, fields.entry("templates"), "template");
   const resources = readEntries(context, fields.entry("resources"), "resource");
-  const services = readServices(context, fields.entry("services"), resources, templates);
+  const addresses = nodes.flatMap((node) => node.settings?.addresses ?? []);
+  const services = readServices(context, fields.entry("services"), resources, templates, addresses);
   const defaults = readDefaults(context, fields.entry("defaults"));
   const sections = {
     fields,

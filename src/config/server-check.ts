@@ -1,5 +1,10 @@
 import { formatDuration } from "../core/written-duration.ts";
-import { DNS_TYPES, type HttpQuestion, type ServerCheck } from "../model/service-definition.ts";
+import {
+  DEFAULT_STATUS,
+  DNS_TYPES,
+  type HttpQuestion,
+  type ServerCheck,
+} from "../model/service-definition.ts";
 import type { LoadContext } from "./load-context.ts";
 import { MapFields } from "./map-fields.ts";
 import { quote, readChoice, readMap, type Word } from "./value-readers.ts";
@@ -65,6 +70,7 @@ export function readServerCheck(
   return question && { ...pace, ...question };
 }
 
+const LOGIN = 'write credentials: "USER:PASSWORD"';
 const PATH = "write the path after http: check: { http: /health }";
 
 /** Where settings belong that not every kind of check has, and the names of others for them. */
@@ -74,6 +80,9 @@ const PLACES: Readonly<Record<string, string>> = {
   body: "only checks by http and https have a body",
   sni: "only checks by https have sni",
   type: "only checks by dns have a type",
+  credentials: "only checks by http and https have credentials",
+  username: LOGIN,
+  password: LOGIN,
   url: PATH,
   uri: PATH,
   path: PATH,
@@ -145,16 +154,22 @@ function readHttp(context: LoadContext, fields: MapFields, kind: "http" | "https
   }
   const given = {
     host: fields.text("host")?.trim(),
+    credentials: fields.text("credentials"),
     body: fields.text("body"),
     sni: kind === "https" ? fields.text("sni")?.trim() : undefined,
   };
+  if (given.credentials?.includes(":") === false) {
+    const message = `${fields.label}: credentials need a user and a password`;
+    context.report.error("CHECK_TARGET", fields.value("credentials")?.span, message, LOGIN);
+  }
   const status = (fields.words("status") ?? []).flatMap((word) => readStatus(context, word) ?? []);
   return {
     path,
     tls: kind === "https",
-    status: status.length === 0 ? [{ from: 200, to: 399 }] : status,
+    status: status.length === 0 ? DEFAULT_STATUS : status,
     ...(given.host === undefined ? {} : { host: given.host }),
     ...(given.body === undefined ? {} : { body: given.body }),
+    ...(given.credentials === undefined ? {} : { credentials: given.credentials }),
     ...(given.sni === undefined ? {} : { sni: given.sni }),
   };
 }

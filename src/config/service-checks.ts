@@ -4,7 +4,11 @@ import type { LoadContext } from "./load-context.ts";
 import type { ServiceSource } from "./services-section.ts";
 
 /** Reports what can't work, or not as it seems to be meant, in services that could be read. */
-export function checkServices(context: LoadContext, services: readonly ServiceSource[]): void {
+export function checkServices(
+  context: LoadContext,
+  services: readonly ServiceSource[],
+  nodeAddresses: readonly string[],
+): void {
   const listening = new Map<string, string>();
   for (const service of services) {
     const { name, protocol, address, port, listenSpan } = service;
@@ -19,6 +23,7 @@ export function checkServices(context: LoadContext, services: readonly ServiceSo
     checkServers(context, service);
     checkQuorum(context, service);
     checkScheduler(context, service);
+    checkNodeServers(context, service, nodeAddresses);
   }
 }
 
@@ -57,6 +62,23 @@ function checkServers(context: LoadContext, service: ServiceSource): void {
     const span = serverSpans.get(server.name) ?? service.span;
     context.report.error("BAD_ADDRESS", span, message, hint);
   }
+}
+
+/** A node cannot use the cluster's own address as its gateway, which mode nat requires of a server. */
+function checkNodeServers(
+  context: LoadContext,
+  { name, mode, servers, serverSpans }: ServiceSource,
+  nodeAddresses: readonly string[],
+): void {
+  const server = servers.find(({ address }) => nodeAddresses.includes(address));
+  if (mode !== "nat" || server === undefined || nodeAddresses.length < 2) return;
+  const message = `server ${server.name} of service ${name} is a node: in mode nat its clients fail while another node holds the address, because its replies bypass that node`;
+  context.report.warning(
+    "NODE_AS_SERVER",
+    serverSpans.get(server.name),
+    message,
+    "write mode: masquerade, or mode: direct",
+  );
 }
 
 /** Only IPVS counts connections, and it leaves the clients' addresses as they are. */

@@ -7,7 +7,8 @@ import type { ResourceSource } from "./resource-entry.ts";
 /*
  * Every node tells how many servers of a service it reaches, or their weight. The address goes to one that reaches enough of
  * them, else to one that reaches any. That is worth more than what people and stickiness say in numbers, and
- * less than INFINITY: a move by hand goes before. A node that has not told yet counts as one that reaches all.
+ * less than INFINITY: a move by hand goes before. A node that has not reported yet counts as reaching all, but does not
+ * take the address from one that has (`isNotReady` in policy/location.ts).
  */
 const ENOUGH: Score = 400_000;
 const ANY: Score = 100_000;

@@ -45,13 +45,14 @@ export function readServices(
   entry: YamlEntry | undefined,
   resources: readonly ResourceSource[],
   templates: readonly ResourceSource[],
+  nodeAddresses: readonly string[],
 ): ServicesSource {
   const map = entry && readMap(context, entry.value, "services", `services: { ${EXAMPLE} }`);
   const addresses = new ServiceAddresses(context, resources, templates);
   const services = (map?.entries ?? []).flatMap((each) => {
     return readService(context, each, addresses) ?? [];
   });
-  checkServices(context, services);
+  checkServices(context, services, nodeAddresses);
   return {
     services: services.map(
       ({ span: _, listenSpan: _listen, serverSpans: _servers, ...settings }) => {
@@ -75,9 +76,16 @@ function readService(
   const fields = new MapFields(context, map, `service ${name}`, span);
   const listen = readListen(context, fields);
   const protocol = fields.choice("protocol", ["tcp", "udp"]) ?? listen?.protocol ?? "tcp";
-  const check = readCheck(context, fields, `service ${name}`, defaultCheck(protocol));
+  const implicit = defaultCheck(protocol);
+  const check = readCheck(context, fields, `service ${name}`, implicit);
   const sorry = fields.has("sorry") ? readSorry(context, fields, listen) : undefined;
   const { servers, serverSpans } = readServers(context, fields, { listen, check });
+  if (protocol === "udp" && servers.some((server) => server.check === implicit)) {
+    const message = `UDP service ${name} has no check: a server gets clients as long as its host answers a ping, even if its program has stopped`;
+    const hint =
+      "add check: { dns: NAME }, { command: PROGRAM } or { tcp: , port: PORT }; or write check: ping to accept this";
+    context.report.warning("UDP_UNCHECKED", span, message, hint);
+  }
   const settings = { ...readForwarding(fields), ...readQuorum(context, fields) };
   const slowStartMs = fields.duration("slow-start", { max: 3_600_000 }) ?? 0;
   fields.finish((key) => SERVER_KEYS[key]);

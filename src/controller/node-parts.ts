@@ -1,5 +1,6 @@
 import { Balancer } from "../balancing/balancer.ts";
 import { LocalManager } from "../lrm/local-manager.ts";
+import { interfaceFaultName, readInterfaceFault } from "../model/interface-fault.ts";
 import { ClusterDefinition } from "./definition/cluster-definition.ts";
 import { type FencingState, makeFencingState } from "./fencing/fencing-state.ts";
 import { unfencedAttributes } from "./fencing/node-unfencing.ts";
@@ -73,6 +74,10 @@ export class NodeParts {
     this.balancing = new Balancer({
       self,
       holds: (resource) => member.activeResources().includes(resource),
+      hasLink: (resource) => {
+        const fault = readInterfaceFault(member.attributes()[interfaceFaultName(resource)]);
+        return fault === undefined || fault.code === "unsteady";
+      },
       wall: () => node.wall(),
     });
   }

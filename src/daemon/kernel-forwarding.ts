@@ -1,6 +1,7 @@
 import type { Logger } from "pino";
 import { Forwarder } from "../io/forwarder.ts";
 import type { Definition } from "../model/definition.ts";
+import { forwardingWords } from "../model/forwarding-words.ts";
 import type { Driver } from "./driver.ts";
 import type { LocalTroubles } from "./local-troubles.ts";
 
@@ -12,10 +13,16 @@ export function kernelForwarder(
   troubles: LocalTroubles,
   log: Logger,
 ): Forwarder {
+  let logged = new Set<string>();
   const forwarder = new Forwarder({
     runDir,
     node,
     onForwarding: (services) => {
+      const problems = services
+        .flatMap(({ name, remarks }) => remarks.map((remark) => forwardingWords(name, remark)))
+        .map(({ message, hint }) => `${message}; ${hint}`);
+      for (const each of problems) if (!logged.has(each)) log.warn({ event: "forwarding" }, each);
+      logged = new Set(problems);
       troubles.forwarding(services);
       driver.push({ kind: "forwarding", services });
     },

@@ -135,11 +135,15 @@ export class NotifyWatch implements WatchedNode {
   ): NotifyState | undefined {
     const conditions = members.map((member) => this.#conditions.get(member));
     if (conditions.some((each) => each === "failed" || each === "not-startable")) return "FAULT";
-    if (conditions.every((each) => each === "active")) return "MASTER";
+    const faults = members.flatMap(
+      (member) => readInterfaceFault(attributes[interfaceFaultName(member)]) ?? [],
+    );
+    if (conditions.every((each) => each === "active")) {
+      // A node that is cut off keeps its address, but serves nobody.
+      return faults.some(({ code }) => code !== "unsteady") ? "FAULT" : "MASTER";
+    }
     if (conditions.some((each) => each !== "inactive")) return undefined;
-    const hasNoLink = members.some((member) => {
-      return readInterfaceFault(attributes[interfaceFaultName(member)]) !== undefined;
-    });
+    const hasNoLink = faults.length > 0;
     return hasNoLink || requires.some((name) => attributes[name] === "0") ? "FAULT" : "BACKUP";
   }
 

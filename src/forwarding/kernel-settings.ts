@@ -1,3 +1,5 @@
+import type { ForwardedService } from "../model/forwarding.ts";
+import type { HostPaths } from "./host-paths.ts";
 import type { DividedTable } from "./means.ts";
 import { familyOf } from "./nft-names.ts";
 
@@ -5,6 +7,8 @@ import { familyOf } from "./nft-names.ts";
 export interface KernelSetting {
   readonly file: string;
   readonly value: string;
+  /** A setting whose change also changes this one. */
+  readonly follows?: string;
 }
 
 const IP_FORWARD = { file: "net/ipv4/ip_forward", value: "1" };
@@ -37,6 +41,7 @@ export interface HostInterfaces {
 export function neededSettings(
   { nat, ipvs }: Pick<DividedTable, "nat" | "ipvs">,
   interfaces: HostInterfaces,
+  pathsOf: (service: ForwardedService) => HostPaths,
 ): KernelSetting[] {
   const byIpvs = ipvs.services.filter(({ mode }) => mode === "nat");
   const families = new Set([...nat.services, ...byIpvs].map(({ address }) => familyOf(address)));
@@ -44,8 +49,20 @@ export function neededSettings(
     file: `net/ipv6/conf/${name}/accept_ra`,
     value: "2",
   }));
+  // IPv4 forwarding can be turned off for a single interface.
+  const used = nat.services
+    .filter(({ address }) => familyOf(address) === "ip")
+    .map(pathsOf)
+    .flatMap(({ front, servers }) => [front, ...servers.map((server) => server.interface)]);
+  const perInterface = interfaces.all
+    .filter((name) => used.includes(name))
+    .map((name) => ({
+      file: `net/ipv4/conf/${name}/forwarding`,
+      value: "1",
+      follows: IP_FORWARD.file,
+    }));
   return [
-    ...(families.has("ip") ? [IP_FORWARD] : []),
+    ...(families.has("ip") ? [IP_FORWARD, ...perInterface] : []),
     ...(families.has("ip6") ? [...learn, IP6_FORWARD] : []),
     ...(nat.services.some(({ protocol }) => protocol === "tcp") ? [RETURNING, RESET] : []),
     ...(byIpvs.length > 0 ? withoutRedirects(interfaces) : []),

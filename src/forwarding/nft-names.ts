@@ -4,11 +4,11 @@ import { textHash } from "../core/text-hash.ts";
 const NAME_MAX = 48;
 
 /**
- * A service's or server's name as a part of an nft name: letters, digits and hyphens stay, all else
- * is spelled by its code. So a dot only ever divides the parts, and no name is a word of nft's own.
+ * Builds an nft identifier. Letters, digits and hyphens stay, and other characters are replaced by their codes.
+ * `kind` is a word of ours, because an identifier cannot start with a digit.
  */
-export function nftName(...parts: readonly string[]): string {
-  return parts.map(nftPart).join(".");
+export function nftName(kind: string, ...names: readonly string[]): string {
+  return [kind, ...names].map(nftPart).join(".");
 }
 
 function nftPart(name: string): string {
@@ -30,3 +30,15 @@ export function familyOf(address: string): Family {
 export function socketAddress({ address, port }: { address: string; port: number }): string {
   return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
 }
+
+export function addressType(family: Family): string {
+  return family === "ip" ? "ipv4_addr" : "ipv6_addr";
+}
+
+/** nft has no escapes in strings, and treats an asterisk in an interface name as a wildcard. */
+export function isQuotable(name: string): boolean {
+  return !/["\\*\s]/.test(name);
+}
+
+/** Matches the first packet of a TCP connection. */
+export const SYN = "tcp flags & (syn | ack) == syn";

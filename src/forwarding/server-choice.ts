@@ -1,68 +1,81 @@
 import { textHash } from "../core/text-hash.ts";
 import type { ForwardedServer, ForwardedService } from "../model/forwarding.ts";
-import { familyOf, nftName, socketAddress } from "./nft-names.ts";
+import { addressType, familyOf, nftName, socketAddress } from "./nft-names.ts";
+import { dynamicSet, type Named, type NftSet, staticSet } from "./nft-table.ts";
 import { hashedSlots, robinSlots } from "./server-slots.ts";
 
-/** A service and those of its servers that get new connections. */
+/**
+ * Holds a computed number for a lookup in a named set, because nft before 0.9.4 cannot declare a set of plain
+ * integers. Unlike the packet mark, this field affects neither routing nor other programs' rules.
+ */
+export const SCRATCH = "meta priority";
+export const SCRATCH_TYPE = "classid";
+export const CLEAR_SCRATCH = `${SCRATCH} set 0`;
+
+/** The rules that send a new connection to the chain of a server. */
 export interface Choice {
-  readonly service: ForwardedService;
-  readonly open: readonly ForwardedServer[];
+  readonly rules: readonly string[];
+  readonly sets: readonly Named<NftSet>[];
+  /** A rule that chooses again, at random and by weight. */
+  readonly again: readonly string[];
 }
 
-/** An address of the other family can't be translated to: such a server gets nothing. */
+/** Returns the servers that get new connections. */
+export function openServers({ servers }: ForwardedService): ForwardedServer[] {
+  return servers.filter(({ weight }) => weight > 0);
+}
+
+export function serverChain(service: ForwardedService, server: ForwardedServer): string {
+  return nftName("server", service.name, server.name);
+}
+
+/** The slots are in a named map, so that a change of one server touches only the slots that it gains or loses. */
 export function choiceOf(service: ForwardedService): Choice {
-  const family = familyOf(service.address);
-  const open = service.servers.filter(
-    ({ weight, address }) => weight > 0 && familyOf(address) === family,
-  );
-  return { service, open };
-}
-
-/** The server is whichever node holds the address: it is named by that, which no other host has. */
-export function isOwnHost(service: ForwardedService, server: ForwardedServer): boolean {
-  return server.address === service.address;
-}
-
-/**
- * The rules that choose a server. nftables counts no connections: `least-connections` takes turns.
- * `random` is a hash of the client's address and port, which is as even, and which every node knows;
- * for a service whose clients are to stay, of the address alone.
- */
-export function choiceRules({ service, open }: Choice, kind: "server" | "to" = "server"): string[] {
-  const chains = open.map(({ name }) => nftName(kind, service.name, name));
-  if (chains.length === 1) return [`goto ${chains[0]}`];
+  const open = openServers(service);
+  if (open.length === 0) return { rules: service.isPaused ? ["drop"] : [], sets: [], again: [] };
   const weighted = open.map((server) => ({ id: socketAddress(server), weight: server.weight }));
-  const { scheduler, persistence, protocol } = service;
-  if (scheduler === "round-robin" || scheduler === "least-connections") {
-    const slots = robinSlots(weighted);
-    return [`numgen inc mod ${slots.length} vmap ${verdicts(slots, chains)}`, AMID_CHANGE];
-  }
-  const client = `${familyOf(service.address)} saddr`;
-  const key =
-    scheduler === "random" && persistence === null ? `${client} . ${protocol} sport` : client;
-  const slots = hashedSlots(weighted);
-  const seed = textHash(`${protocol} ${socketAddress(service)}`).toString(16);
-  return [
-    `jhash ${key} mod ${slots.length} seed 0x${seed} vmap ${verdicts(slots, chains)}`,
-    AMID_CHANGE,
-  ];
+  const slots = takesTurns(service) ? robinSlots(weighted) : hashedSlots(weighted);
+  const chains = open.map((server) => serverChain(service, server));
+  const map = nftName("slots", service.name);
+  const elements = slots.map((server, slot) => `${slot} : jump ${chains[server]}`);
+  const lookUp = (slot: string) => `${SCRATCH} set ${slot} ${SCRATCH} vmap @${map}`;
+  const family = familyOf(service.address);
+  const clients = service.persistence === null ? [] : open.map((each) => clientSet(service, each));
+  const remembered = dynamicSet(addressType(family), 65_536, service.persistence ?? 0);
+  return {
+    rules: [
+      ...clients.map((set, index) => `${family} saddr @${set} goto ${chains[index]}`),
+      lookUp(slotOf(service, slots.length)),
+    ],
+    sets: [
+      [map, staticSet(`${SCRATCH_TYPE} : verdict`, elements)],
+      ...clients.map((set) => [set, remembered] as const),
+    ],
+    again: [lookUp(`numgen random mod ${slots.length}`)],
+  };
 }
 
-/**
- * What a map has not matched although it has an entry for everything. A packet that is among the rules while
- * others replace them finds the maps of the old ones empty (nft_map_deactivate in the kernel's
- * net/netfilter/nf_tables_api.c). Without this, the node itself would refuse the connection; so it is tried again.
- */
-const AMID_CHANGE = "drop";
+/** nftables does not count connections, so `least-connections` takes turns too. */
+export function takesTurns({ scheduler }: ForwardedService): boolean {
+  return scheduler === "round-robin" || scheduler === "least-connections";
+}
 
-/** Neighbours that lead to the same chain are written as a range. */
-function verdicts(slots: readonly number[], chains: readonly string[]): string {
-  const entries: string[] = [];
-  for (let from = 0; from < slots.length; ) {
-    let to = from;
-    while (slots[to + 1] === slots[from]) to += 1;
-    entries.push(`${from === to ? from : `${from}-${to}`} : goto ${chains[slots[from]!]}`);
-    from = to + 1;
-  }
-  return `{ ${entries.join(", ")} }`;
+/** `random` is a hash, so that every node makes the same choice. It must not change between releases. */
+function slotOf(service: ForwardedService, slots: number): string {
+  if (takesTurns(service)) return `numgen inc mod ${slots}`;
+  const { scheduler, persistence, protocol } = service;
+  const port = scheduler === "random" && persistence === null ? ` . ${protocol} sport` : "";
+  const seed = textHash(`${protocol} ${socketAddress(service)}`).toString(16);
+  return `jhash ${familyOf(service.address)} saddr${port} mod ${slots} seed 0x${seed}`;
+}
+
+/** Returns the rule that binds a client to a server, if the service has persistence. */
+export function rememberClient(service: ForwardedService, server: ForwardedServer): string[] {
+  if (service.persistence === null) return [];
+  return [`update @${clientSet(service, server)} { ${familyOf(service.address)} saddr }`];
+}
+
+/** The timeout is part of the name, because nft cannot change the timeout of a set. */
+function clientSet(service: ForwardedService, server: ForwardedServer): string {
+  return nftName("clients", service.name, server.name, `${service.persistence}ms`);
 }

@@ -1,73 +1,55 @@
-import { type ForwardedServer, hasOwnClients } from "../model/forwarding.ts";
-import { familyOf, nftName } from "./nft-names.ts";
-import type { NftChain, NftParts } from "./nft-table.ts";
-import { type Choice, choiceRules } from "./server-choice.ts";
+import { type ForwardedServer, type ForwardedService, hasOwnClients } from "../model/forwarding.ts";
+import { addressType, familyOf, nftName, SYN } from "./nft-names.ts";
+import { dynamicSet, type NftParts } from "./nft-table.ts";
+import { openServers } from "./server-choice.ts";
 
-/** So long new connections avoid a server that did not take one: the next one tries it again. */
-const AVOIDED = "2s";
+/** New connections avoid a server for this long after it failed to accept one. */
+const AVOIDED_MS = 2_000;
 
-/** Each server has a table of the others. Of more servers, one is a small part. */
+/** With more servers, one failed server affects few connections. */
 const SERVERS_MAX = 16;
 
-/** A new connection that has had no answer, or a refusal for one, before any check can tell. */
-const SILENT =
-  "ct direction original tcp flags & (syn | ack) == syn ct state new ct status & confirmed != 0";
-const REFUSED =
-  "ct direction reply tcp flags & (rst | ack) == (rst | ack) ct status & assured == 0";
+/** Match a repeated SYN and a refusal. */
+export const UNANSWERED = [
+  `ct direction original ${SYN} ct state new ct status & confirmed != 0`,
+  "ct direction reply tcp flags & (rst | ack) == (rst | ack) ct status & assured == 0",
+];
 
 /**
- * Whether the kernel itself is to send new connections elsewhere when a server refuses one, or lets one begin
- * twice. Clients that belong to a server stay there until a check has judged it.
+ * Whether the kernel sends new connections elsewhere when a server does not accept one. Clients that are bound to a
+ * server stay there until a check fails.
  */
-export function canAvoid({ service, open }: Choice): boolean {
+export function canAvoid(service: ForwardedService): boolean {
+  const { length } = openServers(service);
   return (
-    service.protocol === "tcp" &&
-    !hasOwnClients(service) &&
-    open.length > 1 &&
-    open.length <= SERVERS_MAX
+    service.protocol === "tcp" && !hasOwnClients(service) && length > 1 && length <= SERVERS_MAX
   );
 }
 
-/** Where a connection goes whose server is avoided: as if that were out already, without asking again. */
-export function avoidance(choice: Choice, server: ForwardedServer): NftChain {
-  const { service, open } = choice;
-  const others = { service, open: open.filter((each) => each !== server) };
-  return { name: nftName("others", service.name, server.name), rules: choiceRules(others, "to") };
+/** Returns to the chain of the service. An established connection from another node keeps its server. */
+export function avoidingRule(service: ForwardedService, server: ForwardedServer): string {
+  const key = `${familyOf(service.address)} daddr . tcp dport`;
+  return `${SYN} ${key} @${avoidedSet(service, server)} return`;
 }
 
-/** A connection in its midst, which another node has forwarded until now, stays with its server. */
-export function avoidingRule({ service }: Choice, server: ForwardedServer): string {
-  const names = [service.name, server.name];
-  return `tcp flags & (syn | ack) == syn ${familyOf(service.address)} daddr @${nftName("avoided", ...names)} goto ${nftName("others", ...names)}`;
-}
-
-/** Remembers servers that don't answer, by the address of their service: each has a set, with that or nothing in it. */
-export function unansweredParts(choices: readonly Choice[]): Pick<NftParts, "sets" | "chains"> {
-  const all = choices.filter(canAvoid).flatMap(({ service, open }) => {
-    return open.map((server) => ({ service, server }));
+/** The chain that records which server did not answer. */
+export function unansweredParts(service: ForwardedService): NftParts {
+  if (!canAvoid(service)) return { chains: [], sets: [] };
+  const open = openServers(service);
+  const family = familyOf(service.address);
+  const set = dynamicSet(`${addressType(family)} . inet_service`, 1024, AVOIDED_MS);
+  const rules = open.map((server) => {
+    const from = `ct reply ${family} saddr ${server.address} ct reply proto-src ${server.port}`;
+    const key = `ct original ${family} daddr . ct original proto-dst`;
+    return `meta l4proto tcp ${from} update @${avoidedSet(service, server)} { ${key} }`;
   });
-  if (all.length === 0) return { sets: new Map(), chains: [] };
-  const sets = all.map(({ service, server }): [string, string[]] => {
-    const type = familyOf(service.address) === "ip" ? "ipv4_addr" : "ipv6_addr";
-    const lines = [`type ${type}`, "size 16", "flags dynamic,timeout", `timeout ${AVOIDED}`];
-    return [nftName("avoided", service.name, server.name), lines];
-  });
-  const rules = all.map(({ service, server }) => {
-    const family = familyOf(service.address);
-    const to = `ct original ${family} daddr ${service.address} ct original proto-dst ${service.port}`;
-    const by = `ct reply ${family} saddr ${server.address} ct reply proto-src ${server.port}`;
-    const set = nftName("avoided", service.name, server.name);
-    return `meta l4proto tcp ${to} ${by} update @${set} { ct original ${family} daddr }`;
-  });
-  const hook = "type filter hook forward priority -2; policy accept;";
   return {
-    sets: new Map(sets),
-    chains: [
-      { name: "unanswered", rules },
-      {
-        name: "answers",
-        rules: [hook, ...[SILENT, REFUSED].map((what) => `ct status dnat ${what} goto unanswered`)],
-      },
-    ],
+    chains: [[nftName("unanswered", service.name), { rules }]],
+    sets: open.map((server) => [avoidedSet(service, server), set]),
   };
+}
+
+/** Lists the services that avoid a server. They share the set, because every set slows down each call of nft. */
+function avoidedSet(service: ForwardedService, { address, port }: ForwardedServer): string {
+  return nftName("avoiding", address, port === service.port ? "same-port" : String(port));
 }

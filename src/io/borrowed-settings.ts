@@ -11,29 +11,50 @@ export class BorrowedSettings {
   /** What stood in a file before, in the order of the changes. */
   readonly #before: Map<string, string>;
 
+  /** The files that had the needed value after the last `set`. */
+  #inForce = new Set<string>();
+
   /** `undo`: lines of an earlier one, which may not have been put back. */
   constructor(undo: readonly string[]) {
-    const lines = undo.map((line) => /^echo (\S+) >\/proc\/sys\/(\S+)$/.exec(line));
+    const lines = undo.map((line) =>
+      /^echo (\S+) >\/proc\/sys\/(\S+)$/.exec(line.replace(/\\(.)/g, "$1")),
+    );
     const found = lines.filter((match) => match !== null).reverse();
     this.#before = new Map(found.map(([, value, file]) => [file!, value!]));
   }
 
   /** The lines of shell that put back what was there before `needed` was set. */
   undoFor(needed: readonly KernelSetting[]): string[] {
-    for (const { file, value } of needed) {
+    for (const { file, value, follows = "" } of needed) {
+      if (this.#before.has(follows)) continue;
       const current = readSetting(file);
       if (current === undefined || current === value || this.#before.has(file)) continue;
       this.#before.set(file, current);
     }
-    return [...this.#before].reverse().map(([file, value]) => `echo ${value} >${ROOT}${file}`);
+    // The name of an interface may contain characters that the shell interprets.
+    const escaped = (file: string) => file.replace(/[^\w/.-]/gu, "\\$&");
+    return [...this.#before]
+      .reverse()
+      .map(([file, value]) => `echo ${value} >${ROOT}${escaped(file)}`);
   }
 
-  /** Sets what isn't set, as far as this kernel has it. Returns the files that can't be written. */
-  set(needed: readonly KernelSetting[]): string[] {
-    return needed
-      .filter(({ file, value }) => ![undefined, value].includes(readSetting(file)))
-      .filter(({ file, value }) => !writeSetting(file, value))
-      .map(({ file }) => ROOT + file);
+  /** Writes the settings that exist and differ. `restored` are those that another program had changed. */
+  set(needed: readonly KernelSetting[]): { refused: string[]; restored: string[] } {
+    const refused: string[] = [];
+    const restored: string[] = [];
+    const inForce = new Set<string>();
+    for (const { file, value } of needed) {
+      const current = readSetting(file);
+      if (current === undefined) continue;
+      if (current !== value && !writeSetting(file, value)) {
+        refused.push(ROOT + file);
+        continue;
+      }
+      if (current !== value && this.#inForce.has(file)) restored.push(ROOT + file);
+      inForce.add(file);
+    }
+    this.#inForce = inForce;
+    return { refused, restored };
   }
 
   /** Puts back what is no longer needed. */
@@ -60,7 +81,7 @@ export function readInterfaces(): HostInterfaces {
   const ofIpv6 = foldersBelow("net/ipv6/conf");
   return {
     all: foldersBelow("net/ipv4/conf"),
-    learning: ofIpv6.filter((name) => readSetting(`net/ipv6/conf/${name}/accept_ra`) === "1"),
+    learning: ofIpv6.filter((name) => readSetting(`net/ipv6/conf/${name}/accept_ra`) !== "0"),
   };
 }
 

@@ -1,32 +1,38 @@
 import { connect } from "node:net";
+import type { ProbeResult } from "../lrm/health-checks.ts";
 import type { CheckSettings } from "../model/definition.ts";
+import { failureOf } from "./probe-failure.ts";
 
 /**
  * Runs one probe of a check; resolves with the targets that answered in time. Never rejects. `isShown`: what a
  * command prints goes to stderr.
  */
 export async function probe(check: CheckSettings, isShown = false): Promise<string[]> {
-  if (check.kind === "command") {
-    return (await succeeds("sh", ["-c", check.command], check.timeoutMs, isShown)) ? [""] : [];
-  }
-  const tried = check.targets.map(async (target) =>
-    (await reach(check, target)) ? target : undefined,
-  );
-  return (await Promise.all(tried)).filter((target) => target !== undefined);
+  return [...(await probeWithReasons(check, isShown)).passed];
 }
 
-async function reach(
-  check: Exclude<CheckSettings, { kind: "command" }>,
-  target: string,
-): Promise<boolean> {
-  switch (check.kind) {
-    case "ping":
-      return await answersPing(target, check.timeoutMs);
-    case "tcp":
-      return await connects(target, check.timeoutMs);
-    case "http":
-      return await answers(target, check.timeoutMs);
+/** Like `probe`, and also returns the reason for each HTTP target that failed. */
+export async function probeWithReasons(
+  check: CheckSettings,
+  isShown = false,
+): Promise<ProbeResult> {
+  const { kind, timeoutMs } = check;
+  if (kind === "command") {
+    return {
+      passed: (await succeeds("sh", ["-c", check.command], timeoutMs, isShown)) ? [""] : [],
+    };
   }
+  const reasons: Record<string, string> = {};
+  const passes = async (target: string): Promise<boolean> => {
+    if (kind !== "http") return await (kind === "ping" ? answersPing : connects)(target, timeoutMs);
+    // Loaded on demand: every daemon imports this file, and few need HTTP and TLS.
+    const { askUrl } = await import("./http-probe.ts");
+    const failure = await failureOf(timeoutMs, (late) => askUrl(target, late));
+    if (failure !== undefined) reasons[target] = failure.detail;
+    return failure === undefined;
+  };
+  const results = await Promise.all(check.targets.map(passes));
+  return { passed: check.targets.filter((_, index) => results[index]), reasons };
 }
 
 /** One echo request is answered within the time. */
@@ -78,15 +84,4 @@ async function connects(target: string, timeout: number): Promise<boolean> {
     socket.once("connect", () => end(true));
     socket.once("error", () => end(false));
   });
-}
-
-/** An HTTP answer of 200 to 399 within the time. */
-async function answers(url: string, timeout: number): Promise<boolean> {
-  try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(timeout), redirect: "manual" });
-    await response.body?.cancel();
-    return response.status >= 200 && response.status < 400;
-  } catch {
-    return false;
-  }
 }

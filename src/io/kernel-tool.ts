@@ -1,4 +1,4 @@
-import { execFile } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 
 export interface ToolResult {
   readonly ok: boolean;
@@ -35,4 +35,37 @@ export function toolRunner(path = PATH): RunTool {
       child.stdin?.on("error", () => undefined);
       child.stdin?.end(input);
     });
+}
+
+/** Streams output that may be too large to keep. Returns false if the program is not installed. */
+export function readToolLines(
+  command: string,
+  args: readonly string[],
+  onLine: (line: string) => void,
+  path = PATH,
+): Promise<boolean> {
+  return new Promise((resolve) => {
+    const child = spawn(command, args, {
+      cwd: "/",
+      env: { PATH: path },
+      stdio: ["ignore", "pipe", "ignore"],
+    });
+    const timer = setTimeout(() => child.kill(), TIMEOUT_MS).unref();
+    child.on("error", (error: NodeJS.ErrnoException) => resolve(error.code !== "ENOENT"));
+    child.on("close", () => {
+      clearTimeout(timer);
+      resolve(true);
+    });
+    child.stdout?.on("data", byLine(onLine));
+  });
+}
+
+/** Returns a listener for the chunks of a stream, which can end in the middle of a line. */
+export function byLine(onLine: (line: string) => void): (chunk: Buffer) => void {
+  let rest = "";
+  return (chunk) => {
+    const lines = (rest + chunk.toString("latin1")).split("\n");
+    rest = lines.pop()!;
+    for (const line of lines) onLine(line);
+  };
 }

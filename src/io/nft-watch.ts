@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import { byLine } from "./kernel-tool.ts";
 
 /**
  * `nft monitor` sleeps until a table is deleted, and doesn't notice that nobody reads it any more: so a
@@ -11,7 +12,7 @@ const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 /** A program that flushes all rules mostly loads its own next, in the same transaction or a moment later. */
 const SETTLED_MS = 50;
 
-/** Before it listens and after its end it has missed something, perhaps. */
+/** The pause before a monitor that has ended is started again. */
 const RETRY_MS = 5_000;
 
 /** Calls `onGone` when one of our tables may have been deleted by somebody else. */
@@ -35,14 +36,15 @@ export class NftWatch {
     this.#monitor = monitor;
     monitor.on("error", () => this.#ended(monitor));
     monitor.stdin.on("error", () => undefined);
-    monitor.stdout.on("data", (chunk: Buffer) => {
-      if (/^delete table (?:inet|netdev) paceline\b/m.test(chunk.toString("latin1"))) {
-        this.#after(SETTLED_MS, this.#onGone);
-      }
-    });
+    monitor.stdout.on(
+      "data",
+      byLine((line) => {
+        if (/^delete table (?:inet|netdev) paceline\b/.test(line)) {
+          this.#after(SETTLED_MS, this.#onGone);
+        }
+      }),
+    );
     monitor.stdout.on("close", () => this.#ended(monitor));
-    // It takes a moment until it listens, on a busy host seconds.
-    this.#after(RETRY_MS, this.#onGone);
   }
 
   stop(): void {

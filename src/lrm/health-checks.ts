@@ -4,6 +4,7 @@ import { Timers } from "../core/timers.ts";
 import type { Instant } from "../core/units.ts";
 import { checkFaultName } from "../model/check-fault.ts";
 import type { CheckSettings } from "../model/definition.ts";
+import { maskByForm } from "../model/secret-mask.ts";
 
 export type ChecksInput =
   | Tick
@@ -16,6 +17,8 @@ export interface ProbeResult {
   readonly passed: readonly string[];
   /** Of a command that failed: its exit code, and what it said last. */
   readonly complaint?: string;
+  /** The reason for a failure, by target, where one is known. */
+  readonly reasons?: Readonly<Record<string, string>>;
 }
 
 export type ChecksOutput =
@@ -124,7 +127,8 @@ export class HealthChecks {
     return [{ kind: "probe", check: state.settings }];
   }
 
-  #probed(name: string, { passed, complaint }: ProbeResult): ChecksOutput[] {
+  #probed(name: string, result: ProbeResult): ChecksOutput[] {
+    const { passed, complaint, reasons } = result;
     const state = this.#states.get(name);
     if (state === undefined) return [];
     state.running = false;
@@ -132,7 +136,7 @@ export class HealthChecks {
     for (const target of targetsOf(state.settings)) {
       const isFirst = !state.targets.has(target);
       if (judge(state, target, passed.includes(target))) {
-        outputs.push(turned(state, target, isFirst, complaint));
+        outputs.push(turned(state, target, isFirst, reasons?.[target] ?? complaint));
       }
     }
     const up = [...state.targets.values()].filter((target) => target.up).length;
@@ -142,7 +146,7 @@ export class HealthChecks {
       outputs.push({ kind: "attribute", name: state.settings.attribute, value });
     }
     const isNews = outputs.length > 0;
-    const fault = isNews ? faultOf(state, complaint) : state.fault;
+    const fault = isNews ? faultOf(state, result) : state.fault;
     if (fault !== state.fault) {
       state.fault = fault;
       outputs.push({ kind: "attribute", name: checkFaultName(name), value: fault });
@@ -160,10 +164,13 @@ function told({ settings, fault }: CheckState): readonly string[] {
   return fault === undefined ? [settings.attribute] : attributesOf(settings);
 }
 
-function faultOf({ targets }: CheckState, complaint: string | undefined): string | undefined {
+function faultOf({ targets }: CheckState, { complaint, reasons }: ProbeResult): string | undefined {
   const down = [...targets].flatMap(([name, { up }]) => (up ? [] : [name]));
   if (down.length === 0) return undefined;
-  return down[0] === ITSELF ? complaint : `no answer from ${down.join(", ")}`;
+  if (down[0] === ITSELF) return complaint;
+  if (!down.some((name) => reasons?.[name]))
+    return `no answer from ${down.map(maskByForm).join(", ")}`;
+  return down.map((name) => `${maskByForm(name)}: ${reasons?.[name] ?? "recovering"}`).join(", ");
 }
 
 /** What a probe of this check tries, by name. */
@@ -192,11 +199,12 @@ function judge(state: CheckState, name: string, passed: boolean): boolean {
 
 function turned(
   state: CheckState,
-  target: string,
+  written: string,
   isFirst: boolean,
   complaint: string | undefined,
 ): CheckTurned {
-  const passes = state.targets.get(target)?.up === true;
+  const target = maskByForm(written);
+  const passes = state.targets.get(written)?.up === true;
   const { name } = state.settings;
   const [of, named] = target === ITSELF ? ["", {}] : [` of ${target}`, { target }];
   const why = passes || complaint === undefined ? "" : `: ${complaint}`;

@@ -9,6 +9,7 @@
  * a service whose quorum is a weight. `standing`: hold standing orders, and ask who holds some.
  * `standing-checked`: check them again before acting, and not act while a member hears the lost node.
  * `grace-period`: read a definition with that property.
+ * `check-credentials`: read a definition with `credentials` in the check of a server.
  */
 export type Feature = (typeof FEATURES)[number];
 
@@ -26,6 +27,7 @@ export const FEATURES = [
   "standing",
   "standing-checked",
   "grace-period",
+  "check-credentials",
 ] as const;
 
 /** Of a status report. */

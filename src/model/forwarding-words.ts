@@ -40,6 +40,11 @@ export function forwardingWords(service: string, remark: ForwardingRemark): Forw
         `may not be forwarded: ${detail} can't be written`,
         "if this node is a container, write this setting on its host",
       );
+    case "FIREWALL":
+      return text(
+        `is not forwarded${remark.isFatal ? "" : " to some servers"}: the firewall discards its packets (${detail})`,
+        `allow them, also in the firewall's saved configuration: ${remark.remedy}`,
+      );
     case "REFUSED":
       return text(
         `is not forwarded as it should be: the kernel did not accept the rules: ${detail}`,

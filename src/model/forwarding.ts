@@ -20,6 +20,8 @@ export interface ForwardedService {
   /** How long a client stays with its server, in ms; null: each connection anew. */
   readonly persistence: number | null;
   readonly servers: readonly ForwardedServer[];
+  /** It is unknown which servers work. Packets are dropped, so that clients retry and are not reset. */
+  readonly isPaused?: true;
 }
 
 /** Clients have a server of their own, which may know more of them than others do. */
@@ -43,6 +45,7 @@ export interface ServiceForwarding {
   readonly name: string;
   readonly by: "nftables" | "ipvs" | "nothing";
   readonly remarks: readonly ForwardingRemark[];
+  readonly isPaused?: true;
 }
 
 /** What is not as the definition asks; in words: forwarding-words.ts. */
@@ -54,7 +57,12 @@ export interface ForwardingRemark {
     | "NO_CONNTRACK"
     | "NOT_TAKEN_UP"
     | "SETTING_REFUSED"
+    | "FIREWALL"
     | "REFUSED";
   /** What the kernel or its tool said, or a file. */
   readonly detail?: string;
+  /** A command that helps. */
+  readonly remedy?: string;
+  /** No client of the service is served. */
+  readonly isFatal?: boolean;
 }

@@ -152,3 +152,9 @@ function parseGroups(text: string, last: boolean): number[] | undefined {
   }
   return bytes.length <= 16 ? bytes : undefined;
 }
+
+/** Returns undefined if `network` is not an address with an optional prefix length. */
+export function isInNetwork(address: string, network: string): boolean | undefined {
+  const net = parseIpWithPrefix(network);
+  return net && isWithin(parseIp(address)?.bytes, net.ip.bytes, net.prefix ?? 128);
+}

@@ -57,7 +57,11 @@ export interface HttpQuestion {
   readonly status: readonly { readonly from: number; readonly to: number }[];
   /** What the answer must contain. */
   readonly body?: string;
+  /** `USER:PASSWORD` for basic authentication. */
+  readonly credentials?: string;
 }
+
+export const DEFAULT_STATUS: HttpQuestion["status"] = [{ from: 200, to: 399 }];
 
 export const DNS_TYPES = ["A", "AAAA", "CNAME", "MX", "NS", "PTR", "SOA", "SRV", "TXT"] as const;
 export type DnsType = (typeof DNS_TYPES)[number];

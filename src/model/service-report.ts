@@ -1,6 +1,6 @@
 import type { WallTime } from "../core/units.ts";
 import type { ServiceSettings } from "./service-definition.ts";
-import type { ServerState } from "./service-standing.ts";
+import type { ForwardingFault, ServerState } from "./service-standing.ts";
 
 /** A service in `paceline status --json`: as the node sees it that forwards it. */
 export interface ServiceReport
@@ -19,6 +19,8 @@ export interface ServiceReport
   /** The server of last resort serves. */
   readonly isSorry?: true;
   readonly servers: readonly ServerReport[];
+  /** Nodes that cannot forward the service; absent if there are none. */
+  readonly faults?: readonly (ForwardingFault & { readonly node: string })[];
 }
 
 export interface ServerReport {

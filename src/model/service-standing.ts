@@ -21,8 +21,16 @@ export interface ServerStanding {
 export interface ServiceStanding {
   readonly name: string;
   readonly servers: readonly ServerStanding[];
+  readonly faults?: readonly ForwardingFault[];
   /** The server of last resort serves, or would. */
   readonly isSorry?: true;
   /** Where weights count: they are enough. Else it follows from the servers. */
   readonly hasQuorum?: boolean;
+}
+
+/** A reason why a node does not forward a service. The text is included for releases that do not know the code. */
+export interface ForwardingFault {
+  readonly code: string;
+  readonly message: string;
+  readonly hint: string;
 }

@@ -99,6 +99,7 @@ function unpackRule(
   const scores: { node: Node; score: number }[] = [];
   const meta = metaForRules(resource);
   for (const node of ws.nodes) {
+    if (isNotReady(constraint, resource, node)) continue;
     const holds = evaluateRule(rule, {
       nowSeconds: ws.nowSeconds,
       timeZone: ws.timeZone,
@@ -115,6 +116,20 @@ function unpackRule(
   const { id, says: source, isBonus = false } = constraint;
   const says = ws.explain && source === undefined ? `rule: ${writeRule(rule)}` : undefined;
   addUse(ws, { id, resource, roleFilter: role, discovery, scores, source, says, isBonus });
+}
+
+/**
+ * A node sets the attribute of a service, which is also the id of its constraint, once it can forward the service.
+ * Until then it must not take the address from a node that can.
+ */
+function isNotReady(
+  { id, setting, isBonus }: LocationConstraint,
+  resource: Resource,
+  node: Node,
+): boolean {
+  if (setting !== "service" || !isBonus || node.attributes.has(id)) return false;
+  const { runningOn } = resource.found;
+  return !runningOn.includes(node) && runningOn.some((holder) => holder.attributes.has(id));
 }
 
 /** What the set of a resource says of it, if it is in one. */

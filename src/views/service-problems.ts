@@ -12,10 +12,11 @@ import { type Problem, problem } from "./problem.ts";
 const HELP = "paceline server list";
 
 /** Services that do not work, servers that are down, and nodes that reach fewer than others. */
-export function serviceProblems({ services = [], at }: StatusReport): Problem[] {
+export function serviceProblems({ services = [], at, node }: StatusReport): Problem[] {
   return [
     ...services.flatMap((service) => [
       ...quorumProblem(service),
+      ...forwardingProblems(service, node),
       ...service.servers.flatMap((server) => serverProblem(service, server, at)),
     ]),
     ...blindProblems(services),
@@ -46,6 +47,15 @@ function blindProblems(services: readonly ServiceReport[]): Problem[] {
     const help = `check the network of ${nodes} before the address of ${listed([...of])} moves there`;
     return problem("warn", text, help);
   });
+}
+
+/** The faults of the node that answers are already among its warnings. */
+function forwardingProblems({ faults = [], node: holder }: ServiceReport, self: string): Problem[] {
+  return faults
+    .filter(({ node }) => node !== self)
+    .map(({ node, message, hint }) =>
+      problem(node === holder ? "error" : "warn", `${node}: ${message}`, hint),
+    );
 }
 
 function quorumProblem(service: ServiceReport): Problem[] {

@@ -10,6 +10,7 @@ import type {
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { parseDuration } from "../../src/core/written-duration.ts";
 import type { ServiceStanding } from "../../src/model/service-standing.ts";
+import { forwardedByKernel } from "../support/kernel-answer.ts";
 import { type ScenarioCommand, testScenarios } from "../support/scenario-file.ts";
 
 /** A check is answered so soon. */
@@ -23,12 +24,14 @@ class Stage {
   readonly #balancer = new Balancer({
     self: "node1",
     holds: () => this.isHolder,
+    hasLink: () => this.hasLink,
     wall: () => this.#now,
   });
   #now = 0;
   #said: string[] = [];
   #standing: readonly ServiceStanding[] = [];
   isHolder = true;
+  hasLink = true;
 
   /** The lines are entries of `services`. */
   configure(lines: readonly string[]): void {
@@ -91,7 +94,10 @@ class Stage {
   }
 
   #step(input: BalancerInput): void {
-    for (const output of this.#balancer.step(this.#now, input)) this.#take(output);
+    const outputs = this.#balancer.step(this.#now, input);
+    for (const output of outputs) this.#take(output);
+    for (const output of outputs)
+      if (output.kind === "forward") this.#step(forwardedByKernel(output.table));
   }
 
   #take(output: BalancerOutput): void {
@@ -101,7 +107,8 @@ class Stage {
         this.#answers.push({ at: this.#now + ANSWER_MS, run: output.run });
         break;
       case "forward": {
-        const services = output.table.services.map(({ name, servers }) => {
+        const services = output.table.services.map(({ name, servers, isPaused }) => {
+          if (isPaused) return `${name}: paused`;
           return `${name}: ${servers.map((each) => `${each.name}*${each.weight}`).join(" ") || "nothing"}`;
         });
         this.#said.push(`${at} forward ${services.join(", ") || "nothing"}`);
@@ -122,7 +129,7 @@ class Stage {
 
 /**
  * `services` with entries of a definition; `web/web1 fails REASON`, `web/web1 works`; `drain`, `disable`,
- * `enable` SERVER; `shown`; `kernel-lacks` SERVICE; `holder no`, `holder yes`; `pass TIME`.
+ * `enable` SERVER; `shown`; `kernel-lacks` SERVICE; `holder no`, `holder yes`; `link no`, `link yes`; `pass TIME`.
  */
 function runner() {
   const stage = new Stage();
@@ -132,6 +139,7 @@ function runner() {
     else if (name === "pass") stage.pass(parseDuration(first) ?? 0);
     else if (name === "shown") return stage.shown();
     else if (name === "holder") stage.isHolder = first === "yes";
+    else if (name === "link") stage.hasLink = first === "yes";
     else if (name === "kernel-lacks") stage.refuse(first);
     else if (name === "drain" || name === "disable") stage.takeOut(first, name);
     else if (name === "enable") stage.takeOut(first, undefined);

@@ -5,10 +5,10 @@ import { ipvsCommands, serviceKey } from "../../src/forwarding/ipvs-commands.ts"
 import { divide } from "../../src/forwarding/means.ts";
 import { natRules } from "../../src/forwarding/nat-rules.ts";
 import {
+  EMPTY_TABLE,
+  mergeParts,
   type NftParts,
-  readParts,
-  type StandingParts,
-  tableText,
+  tableChanges,
 } from "../../src/forwarding/nft-table.ts";
 import type { ForwardedServer, ForwardedService } from "../../src/model/forwarding.ts";
 import { forwardingWords } from "../../src/model/forwarding-words.ts";
@@ -22,37 +22,37 @@ import {
  * Commands, with a table as their body: `service NAME PROTOCOL ADDRESS PORT MODE SCHEDULER [STAY-MS]`, and
  * `server NAME ADDRESS PORT WEIGHT` for each of its servers.
  *
- * - `nat [near=BEGINNING-OF-ADDRESSES]`, `direct interfaces=… ways=ADDRESS/INTERFACE,…`: the rules for nft, after those of the same command before
+ * - `nat [near=BEGINNING-OF-ADDRESSES]`, `direct`: the commands for nft that follow from the previous table
  * - `ipvs`: the lines for ipvsadm, after those of the command before
  * - `sync [NODE-ADDRESS INTERFACE]`: how IPVS shares connections, after the same before; its body is what runs already
  * - `divide [nftables=no] [ipvs=yes]`: what forwards which service, and what is to be said of it
  */
 function newRunner(): ScenarioRunner {
-  const standing = new Map<string, StandingParts>();
+  let standing = EMPTY_TABLE;
   let saved = "";
   let ours: string[] = [];
   let undone: readonly string[] = [];
-  const nft = (name: string, parts: NftParts): string[] => {
-    const text = tableText(`inet ${name}`, parts, standing.get(name));
-    standing.set(name, readParts(text));
-    return text.trimEnd().split("\n").map(shortened);
+  const nft = (parts: readonly NftParts[]): string[] => {
+    const before = standing;
+    standing = mergeParts(parts);
+    return tableChanges("T", before, standing).map(shortened);
   };
   return (command) => {
     const table = { services: readServices(command.body) };
     const { options } = command;
     switch (command.name) {
       case "nat":
-        return nft(
-          "nat",
-          natRules(table, (_, server) => server.startsWith(options.get("near") ?? "-")),
-        );
       case "direct": {
-        const interfaces = options.get("interfaces")!.split(",");
-        const ways = options
-          .get("ways")!
-          .split(",")
-          .map((way) => way.split("/") as [string, string]);
-        return nft("direct", directRules(table, { interfaces, ways: new Map(ways) }));
+        const rules = command.name === "nat" ? natRules : directRules;
+        const pathOf = ({ address }: ForwardedServer) => ({
+          interface: "eth0",
+          isNear: address.startsWith(options.get("near") ?? "-"),
+        });
+        return nft(
+          table.services.map((each) =>
+            rules(each, { interfaces: ["eth0", 'a"b'], servers: each.servers.map(pathOf) }),
+          ),
+        );
       }
       case "ipvs": {
         const lines = ipvsCommands(table, saved, ours);
@@ -108,16 +108,15 @@ function readServices(lines: readonly string[]): ForwardedService[] {
   return services;
 }
 
-/** Hundreds of slots are told by who has how many. */
+/** Omits comments, and counts the slots in long lists. */
 function shortened(line: string): string {
-  const entries = [...line.matchAll(/(\d+)(?:-(\d+))? : goto ([^\s,]+)/g)];
-  if (entries.length < 20) return line;
-  const counts = new Map<string, number>();
-  for (const [, from, to = from, chain] of entries) {
-    counts.set(chain!, (counts.get(chain!) ?? 0) + Number(to) - Number(from) + 1);
-  }
-  const shares = [...counts].sort().map(([chain, count]) => `${count} x ${chain}`);
-  return line.replace(/vmap \{.*\}/, `vmap { ${shares.join(", ")} }`);
+  const slots = /slots\.\S+ \{ (\d.*) \}/.exec(line)?.[1]?.split(", ") ?? [];
+  if (slots.length < 20) return line.replace(/ comment "\w+"$/, "");
+  const targets = slots.map((slot) => slot.split(" : ")[1] ?? "slot");
+  const shares = [...new Set(targets)]
+    .sort()
+    .map((target) => `${targets.filter((each) => each === target).length} x ${target}`);
+  return line.replace(/\{.*\}/, `{ ${shares.join(", ")} }`);
 }
 
 testScenarios(resolve(import.meta.dirname, "../scenarios/forwarding"), newRunner);

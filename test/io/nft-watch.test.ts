@@ -1,14 +1,12 @@
-import { afterEach, expect, test, vi } from "vitest";
-import { NftWatch } from "../../src/io/nft-watch.ts";
+import { expect, test } from "vitest";
+import { byLine } from "../../src/io/kernel-tool.ts";
 
-afterEach(() => vi.useRealTimers());
-
-test("rules that went before nft listened are missed soon after", () => {
-  vi.useFakeTimers();
-  const onGone = vi.fn();
-  const watch = new NftWatch(onGone);
-  watch.start();
-  vi.advanceTimersByTime(10_000);
-  watch.stop();
-  expect(onGone).toHaveBeenCalledOnce();
+test("an event of nft monitor is recognized wherever its output is split", () => {
+  const output = "delete table inet other\ndelete table inet paceline\n";
+  for (let at = 0; at <= output.length; at++) {
+    const lines: string[] = [];
+    const listener = byLine((line) => lines.push(line));
+    for (const chunk of [output.slice(0, at), output.slice(at)]) listener(Buffer.from(chunk));
+    expect(lines).toEqual(["delete table inet other", "delete table inet paceline"]);
+  }
 });

@@ -219,12 +219,7 @@ test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "/usr/sbin/nginx"))(
     lab = new BalanceLab(2);
     const [first, second] = lab.directors as [LabNode, LabNode];
     await lab.ready();
-    // As the manual says for such servers, which are in the network of the clients here.
-    for (const server of lab.servers) {
-      await server.exec("sysctl", "-qw", "net.ipv4.conf.all.arp_ignore=1");
-      await server.exec("sysctl", "-qw", "net.ipv4.conf.all.arp_announce=2");
-      await server.exec("ip", "addr", "add", `${VIP}/32`, "dev", "lo");
-    }
+    for (const server of lab.servers) await lab.answerDirectly(server);
     const servers = nearServers(lab);
     const table = { services: [{ ...service(lab, []), mode: "direct" as const, servers }] };
     for (const director of lab.directors) await lab.apply(director, table);

@@ -5,6 +5,7 @@ import type { ForwardingTable } from "../../src/model/forwarding.ts";
 import { NO_HOLD } from "../../src/model/grace-period.ts";
 import type { StartedResource } from "../../src/model/operation.ts";
 import type { TieBreakerAnswer } from "../../src/model/vote-register.ts";
+import { forwardedByKernel } from "../support/kernel-answer.ts";
 import type { AgentWorld } from "./agent-world.ts";
 import { InvariantViolation } from "./checkers/checker.ts";
 import type { ComposedDaemon, DaemonInput, DaemonOutput } from "./composed-daemon.ts";
@@ -312,6 +313,9 @@ export class SimulatedHost {
       }
       case "forward":
         this.forwarded = output.table;
+        if (output.table.services.length > 0) {
+          this.#process.after(SERVER_MS, () => this.deliver(forwardedByKernel(output.table)));
+        }
         break;
       case "watchdog":
         this.#watchdog.obey(output.order);

@@ -126,6 +126,39 @@ export class BalanceLab {
     return Array.from({ length: count }, () => [address, this.#nextPort++]);
   }
 
+  /** Gives the client further addresses, and returns them. */
+  addClients(count: number): string[] {
+    const addresses = Array.from({ length: count }, (_, index) => `10.77.0.${150 + index}`);
+    for (const each of addresses)
+      ip("-n", this.lab.clientNamespace, "addr", "replace", `${each}/24`, "dev", "eth0");
+    return addresses;
+  }
+
+  /** Prepares a server for mode direct, as the manual describes. */
+  async answerDirectly(server: LabNode): Promise<void> {
+    await server.exec(
+      "sysctl",
+      "-qw",
+      "net.ipv4.conf.all.arp_ignore=1",
+      "net.ipv4.conf.all.arp_announce=2",
+    );
+    ip("-n", server.namespace, "link", "set", "eth0", "up");
+    ip("-n", server.namespace, "addr", "add", `${VIP}/32`, "dev", "lo");
+  }
+
+  /** Starts a UDP server on port 5005. */
+  async startEcho(server: LabNode, address = "0.0.0.0"): Promise<void> {
+    this.lab.spawn(server.namespace, process.execPath, [
+      join(SUPPORT, "udp-echo.js"),
+      address,
+      "5005",
+      server.name,
+    ]);
+    await until("the UDP server listens", async () =>
+      (await server.exec("ss", "-Hlun")).stdout.includes(address),
+    );
+  }
+
   /** Sends one request from each source; see flow-client.ts. */
   async ask(sources: readonly FlowSource[], rest: Partial<FlowRequest> = {}): Promise<string[]> {
     this.#flowClient ??= new Answerer(
@@ -152,8 +185,8 @@ export class BalanceLab {
   }
 
   /** Until every nginx answers to the director. */
-  async ready(): Promise<void> {
-    for (const server of this.servers) {
+  async ready(servers = this.servers): Promise<void> {
+    for (const server of servers) {
       const args = ["-s", "-m", "1", `http://${this.addressOf(server)}/`];
       await until(`${server.name} answers`, async () => {
         return (await this.directors[0]!.exec("curl", ...args)).stdout.startsWith(server.name);

@@ -2,11 +2,12 @@ import { loadDefinition } from "../../config/load-definition.ts";
 import { spanText } from "../../core/span-text.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import type { Millis } from "../../core/units.ts";
-import { probe } from "../../io/check-probe.ts";
+import { probeWithReasons } from "../../io/check-probe.ts";
 import { targetsOf } from "../../lrm/health-checks.ts";
 import type { LaterMove } from "../../model/control.ts";
 import type { CheckSettings } from "../../model/definition.ts";
 import type { SummaryRow } from "../../model/plan.ts";
+import { maskByForm } from "../../model/secret-mask.ts";
 import { changesView } from "../../views/changes-view.ts";
 import { plain } from "../../views/paint.ts";
 import { type CliContext, printJson, withClient } from "../cli-context.ts";
@@ -18,7 +19,11 @@ interface Trial {
   readonly check: string;
   readonly node: string;
   readonly passed: boolean;
-  readonly targets: readonly { readonly target?: string; readonly passed: boolean }[];
+  readonly targets: readonly {
+    readonly target?: string;
+    readonly passed: boolean;
+    readonly reason?: string;
+  }[];
   readonly tookMs: Millis;
   /** What this result would change, if it went on. */
   readonly changes: readonly SummaryRow[];
@@ -38,7 +43,7 @@ export async function testCheck(context: CliContext, name: string): Promise<Exit
     const check = checkNamed(loadDefinition(text, { inForce: true }).definition?.checks, name);
     requireFeature(report, report.dc ?? node, "what-if-attribute");
     const started = performance.now();
-    const passed = await probe(check, true);
+    const { passed, reasons } = await probeWithReasons(check, true);
     const tookMs = Math.round(performance.now() - started);
     const changesAt = async (count: number) => {
       const attribute = { node, name: check.attribute, value: String(count * check.weight) };
@@ -46,7 +51,8 @@ export async function testCheck(context: CliContext, name: string): Promise<Exit
       return { changes, later };
     };
     const targets = targetsOf(check).map((target) => ({
-      ...(target === "" ? {} : { target }),
+      ...(target === "" ? {} : { target: maskByForm(target) }),
+      ...(reasons?.[target] && { reason: reasons[target] }),
       passed: passed.includes(target),
     }));
     const now = await changesAt(passed.length);
@@ -73,10 +79,10 @@ function checkNamed(checks: readonly CheckSettings[] | undefined = [], name = ""
 function trialView(context: CliContext, trial: Trial): string[] {
   const { check, node, targets, tookMs, passed } = trial;
   const ifFailed = { changes: trial.changesIfFailed, later: trial.laterIfFailed };
-  const results = targets.map(({ target, passed: isWell }) => {
+  const results = targets.map(({ target, passed: isWell, reason }) => {
     const what = target === undefined ? check : `${check}, ${target}`;
     const result = isWell ? context.paint("green", "passes") : context.paint("red", "FAILS");
-    return `${plain(what)}: ${result} on ${node}`;
+    return `${plain(what)}: ${result} on ${node}${reason === undefined ? "" : `: ${plain(reason)}`}`;
   });
   return [
     ...results,

@@ -1,5 +1,6 @@
 import { renderDiagnostics } from "../../config/render-diagnostics.ts";
 import { worstFailoverTimes } from "../../controller/reports/failover-times.ts";
+import { moveLimits } from "../../model/service-limits.ts";
 import { longestFailovers } from "../../views/failover-view.ts";
 import { type CliContext, printJson } from "../cli-context.ts";
 import { EXIT, type ExitCode } from "../cli-exit-codes.ts";
@@ -24,9 +25,11 @@ export async function checkConfig(
       ? new Map()
       : worstFailoverTimes(source.definition, checked.timeouts);
   const drills = nextDrills(source.definition, context.now());
+  const notes = moveLimits(source.definition?.services);
   if (context.json) {
     const more = {
       drills,
+      ...(notes.length > 0 && { notes }),
       diagnostics: source.diagnostics,
       failovers: Object.fromEntries(failovers),
     };
@@ -37,7 +40,11 @@ export async function checkConfig(
     if (!valid) context.err(`${source.file}: ${counts}\n`);
     else {
       context.out(`${source.file}: ${summary(source, warnings)}\n`);
-      const lines = [...longestFailovers(failovers), ...nextDrillLines(drills, context.now())];
+      const lines = [
+        ...longestFailovers(failovers),
+        ...notes,
+        ...nextDrillLines(drills, context.now()),
+      ];
       for (const line of lines) context.out(`${line}\n`);
     }
   }

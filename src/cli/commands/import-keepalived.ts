@@ -1,5 +1,6 @@
 import { readdirSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
+import { loadDefinition } from "../../config/load-definition.ts";
 import { writePlain } from "../../config/plain-writer.ts";
 import { clusterOf } from "../../interop/keepalived-cluster.ts";
 import { type KeepalivedHost, readHost } from "../../interop/keepalived-host.ts";
@@ -9,6 +10,7 @@ import {
   type KeepalivedText,
   readKeepalived,
 } from "../../interop/keepalived-text.ts";
+import { moveLimits } from "../../model/service-limits.ts";
 import type { CliContext } from "../cli-context.ts";
 import { CliError, usageError } from "../cli-error.ts";
 import type { ExitCode } from "../cli-exit-codes.ts";
@@ -64,11 +66,13 @@ export function importKeepalivedCommand(
     throw new CliError("NOTHING_TO_IMPORT", message, found.remarks.reason ?? guess);
   }
   const cluster = clusterOf(hosts, options.cluster, addressesOf(options.address ?? []));
+  const { definition } = loadDefinition(writePlain(cluster.plain, []), { simulation: true });
   const text = writePlain(cluster.plain, [
     "Imported from keepalived. Before use:",
     ...remarks,
     ...[...found.guesses, ...found.remarks.texts].map((each) => `- ${each}`),
     ...cluster.remarks,
+    ...moveLimits(definition?.services).map((each) => `- ${each}`),
     "- check it: paceline config check",
   ]);
   return writeOut(context, text, options.output);

@@ -66,6 +66,9 @@ function reportOf(
   const isWorking = ({ state, fullWeight }: ServerReport) =>
     fullWeight > 0 && (state === "up" || state === "suspected");
   const working = servers.filter(isWorking);
+  const faults = seen.flatMap(({ node, standing }) =>
+    (standing.faults ?? []).map((fault) => ({ ...fault, node })),
+  );
   return {
     ...{ name, protocol, address, port, mode, scheduler, resource, quorum },
     ...{ node: holder ?? null, seenBy: view?.node ?? null },
@@ -73,6 +76,7 @@ function reportOf(
     ...weightOf(settings, working, view),
     ...(view?.standing.isSorry === true ? { isSorry: true } : {}),
     servers,
+    ...(faults.length > 0 && { faults }),
   };
 }
 

@@ -25,9 +25,13 @@ function laterParts({ services, drills, notify, policy }: Definition): [string, 
     return each.kind === "location" && each.setting === "requires";
   });
   const hasWeight = services?.some(({ quorumWeight }) => quorumWeight !== undefined) === true;
+  const hasCredentials = (services ?? []).some(({ servers }) =>
+    servers.some(({ check }) => check !== undefined && "credentials" in check),
+  );
   const parts: readonly [string, Feature, boolean][] = [
     ["services", "services", services !== undefined],
     ["a service's quorum by weight", "service-weight", hasWeight],
+    ["credentials of a check", "check-credentials", hasCredentials],
     ["drills", "drill", drills !== undefined],
     ["notify", "requires", notify !== undefined],
     ["requires", "requires", hasRequires],

@@ -1,0 +1,80 @@
+import { loadavg } from "node:os";
+import { parseArgs } from "node:util";
+import { canMakeNamespaces, ip, until } from "../../../src/tools/lab/lab-commands.ts";
+import { BalanceLab, VIP } from "../../support/balance-lab.ts";
+import { table } from "../bench-table.ts";
+
+/** Many services with 16 servers each: the time until all are served, and until a change reaches clients. */
+const { values } = parseArgs({
+  options: {
+    services: { type: "string", default: "100" },
+    interval: { type: "string", default: "2s" },
+  },
+});
+if (!canMakeNamespaces()) {
+  process.stdout.write("needs root: network namespaces cannot be made here\n");
+  process.exit(1);
+}
+
+const ports = Array.from({ length: Number(values.services) }, (_, index) => 8000 + index);
+const aliases = Array.from({ length: 15 }, (_, index) => `10.78.0.${10 + index}`);
+const servers = ["10.78.0.3", ...aliases]
+  .map((address, index) => `h${index}: ${address}:80`)
+  .join(", ");
+const services = ports.map(
+  (port) =>
+    `  s${port}: { listen: ${VIP}:${port}, servers: { ${servers} }, check: { interval: ${values.interval} } }\n`,
+);
+const lab = new BalanceLab(
+  2,
+  `cluster: many
+nodes: { director1: 10.77.0.1, director2: 10.77.0.2 }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
+properties: { no-quorum-policy: ignore }
+services:
+${services.join("")}`,
+);
+const port = ports.at(-1)!;
+
+async function timeUntil(what: string, isDone: () => Promise<boolean>): Promise<string[]> {
+  const start = performance.now();
+  await until(what, isDone, 120_000);
+  return [what, `${(performance.now() - start).toFixed(0)} ms`];
+}
+
+/** Measures from the end of the command until a connection to the server is reset. */
+async function disable(what: string, server: string): Promise<string[]> {
+  const source = await until("a connection to h0", async () => {
+    const sources = lab.newPorts(30);
+    return sources[(await lab.ask(sources, { port })).indexOf("web1")];
+  });
+  await lab.directors[0]!.paceline("server", "disable", server);
+  const row = await timeUntil(what, async () => (await lab.ask([source], { port }))[0] !== "web1");
+  await lab.directors[0]!.paceline("server", "enable", server);
+  return row;
+}
+
+try {
+  for (const each of aliases)
+    ip("-n", lab.servers[1]!.namespace, "addr", "add", `${each}/24`, "dev", "eth1");
+  await lab.ready();
+  for (const director of lab.directors) director.start();
+  const waiting = [...ports];
+  const rows = [
+    await timeUntil("all served, after the daemons start", async () => {
+      for (; waiting.length > 0; waiting.pop()) {
+        const [answer] = await lab.ask(lab.newPorts(1), { port: waiting.at(-1)!, timeoutMs: 100 });
+        if (!answer!.startsWith("web")) return false;
+      }
+      return true;
+    }),
+  ];
+  for (let round = 0; round < 3; round++)
+    rows.push(await disable("a server disabled in one service", `s${port}/h0`));
+  rows.push(await disable("a server disabled in all services", "h0"));
+  process.stdout.write(
+    `${table([[`${ports.length} services`, `load ${loadavg()[0]?.toFixed(1)}`], ...rows])}\n`,
+  );
+} finally {
+  lab.close();
+}
