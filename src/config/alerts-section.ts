@@ -45,7 +45,7 @@ function readAlert(context: LoadContext, entry: YamlEntry): AlertSettings | unde
     context.report.error("ALERT_KIND", fields.value("select")?.span, message, hint);
   }
   if (url !== undefined && !/^https?:\/\/[^/\s]+/.test(url)) {
-    const message = `${quote(url)} is not an http or https URL`;
+    const message = `the url of alert ${entry.key} is not an http or https URL`;
     context.report.error("BAD_URL", fields.value("url")?.span, message, "url: https://host/path");
   }
   return {

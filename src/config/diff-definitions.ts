@@ -1,6 +1,8 @@
 import type { Definition } from "../model/definition.ts";
 import type { Constraint } from "../model/policy-definition.ts";
 import { formatScore } from "../model/score.ts";
+import { withoutValues } from "../model/secret-mask.ts";
+import { definitionSecrets } from "./definition-secrets.ts";
 import { diffFields, diffNamed, type Lines, line, plainOf } from "./diff-parts.ts";
 import { plainNotify } from "./notify-setting.ts";
 
@@ -24,7 +26,9 @@ export function diffDefinitions(old: Definition | undefined, next: Definition): 
   diffNamed(lines, "drill", byName(old.drills ?? []), byName(next.drills ?? []));
   diffFields(lines, "access", old.access ?? {}, next.access ?? {});
   diffFields(lines, "monitoring", old.monitoring ?? {}, next.monitoring ?? {});
-  return lines;
+  // An alias can repeat a secret under an innocent name.
+  const secrets = [old, next].flatMap(({ text }) => definitionSecrets(text).distinctive);
+  return lines.map((each) => withoutValues(each, secrets));
 }
 
 /** Servers by their names, so that a change of one names only that server. */

@@ -3,7 +3,7 @@ import { formatAgentName } from "../model/agent-name.ts";
 import type { AgentName } from "../model/policy-definition.ts";
 import type { AttributeSet } from "../model/rule.ts";
 import { formatScore } from "../model/score.ts";
-import { isSecretName, maskByForm } from "../model/secret-mask.ts";
+import { isSecretName, maskValue } from "../model/secret-mask.ts";
 
 /** The sentences of a diff, in order. */
 export type Lines = string[];
@@ -17,9 +17,9 @@ const HIDDEN = "******";
 /** `node node1: votes changes from 1 to 2`. */
 export function line(subject: string, name: string, old: unknown, next: unknown): string {
   const what = name === "" ? subject : `${subject}: ${spell(name)}`;
-  if (old === undefined) return `${what} is set to ${show(name, next)}`;
-  if (next === undefined) return `${what} is removed (was ${show(name, old)})`;
-  return `${what} changes from ${show(name, old)} to ${show(name, next)}`;
+  if (old === undefined) return `${what} is set to ${show(what, name, next)}`;
+  if (next === undefined) return `${what} is removed (was ${show(what, name, old)})`;
+  return `${what} changes from ${show(what, name, old)} to ${show(what, name, next)}`;
 }
 
 /** Things with names: which are new, which are gone, and what changes in the others. */
@@ -44,7 +44,7 @@ function summary(value: unknown): string {
   if (value["kind"] === "clone") return ` (clone of ${value["child"]})`;
   const agent = value["agent"];
   if (agent === undefined) return "";
-  return ` (${typeof agent === "string" ? agent : formatAgentName(agent as AgentName)})`;
+  return ` (${agentText(agent)})`;
 }
 
 /** The fields of two records, or of two blocks of attributes. */
@@ -114,17 +114,30 @@ function isRecord(value: unknown): value is Record<string, unknown> {
 /** `advertIntervalMs` as the file has it: advert-interval. */
 function spell(name: string): string {
   const plain = name.replace(/Ms$/, "");
-  if (/[\s-]/.test(plain)) return plain;
+  if (/[\s._-]/.test(plain)) return plain;
   return plain.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }
 
-function show(name: string, value: unknown): string {
+function show(subject: string, name: string, value: unknown): string {
   if (typeof value === "number" && /Ms$/.test(name)) return formatDuration(value);
   if (typeof value === "number" && name === "score") return formatScore(value);
-  if (name === "agent" && isRecord(value)) return formatAgentName(value as unknown as AgentName);
+  if (name === "agent" && isRecord(value)) return agentText(value);
   if (isSecretName(name)) return HIDDEN;
-  if (typeof value === "string") return shorten(value === "" ? '""' : maskByForm(value));
-  return shorten(maskByForm(canonical(value)));
+  const isReceiver = /^alert\b|\bnotify\b/.test(subject);
+  return value === "" ? '""' : shorten(canonical(masked(name, value, isReceiver)));
+}
+
+function masked(name: string, value: unknown, isReceiver: boolean): unknown {
+  if (typeof value === "string") return maskValue(name, value, isReceiver);
+  if (Array.isArray(value)) return value.map((each) => masked(name, each, isReceiver));
+  if (typeof value !== "object" || value === null) return value;
+  const entries: [string, unknown][] = value instanceof Map ? [...value] : Object.entries(value);
+  return new Map(entries.map(([key, each]) => [key, masked(key, each, isReceiver)]));
+}
+
+/** An `exec:` agent is a command line. */
+function agentText(agent: unknown): string {
+  return maskValue("", typeof agent === "string" ? agent : formatAgentName(agent as AgentName));
 }
 
 function shorten(text: string): string {

@@ -1,8 +1,10 @@
 import { decodeWritten } from "../core/written-text.ts";
 import type { Definition } from "../model/definition.ts";
 import type { Diagnostic } from "../model/diagnostic.ts";
+import { withoutValues } from "../model/secret-mask.ts";
 import { FIRST_LINES, readDefinition } from "./definition-reader.ts";
 import { DefinitionReport } from "./definition-report.ts";
+import { definitionSecrets } from "./definition-secrets.ts";
 import { type ForeignFile, foreignFile } from "./foreign-files.ts";
 import type { AgentUse } from "./load-context.ts";
 import { blameCharacters } from "./parser-blame.ts";
@@ -88,18 +90,43 @@ function load(text: string, options: LoadOptions, inForce: boolean): Loaded {
   const blame = isUnread ? blameCharacters(source, found, strange) : undefined;
   const diagnostics = nameStrangeCharacters(found, strange, source, report.inForce, blame);
   const hasMistakes = report.hasMistakes || strange.some(({ grade }) => grade === "wrong");
+  const hide = (all: readonly Diagnostic[]) =>
+    isText ? all.map((each) => withoutSecrets(each, text)) : all;
   const hasErrors = diagnostics.some(({ severity }) => severity === "error");
   if (definition === undefined || hasErrors) {
     const foreign = isText && !inForce ? foreignFile(text) : undefined;
-    return { diagnostics: foreign ? [nameForeign(foreign)] : diagnostics, hasMistakes };
+    return { diagnostics: foreign ? [nameForeign(foreign)] : hide(diagnostics), hasMistakes };
   }
   const isKept = (each: Diagnostic) => report.isMistake(each) || each.code === "STRANGE_CHARACTER";
   const advice = diagnostics.flatMap((each) => {
     if (ADVICE_CODES.has(each.code)) return each;
     return inForce && isKept(each) ? { ...each, message: withLine(each) } : [];
   });
-  const result = { definition: { ...definition, advice }, diagnostics, hasMistakes };
+  const result = {
+    definition: { ...definition, advice: hide(advice) },
+    diagnostics: hide(diagnostics),
+    hasMistakes,
+  };
   return options.file === undefined ? result : { ...result, agentUses };
+}
+
+/** The end of a quotation that was cut short, possibly inside a secret. */
+const SHORTENED = /[^\s"]{1,100}(?=\.{3}|…)/g;
+
+/** Messages and hints quote the text. */
+function withoutSecrets(diagnostic: Diagnostic, text: string): Diagnostic {
+  const { distinctive, masked } = definitionSecrets(text);
+  const hide = (words: string): string =>
+    withoutValues(words, distinctive).replace(SHORTENED, (quoted: string) => {
+      const at = text.indexOf(quoted);
+      return at < 0 ? quoted : masked.slice(at, at + quoted.length);
+    });
+  const { message, hint } = diagnostic;
+  return {
+    ...diagnostic,
+    message: hide(message),
+    ...(hint !== undefined && { hint: hide(hint) }),
+  };
 }
 
 /** One sentence in place of all that is wrong with it as a definition. */

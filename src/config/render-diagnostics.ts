@@ -1,5 +1,5 @@
 import type { Diagnostic } from "../model/diagnostic.ts";
-import { maskLine } from "../model/secret-mask.ts";
+import { maskDefinition } from "./definition-secrets.ts";
 import { SourceText } from "./source-text.ts";
 
 export interface RenderOptions {
@@ -22,7 +22,8 @@ export function renderDiagnostics(
   text: string,
   options: RenderOptions = {},
 ): string {
-  const source = new SourceText(text);
+  if (diagnostics.length === 0) return "";
+  const source = new SourceText(maskDefinition(text));
   return diagnostics.map((each) => `${renderOne(each, source, options)}\n`).join("");
 }
 
@@ -55,7 +56,7 @@ function excerpt(
   at: NonNullable<Diagnostic["at"]>,
   paint: (words: string) => string,
 ): string[] {
-  const whole = maskLine(printable(source.line(at.line)));
+  const whole = printable(source.line(at.line));
   const cut = Math.max(0, Math.min(at.column - 1 - 20, whole.length - LINE_LENGTH_MAX));
   const line = whole.slice(cut, cut + LINE_LENGTH_MAX);
   const before = line.slice(0, at.column - 1 - cut).replace(/[^\t]/g, " ");

@@ -73,7 +73,7 @@ export function readYamlTree(text: string, report: DefinitionReport): YamlValue 
 }
 
 /** The failsafe schema resolves nothing: what `yes` or `010` means is decided where it is read. */
-function parseQuietly(text: string) {
+export function parseQuietly(text: string) {
   // A hostile text makes a hundred thousand errors; where each was made is nobody's question.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;

@@ -31,6 +31,7 @@ import type { CollectedStatus } from "./planning/collected-status.ts";
 import type { Question } from "./planning/coordinator-ports.ts";
 import { noQuorumPolicyOf, policyNow } from "./planning/planning-gate.ts";
 import { withAbsentNodes } from "./reports/absent-nodes.ts";
+import { alertWarnings } from "./reports/alert-reports.ts";
 import { failoverTimes, worstFailoverTimes } from "./reports/failover-times.ts";
 import { fencingReport, fencingWarnings } from "./reports/fencing-reports.ts";
 import { lastDrills } from "./reports/last-drills.ts";
@@ -114,6 +115,7 @@ export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusRe
     warnings: [
       ...warnings(parts, coordinatorName),
       ...leaveWarnings(node, parts.planning.coordinator.status, plan),
+      ...alertWarnings(node, parts.planning.coordinator.status),
       ...leftActiveWarnings(node, parts.planning.coordinator.status),
       ...bootWarnings(node, parts.planning.coordinator.status, parts.planning.member),
     ],

@@ -1,4 +1,5 @@
 import type { NodeBelief } from "../controller/node.ts";
+import { troubleAttribute } from "../model/alert-selection.ts";
 import { isGraceAttribute } from "../model/grace-period.ts";
 
 /** What is known of a node's attributes at one moment. */
@@ -29,7 +30,7 @@ export class ChangedAttributes {
     const before = this.#valuesIn(last.isCibCurrent ? last : { ...last, cib: sight.cib });
     const now = this.#valuesIn(sight);
     return [...new Set([...before.keys(), ...now.keys()])]
-      .filter((name) => !isGraceAttribute(name))
+      .filter((name) => !isBookkeeping(name))
       .map((name) => [name, now.get(name) ?? ""] as const)
       .filter(([name, value]) => value !== (before.get(name) ?? ""));
   }
@@ -40,4 +41,9 @@ export class ChangedAttributes {
     );
     return new Map([...kept, ...Object.entries(transient)]);
   }
+}
+
+/** An alert about a failing alert would fail in turn, without end. */
+function isBookkeeping(name: string): boolean {
+  return isGraceAttribute(name) || name.startsWith(troubleAttribute(""));
 }

@@ -1,4 +1,5 @@
 import type { Logger } from "pino";
+import { maskDefinition } from "../config/definition-secrets.ts";
 import { NodeMachine } from "../controller/node.ts";
 import { AGENT_CHANGED } from "../controller/retries/retry-surroundings.ts";
 import { COMMIT, VERSION } from "../core/version.ts";
@@ -37,7 +38,7 @@ import { LocalTroubles } from "./local-troubles.ts";
 import { localHandler } from "./local-view.ts";
 import { MonitoringDoor } from "./monitoring-door.ts";
 import { nodeOptions } from "./node-options.ts";
-import { overheard } from "./overheard.ts";
+import { overheard, reportAlertTrouble } from "./overheard.ts";
 import { describeDiagnostic, type Preparation, prepare, StartFailure } from "./preparation.ts";
 import { monotonic, RealWorld } from "./real-world.ts";
 import { rehearseSoon } from "./rehearsing.ts";
@@ -67,7 +68,12 @@ export async function runDaemon(call: DaemonCall): Promise<void> {
     const prepared = await prepare(call);
     const options = { ...call, node: prepared.node };
     const recent = new RecentLog(options.runDir);
-    const log = createLog(options.log, options.node, (text) => recent.write(text));
+    const log = createLog(
+      options.log,
+      options.node,
+      (text) => recent.write(text),
+      prepared.mask.logLine,
+    );
     await start(options, prepared, log);
   } catch (error) {
     const code = error instanceof StartFailure ? error.code : DAEMON_EXIT.failed;
@@ -87,8 +93,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
   const world = new RealWorld({
     runDir: options.runDir,
     log,
-    file: prepared.file,
-    storage: prepared.storage,
+    ...prepared,
     guardian,
     memory,
     timeline,
@@ -114,7 +119,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
     timeline: kept.entries,
     ...promise.taken(monotonic()),
   });
-  const { watched, scripts } = overheard(machine, options, prepared.definition, log);
+  const { watched, scripts } = overheard(machine, options, prepared.definition, log, world);
   const driver = new Driver(counted(watched, world), world);
   world.executor = makeExecutor(options, prepared.definition, world, driver);
   world.load = new HostLoad((perCore) => driver.push({ kind: "host-load", perCore }));
@@ -132,6 +137,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
   const traces = traceDirectory(options.stateDir);
   const handler = localHandler(world, driver, { file: prepared.file, troubles, traces });
   world.agentFiles = watchAgentFiles(options, handler);
+  reportAlertTrouble(world.alerts, handler);
   const doorParts = { world, handler, log, troubles };
   await openDoors(options, prepared.definition, doorParts);
   world.monitoring = monitoringDoor(options.node, doorParts);
@@ -211,7 +217,13 @@ async function openDoors(
   const warn = (message: string): void => log.warn({ event: "control" }, message);
   const onMissing = (groups: readonly string[]): void => troubles.groups(groups);
   const { runDir } = options;
-  world.server = await ControlDoors.open({ runDir, onTrouble: warn, onMissing, handler });
+  world.server = await ControlDoors.open({
+    runDir,
+    onTrouble: warn,
+    onMissing,
+    handler,
+    mask: maskDefinition,
+  });
   void world.server.allow(access);
   world.helpers = startHelpers(options, handler, warn);
 }
@@ -318,6 +330,7 @@ async function finish(
   await world.server?.close();
   await world.messenger?.close();
   await world.closeTimeline(code === DAEMON_EXIT.ok);
+  world.alerts.close();
   await prepared.storage.close();
   process.exit(code);
 }

@@ -1,4 +1,5 @@
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { chmodSync, existsSync, readFileSync, statSync } from "node:fs";
+import { hasSecrets } from "../config/definition-secrets.ts";
 import { diffDefinitions } from "../config/diff-definitions.ts";
 import { decodeDefinition, loadDefinition } from "../config/load-definition.ts";
 import { renderDiagnostics } from "../config/render-diagnostics.ts";
@@ -58,6 +59,14 @@ export class DefinitionFile {
     const copy = this.#readCopy();
     if (copy !== undefined && existsSync(this.path) && this.#text() !== copy) {
       this.#editedFrom = copy;
+    }
+  }
+
+  #restrict(from: number, to: number): void {
+    try {
+      if (from !== to) chmodSync(this.path, to);
+    } catch {
+      // A read-only file is as its owner provided it.
     }
   }
 
@@ -178,6 +187,7 @@ export class DefinitionFile {
       current = undefined;
     }
     if (current === text) {
+      this.#restrict(mode, modeFor(text, mode));
       this.#keepCopy(text);
       return {};
     }
@@ -187,11 +197,11 @@ export class DefinitionFile {
       const isOurs = current === undefined || committed.includes(current) || isKept;
       const as = `${this.path}.before-${stamp}`;
       if (!isOurs) {
-        replaceFile(as, current ?? "", { mode, lasting: true });
+        replaceFile(as, current ?? "", { mode: modeFor(current ?? "", mode), lasting: true });
         this.#kept = as;
         this.#keptText = current;
       }
-      rewriteFile(this.path, text, mode);
+      rewriteFile(this.path, text, modeFor(text, mode));
       this.#keepCopy(text);
       return isOurs ? {} : { kept: { as, changes: changesOf(text, current ?? "") } };
     } catch (error) {
@@ -199,6 +209,11 @@ export class DefinitionFile {
       return { problem: this.problem };
     }
   }
+}
+
+/** A file with secrets is not for all users. A mode such as 0640 was chosen for a group, and stays. */
+function modeFor(text: string, mode: number): number {
+  return (mode & 0o007) !== 0 && hasSecrets(text) ? mode & 0o700 : mode;
 }
 
 /** What a text that was not applied would change in the committed one, in a few lines. */

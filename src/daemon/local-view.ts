@@ -13,6 +13,9 @@ interface LocalKnowledge {
   readonly traces?: string;
 }
 
+/** These return stored values, which administrators and agents need unchanged. */
+const VERBATIM: ReadonlySet<string> = new Set(["config-show", "attribute"]);
+
 /** Answers the control requests that arrive at this node. */
 export function localHandler(
   world: RealWorld,
@@ -25,7 +28,8 @@ export function localHandler(
     const reply = await new Promise<ControlReply>((resolve) => {
       driver.push({ kind: "request", requestId: world.expectReply(resolve), request });
     });
-    return withLocalView(request, reply, knowledge, Date.now());
+    const seen = withLocalView(request, reply, knowledge, Date.now());
+    return VERBATIM.has(request.method) ? seen : world.mask.data(seen);
   };
 }
 

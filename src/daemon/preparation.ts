@@ -13,6 +13,7 @@ import type { ClusterKey } from "../wire/cluster-key.ts";
 import type { DaemonCall } from "./daemon.ts";
 import { DefinitionFile } from "./definition-file.ts";
 import { DAEMON_EXIT } from "./exit-codes.ts";
+import { OutputMask } from "./output-mask.ts";
 
 /** A start that cannot succeed: the message is for a person, the code for systemd. */
 export class StartFailure extends Error {
@@ -29,6 +30,7 @@ export interface Preparation {
   readonly node: string;
   readonly file: DefinitionFile;
   readonly definition: Definition;
+  readonly mask: OutputMask;
   readonly storage: FileStorage;
   readonly raft: LoadedRaft;
   readonly keys: readonly ClusterKey[];
@@ -77,6 +79,7 @@ export async function prepare(options: DaemonCall): Promise<Preparation> {
     node,
     file,
     definition,
+    mask: new OutputMask(definition.text),
     storage,
     raft: loaded.state,
     keys: keys.keys,

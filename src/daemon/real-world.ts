@@ -4,10 +4,12 @@ import type { NodeOutput, StoredWrite } from "../controller/node-io.ts";
 import { ORDERS_HELD } from "../controller/standing/held-orders.ts";
 import type { Note } from "../core/note.ts";
 import type { Millis, WallTime } from "../core/units.ts";
+import { VERSION } from "../core/version.ts";
 import type { DeviceCommand, DeviceOutcome, FenceAgentFacts } from "../fencing/fence-types.ts";
 import type { WatchdogOrder } from "../fencing/self-fence.ts";
 import type { AgentExecutor } from "../io/agent-executor.ts";
 import type { AgentFileWatch } from "../io/agent-file-watch.ts";
+import { AlertSender } from "../io/alert-sender.ts";
 import type { ControlDoors } from "../io/control-doors.ts";
 import { beginDrill } from "../io/drill-process.ts";
 import { FenceDeviceRunner } from "../io/fence-device-runner.ts";
@@ -46,12 +48,14 @@ import type { EditedFile } from "./edited-file.ts";
 import { DAEMON_EXIT } from "./exit-codes.ts";
 import type { LocalTroubles } from "./local-troubles.ts";
 import type { MonitoringDoor } from "./monitoring-door.ts";
+import type { OutputMask } from "./output-mask.ts";
 import type { TieBreakers } from "./tie-breakers.ts";
 
 export interface RealParts {
   readonly runDir: string;
   readonly log: Logger;
   readonly file: DefinitionFile;
+  readonly mask: OutputMask;
   readonly storage: FileStorage;
   readonly guardian: Guardian;
   readonly memory: StartedMemory;
@@ -72,6 +76,8 @@ export class RealWorld implements World {
   readonly #runs = new Map<number, (outcome: AgentOutcome) => void>();
   readonly #devices = new FenceDeviceRunner();
   readonly definitionSync: DefinitionSync;
+  readonly mask: OutputMask;
+  readonly alerts: AlertSender;
   #requestCount = 0;
   /** This node has held standing orders since its start. */
   hasHeldOrders = false;
@@ -90,6 +96,9 @@ export class RealWorld implements World {
 
   constructor(parts: RealParts) {
     this.#parts = parts;
+    this.mask = parts.mask;
+    const warn = (message: string): void => parts.log.warn({ event: "alert" }, message);
+    this.alerts = new AlertSender({ version: VERSION, warn });
     this.definitionSync = new DefinitionSync(parts.file, parts.editedFile, parts.log);
   }
 
@@ -204,11 +213,11 @@ export class RealWorld implements World {
     this.#parts.memory.remember(resource, started);
   }
   publish(event: ControlEvent): void {
-    this.server?.publish(event);
+    this.server?.publish(this.mask.data(event));
     this.monitoring?.changed();
   }
   keepTimeline(entries: readonly TimelineEntry[]): void {
-    this.#parts.timeline.keep(entries);
+    this.#parts.timeline.keep(this.mask.data(entries));
   }
   async closeTimeline(isInGoodOrder: boolean): Promise<void> {
     await this.#parts.timeline.close(isInGoodOrder ? this.wall() : undefined);
@@ -216,7 +225,9 @@ export class RealWorld implements World {
   definition(committed: Extract<NodeOutput, { kind: "definition" }>): void {
     const { tieBreakers } = this.#parts;
     const { definition } = committed;
+    this.mask.learn(committed.text);
     if (definition !== undefined) {
+      this.alerts.configure(definition.alerts);
       tieBreakers.configure(definition);
       this.learnFenceAgents(definition);
       void this.server?.allow(definition.access ?? {});

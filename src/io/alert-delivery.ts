@@ -3,6 +3,7 @@ import { alertWords } from "../model/alert-selection.ts";
 import type { AlertSettings } from "../model/definition.ts";
 import { alertTime } from "./alert-time.ts";
 import { runShell } from "./shell-command.ts";
+import { postWebhook, WebhookRefusal } from "./webhook.ts";
 
 export interface Alert {
   readonly subject: string;
@@ -22,8 +23,9 @@ export interface AlertStamp {
 
 /** Pacemaker's default for an alert agent. */
 const TIMEOUT_MS = 30_000;
-const RETRIES = 2;
-const RETRY_MS = 1_000;
+/** The pause between attempts doubles from the first to the last of these. */
+const PAUSE_FIRST_MS = 1_000;
+const PAUSE_MAX_MS = 30_000;
 
 /** What a receiver gets of an alert: a message for each recipient. */
 export function alertMessages(
@@ -42,14 +44,46 @@ export function alertMessages(
   }));
 }
 
-/** Rejects if the receiver does not take the message. `isShown`: what a command prints goes to stderr. */
+export interface DeliveryOptions {
+  /** No retry begins later than this from now. */
+  readonly withinMs: number;
+  /** The default of the alert's `retries` option; without both, only time limits the retries. */
+  readonly retries?: number;
+  /** A command's output goes to stderr. */
+  readonly isShown?: boolean;
+  readonly onRetry?: (reason: string) => void;
+}
+
+/** Rejects if the receiver does not take the message. `current` is read for each attempt. */
 export async function deliver(
-  settings: AlertSettings,
+  current: () => AlertSettings,
   message: AlertMessage,
-  isShown = false,
+  { withinMs, retries = Number.POSITIVE_INFINITY, isShown = false, onRetry }: DeliveryOptions,
 ): Promise<void> {
-  if (settings.url === undefined) await runCommand(settings, message, isShown);
-  else await callWebhook(settings, settings.url, message);
+  const until = performance.now() + withinMs;
+  for (let attempts = 1; ; attempts++) {
+    const settings = current();
+    const { url, options } = settings;
+    try {
+      if (url === undefined) await runCommand(settings, message, isShown);
+      else await postWebhook(url, JSON.stringify(message), timeoutOf(settings));
+      return;
+    } catch (error) {
+      const reason = error instanceof Error ? error.message : String(error);
+      const pauseMs = Math.max(
+        Math.min(PAUSE_FIRST_MS * 2 ** (attempts - 1), PAUSE_MAX_MS),
+        error instanceof WebhookRefusal ? error.retryAfterMs : 0,
+      );
+      if (
+        attempts > Number(options.get("retries") ?? retries) ||
+        performance.now() + pauseMs > until
+      ) {
+        throw new Error(attempts === 1 ? reason : `after ${attempts} attempts: ${reason}`);
+      }
+      onRetry?.(reason);
+      await new Promise((done) => setTimeout(done, pauseMs).unref());
+    }
+  }
 }
 
 /** Runs the command with a shell; rejects unless it ends with 0 in time. */
@@ -65,32 +99,6 @@ function runCommand(
   }
   for (const [name, value] of Object.entries(variables)) env[`CRM_alert_${name}`] = value;
   return runShell(command, { env, timeoutMs: timeoutOf(settings), isShown });
-}
-
-/** Posts the variables as a JSON object; tries again where the answer is no success. */
-async function callWebhook(
-  settings: AlertSettings,
-  url: string,
-  variables: AlertMessage,
-): Promise<void> {
-  const retries = Number(settings.options.get("retries") ?? RETRIES);
-  for (let attempt = 0; ; attempt++) {
-    try {
-      const answer = await fetch(url, {
-        method: "POST",
-        headers: { "content-type": "application/json" },
-        body: JSON.stringify(variables),
-        signal: AbortSignal.timeout(timeoutOf(settings)),
-      });
-      await answer.body?.cancel();
-      if (answer.ok) return;
-      throw new Error(`answered ${answer.status}`);
-    } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      if (attempt >= retries) throw new Error(`${url} after ${attempt + 1} attempts: ${reason}`);
-      await new Promise((done) => setTimeout(done, RETRY_MS).unref());
-    }
-  }
 }
 
 function timeoutOf(settings: AlertSettings): number {

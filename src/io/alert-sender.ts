@@ -1,6 +1,6 @@
 import { isAbout } from "../model/alert-selection.ts";
 import type { AlertSettings } from "../model/definition.ts";
-import { type Alert, alertMessages, deliver } from "./alert-delivery.ts";
+import { type Alert, type AlertMessage, alertMessages, deliver } from "./alert-delivery.ts";
 import { OrderedTasks } from "./ordered-tasks.ts";
 
 export interface AlertSenderOptions {
@@ -10,18 +10,42 @@ export interface AlertSenderOptions {
   readonly wall?: () => number;
 }
 
+/** Counted from the event, so that a queue of failing messages delays a later one only once. */
+const RETRY_FOR_MS = 5 * 60_000;
+
+/** Status reports a lost message for this long, unless a later one is delivered. */
+const REPORT_FOR_MS = 60 * 60_000;
+
 /**
  * Runs alert commands and calls webhooks, for each of them one at a time and in order. Nothing
- * waits for them: one that hangs is ended at its timeout, and one that fails is told of, no more.
+ * waits for them: one that hangs is ended at its timeout, and one that fails is retried and reported.
  */
 export class AlertSender {
   readonly #options: AlertSenderOptions;
   readonly #tasks: OrderedTasks;
+  readonly #pending = new Map<AlertMessage, string>();
+  /** The alerts whose trouble is being reported. */
+  readonly #reported = new Map<string, NodeJS.Timeout>();
+  #configured: readonly AlertSettings[] | undefined;
   #sequence = 0;
+  /** Called when an alert fails, and with undefined when that is over. */
+  onTrouble: (alert: string, trouble: string | undefined) => void = () => undefined;
 
   constructor(options: AlertSenderOptions) {
     this.#options = options;
     this.#tasks = new OrderedTasks(options.warn);
+  }
+
+  /** Messages that are still waiting follow a changed definition. */
+  configure(alerts: readonly AlertSettings[]): void {
+    this.#configured = alerts;
+  }
+
+  /** Logs the messages that are lost because the daemon exits. */
+  close(): void {
+    for (const [message, name] of this.#pending) {
+      this.#options.warn(`alert ${name}: the daemon exits before ${summary(message)} is delivered`);
+    }
   }
 
   /** Sends one alert to everybody who wants to be told of such a thing. */
@@ -32,8 +56,57 @@ export class AlertSender {
       if (!isAbout(each, alert.subject, alert.variables["attribute_name"])) continue;
       const stamp = { at, sequence: this.#sequence, version: this.#options.version };
       for (const message of alertMessages(each, alert.variables, stamp)) {
-        this.#tasks.add(`alert ${each.name}`, () => deliver(each, message));
+        const until = performance.now() + RETRY_FOR_MS;
+        this.#pending.set(message, each.name);
+        this.#tasks.add(
+          `alert ${each.name}`,
+          () => this.#deliver(each, message, until),
+          () => this.#giveUp(each.name, message, "too many messages were waiting"),
+        );
       }
     }
   }
+
+  async #deliver(settings: AlertSettings, message: AlertMessage, until: number): Promise<void> {
+    const { name } = settings;
+    const current = (): AlertSettings => {
+      const found = (this.#configured ?? [settings]).find((each) => each.name === name);
+      if (found === undefined) throw new Error("the alert was removed from the definition");
+      return found;
+    };
+    let retries = 0;
+    const onRetry = (reason: string): void => {
+      retries += 1;
+      // A single failure is not worth a warning.
+      if (retries === 2) this.#report(name, `still retrying ${summary(message)}: ${reason}`);
+    };
+    try {
+      await deliver(current, message, { withinMs: until - performance.now(), onRetry });
+      this.#pending.delete(message);
+      this.#clear(name);
+    } catch (error) {
+      this.#giveUp(name, message, error instanceof Error ? error.message : String(error));
+    }
+  }
+
+  #giveUp(name: string, message: AlertMessage, reason: string): void {
+    this.#pending.delete(message);
+    this.#report(name, `could not deliver ${summary(message)}: ${reason}`);
+  }
+
+  #report(name: string, trouble: string): void {
+    this.#options.warn(`alert ${name}: ${trouble}`);
+    clearTimeout(this.#reported.get(name));
+    this.#reported.set(name, setTimeout(() => this.#clear(name), REPORT_FOR_MS).unref());
+    this.onTrouble(name, trouble);
+  }
+
+  #clear(name: string): void {
+    clearTimeout(this.#reported.get(name));
+    if (this.#reported.delete(name)) this.onTrouble(name, undefined);
+  }
+}
+
+function summary({ kind, task, rsc, attribute_name, node, desc }: AlertMessage): string {
+  return `"${[kind, task, rsc, attribute_name, node, desc].filter(Boolean).join(" ")}"`;
 }

@@ -3,7 +3,7 @@ import type { Socket } from "node:net";
 import type { Readable } from "node:stream";
 import { spanText } from "../core/span-text.ts";
 import type { Millis } from "../core/units.ts";
-import { maskByForm } from "../model/secret-mask.ts";
+import { maskSecrets } from "../model/secret-mask.ts";
 
 /** Of what a command prints, so much of the end is looked at. */
 const OUTPUT_MAX = 1_000;
@@ -47,7 +47,10 @@ export async function complaintOf(
   if (code !== 0) await Promise.race([Promise.all(streams.map(ended)), later(AFTER_END_MS)]);
   for (const stream of streams) discard(stream, keep);
   if (code === 0) return undefined;
-  const last = maskByForm(printed.trim().split("\n").at(-1)?.trim() ?? "").slice(0, LINE_MAX);
+  const last = maskSecrets(printed.trim().split("\n").at(-1)?.trim() ?? "", { command }).slice(
+    0,
+    LINE_MAX,
+  );
   const ending = typeof code === "number" ? `exit code ${code}` : code;
   const how = isLate ? `it had not ended after ${spanText(timeoutMs)}` : ending;
   return last === "" ? how : `${how}: ${last}`;

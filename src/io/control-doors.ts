@@ -8,7 +8,6 @@ import type {
   ControlRequest,
 } from "../model/control.ts";
 import type { AccessSettings } from "../model/definition.ts";
-import { maskLine } from "../model/secret-mask.ts";
 import { READ_SOCKET } from "../wire/control-frame.ts";
 import {
   type ControlServer,
@@ -43,6 +42,8 @@ const GRACE_MS: Millis = 60_000;
 const LOOK_AGAIN_MS: Millis = 5_000;
 
 export interface ControlDoorsOptions extends Pick<ControlServerOptions, "runDir" | "handler"> {
+  /** Hides the secrets of a definition from the read group. */
+  readonly mask: (text: string) => string;
   readonly onTrouble: (message: string) => void;
   /** Groups that this host does not have. */
   readonly onMissing: (groups: readonly string[]) => void;
@@ -63,7 +64,7 @@ export class ControlDoors {
   static async open(options: ControlDoorsOptions): Promise<ControlDoors> {
     const { runDir, onTrouble, handler } = options;
     const all = await startControlServer({ runDir, onTrouble, handler });
-    const ask = (request: ControlRequest) => answerReader(request, handler);
+    const ask = (request: ControlRequest) => answerReader(request, options);
     const reading = { runDir, onTrouble, handler: ask, socket: READ_SOCKET };
     return new ControlDoors(options, all, await startControlServer(reading));
   }
@@ -131,7 +132,7 @@ export class ControlDoors {
 
 async function answerReader(
   request: ControlRequest,
-  handler: ControlServerOptions["handler"],
+  { handler, mask }: ControlDoorsOptions,
 ): Promise<ControlReply> {
   const isReading =
     READING.has(request.method) || (request.method === "attribute" && request.action === "get");
@@ -139,5 +140,5 @@ async function answerReader(
   const reply = await handler(request);
   if (request.method !== "config-show" || !reply.ok) return reply;
   const shown = reply.result as DefinitionVersion;
-  return { ok: true, result: { ...shown, text: shown.text.split("\n").map(maskLine).join("\n") } };
+  return { ok: true, result: { ...shown, text: mask(shown.text) } };
 }

@@ -15,16 +15,18 @@ export interface LogOptions {
 
 /**
  * The daemon's log: one line per note on standard output. systemd's journal keeps it. `keep` gets each as
- * text, whatever the format is.
+ * text, whatever the format is. `mask` is applied to each line of JSON first.
  */
 export function createLog(
   { level, format }: LogOptions,
   node: string,
   keep?: (text: string) => void,
+  mask = (line: string) => line,
 ): Logger {
   const output = new LogOutput(1, (lines, cause) => {
     log.warn({ event: "log-lost", lines }, `${lines} lines of this log are lost: ${cause}`);
   });
+  const write = writer(output, format, keep);
   const log = pino(
     {
       level,
@@ -34,7 +36,7 @@ export function createLog(
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
     },
-    { write: writer(output, format, keep) },
+    { write: (line) => write(mask(line)) },
   );
   return log;
 }

@@ -1,7 +1,10 @@
 /** More than that waiting for one receiver are no news but a log. */
 const WAITING_MAX = 100;
 
-type Task = () => Promise<void>;
+interface Task {
+  readonly run: () => Promise<void>;
+  readonly onDropped: (() => void) | undefined;
+}
 
 /**
  * Tasks for several receivers: those for one run one at a time and in order, and nobody waits for them. One that
@@ -17,14 +20,14 @@ export class OrderedTasks {
   }
 
   /** `receiver`: as messages call it. */
-  add(receiver: string, task: Task): void {
+  add(receiver: string, run: Task["run"], onDropped?: () => void): void {
     const waiting = this.#waiting.get(receiver) ?? [];
     this.#waiting.set(receiver, waiting);
     if (waiting.length >= WAITING_MAX) {
-      waiting.shift();
       this.#warn(`${receiver} is too slow: the oldest of ${WAITING_MAX} waiting is dropped`);
+      waiting.shift()?.onDropped?.();
     }
-    waiting.push(task);
+    waiting.push({ run, onDropped });
     if (!this.#working.has(receiver)) this.#working.set(receiver, this.#work(receiver, waiting));
   }
 
@@ -36,7 +39,7 @@ export class OrderedTasks {
   async #work(receiver: string, waiting: Task[]): Promise<void> {
     for (let task = waiting.shift(); task !== undefined; task = waiting.shift()) {
       try {
-        await task();
+        await task.run();
       } catch (error) {
         this.#warn(`${receiver}: ${error instanceof Error ? error.message : String(error)}`);
       }

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import type { Millis } from "../core/units.ts";
+import { maskValue } from "../model/secret-mask.ts";
 import { ProcessCalmer } from "./process-calmer.ts";
 import { killGroup } from "./process-group.ts";
 import { joinResourceCgroup } from "./resource-cgroup.ts";
@@ -22,6 +23,7 @@ export function runShell(
   command: string,
   { env = {}, args = [], timeoutMs, isShown = false }: ShellOptions,
 ): Promise<void> {
+  const shown = maskValue("", command, true);
   return new Promise((resolve, reject) => {
     const calmer = new ProcessCalmer();
     const script = joinResourceCgroup() + GATE + command;
@@ -36,7 +38,7 @@ export function runShell(
     child.stdin?.on("error", () => undefined).end("\n");
     const timer = setTimeout(() => {
       killGroup(child.pid);
-      reject(new Error(`${command} did not end within ${timeoutMs} ms and was killed`));
+      reject(new Error(`${shown} did not end within ${timeoutMs} ms and was killed`));
     }, timeoutMs);
     const end = (error?: Error): void => {
       clearTimeout(timer);
@@ -45,7 +47,7 @@ export function runShell(
     };
     child.once("error", end);
     child.once("exit", (code, signal) => {
-      end(code === 0 ? undefined : new Error(`${command} ended with ${signal ?? code}`));
+      end(code === 0 ? undefined : new Error(`${shown} ended with ${signal ?? code}`));
     });
   });
 }

@@ -39,10 +39,11 @@ export function replaceFile(
   try {
     const file = openSync(temporary, "w", mode);
     try {
-      // Unlike writeSync, which may write a part and say how much, it continues until all is written.
-      writeFileSync(file, content);
+      // Before the content: a leftover temporary file keeps its old mode.
       if (owner !== undefined) giveTo(file, owner);
       fchmodSync(file, mode);
+      // Unlike writeSync, which may write a part and say how much, it continues until all is written.
+      writeFileSync(file, content);
       if (lasting) fsyncSync(file);
     } finally {
       closeSync(file);
@@ -56,8 +57,7 @@ export function replaceFile(
 }
 
 /**
- * The same for a file that people have set up: it stays where a symbolic link leads, and keeps its owner, group and
- * mode. `mode` is for a new one.
+ * The same for a file that people have set up: it stays where a symbolic link leads, and keeps its owner and group.
  */
 export function rewriteFile(path: string, content: string, mode: number): void {
   const before = statSync(path, { throwIfNoEntry: false });
@@ -67,7 +67,7 @@ export function rewriteFile(path: string, content: string, mode: number): void {
   }
   const { uid, gid } = before;
   const owner = { uid, gid };
-  replaceFile(realpathSync(path), content, { mode: before.mode & 0o777, owner, lasting: true });
+  replaceFile(realpathSync(path), content, { mode, owner, lasting: true });
 }
 
 /** As `rmSync` with `force`, for when clients wait: a missing file costs no exception. */

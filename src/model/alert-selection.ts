@@ -26,3 +26,8 @@ export function isAbout(settings: AlertSettings, subject: string, attribute?: st
   if (attribute === undefined) return true;
   return alertWords(settings, "attributes", [attribute]).includes(attribute);
 }
+
+/** The transient node attribute that says why an alert is not delivered from that node. */
+export function troubleAttribute(alert: string): string {
+  return `#alert-${alert}`;
+}

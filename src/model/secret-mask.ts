@@ -59,12 +59,56 @@ export function maskLine(line: string): string {
   return [...FORMS, IN_DEFINITION].reduce((masked, form) => masked.replace(form, hide), line);
 }
 
-/** Replaces the values of secret parameters wherever they stand in a text. */
-export function maskSecrets(text: string, params: Readonly<Record<string, string>>): string {
-  let masked = maskByForm(text);
-  for (const [name, value] of Object.entries(params)) {
-    if (value.length < SECRET_LENGTH_MIN || !isSecretName(name)) continue;
-    masked = masked.replaceAll(value, HIDDEN);
+/** Names that `isSecretName` lacks. That list is fixed, because stored digests depend on it. */
+const OTHER_SECRET_NAME = /(?:authorization|(?:routing|integration|service|license)[_-]?key|_kg)$/i;
+
+/** The user and the path of a webhook's URL: either may be its token. */
+const WEBHOOK = /:\/\/(?:([^\s/"']{1,512})@)?[^\s/?#@"']+[/?#]?([^\s"']*)/g;
+
+const SECRET_WORD = new RegExp(`${WORD}|authorization|key\\b(?!-)|_kg|url|://|\\\\`, "i");
+
+/** A quick test: false if a definition certainly has no secret. */
+export function mayHaveSecrets(text: string): boolean {
+  return SECRET_WORD.test(text) || maskByForm(text) !== text;
+}
+
+/** The secret parts of a setting's value. `isReceiver`: it belongs to an alert or a notify command. */
+export function secretsIn(name: string, value: string, isReceiver = false): string[] {
+  const isKey = isReceiver && /key$/i.test(name);
+  if (isSecretName(name) || OTHER_SECRET_NAME.test(name) || isKey)
+    return value === "" ? [] : [value];
+  const found = FORMS.flatMap((form) => [...value.matchAll(form)].map(([, , secret]) => secret));
+  if (isReceiver && name === "url" && !value.includes("://")) found.push(value);
+  if (isReceiver || /hook/i.test(name)) {
+    for (const [, user, path] of value.matchAll(WEBHOOK)) found.push(user, path);
   }
-  return masked;
+  return found.flatMap((secret) => secret?.replace(/^(["'])(.*)\1$/, "$2") || []);
+}
+
+/** A setting's value as it may be shown. */
+export function maskValue(name: string, value: string, isReceiver = false): string {
+  return withoutValues(value, longestFirst(secretsIn(name, value, isReceiver)));
+}
+
+/** The strings to look for in other texts: each line of each secret. */
+export function searchedValues(secrets: readonly string[]): string[] {
+  const lines = secrets.flatMap((secret) => secret.split("\n").map((line) => line.trim()));
+  return longestFirst(lines.filter((line) => line.length >= SECRET_LENGTH_MIN));
+}
+
+/** One secret may be a part of another. */
+function longestFirst(values: readonly string[]): string[] {
+  return [...new Set(values)].sort((a, b) => b.length - a.length);
+}
+
+export function withoutValues(text: string, values: readonly string[]): string {
+  return values.reduce((masked, value) => masked.replaceAll(value, HIDDEN), text);
+}
+
+/** Replaces the secrets of these parameters wherever they stand in a text. */
+export function maskSecrets(text: string, params: Readonly<Record<string, string>>): string {
+  if (text === "") return text;
+  const secrets = Object.entries(params).flatMap(([name, value]) => secretsIn(name, value));
+  // By value first: a form may cover only the first word of a secret.
+  return maskByForm(withoutValues(text, searchedValues(secrets)));
 }

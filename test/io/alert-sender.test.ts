@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { Alert } from "../../src/io/alert-delivery.ts";
+import { type Alert, deliver } from "../../src/io/alert-delivery.ts";
 import { AlertSender } from "../../src/io/alert-sender.ts";
 import { TURNS } from "../../src/model/alert-selection.ts";
 import type { AlertSettings } from "../../src/model/definition.ts";
@@ -26,6 +26,7 @@ beforeEach(() => {
 });
 
 afterEach(() => {
+  vi.useRealTimers();
   for (const server of servers) server.close();
   rmSync(dir, { recursive: true, force: true });
 });
@@ -114,20 +115,25 @@ test("of changed attributes only those that are named are told, or all", async (
 
 test("one that hangs is ended at its timeout, and the next goes out", async () => {
   const command = script(`[ "$CRM_alert_desc" = lost ] && sleep 60; echo next >>${dir}/out`);
-  const settings = alert({ command }, { timeout: "200ms" });
+  const settings = alert({ command }, { timeout: "200ms", retries: "0" });
   sender.send([settings], LOST);
   sender.send([settings], { ...LOST, variables: { desc: "member" } });
   expect(await told(1)).toEqual(["next"]);
-  expect(warnings).toEqual([`alert a: ${command} did not end within 200 ms and was killed`]);
+  expect(warnings).toEqual([
+    `alert a: could not deliver "node n2 lost": ${command} did not end within 200 ms and was killed`,
+  ]);
 });
 
 test("one that fails, or is not there, is told of", async () => {
-  sender.send([alert({ command: "exit 3" })], LOST);
-  sender.send([alert({ name: "b", command: "/nowhere/at-all 2>/dev/null" })], LOST);
+  sender.send([alert({ command: "exit 3" }, { retries: "0" })], LOST);
+  sender.send(
+    [alert({ name: "b", command: "/nowhere/at-all 2>/dev/null" }, { retries: "0" })],
+    LOST,
+  );
   await vi.waitUntil(() => warnings.length === 2, { timeout: 10_000 });
   expect(warnings.sort()).toEqual([
-    "alert a: exit 3 ended with 3",
-    "alert b: /nowhere/at-all 2>/dev/null ended with 127",
+    'alert a: could not deliver "node n2 lost": exit 3 ended with 3',
+    'alert b: could not deliver "node n2 lost": /nowhere/at-all 2>/dev/null ended with 127',
   ]);
 });
 
@@ -140,7 +146,8 @@ test("a storm is bounded: the oldest that wait are dropped, and it is said", asy
   expect(warnings[0]).toContain("too slow");
 });
 
-async function webhook(answers: number[]): Promise<{ url: string; bodies: string[] }> {
+async function webhook(answers: number[], headers: Record<string, string> = {}) {
+  const logins: (string | undefined)[] = [];
   const bodies: string[] = [];
   const server = createServer((request, response) => {
     let body = "";
@@ -149,12 +156,13 @@ async function webhook(answers: number[]): Promise<{ url: string; bodies: string
     });
     request.on("end", () => {
       bodies.push(body);
-      response.writeHead(answers[bodies.length - 1] ?? 200).end();
+      logins.push(request.headers.authorization);
+      response.writeHead(answers[bodies.length - 1] ?? 200, headers).end();
     });
   });
   servers.push(server);
   await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/hook`, bodies };
+  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/hook`, bodies, logins };
 }
 
 test("a webhook gets them as JSON, again if the first answer was no success", async () => {
@@ -177,4 +185,65 @@ test("a webhook that is never there is given up after its retries", async () => 
   await vi.waitUntil(() => warnings.length === 1, { timeout: 10_000 });
   expect(warnings[0]).toContain("after 2 attempts: answered 500");
   expect(bodies).toHaveLength(2);
+});
+
+/** Delivers on a virtual clock that jumps over each pause; returns the pauses and the error. */
+async function deliverAtOnce(settings: AlertSettings) {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance", "Date"], now: 0 });
+  const pauses: number[] = [];
+  const skipPause = (): void => {
+    const from = Date.now();
+    vi.advanceTimersToNextTimer();
+    pauses.push(Date.now() - from);
+  };
+  const options = { withinMs: 100_000, onRetry: () => queueMicrotask(skipPause) };
+  const error = await deliver(() => settings, LOST.variables, options).catch(String);
+  return { pauses, error };
+}
+
+test("a failing command is retried with growing pauses until its time is over", async () => {
+  expect(await deliverAtOnce(alert({ command: "exit 3" }))).toEqual({
+    pauses: [1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000],
+    error: "Error: after 8 attempts: exit 3 ended with 3",
+  });
+});
+
+test.each([
+  ["45", 45_000],
+  ["Thu, 01 Jan 1970 00:01:10 GMT", 70_000],
+  ["soon", 1_000],
+])("Retry-After: %s delays the next attempt by %i ms", async (value, pause) => {
+  const { url } = await webhook([429], { "retry-after": value });
+  expect(await deliverAtOnce(alert({ url }))).toEqual({ pauses: [pause] });
+});
+
+test.each([301, 302, 303, 400])("status %i is a failure that is not retried", async (status) => {
+  const { url, bodies } = await webhook([status], { location: "/moved" });
+  expect((await deliverAtOnce(alert({ url }))).error).toContain(`answered ${status}`);
+  expect(bodies).toHaveLength(1);
+});
+
+test("a 308 is followed with the body, and credentials go only to the original server", async () => {
+  const other = await webhook([]);
+  const first = await webhook([308], { location: other.url });
+  const url = first.url.replace("//", "//ann:p%40ss%@");
+  expect(await deliverAtOnce(alert({ url }))).toEqual({ pauses: [] });
+  expect(first.logins).toEqual([`Basic ${btoa("ann:p@ss%")}`]);
+  expect(other).toMatchObject({ bodies: [JSON.stringify(LOST.variables)], logins: [undefined] });
+});
+
+test("a lost message is reported until the next one is delivered", async () => {
+  const troubles: (string | undefined)[] = [];
+  sender.onTrouble = (_name, trouble) => troubles.push(trouble);
+  const { url } = await webhook([400]);
+  sender.send([alert({ url })], LOST);
+  sender.send([alert({ url })], LOST);
+  await vi.waitUntil(() => troubles.length === 2, { timeout: 10_000 });
+  expect(troubles).toEqual(['could not deliver "node n2 lost": answered 400', undefined]);
+});
+
+test("a retry uses the corrected definition", async () => {
+  sender.send([alert({ command: "exit 3" })], LOST);
+  sender.configure([alert({ command: `echo corrected >>${dir}/out` })]);
+  expect(await told(1)).toEqual(["corrected"]);
 });

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { maskDefinition } from "../../src/config/definition-secrets.ts";
 import { connectControl } from "../../src/io/control-client.ts";
 import { ControlDoors } from "../../src/io/control-doors.ts";
 import type { ControlRequest } from "../../src/model/control.ts";
@@ -25,6 +26,7 @@ beforeEach(async () => {
   asked.length = 0;
   doors = await ControlDoors.open({
     runDir,
+    mask: maskDefinition,
     onTrouble: () => undefined,
     onMissing: (groups) => {
       missing = groups;

@@ -3,12 +3,16 @@ import { spanText } from "../../core/span-text.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import type { Millis } from "../../core/units.ts";
 import { type AlertMessage, alertMessages, deliver } from "../../io/alert-delivery.ts";
-import { alertWords } from "../../model/alert-selection.ts";
+import { alertWords, troubleAttribute } from "../../model/alert-selection.ts";
 import type { AlertSettings } from "../../model/definition.ts";
+import { maskValue } from "../../model/secret-mask.ts";
 import { plain } from "../../views/paint.ts";
 import { authorOf, type CliContext, printJson, withClient } from "../cli-context.ts";
 import { CliError } from "../cli-error.ts";
 import { EXIT, type ExitCode } from "../cli-exit-codes.ts";
+
+/** A person waits for the result, so the daemon's minutes of retries do not apply. */
+const RETRY_FOR_MS: Millis = 30_000;
 
 interface Sent {
   readonly recipient?: string;
@@ -32,6 +36,13 @@ export async function testAlert(context: CliContext, name: string): Promise<Exit
       for (const message of alertMessages(settings, sample, stamp)) {
         results.push(await send(settings, message));
       }
+    }
+    if (results.every(({ ok }) => ok)) {
+      const attribute = { scope: "transient", name: troubleAttribute(name) } as const;
+      // The read group may not clear the warning.
+      await client
+        .request({ method: "attribute", action: "delete", ...attribute })
+        .catch(() => undefined);
     }
     return results;
   });
@@ -83,12 +94,14 @@ function samplesFor(
 async function send(settings: AlertSettings, message: AlertMessage): Promise<Sent> {
   const started = performance.now();
   const { recipient, task } = message;
-  const error = await deliver(settings, message, true).then(
+  const retries = settings.url === undefined ? 0 : 2;
+  const options = { withinMs: RETRY_FOR_MS, retries, isShown: true };
+  const error = await deliver(() => settings, message, options).then(
     () => undefined,
     (reason: unknown) => (reason instanceof Error ? reason.message : String(reason)),
   );
   return {
-    ...(recipient === undefined ? {} : { recipient }),
+    ...(recipient === undefined ? {} : { recipient: maskValue("", recipient, true) }),
     ...(task === undefined ? {} : { task }),
     ok: error === undefined,
     tookMs: Math.round(performance.now() - started),

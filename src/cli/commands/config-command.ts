@@ -1,10 +1,10 @@
 import { statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
+import { maskDefinition } from "../../config/definition-secrets.ts";
 import { diffDefinitions } from "../../config/diff-definitions.ts";
 import { decodeDefinition, loadDefinition } from "../../config/load-definition.ts";
 import type { ControlClient } from "../../io/control-client.ts";
 import type { ApplyReport } from "../../model/control.ts";
-import { maskLine } from "../../model/secret-mask.ts";
 import { changesView } from "../../views/changes-view.ts";
 import { columns } from "../../views/columns.ts";
 import { plain } from "../../views/paint.ts";
@@ -65,7 +65,7 @@ export async function diffConfig(context: CliContext, file: string | undefined):
   const before = loadDefinition(inForce.text, { inForce: true });
   const words =
     source.definition === undefined ? [] : diffDefinitions(before.definition, source.definition);
-  const lines = textDiff(inForce.text, source.text).map(maskLine);
+  const lines = textDiff(inForce.text, source.text, maskDefinition);
   if (context.json) {
     printJson(context, { version: inForce.version, same: lines.length === 0, words, lines });
     return EXIT.ok;

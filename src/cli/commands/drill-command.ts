@@ -1,6 +1,7 @@
 import type { ControlClient } from "../../io/control-client.ts";
 import { OutageProbe, type ProbeTarget } from "../../io/outage-probe.ts";
 import type { SummaryRow } from "../../model/plan.ts";
+import { maskByForm } from "../../model/secret-mask.ts";
 import { changesView } from "../../views/changes-view.ts";
 import { cutOffText, legText, legView } from "../../views/drill-view.ts";
 import { type CliContext, confirm, printJson, withClient } from "../cli-context.ts";
@@ -42,7 +43,10 @@ export async function drillCommand(
       "a drill without --hard never fences a node",
     );
   }
-  const targets = (options.probe ?? []).map((text) => ({ name: text, target: readProbe(text) }));
+  const targets = (options.probe ?? []).map((text) => ({
+    name: maskByForm(text),
+    target: readProbe(text),
+  }));
   const probes = targets.map((each) => ({ ...each, probe: new OutageProbe(each.target) }));
   const called = options.as ?? name;
   let begun: readonly SummaryRow[] | undefined;

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { hasSecrets } from "../../config/definition-secrets.ts";
 import { loadDefinition } from "../../config/load-definition.ts";
 import { decodeWritten } from "../../core/written-text.ts";
 import { createKeyFile, parseKeys } from "../../io/key-file.ts";
@@ -103,7 +104,7 @@ function problemOf(definition: string): string | undefined {
 }
 
 /** Never in the place of something else: that may be another cluster's. */
-function putNew(path: string, text: string, mode = 0o644): void {
+function putNew(path: string, text: string, mode = hasSecrets(text) ? 0o600 : 0o644): void {
   if (!existsSync(path)) replaceFile(path, text, { mode, lasting: true });
   else if (readFileSync(path, "utf8") !== text) {
     const hint = "move it away if this host should join the new cluster";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { arch, hostname, release } from "node:os";
 import { gzipSync } from "node:zlib";
-import { loadDefinition } from "../../config/load-definition.ts";
+import { definitionSecrets } from "../../config/definition-secrets.ts";
 import type { Millis, WallTime } from "../../core/units.ts";
 import { VERSION_WITH_COMMIT } from "../../core/version.ts";
 import type { ControlClient } from "../../io/control-client.ts";
@@ -112,8 +112,8 @@ async function explainTroubled(
 
 function filesOf(answers: Answers, now: WallTime, since: Millis): ArchivedFile[] {
   const { definition, status, timeline = [], explained = [], logs, problems } = answers;
-  const loaded = loadDefinition(definition ?? "", { inForce: true });
-  const secrets = new SecretValues(loaded.definition);
+  const { masked, values } = definitionSecrets(definition ?? "");
+  const secrets = new SecretValues(values);
   const paint = createPaint(false);
   const files: ArchivedFile[] = [
     { path: "versions.txt", text: versions(status) },
@@ -122,7 +122,7 @@ function filesOf(answers: Answers, now: WallTime, since: Millis): ArchivedFile[]
   const add = (path: string, text: string): void => {
     files.push({ path, text });
   };
-  if (definition !== undefined) add("definition.yaml", secrets.inDefinition(definition));
+  if (definition !== undefined) add("definition.yaml", secrets.inText(masked));
   if (status !== undefined) {
     const lines = failoverLines(status, paint).map((line) => `${line}\n`);
     add("status.txt", secrets.inText(`${statusView(status, paint)}${lines.join("")}`));
