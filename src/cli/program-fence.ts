@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { type CommandMaker, commandGroup, type OptionSpec } from "./command-maker.ts";
 import type { FenceOptions } from "./commands/fence-command.ts";
-import { YES } from "./program-options.ts";
+import { YES, type YesOptions } from "./program-options.ts";
 
 const load = () => import("./commands/fence-command.ts");
 
@@ -51,4 +51,12 @@ export function addFenceCommands(program: Command, maker: CommandMaker): void {
       action === "off" || action === "reboot" ? [YES, UNLESS_OFF] : [YES],
     );
   }
+  maker.add<YesOptions>(
+    fence,
+    "wipe-sbd <disk>",
+    "erase a former SBD disk, so that the tie-breaker can use it",
+    async (context, [disk], options) =>
+      (await import("./commands/wipe-sbd-command.ts")).wipeSbd(context, disk ?? "", options),
+    [YES],
+  );
 }

@@ -2,6 +2,7 @@ import { closest } from "../core/suggestion.ts";
 import type { FencingDevice, FencingSettings } from "../model/definition.ts";
 import { parseIp } from "../model/ip-literal.ts";
 import type { TopologyLevel } from "../model/policy-definition.ts";
+import { flawedDevice, flawOf, flawText } from "../model/stock-fence-agents.ts";
 import { DEVICE_OPTIONS, EXEC_PARAMS, IPMI_PARAMS, SSH_PARAMS } from "./fencing-options.ts";
 import { readTopology } from "./fencing-topology.ts";
 import type { LoadContext, WrittenParam } from "./load-context.ts";
@@ -18,6 +19,8 @@ const DEVICES_EXAMPLE = `devices: { bmc1: ${DEVICE_EXAMPLE} }`;
 const PASSWORD_FILE = "/etc/paceline/NAME.pass";
 /** Parameters that hold a secret, by the names that agents give them. */
 const SECRETS = ["password", "passwd", "passphrase", "snmp-priv-passwd", "token"];
+/** Parameters that say where and as whom to log in. */
+const ACCESS = ["username", "login", "ip", "ipaddr", ...SECRETS];
 
 export interface FencingSource {
   readonly settings: FencingSettings;
@@ -43,7 +46,27 @@ export function readFencing(
   const topology = readTopology(context, fields.value("topology"), nodes, read);
   fields.finish();
   const settings = { devices: read, topology: topology.byNode };
+  checkFlaws(context, settings, devices);
   return { settings, levels: topology.levels, devices: given };
+}
+
+/** Only warnings, because a stored definition must load. The daemon does not count such a device. */
+function checkFlaws(
+  context: LoadContext,
+  { devices, topology }: FencingSettings,
+  entries: readonly YamlEntry[],
+): void {
+  const levels = [...topology.values()]
+    .flat()
+    .map((names) => devices.filter(({ name }) => names.includes(name)));
+  for (const device of devices) {
+    const own = levels.filter((level) => level.includes(device));
+    if (!(own.length === 0 ? [[device]] : own).some((level) => flawedDevice(level) === device))
+      continue;
+    const span = entries.find(({ key }) => key === device.name)?.keySpan;
+    const message = `device ${device.name} is unsafe, and its fencing does not count: ${flawText(device)}`;
+    context.report.warning("UNSAFE_FENCING", span, message, flawOf(device)!.remedy);
+  }
 }
 
 function readDevice(context: LoadContext, entry: YamlEntry): FencingDevice | undefined {
@@ -208,6 +231,27 @@ function checkParams(
   if (agent === "ipmi") checkIpmi(context, fields, params, spanOf);
   if (agent === "exec" && !params.has("command") && !params.has("off")) {
     fields.missing("params: command", "the command that powers a node off, or one per action");
+  }
+  for (const [name, value] of params) {
+    if (value.trim() !== "" || !(agent === "exec" || ACCESS.includes(name))) continue;
+    const hint =
+      agent === "exec"
+        ? "write a command, or remove the parameter"
+        : "fill it in, unless the device really accepts an empty one";
+    report.warning("EMPTY_PARAM", spanOf(name), `${name} of ${fields.label} is empty`, hint);
+  }
+  if (agent.startsWith("fence_") && params.has("action")) {
+    const message = `the parameter action of ${fields.label} is ignored: paceline sets it for each call`;
+    report.warning(
+      "BAD_PARAM",
+      spanOf("action"),
+      message,
+      "to leave a node off, write options: { action: off }",
+    );
+  }
+  if (agent === "fence_dummy") {
+    const message = `${fields.label}: fence_dummy is unsafe, because it stops no node`;
+    report.warning("WEAK_FENCING", fields.span, message, "use a power device or a watchdog");
   }
   if (agent === "ssh") {
     const hint = "use ipmi or a fence_* agent; ssh is only for experiments";

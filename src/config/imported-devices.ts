@@ -8,6 +8,7 @@ import type {
   ResourceSet,
 } from "../model/policy-definition.ts";
 import type { AttributeSet } from "../model/rule.ts";
+import { flawOf, flawText } from "../model/stock-fence-agents.ts";
 import { agentInsteadOf, DEVICE_OPTIONS } from "./fencing-options.ts";
 import { NOWHERE, type PlaceOf } from "./imported-options.ts";
 import { topologyOf } from "./imported-topology.ts";
@@ -20,9 +21,6 @@ export interface ImportedDevices {
   /** What the operator should know, or has to do. */
   readonly remarks: readonly string[];
 }
-
-/** Agents of this name are no programs: Pacemaker does what they stand for. */
-const NO_PROGRAM = ["fence_watchdog"];
 
 /** Parameters that Pacemaker takes for itself although their names do not say so. */
 const OTHER_NAMES: Readonly<Record<string, string>> = {
@@ -56,7 +54,11 @@ export function importDevices(
     "- devices are not resources here: among nodes that score the same, the choice may differ",
   );
   const fencingTopology = topologyOf(policy, nodes, found);
-  return { policy: { ...without(policy, found), fencingTopology }, devices, remarks };
+  return {
+    policy: { ...withoutResources(policy, new Set(found.keys())), fencingTopology },
+    devices,
+    remarks,
+  };
 }
 
 /** A resource, or what is in it. */
@@ -66,7 +68,8 @@ export function primitivesIn(resource: ResourceDefinition): readonly PrimitiveDe
   return resource.child === undefined ? [] : primitivesIn(resource.child);
 }
 
-function withTemplate(primitive: PrimitiveDefinition, policy: PolicyDefinition) {
+/** A primitive with all that it inherits. */
+export function withTemplate(primitive: PrimitiveDefinition, policy: PolicyDefinition) {
   const template = policy.templates.find(({ id }) => id === primitive.template);
   if (template === undefined) return primitive;
   const own = primitive.operations.map(({ name, interval }) => `${name} ${interval}`);
@@ -95,12 +98,19 @@ function readDevice(
     remarks.push(`- define the fencing device ${primitive.id}${place} by hand: ${refusal}`);
     return undefined;
   }
+  const written = { agent, params: valuesOf(primitive.params) };
+  const flaw = flawOf(written);
+  if (flaw !== undefined) {
+    remarks.push(
+      `- ${primitive.id}${place} does not count as fencing: ${flawText(written)}; ${flaw.remedy}`,
+    );
+  }
   const params = new Map<string, string>();
   const options = new Map<string, string>();
   const leaveOut = (name: string, why: string) =>
     remarks.push(`- ${name} of ${primitive.id}${place} is left out: ${why}`);
   let targets: readonly string[] = [];
-  for (const [name, value] of valuesOf(primitive.params)) {
+  for (const [name, value] of written.params) {
     if (name === "pcmk_host_list") targets = knownNodes(value, nodes, leaveOut);
     else if (!name.startsWith("pcmk_") && OTHER_NAMES[name] === undefined) params.set(name, value);
     else setOption(options, OTHER_NAMES[name] ?? name, value, (why) => leaveOut(name, why));
@@ -117,10 +127,8 @@ function whyNot(
   agent: string,
   meta: ReadonlyMap<string, string>,
 ): string | undefined {
-  if (!/^fence_[\w-]+$/.test(agent) || NO_PROGRAM.includes(agent)) {
-    const instead = NO_PROGRAM.includes(agent)
-      ? "use fencing-watchdog-timeout instead"
-      : `define it under fencing: with agent: ${agentInsteadOf(agent)}`;
+  if (!/^fence_[\w-]+$/.test(agent)) {
+    const instead = `define it under fencing: with agent: ${agentInsteadOf(agent)}`;
     return `stonith:${agent} is not a fence agent that can be run by its name; ${instead}`;
   }
   if ([...params, ...sets].some(({ rule }) => rule !== undefined)) return "it has rules";
@@ -167,13 +175,14 @@ function setOption(
 }
 
 /** Of plain sets, the first that names something says what it is. */
-function valuesOf(sets: readonly AttributeSet[]): Map<string, string> {
+export function valuesOf(sets: readonly AttributeSet[]): Map<string, string> {
   return new Map([...sets].reverse().flatMap(({ values }) => [...values]));
 }
 
-function without(
+/** The definition without those primitives, and without all that refers to them. */
+export function withoutResources(
   policy: PolicyDefinition,
-  devices: ReadonlyMap<string, FencingDevice>,
+  devices: ReadonlySet<string>,
 ): PolicyDefinition {
   const resources = policy.resources.flatMap((each) => withoutDevices(each, devices) ?? []);
   const left = new Set(resources.flatMap(idsIn));
@@ -195,7 +204,7 @@ function without(
 
 function withoutDevices(
   resource: ResourceDefinition,
-  devices: ReadonlyMap<string, FencingDevice>,
+  devices: ReadonlySet<string>,
 ): ResourceDefinition | undefined {
   switch (resource.kind) {
     case "primitive":

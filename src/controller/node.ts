@@ -9,6 +9,7 @@ import { configureServices } from "./balancing/node-services.ts";
 import { nextTurn, settleMoved, takeTurn } from "./definition/moved-nodes.ts";
 import { tickFencing } from "./fencing/cluster-fencing.ts";
 import { settleUnfencing } from "./fencing/node-unfencing.ts";
+import { settleFencing } from "./fencing/settle-fencing.ts";
 import { fenceForQuorum } from "./fencing/wanted-fencings.ts";
 import { nextWatchdogDeadline, settleWatchdog } from "./fencing/watchdog-fencing.ts";
 import { settleAddresses } from "./host/host-addresses.ts";
@@ -175,6 +176,8 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     carryOutRest(node, member, parts.standing.begun);
     this.#settle();
     this.#isUnsettled = false;
+    settleFencing(node, parts.fencing, coordinator.plan);
+    this.#takeEvents();
     settleGrace(parts);
     settleAddressRights(parts);
     this.#takeEvents();

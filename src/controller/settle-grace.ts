@@ -5,7 +5,6 @@ import { GRACE_OVER } from "../model/grace-period.ts";
 import { toldFact } from "../model/timeline-words.ts";
 import { quickness } from "../policy/quick-resources.ts";
 import { watchdogWait } from "./fencing/fencer-settings.ts";
-import { settleFencing } from "./fencing/settle-fencing.ts";
 import { summaryOf } from "./grace/grace.ts";
 import { isSpared, type Silence } from "./grace/silences.ts";
 import { isDc, isQuorate } from "./node-facts.ts";
@@ -33,7 +32,6 @@ export function settleGrace(parts: NodeParts): void {
   );
   const waits = grace.waits(node, status);
   const judged = waits.silent.filter(({ name }) => judges(parts, name));
-  settleFencing(node, parts.fencing, parts.planning.coordinator.plan);
   grace.proof.settle(
     node,
     parts.fencing,

@@ -8,6 +8,8 @@ export interface HaCf {
   readonly pings: readonly string[];
   /** From `deadtime`, as a duration of the definition. */
   readonly gracePeriod: string | undefined;
+  /** The disks of external/sbd, as far as they are named; undefined without SBD. */
+  readonly sbdDisks: readonly string[] | undefined;
   /** `line 12: …`: what is left out, and what to do instead. */
   readonly notes: readonly string[];
 }
@@ -28,6 +30,7 @@ export function readHaCf(text: string): HaCf {
   const nodes: string[] = [];
   const pings: string[] = [];
   const notes: string[] = [];
+  let sbdDisks: string[] | undefined;
   let failback = true;
   let gracePeriod: string | undefined;
   for (const [index, raw] of text.split("\n").entries()) {
@@ -36,6 +39,9 @@ export function readHaCf(text: string): HaCf {
     if (directive === "node") nodes.push(...values.map((name) => name.toLowerCase()));
     else if (directive === "ping") pings.push(...values);
     else if (directive === "ping_group") pings.push(...values.slice(1));
+    // `stonith_host HOST TYPE PARAMETERS`; with `stonith TYPE FILE` the parameters are in that file.
+    else if (/^stonith(_host)?$/.test(directive) && values.includes("external/sbd"))
+      sbdDisks = [...(sbdDisks ?? []), ...values.slice(2, 3)];
     else if (directive === "auto_failback")
       failback = !/^(off|no|n|false|0)$/i.test(values[0] ?? "");
     else if (directive === "deadtime" && /^\d+(\.\d+)?(m?s)?$/.test(values.join(""))) {
@@ -50,5 +56,5 @@ export function readHaCf(text: string): HaCf {
       notes.push(`line ${index + 1}: ${written} is left out: let systemd start it`);
     }
   }
-  return { nodes: [...new Set(nodes)], failback, pings, gracePeriod, notes };
+  return { nodes: [...new Set(nodes)], failback, pings, gracePeriod, sbdDisks, notes };
 }

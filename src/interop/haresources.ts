@@ -53,11 +53,16 @@ export function readHaresources(text: string, cluster: HaCf | undefined): Foreig
   }
   const members = [...nodes].map(([name, at]) => element("node", at, { id: name, uname: name }));
   builder.add("nodes", ...members);
+  const disks = cluster?.sbdDisks;
+  if (disks !== undefined) builder.add("resources", sbdResource(disks, uniqueId("sbd", ids)));
   const grace =
     cluster?.gracePeriod === undefined ? [] : [[GRACE_PERIOD, cluster.gracePeriod] as const];
   builder.add(
     "crm_config",
-    valueSet("cluster_property_set", "heartbeat", 0, [...PROPERTIES, ...grace]),
+    valueSet("cluster_property_set", "heartbeat", 0, [
+      ...(disks === undefined ? PROPERTIES : []),
+      ...grace,
+    ]),
   );
   if (cluster?.failback === false) {
     const stays = [["resource-stickiness", STICKINESS]] as const;
@@ -65,6 +70,13 @@ export function readHaresources(text: string, cluster: HaCf | undefined): Foreig
   }
   const checks = hasCheck ? { uplink: { ping: cluster!.pings } } : {};
   return { ...builder.build(), checks };
+}
+
+function sbdResource(disks: readonly string[], id: string): XmlElement {
+  const params = valueSet("instance_attributes", `${id}-params`, 0, [
+    ["sbd_device", disks.join(";")],
+  ]);
+  return element("primitive", 0, { id, class: "stonith", type: "external/sbd" }, [params]);
 }
 
 /** A node that is left alone serves everything, as with Heartbeat. */

@@ -221,7 +221,10 @@ function execCall(command: DeviceCommand): FenceCall {
   const { params, action, target, plug } = command;
   const own = action === "list" ? undefined : params[action];
   const text = own ?? (params["command"] === undefined ? undefined : `${params["command"]} "$@"`);
-  if (text === undefined) throw new CallProblem(`it has no command for ${action}`);
+  // An empty command would succeed.
+  if (text === undefined || (own ?? params["command"])?.trim() === "") {
+    throw new CallProblem(`it has no command for ${action}`);
+  }
   const env = {
     PACELINE_FENCE_ACTION: action,
     PACELINE_FENCE_TARGET: target,

@@ -9,6 +9,9 @@ export const SLOT_COUNT = 256;
 
 const AREA_BYTES = SLOT_BYTES * SLOT_COUNT;
 
+/** The first bytes of a disk that `sbd create` has initialized (`sbd_magic` in its source). */
+const SBD_MAGIC = Buffer.from("SBD_SBD_");
+
 /** Buffers of Node are aligned to 16 bytes; direct access wants 512 or more. */
 const ALIGNMENT_STEP = 16;
 
@@ -17,12 +20,14 @@ const ALIGNMENT_STEP = 16;
  * is passed by where the file system allows it: two hosts must see each other's writes at once.
  */
 export class SharedSlots {
+  readonly #path: string;
   readonly #file: FileHandle;
   /** Aligned as the device wants it; used by one operation at a time. */
   readonly #area: Buffer;
   readonly isDirect: boolean;
 
-  private constructor(file: FileHandle, area: Buffer, isDirect: boolean) {
+  private constructor(path: string, file: FileHandle, area: Buffer, isDirect: boolean) {
+    this.#path = path;
     this.#file = file;
     this.#area = area;
     this.isDirect = isDirect;
@@ -34,20 +39,42 @@ export class SharedSlots {
    */
   static async open(path: string): Promise<SharedSlots> {
     await prepare(path);
+    return await SharedSlots.#openAsItIs(path);
+  }
+
+  /** Zeroes all slots of a disk that has an SBD header. Rejects for any other disk. */
+  static async wipeSbd(path: string): Promise<void> {
+    const slots = await SharedSlots.#openAsItIs(path);
+    try {
+      // Read past the cache: another node may have wiped it, and the tie-breaker may be in use.
+      await slots.#file.read(slots.#area, 0, SLOT_BYTES, 0);
+      if (!isSbd(slots.#area)) throw new Error("it has no SBD header");
+      // The header goes last: it keeps the daemons out, and lets an interrupted wipe be repeated.
+      const rest = slots.#area.subarray(SLOT_BYTES).fill(0);
+      const { bytesWritten } = await slots.#file.write(rest, 0, rest.length, SLOT_BYTES);
+      if (bytesWritten !== rest.length) throw new Error(`only ${bytesWritten} bytes were written`);
+      await slots.write(0, new Uint8Array());
+    } finally {
+      await slots.close();
+    }
+  }
+
+  static async #openAsItIs(path: string): Promise<SharedSlots> {
     const memory = Buffer.from(new ArrayBuffer(AREA_BYTES + SLOT_BYTES));
     const direct = await openDirect(path, memory);
-    if (direct !== undefined) return new SharedSlots(direct.file, direct.area, true);
+    if (direct !== undefined) return new SharedSlots(path, direct.file, direct.area, true);
     const file = await open(path, constants.O_RDWR | constants.O_DSYNC);
     if (!(await file.stat()).isFile()) {
       await file.close();
       throw new Error(`${path} does not allow direct access`);
     }
-    return new SharedSlots(file, memory.subarray(0, AREA_BYTES), false);
+    return new SharedSlots(path, file, memory.subarray(0, AREA_BYTES), false);
   }
 
-  /** All slots. What is returned is valid until the next call. */
+  /** All slots, valid until the next call. Rejects for an SBD disk; callers read before they write. */
   async readAll(): Promise<readonly Uint8Array[]> {
     const { bytesRead } = await this.#file.read(this.#area, 0, AREA_BYTES, 0);
+    if (isSbd(this.#area)) throw sbdRefusal(this.#path);
     if (bytesRead !== AREA_BYTES) throw new Error(`only ${bytesRead} bytes could be read`);
     return Array.from({ length: SLOT_COUNT }, (_, index) => {
       return this.#area.subarray(index * SLOT_BYTES, (index + 1) * SLOT_BYTES);
@@ -69,6 +96,26 @@ export class SharedSlots {
   }
 }
 
+/** Reads the start of a disk or file, and changes nothing. */
+export async function hasSbdHeader(path: string): Promise<boolean> {
+  const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  try {
+    return isSbd((await file.read(Buffer.alloc(SBD_MAGIC.length), 0, SBD_MAGIC.length, 0)).buffer);
+  } finally {
+    await file.close();
+  }
+}
+
+function isSbd(start: Buffer): boolean {
+  return start.subarray(0, SBD_MAGIC.length).equals(SBD_MAGIC);
+}
+
+function sbdRefusal(path: string): Error {
+  return new Error(
+    `${path} has an SBD header and is not written to; when sbd has stopped on all nodes: paceline fence wipe-sbd ${path}`,
+  );
+}
+
 async function prepare(path: string): Promise<void> {
   const file = await openOrCreate(path);
   try {
@@ -77,6 +124,7 @@ async function prepare(path: string): Promise<void> {
       if (DEVICES.test(await realpath(path))) {
         throw new Error(`${path} is a plain file, but should be a device: remove it`);
       }
+      if (await hasSbdHeader(path)) throw sbdRefusal(path);
       // Never shorter: another node may be at it.
       if (stats.size < AREA_BYTES) await file.truncate(AREA_BYTES);
     } else if (!stats.isBlockDevice())

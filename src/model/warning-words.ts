@@ -117,6 +117,10 @@ const WARNINGS: {
     message: `fencing is not verified yet: the first check of ${devices.join(", ")} has not finished`,
     hint: "paceline fence status",
   }),
+  WATCHDOG_UNPROVEN: ({ nodes }) => ({
+    message: `${nodes.join(", ")} cannot be fenced: there is no device, and no watchdog that resets the machine in time`,
+    hint: "provide /dev/watchdog (modprobe softdog) or use pacelined --watchdog software-reboot, then restart the daemon",
+  }),
   LEFT_OFF: ({ target, detail }) => ({
     message: `${target} was fenced, but its power could not be switched on again: ${detail}`,
     hint: `repair the device, and it is retried automatically; to leave the node off: paceline fence off ${target}`,

@@ -105,11 +105,19 @@ function fencingProblems(report: StatusReport): Problem[] {
   }
   for (const device of fencing.devices) {
     if (device.lastCheck === null || device.lastCheck.ok) continue;
+    if (report.warnings.some((each) => isAboutDevice(each, device.name))) continue;
     const when = agoText(device.lastCheck.at, at);
     const text = `fencing device ${device.name} does not answer: ${device.lastCheck.detail} (${when})`;
     found.push(problem("error", text, `paceline fence test ${device.targets[0] ?? "NODE"}`));
   }
   return found;
+}
+
+/** Such a warning says more than the failed check. */
+function isAboutDevice({ code, values }: StatusWarning, name: string): boolean {
+  return (
+    code.startsWith("FENCE_DEVICE_") && (values as { device?: string } | undefined)?.device === name
+  );
 }
 
 function otherProblems(report: StatusReport): Problem[] {

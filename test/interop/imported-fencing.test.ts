@@ -105,7 +105,6 @@ describe("a fencing device of a CIB", () => {
 
   test.each([
     ["external/ipmi", {}, "", "by its name; define it under fencing: with agent: ipmi"],
-    ["fence_watchdog", {}, "", "by its name; use fencing-watchdog-timeout instead"],
     ["fence_x", {}, block("meta_attributes", "m", { "target-role": "Stopped" }), "Stopped"],
   ])("stays a resource where nothing of ours is the same: %s", (type, params, meta, why) => {
     const { remarks, errors } = imported(stonith("old", type, params, meta));

@@ -280,3 +280,27 @@ function isRunning(pid: number): boolean {
     return false;
   }
 }
+
+describe("answers that prove less than they seem to", () => {
+  test.each([
+    ["exec", "exit 2", true],
+    ["exec", "echo off", undefined],
+    ["fence_own", "exit 2", undefined],
+    ["fence_own", "echo no such file >&2; exit 2", true],
+    ["fence_own", "echo deprecated >&2; echo Status: OFF; exit 2", undefined],
+  ])("%s with %j is ambiguous: %s", async (agent, status, expected) => {
+    script("fence_own", status);
+    const { power, isAmbiguous } = await runner.run(command(agent, "status", { status }));
+    expect([power, isAmbiguous]).toEqual(["off", expected]);
+  });
+
+  test("an empty command fails", async () => {
+    expect(await runner.run(command("exec", "off", { off: "" }))).toMatchObject({ ok: false });
+  });
+
+  test("a parameter named action does not turn a check into a reboot", async () => {
+    script("fence_own", "grep action > seen");
+    await runner.run(command("fence_own", "status", { action: "reboot" }));
+    expect(readFileSync(join(directory, "seen"), "utf8")).toBe("action=status\n");
+  });
+});

@@ -105,6 +105,9 @@ describe.skipIf(lacks(NAMESPACES))(
 
     test("where it may not reset the machine, it ends the daemon and stops what runs; nobody counts on that", async () => {
       const [owner, other] = await start("", false);
+      await until("status warns", async () =>
+        (await other.paceline("status")).stdout.includes("node1, node2, node3 cannot be fenced"),
+      );
       owner.signal("SIGSTOP");
       await owner.ended();
       await until("its guardian has stopped the app", async () =>

@@ -88,6 +88,26 @@ describe("a device that reports a running node as off", () => {
     expect(problems(cluster)).toContain("not trusted");
   });
 
+  test("is found out when a fenced node returns without having restarted", () => {
+    const { cluster, timeUntil } = fencedCluster();
+    asked(cluster, {
+      method: "config-apply",
+      text: cluster.hosts[0]!.definitionText!.replace("prefer: [node1]", "prefer: [node2]").replace(
+        "targets:",
+        "options: { check-interval: 0s }, $&",
+      ),
+      author: "jo",
+    });
+    cluster.runFor(8_000);
+    cluster.power.setMood(BMC, "lies-off");
+    isolate(cluster, "node1");
+    timeUntil(/fence node1/);
+    cluster.runFor(5_000);
+    cluster.network.healAll();
+    cluster.runFor(5_000);
+    expect(problems(cluster)).toContain("not trusted");
+  });
+
   test("is not suspected if the node has just died and is still a member", () => {
     const { cluster, node1, timeUntil } = fencedCluster();
     node1.powerOff();
@@ -170,6 +190,32 @@ describe("a failed fencing is no longer reported", () => {
     cluster.runFor(7_000);
     expect(problems(cluster)).toBe("");
   });
+});
+
+test("a fencing does not stay pending if the node joins while it is being recorded", () => {
+  const { cluster, acts } = fencedCluster();
+  isolate(cluster, "node1");
+  cluster.runFor(3_500);
+  for (const { disk } of cluster.hosts) disk.latencyMin = 1_500;
+  cluster.runFor(1_000);
+  cluster.network.healAll();
+  for (const { disk } of cluster.hosts) disk.latencyMin = 0.1;
+  cluster.runFor(15_000);
+  expect(acts).not.toContain("fence node1");
+  expect(statusOf(cluster).fencing.history).toMatchObject([{ outcome: "withdrawn" }]);
+});
+
+test("the next DC does not turn an operator's unfinished off into a reboot", () => {
+  const { cluster, node1 } = fencedCluster();
+  dcOf(cluster).request(
+    { method: "fence", action: "off", target: "node1", author: "jo" },
+    () => {},
+  );
+  cluster.runUntil(() => !node1.isOn, 10_000, 1);
+  powerCycleDc(cluster);
+  cluster.runFor(10_000);
+  expect(holderOf(cluster)).toBeDefined();
+  expect(calls(cluster, "on")).toBe(0);
 });
 
 describe("a node that a reboot has left off", () => {

@@ -6,6 +6,7 @@ import { importDevices } from "../../config/imported-devices.ts";
 import { importIgnored } from "../../config/imported-ignored.ts";
 import { hiddenValues, importNames } from "../../config/imported-names.ts";
 import { currentOptions, importOptions, type PlaceOf } from "../../config/imported-options.ts";
+import { importSbd } from "../../config/imported-sbd.ts";
 import { importStates } from "../../config/imported-states.ts";
 import { importStops } from "../../config/imported-stops.ts";
 import type { CorosyncCluster, CorosyncNode } from "../../interop/corosync-conf.ts";
@@ -85,11 +86,15 @@ export function writeImported(
     const line = source.lineOf?.(id);
     return line === undefined ? "" : ` (line ${line})`;
   };
-  const imported = source.isUnchanged
-    ? { policy: current.policy, devices: [], remarks: [AS_RESOURCES] }
-    : importCurrent(current.policy, placeOf);
+  const quorum = corosync?.quorum ?? {};
+  const sbd = source.isUnchanged ? undefined : importSbd(current.policy, quorum);
+  const imported =
+    sbd === undefined
+      ? { policy: current.policy, devices: [], remarks: [AS_RESOURCES] }
+      : importCurrent(sbd.policy, placeOf);
   const hasOptions = definition.properties.some(({ values }) => values.size > 0);
-  const isPart = source.mayBePart === true && !hasOptions && imported.devices.length === 0;
+  const hasFencing = imported.devices.length > 0 || (sbd?.remarks.length ?? 0) > 0;
+  const isPart = source.mayBePart === true && !hasOptions && !hasFencing;
   const policy = isPart ? withoutFencing(imported.policy) : imported.policy;
   const alerts = importAlerts(source.alerts ?? []);
   const isBeside = corosync === undefined && source.isHeartbeat !== true;
@@ -97,6 +102,7 @@ export function writeImported(
   const found = [
     ...withoutAddresses(definition, nodes, how),
     ...current.remarks,
+    ...(sbd?.remarks ?? []),
     ...imported.remarks,
     ...alerts.remarks,
     ...(isPart ? [PART] : []),
@@ -108,11 +114,12 @@ export function writeImported(
   ];
   const text = writeDefinition({
     cluster: options.cluster ?? clusterName(definition, corosync),
-    policy: withProperties(policy, corosync?.properties ?? {}),
+    policy: withProperties(policy, { ...corosync?.properties, ...sbd?.properties }),
     devices: imported.devices,
     alerts: alerts.alerts,
     nodes,
-    ...(corosync === undefined ? {} : { messaging: corosync.messaging, quorum: corosync.quorum }),
+    ...(corosync === undefined ? {} : { messaging: corosync.messaging }),
+    quorum: sbd?.quorum ?? quorum,
     ...(source.checks === undefined ? {} : { checks: source.checks }),
     remarks: [
       `Imported from ${source.origin}. Before use:`,

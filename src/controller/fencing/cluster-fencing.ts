@@ -17,6 +17,7 @@ import {
   failureKey,
   pendingRecord,
   recordOf,
+  withdrawPending,
 } from "./fencing-log.ts";
 import { recentFencings } from "./fencing-records.ts";
 import type {
@@ -123,8 +124,10 @@ function commitFencing(node: ThisNode, fencing: FencingState, asked: AskedFencin
   };
   node.events.propose({ kind: "record-fencing", record: pendingRecord(asked) }, (result) => {
     if (fencing.asked.get(key) !== asked) return;
-    if (wasAway && !byHand && node.members().has(target)) dropped("it is back");
-    else if (result.ok) {
+    if (wasAway && !byHand && node.members().has(target)) {
+      dropped("it is back");
+      if (result.ok) withdrawPending(node, fencing, asked);
+    } else if (result.ok) {
       if (byHand || !isDoneMeanwhile(node, fencing, asked)) orderFencing(node, asked);
     } else if (byHand) dropped(result.message);
     else {

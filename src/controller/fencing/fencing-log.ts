@@ -1,3 +1,4 @@
+import type { Millis } from "../../core/units.ts";
 import type { FenceOperation, FencerOutput } from "../../fencing/fence-types.ts";
 import type { FencingRecord } from "../../model/cib.ts";
 import { isDc, type NodeFacts } from "../node-facts.ts";
@@ -5,6 +6,9 @@ import type { ThisNode } from "../this-node.ts";
 import type { AskedFencing, FencingState, FencingWish, Uncommitted } from "./fencing-state.ts";
 
 export type Fenced = Extract<FencerOutput, { kind: "fenced" }>;
+
+/** A node that is lost later than this after a failed `off` is not lost because of it. */
+const OPEN_OFF_MS: Millis = 120_000;
 
 /** A wish with the record that it will have: one for each request, and for all its attempts. */
 export function askedFor(node: NodeFacts, fencing: FencingState, wish: FencingWish): AskedFencing {
@@ -15,10 +19,25 @@ export function askedFor(node: NodeFacts, fencing: FencingState, wish: FencingWi
   const before = failures.get(key);
   return {
     ...wish,
+    ...(followsOpenOff(node, wish) && { operation: "off" }),
     id: underWay?.id ?? before?.id ?? nextId(node, fencing),
     startedAt: underWay?.startedAt ?? before?.since ?? node.wall(),
     incarnation: node.incarnations.get(target),
   };
+}
+
+/**
+ * The cluster fences a node again after an `off` that has no result, or that does not name the incarnation.
+ * That fencing must not switch the node on.
+ */
+function followsOpenOff(node: NodeFacts, { target, operation, byHand }: FencingWish): boolean {
+  const last = node.cib.fencing.findLast((record) => record.target === target);
+  if (operation !== "reboot" || byHand || last?.action !== "off") return false;
+  const hasBooted =
+    (node.incarnations.get(target) ?? 0) > (last.incarnation ?? Number.POSITIVE_INFINITY);
+  if (hasBooted || last.over || last.outcome === "withdrawn") return false;
+  const isRecent = node.wall() - (last.finishedAt ?? 0) < OPEN_OFF_MS;
+  return last.outcome !== "failed" || isRecent;
 }
 
 /** Failures to let a node in say nothing of its fencing. */
@@ -76,14 +95,31 @@ export function pendingRecord(asked: AskedFencing): FencingRecord {
 /** What a coordinator before this one had begun: nobody knows what came of it. */
 export function closePending(node: ThisNode, fencing: FencingState): void {
   if (!isDc(node)) return;
-  const { asked, uncommitted } = fencing;
-  const own = [...asked.values(), ...uncommitted.map((each) => each.record)].map(({ id }) => id);
+  const own = openIds(fencing);
   for (const record of node.cib.fencing) {
     if (record.outcome !== "pending" || own.includes(record.id)) continue;
     const detail = `${record.requestedBy} stopped being DC meanwhile`;
     const closed = { ...record, outcome: "failed", finishedAt: node.wall(), detail } as const;
     node.events.propose({ kind: "record-fencing", record: closed }, () => undefined);
   }
+}
+
+/** Closes the record of a fencing whose target joined while the record was being committed. */
+export function withdrawPending(node: ThisNode, fencing: FencingState, asked: AskedFencing): void {
+  if (openIds(fencing).includes(asked.id)) return;
+  const detail = `${asked.target} has joined before it was fenced`;
+  const record = {
+    ...pendingRecord(asked),
+    outcome: "withdrawn",
+    finishedAt: node.wall(),
+    detail,
+  } as const;
+  node.events.propose({ kind: "record-fencing", record }, () => undefined);
+}
+
+/** The records that this node will still write. */
+function openIds({ asked, uncommitted }: FencingState): string[] {
+  return [...asked.values(), ...uncommitted.map((each) => each.record)].map(({ id }) => id);
 }
 
 function nextId(node: NodeFacts, fencing: FencingState): string {

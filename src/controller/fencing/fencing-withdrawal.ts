@@ -1,5 +1,8 @@
-import type { NodeFacts } from "../node-facts.ts";
+import { openFencing } from "../../cib/away-nodes.ts";
+import { proofOf, switchesPower } from "../../fencing/device-use.ts";
+import { isDc, type NodeFacts } from "../node-facts.ts";
 import type { ThisNode } from "../this-node.ts";
+import { withAgentFacts } from "./fencer-settings.ts";
 import type { FencingState } from "./fencing-state.ts";
 
 /**
@@ -8,6 +11,7 @@ import type { FencingState } from "./fencing-state.ts";
  */
 export function memberCame(node: ThisNode, fencing: FencingState, names: readonly string[]): void {
   for (const target of names) {
+    distrustIfSurvived(node, fencing, target);
     const why = `${target} has joined before it was fenced`;
     node.events.add("fencer", {
       kind: "withdraw",
@@ -28,6 +32,23 @@ export function memberCame(node: ThisNode, fencing: FencingState, names: readonl
       entry.dropped();
     }
   }
+}
+
+/** A node that returns in the incarnation that was verified off has never lost its power. */
+function distrustIfSurvived(node: ThisNode, fencing: FencingState, target: string): void {
+  const record = openFencing(node.cib.fencing, target);
+  if (!isDc(node) || record?.device === undefined) return;
+  if (record.incarnation !== node.members().get(target)) return;
+  const used = record.device.split(" + ");
+  const devices = withAgentFacts(node, fencing).devices.filter(
+    (each) => used.includes(each.name) && switchesPower(each) && proofOf(each) === "state",
+  );
+  if (devices.length === 0) return;
+  // A delayed frame can bring a dead node back into the view.
+  fencing.liveness.challenge(node, target, 0, (isAlive) => {
+    for (const { name } of isAlive ? devices : []) fencing.trust.distrust(node, name, target);
+    fencing.checks.repeat(node, target);
+  });
 }
 
 /** The newest plan does not want these any more, of which some may only wait; who else wants one gets it. */

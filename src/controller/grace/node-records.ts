@@ -14,6 +14,10 @@ export function recorded(
 export class RecordWriter {
   readonly #open = new Set<string>();
 
+  isOpen(target: string, name: string): boolean {
+    return this.#open.has(`${target} ${name}`);
+  }
+
   /** An undefined value removes the attribute. */
   write(node: ThisNode, target: string, name: string, value: string | undefined): void {
     const key = `${target} ${name}`;

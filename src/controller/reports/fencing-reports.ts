@@ -5,6 +5,7 @@ import type { StatusReport, StatusWarning } from "../../model/status-report.ts";
 import { heldBackText } from "../../model/status-words.ts";
 import { flawedDevice, flawOf, flawText } from "../../model/stock-fence-agents.ts";
 import { warning } from "../../model/warning-words.ts";
+import { kept, watchdogTargets, watchdogWait } from "../fencing/fencer-settings.ts";
 import { reasonNotToFence } from "../fencing/fencing-priority.ts";
 import { recentFencings } from "../fencing/fencing-records.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
@@ -62,6 +63,7 @@ export function fencingWarnings(node: NodeFacts, fencing: FencingState): StatusW
   return [
     ...failed,
     ...deviceWarnings(node, fencing),
+    ...unguarded(node),
     ...leftOff(node, fencing),
     ...slowLoops(node, held),
   ];
@@ -94,6 +96,19 @@ function deviceWarnings(node: NodeFacts, { trust, checks }: FencingState): Statu
   const unchecked =
     devices.length === 0 ? [] : [warning("FENCE_DEVICES_UNCHECKED", "warn", { devices })];
   return [...found.values(), ...unchecked];
+}
+
+/** Members that depend on their watchdog alone, although it does not count. */
+function unguarded(node: NodeFacts): StatusWarning[] {
+  const { definition } = node;
+  if (watchdogWait(definition) === 0) return [];
+  const counted = watchdogTargets(node);
+  const nodes = definition.nodes.flatMap(({ name, role }) => {
+    const isKnown = role === "full" && node.members().has(name) && kept(node, name) !== undefined;
+    const isCovered = counted.includes(name) || levelsFor(definition.fencing, name).length > 0;
+    return isKnown && !isCovered ? name : [];
+  });
+  return nodes.length === 0 ? [] : [warning("WATCHDOG_UNPROVEN", "warn", { nodes })];
 }
 
 function leftOff(node: NodeFacts, { reboots }: FencingState): StatusWarning[] {
