@@ -126,6 +126,7 @@ resources:
       label: pcl                      # eth0:pcl; empty: none
       duplicate_check: after          # is there another holder? before: the start waits for it; off
       announce_count: 5
+      announce_interval: 10s          # between periodic announcements; 0: none
       link_check: true                # move when the interface has no carrier
   front:
     group: [site-ip, site]
