@@ -15,7 +15,7 @@ const PATIENCE_MS = 45_000;
 const FRESH_MS = 500;
 
 /** The commands that end the waits listed in the manual's `guarantees`. */
-const DOCUMENTED_COMMAND = /paceline (fence on node\d)/;
+const DOCUMENTED_COMMAND = /paceline (fence on node\d|node recover)/;
 
 /**
  * Waits until every service writes, all nodes agree and `status --check` passes everywhere. Returns the
@@ -90,7 +90,7 @@ async function followAdvice(room: MachineRoom, operator: Operator): Promise<void
     const { stdout } = await machine.node.paceline("status");
     room.note(`status on ${machine.name}:\n${stdout}`);
     const command = DOCUMENTED_COMMAND.exec(stdout)?.[1];
-    if (command !== undefined && (await operator.run(machine, command.split(" ")))) {
+    if (command !== undefined && (await operator.run(machine, [...command.split(" "), "--yes"]))) {
       room.count("waits for an operator");
       return;
     }

@@ -1,0 +1,46 @@
+import { existsSync } from "node:fs";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { runDrill } from "../drills/drill.ts";
+import { showEvidence } from "../drills/drill-evidence.ts";
+import { SAFETY_KINDS } from "../drills/drill-kinds.ts";
+import { SafetyCluster } from "../drills/safety/safety-cluster.ts";
+import { BRIDGE_FILTER, lacks, NAMESPACES, required } from "../support/prerequisites.ts";
+import { GIT_HISTORY } from "../support/released-build.ts";
+
+const LOOP_DEVICES = required("loop devices", () => existsSync("/dev/loop-control"));
+const NEEDS = [NAMESPACES, BRIDGE_FILTER, LOOP_DEVICES, GIT_HISTORY, "mkfs.ext4", "curl", "perl"];
+
+describe.skipIf(lacks(...NEEDS))("the safety checker", { timeout: 400_000 }, () => {
+  test.each(SAFETY_KINDS.map((kind, index) => ({ kind, seed: 6 + index })))(
+    "$kind.name has one writer, loses no change, and recovers",
+    async ({ kind, seed }) => {
+      const { problems, evidence, counts } = await runDrill({ kind, seed, rounds: 1 });
+      expect(problems, showEvidence(evidence)).toEqual([]);
+      expect(counts["faults"]).toBe(3);
+    },
+  );
+
+  async function started(options = {}) {
+    const cluster = new SafetyCluster({ ...SAFETY_KINDS[0]!, ...options });
+    onTestFinished(() => cluster.close());
+    await cluster.start();
+    return cluster;
+  }
+
+  test("finds two writers behind a fence device that lies", async () => {
+    const cluster = await started({ lyingDevices: true });
+    const freeze = { name: "frozen-machine", target: "holder", ms: 15_000, seed: 1 } as const;
+    await expect(cluster.play([freeze], 0)).rejects.toThrow(
+      /^two writers of db: node\d and node\d/,
+    );
+  });
+
+  test("finds a setting that differs from the one its client remembers", async () => {
+    const cluster = await started();
+    expect(await cluster.nodes[0]!.paceline("resource", "stop", "job")).toMatchObject({ code: 0 });
+    const harmless = { name: "device-fails", target: "dc", ms: 0, seed: 1 } as const;
+    await expect(cluster.play([harmless], 0)).rejects.toThrow(
+      'an acknowledged change is lost: job is "stop", not "start"',
+    );
+  });
+});
