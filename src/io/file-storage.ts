@@ -1,5 +1,5 @@
 import { constants } from "node:fs";
-import { type FileHandle, mkdir, open, rename, rm, stat } from "node:fs/promises";
+import { type FileHandle, mkdir, open, rename, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { Diagnostic } from "../model/diagnostic.ts";
 import { LAST_CHANGE_KEY } from "../model/last-change.ts";
@@ -11,6 +11,7 @@ import {
   loadState,
   NewerState,
   readLastChange,
+  removeIfThere,
   syncDirectory,
 } from "./state-loading.ts";
 import { lockDirectory } from "./state-lock.ts";
@@ -160,7 +161,8 @@ export class FileStorage {
     await this.#writing;
     await this.#file?.close();
     this.#file = undefined;
-    await this.#release();
+    // A lock that a read-only disk keeps is stale once this process has ended.
+    await this.#release().catch(() => undefined);
   }
 
   async #drain(): Promise<void> {
@@ -205,7 +207,7 @@ export class FileStorage {
 
   async #startAnew(): Promise<void> {
     // On a full disk the predecessor is the first thing to do without.
-    await rm(join(this.#directory, `${JOURNAL}.prev`), { force: true });
+    await removeIfThere(join(this.#directory, `${JOURNAL}.prev`));
     await this.#rewrite();
   }
 
@@ -257,7 +259,7 @@ export class FileStorage {
     const record = writes.length === 0 ? Buffer.alloc(0) : encodeRecord(writes);
     const content = Buffer.concat([encodeHeader(this.#generation + 1), record]);
     const size = allocatedFor(content.length);
-    await rm(temporary, { force: true });
+    await removeIfThere(temporary);
     const file = await open(temporary, "wx+", 0o600);
     try {
       await writeAll(file, Buffer.concat([content, Buffer.alloc(size - content.length)]), 0);
@@ -267,7 +269,7 @@ export class FileStorage {
       await syncDirectory(this.#directory);
     } catch (error) {
       await file.close();
-      await rm(temporary, { force: true }).catch(() => undefined);
+      await removeIfThere(temporary).catch(() => undefined);
       throw error;
     }
     await file.close();

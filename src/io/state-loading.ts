@@ -1,4 +1,4 @@
-import { link, mkdir, open, readFile, rename, rm, stat } from "node:fs/promises";
+import { link, mkdir, open, readFile, rename, stat, unlink } from "node:fs/promises";
 import { join } from "node:path";
 import type { Diagnostic } from "../model/diagnostic.ts";
 import { LAST_CHANGE_KEY } from "../model/last-change.ts";
@@ -104,12 +104,19 @@ async function checkMode(path: string): Promise<readonly Diagnostic[]> {
 
 /** The journal in place stays reachable as `.prev`, while its own name is never missing. */
 export async function keepPrevious(path: string): Promise<void> {
-  await rm(`${path}.prev`, { force: true });
+  await removeIfThere(`${path}.prev`);
   try {
     await link(path, `${path}.prev`);
   } catch (error) {
     if (!isMissing(error)) throw error;
   }
+}
+
+/** Unlike `rm`, which reports an immutable file as ENOTDIR, this keeps the real error. */
+export async function removeIfThere(path: string): Promise<void> {
+  await unlink(path).catch((error: unknown) => {
+    if (!isMissing(error)) throw error;
+  });
 }
 
 /** Makes renames in the directory durable. */
