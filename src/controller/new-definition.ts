@@ -23,6 +23,7 @@ import type { NodeParts } from "./node-parts.ts";
 import { arbitrationSettings } from "./peers/tie-breaker-input.ts";
 import type { OrderExecutor } from "./planning/order-executor.ts";
 import { changeReason, changesByHand, definitionFact } from "./planning/replan-reasons.ts";
+import { configureStops } from "./planning/stop-plan.ts";
 import type { ThisNode } from "./this-node.ts";
 
 /** Does what the replicated CIB asks for. */
@@ -121,6 +122,7 @@ export function definitionChanged(
   const config = definition.force.messagingConfig(node.self);
   node.out.push({ kind: "messaging", command: { kind: "configure", config } });
   configureChecks(node);
+  configureStops(node);
   configureServices(node);
   noteBootStarts(node, member, boots);
   node.events.add("cib", { kind: "rules", rules: { nodes, quorum } });

@@ -6,7 +6,7 @@ import type { DeviceCommand, DeviceOutcome, FenceAgentFacts } from "../fencing/f
 import type { WatchdogOrder } from "../fencing/self-fence.ts";
 import type { ChecksInput } from "../lrm/health-checks.ts";
 import type { AddressClaim } from "../model/announcement.ts";
-import type { BootServices } from "../model/boot-services.ts";
+import type { BootServices, UnitReport } from "../model/boot-services.ts";
 import type { ControlReply, ControlRequest, TimelineEntry } from "../model/control.ts";
 import type { CheckSettings, Definition } from "../model/definition.ts";
 import type { PlannedDrill } from "../model/drill-result.ts";
@@ -42,6 +42,7 @@ export type NodeInput =
   | { readonly kind: "boot-services"; readonly services: BootServices }
   /** What came of arming the watchdog; again when it is lost. */
   | { readonly kind: "watchdog-state"; readonly state: WatchdogState }
+  | ({ readonly kind: "unit-state" } & UnitReport)
   | {
       readonly kind: "tie-breaker-answer";
       readonly id: number;

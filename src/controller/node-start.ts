@@ -1,6 +1,6 @@
 import type { LoadedRaft } from "../consensus/raft-types.ts";
 import type { Instant, WallTime } from "../core/units.ts";
-import type { LocalManagerOptions } from "../lrm/local-manager.ts";
+import type { LocalManagerOptions } from "../lrm/local-events.ts";
 import type { TimelineEntry } from "../model/control.ts";
 import type { Definition } from "../model/definition.ts";
 import type { StartedResource } from "../model/operation.ts";

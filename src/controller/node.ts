@@ -27,6 +27,7 @@ import { settleTrust, tickTrust } from "./peers/node-trust.ts";
 import { settleArbitration } from "./peers/tie-breaker-input.ts";
 import { tickDrills } from "./planning/drill-schedule.ts";
 import { awaitsLost } from "./planning/planning-gate.ts";
+import { configureStops } from "./planning/stop-plan.ts";
 import { keepTimelineAtExit } from "./reports/timeline-rules.ts";
 import { settleAddressRights } from "./settle-address-rights.ts";
 import { settleGrace } from "./settle-grace.ts";
@@ -220,6 +221,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     this.#tell("arbitration", { kind: "tick" });
     this.#tell("cib", { kind: "tick" });
     configureChecks(node);
+    configureStops(node);
     configureServices(node);
     const resources = this.#remembered;
     node.events.add("lrm", { kind: "remembered", resources });

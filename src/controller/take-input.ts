@@ -24,12 +24,7 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
       readClock(parts, input.wall);
       break;
     case "peer":
-      if (input.event.kind === "message") readMessage(parts, input.event);
-      else {
-        parts.grace.heard(node, input.event);
-        if (input.event.kind === "self-paused") parts.standing.held.paused();
-        peerEvent(node, parts.peers, parts.definition, parts.fencing, input.event);
-      }
+      readPeerEvent(parts, input.event);
       break;
     case "losses":
       peersLost(node, parts.peers, parts.definition, parts.fencing, input.events);
@@ -42,6 +37,7 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
       storeFailed(node, parts.peers.trust, input.message);
       break;
     case "agent-done":
+    case "unit-state":
       node.events.add("lrm", input);
       break;
     case "probed":
@@ -98,6 +94,16 @@ function readClock(parts: NodeParts, wall: WallTime): void {
   node.clock.read(wall, node.now);
   clockRead(node, parts.peers.trust, expected);
   parts.planning.coordinator.setWall(wall);
+}
+
+function readPeerEvent(parts: NodeParts, event: PeerEvent): void {
+  const { node } = parts;
+  if (event.kind === "message") readMessage(parts, event);
+  else {
+    parts.grace.heard(node, event);
+    if (event.kind === "self-paused") parts.standing.held.paused();
+    peerEvent(node, parts.peers, parts.definition, parts.fencing, event);
+  }
 }
 
 /** A peer may see us in its view a moment before we see it in ours: Raft needs no view. */

@@ -19,7 +19,9 @@ import { ReturnPromise } from "../io/return-promise.ts";
 import { isServiceRestart } from "../io/service-job.ts";
 import { createServiceNotifier, type ServiceNotifier } from "../io/service-notify.ts";
 import { StartedMemory } from "../io/started-memory.ts";
+import { UnitWatch } from "../io/unit-watch.ts";
 import { WatchdogDevice } from "../io/watchdog-device.ts";
+import { managedUnits } from "../model/boot-services.ts";
 import type { ControlReply, ControlRequest } from "../model/control.ts";
 import type { Definition } from "../model/definition.ts";
 import type { Diagnostic } from "../model/diagnostic.ts";
@@ -142,7 +144,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
   await openDoors(options, prepared.definition, doorParts);
   world.monitoring = monitoringDoor(options.node, doorParts);
   world.monitoring.configure(prepared.definition);
-  listenToHost(driver, world);
+  listenToHost(driver, world, prepared.definition);
   listenToFiles({ ...options, ...prepared, log, troubles, world });
   world.learnFenceAgents(prepared.definition);
   driver.push({ kind: "tick" });
@@ -288,11 +290,13 @@ function makeWatchdog(options: DaemonOptions, driver: Driver): WatchdogDevice {
 }
 
 /** Watches of this host, and what is reported to it. */
-function listenToHost(driver: Driver, world: RealWorld): void {
+function listenToHost(driver: Driver, world: RealWorld, { policy }: Definition): void {
   world.network = new NetworkWatch((state) => {
     driver.push({ kind: "network", state });
     world.forwarder?.refresh();
   });
+  world.units = new UnitWatch((report) => driver.push({ kind: "unit-state", ...report }));
+  world.units.configure(managedUnits(policy));
   // What starts at boot is read later: the node has more urgent things to do.
   setImmediate(() => {
     new BootWatch((services) => driver.push({ kind: "boot-services", services }));

@@ -25,8 +25,10 @@ import { readLog } from "../io/recent-log.ts";
 import type { ReturnPromise } from "../io/return-promise.ts";
 import type { StartedMemory } from "../io/started-memory.ts";
 import type { TimelineFile } from "../io/timeline-file.ts";
+import type { UnitWatch } from "../io/unit-watch.ts";
 import type { WatchdogDevice } from "../io/watchdog-device.ts";
 import type { ProbeResult } from "../lrm/health-checks.ts";
+import { managedUnits } from "../model/boot-services.ts";
 import type { ControlEvent, ControlReply, TimelineEntry } from "../model/control.ts";
 import type { CheckSettings, Definition } from "../model/definition.ts";
 import type { PlannedDrill } from "../model/drill-result.ts";
@@ -89,6 +91,7 @@ export class RealWorld implements World {
   watchdogDevice: WatchdogDevice | undefined;
   network: NetworkWatch | undefined;
   agentFiles: AgentFileWatch | undefined;
+  units: UnitWatch | undefined;
   load: HostLoad | undefined;
   monitoring: MonitoringDoor | undefined;
   forwarder: Forwarder | undefined;
@@ -233,6 +236,7 @@ export class RealWorld implements World {
       void this.server?.allow(definition.access ?? {});
       this.monitoring?.configure(definition);
       this.forwarder?.configure(definition);
+      this.units?.configure(managedUnits(definition.policy));
       this.troubles?.nodes(definition.nodes);
     }
     this.definitionSync.update({ ...committed, history: this.#parts.history() });

@@ -22,7 +22,8 @@ export async function isServiceStarting(): Promise<boolean> {
   return unit !== undefined && (await systemctl("is-active", unit)).trim() === "activating";
 }
 
-function systemctl(...args: readonly string[]): Promise<string> {
+/** Resolves with the standard output, which may be incomplete after an error. */
+export function systemctl(...args: readonly string[]): Promise<string> {
   return new Promise((resolve) => {
     execFile("systemctl", args, { timeout: ANSWER_MAX_MS }, (_error, stdout) => resolve(stdout));
   });

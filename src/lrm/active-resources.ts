@@ -7,6 +7,7 @@ import { agentAddresses, GuardEntries, guardAddresses } from "./guard-entries.ts
 import type { LocalOutput } from "./local-events.ts";
 import type { AgentEnvironment } from "./ocf-environment.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
+import { OwnStops } from "./own-stops.ts";
 
 /** An instance with an address that it was started with. */
 export interface ActiveAddress {
@@ -35,7 +36,8 @@ export class ActiveResources {
   #stopOrder: readonly Active[] | undefined;
   #names: readonly string[] | undefined;
   readonly #addresses = new WeakMap<OperationRequest, readonly string[]>();
-  readonly #guardEntries = new GuardEntries();
+  readonly stops = new OwnStops();
+  readonly #guardEntries = new GuardEntries(this.stops);
   #order = 0;
   #changed = false;
 
@@ -116,6 +118,8 @@ export class ActiveResources {
     const renews = operation.startsWith("reload") && this.has(resource);
     const shows = operation === "promote" && !this.has(resource);
     if (begins || renews || shows) this.#activate(request);
+    // A promote that fails or is interrupted may have taken effect.
+    if (operation === "promote") this.#setPromoted(resource, true);
   }
 
   /** An agent has run; `neverRan` if it could not even be started. */
@@ -124,7 +128,6 @@ export class ActiveResources {
     const succeeded = outcome.status === 0 && outcome.rc === OCF.success;
     if (operation === "stop" && succeeded) this.#deactivate(resource);
     else if (operation === "start" && neverRan) this.#deactivate(resource);
-    else if (operation === "promote" && succeeded) this.#setPromoted(resource, true);
     else if (operation === "demote" && succeeded) this.#setPromoted(resource, false);
     else if (operation === "monitor" && request.intervalMs === 0) this.#probed(request, outcome);
   }
@@ -145,9 +148,10 @@ export class ActiveResources {
   /** The guardian's whole list, if it changed, and what the next daemon has to know of what changed. */
   takeNews(environment: AgentEnvironment): LocalOutput[] {
     const outputs: LocalOutput[] = [];
-    if (this.#changed) {
-      const requests = this.#sorted().map(({ started }) => started.request);
-      const entries = this.#guardEntries.of(requests, environment);
+    const isOutdated = this.#guardEntries.expire(environment) && this.#active.size > 0;
+    if (this.#changed || isOutdated) {
+      const resources = this.#sorted().map(({ started }) => started);
+      const entries = this.#guardEntries.of(resources, environment);
       outputs.push({ kind: "guard", entries, inactive: [...this.#untold].sort() });
       this.#untold.clear();
     }
@@ -197,6 +201,7 @@ export class ActiveResources {
     if (active === undefined || active.promoted === promoted) return;
     this.#set(resource, { ...active, promoted });
     this.#news.add(resource);
+    this.#changed = true;
   }
 
   #set(resource: string, started: StartedResource): void {

@@ -2,7 +2,6 @@ import { ANNOUNCE_MODE, type AnnounceMode } from "../model/announcement.ts";
 import type { OperationRequest } from "../model/operation.ts";
 import type { ActiveResources } from "./active-resources.ts";
 import { ownRequest } from "./as-started.ts";
-import { stopRequest } from "./emergency-stop.ts";
 import type { InstanceTable } from "./instance-table.ts";
 import type { LocalInput } from "./local-events.ts";
 import type { LocalInstance } from "./local-instance.ts";
@@ -20,7 +19,7 @@ export function addressRequests(
     const started = active.requestOf(resource);
     const instance = instances.find(resource);
     if (started === undefined || instance?.isStopping) return [];
-    if (input.kind === "release") return [stopRequest(started, "stop", term)];
+    if (input.kind === "release") return [active.stops.request(started, "stop", term)];
     // An operation that changes the resource takes care of the address itself.
     if (instance?.isChanging()) return [];
     const request = ownRequest(started, input.kind, term);

@@ -1,13 +1,9 @@
 import { OCF } from "../model/exit-code.ts";
 import type { OperationRequest } from "../model/operation.ts";
 import type { ActiveResources } from "./active-resources.ts";
-import { ownRequest } from "./as-started.ts";
 import type { InstanceTable } from "./instance-table.ts";
 import type { LocalInstance } from "./local-instance.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
-
-/** A stop gets at least so long, whatever timeout its start had. */
-const STOP_TIMEOUT_MIN_MS = 20_000;
 
 /**
  * Stopping everything without a DC. What it does not know of the plan (the order between resources)
@@ -30,8 +26,10 @@ export class EmergencyStop {
     this.#failed = [];
     return resources.flatMap((resource) => {
       const request = active.requestOf(resource)!;
-      const stop = stopRequest(request, "stop", term);
-      return active.isPromoted(resource) ? [stopRequest(request, "demote", term), stop] : [stop];
+      const stop = active.stops.request(request, "stop", term);
+      return active.isPromoted(resource)
+        ? [active.stops.request(request, "demote", term), stop]
+        : [stop];
     });
   }
 
@@ -55,17 +53,4 @@ export class EmergencyStop {
     this.#waiting = undefined;
     return this.#failed.sort();
   }
-}
-
-/** A stop or demote that the node runs without an order. */
-export function stopRequest(
-  request: OperationRequest,
-  operation: string,
-  term: number,
-): OperationRequest {
-  return {
-    ...ownRequest(request, operation, term),
-    timeoutMs: Math.max(request.timeoutMs, STOP_TIMEOUT_MIN_MS),
-    fatalFailure: true,
-  };
 }

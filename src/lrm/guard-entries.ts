@@ -1,45 +1,57 @@
-import type { GuardEntry, OperationRequest } from "../model/operation.ts";
+import type { GuardCall, GuardEntry, StartedResource } from "../model/operation.ts";
 import type { AgentName } from "../model/policy-definition.ts";
 import { isLinkLocal, listedAddresses } from "../model/vip-addresses.ts";
-import { withoutRunMeta } from "./as-started.ts";
-import { type AgentEnvironment, ocfEnvironment } from "./ocf-environment.ts";
-
-/** A stop gets at least so long when the guardian or an emergency runs it. */
-const STOP_TIMEOUT_MIN_MS = 20_000;
+import { type AgentEnvironment, agentCommand } from "./ocf-environment.ts";
+import type { OwnStops } from "./own-stops.ts";
 
 /**
  * How the guardian is to stop what was started. Of a start it is the same object each time: a node with
  * hundreds of resources hands out the whole list with every start, and only what is new in it costs.
  */
 export class GuardEntries {
-  #known = new WeakMap<OperationRequest, GuardEntry>();
-  #watchesLinks: boolean | undefined;
+  readonly #stops: OwnStops;
+  #known = new WeakMap<StartedResource, GuardEntry>();
+  #basis: readonly unknown[] = [];
 
-  of(requests: readonly OperationRequest[], environment: AgentEnvironment): GuardEntry[] {
-    const watchesLinks = environment.watchesLinks?.();
-    // It becomes part of the agents' environment.
-    if (watchesLinks !== this.#watchesLinks) this.#known = new WeakMap();
-    this.#watchesLinks = watchesLinks;
-    return requests.map((request) => {
-      const entry = this.#known.get(request) ?? guardEntry(request, environment);
-      this.#known.set(request, entry);
+  constructor(stops: OwnStops) {
+    this.#stops = stops;
+  }
+
+  /** Forgets the entries if their inputs have changed; true if so. */
+  expire(environment: AgentEnvironment): boolean {
+    const basis = [environment.watchesLinks?.(), this.#stops.plan, this.#stops.timeouts];
+    if (basis.every((each, index) => each === this.#basis[index])) return false;
+    this.#basis = basis;
+    this.#known = new WeakMap();
+    return true;
+  }
+
+  of(resources: readonly StartedResource[], environment: AgentEnvironment): GuardEntry[] {
+    const entries = resources.map((started) => {
+      const entry = this.#known.get(started) ?? this.#entry(started, environment);
+      this.#known.set(started, entry);
       return entry;
     });
+    return entries.sort((a, b) => (a.order?.step ?? 0) - (b.order?.step ?? 0));
   }
-}
 
-function guardEntry(request: OperationRequest, environment: AgentEnvironment): GuardEntry {
-  const timeoutMs = Math.max(request.timeoutMs, STOP_TIMEOUT_MIN_MS);
-  const { resource, agent, params, meta } = request;
-  const stop = { resource, agent, operation: "stop", intervalMs: 0, timeoutMs, params };
-  return {
-    resource,
-    agent,
-    params,
-    env: ocfEnvironment(environment, { ...stop, meta: withoutRunMeta(meta) }),
-    timeoutMs,
-    addresses: guardAddresses(agent, params).map((address) => withInterface(address, params)),
-  };
+  #entry({ request, promoted }: StartedResource, environment: AgentEnvironment): GuardEntry {
+    const call = (operation: "stop" | "demote"): GuardCall => {
+      const own = this.#stops.request(request, operation, 0);
+      const { params, env, timeoutMs } = agentCommand(environment, 0, own);
+      return { params, env, timeoutMs };
+    };
+    const { resource, agent, params } = request;
+    const order = this.#stops.orderOf(resource);
+    // Another node is about to take an address, whatever the order says.
+    const isAddress = agentAddresses(agent, params).length > 0;
+    return {
+      ...{ resource, agent, ...call("stop") },
+      ...(promoted && { demote: call("demote") }),
+      ...(order && { order: isAddress ? { ...order, step: 0 } : order }),
+      addresses: guardAddresses(agent, params).map((address) => withInterface(address, params)),
+    };
+  }
 }
 
 /**

@@ -1,7 +1,8 @@
 import type { Tick } from "../core/machine.ts";
 import type { Note } from "../core/note.ts";
-import type { Millis } from "../core/units.ts";
+import type { Millis, WallTime } from "../core/units.ts";
 import type { AnnounceMode } from "../model/announcement.ts";
+import type { UnitReport } from "../model/boot-services.ts";
 import type {
   AgentCommand,
   AgentOutcome,
@@ -12,6 +13,8 @@ import type {
   StartedResource,
 } from "../model/operation.ts";
 import type { ServiceStanding } from "../model/service-standing.ts";
+import type { AgentEnvironment } from "./ocf-environment.ts";
+import type { StopPlan } from "./own-stops.ts";
 
 /** One operation of a resource, or with the operation left out all of them. */
 interface OperationSelector {
@@ -67,6 +70,9 @@ export type LocalInput =
   | { readonly kind: "doubt"; readonly resource: string }
   /** Something active is to count as failed, though no agent said so. */
   | ({ readonly kind: "fail"; readonly reason: string } & OperationSelector)
+  | ({ readonly kind: "unit-state" } & UnitReport)
+  /** How a DC would stop the resources of the active definition. */
+  | { readonly kind: "stop-plan"; readonly plan: StopPlan }
   /** Stop all that is active, without a DC: the membership is lost, or the node leaves alone. */
   | { readonly kind: "stop-all"; readonly reason: string };
 
@@ -124,3 +130,12 @@ export const LOCAL_LIMITS: LocalLimits = {
   reportGraceMs: 5000,
   defaultTimeoutMs: 20_000,
 };
+
+export interface LocalManagerOptions {
+  readonly node: string;
+  readonly incarnation: number;
+  readonly environment: Omit<AgentEnvironment, "node">;
+  /** Wall-clock time, for the records that people and failure-timeout read. */
+  readonly wallClock: () => WallTime;
+  readonly limits?: Partial<LocalLimits>;
+}

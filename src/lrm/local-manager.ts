@@ -1,5 +1,5 @@
 import type { Machine } from "../core/machine.ts";
-import type { Instant, WallTime } from "../core/units.ts";
+import type { Instant } from "../core/units.ts";
 import type { LeftActive } from "../model/cluster-status.ts";
 import { EXECUTION, OCF } from "../model/exit-code.ts";
 import type {
@@ -18,6 +18,7 @@ import {
   LOCAL_LIMITS,
   type LocalInput,
   type LocalLimits,
+  type LocalManagerOptions,
   type LocalOutput,
 } from "./local-events.ts";
 import {
@@ -35,15 +36,7 @@ import { outcomeNote, type RunEnd, repeatNote } from "./outcome-note.ts";
 import { RecurringMonitors } from "./recurring-monitors.ts";
 import { checkedOutcome, requestProblem } from "./request-check.ts";
 import { StepOutputs } from "./step-outputs.ts";
-
-export interface LocalManagerOptions {
-  readonly node: string;
-  readonly incarnation: number;
-  readonly environment: Omit<AgentEnvironment, "node">;
-  /** Wall-clock time, for the records that people and failure-timeout read. */
-  readonly wallClock: () => WallTime;
-  readonly limits?: Partial<LocalLimits>;
-}
+import { UnitSigns } from "./unit-signs.ts";
 
 /**
  * The local resource manager: runs agents on this node, one at a time per instance.
@@ -72,6 +65,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
   readonly #answers: Answerer;
   readonly #monitors: RecurringMonitors;
   readonly #looks: Looks;
+  readonly #units: UnitSigns;
   readonly #injection: FailureInjection;
   readonly #active = new ActiveResources();
   readonly #emergency = new EmergencyStop();
@@ -92,6 +86,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     const parts = { records: this.#records, answers: this.#answers, monitors: this.#monitors };
     const table = { active: this.#active, instances: this.#instances, outputs: this.#outputs };
     this.#injection = new FailureInjection({ ...parts, ...table });
+    this.#units = new UnitSigns({ ...parts, ...table });
   }
 
   step(now: Instant, input: LocalInput): readonly LocalOutput[] {
@@ -182,6 +177,12 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
         break;
       case "fail":
         this.#injection.fail(input, this.#now, this.#term, ++this.#lastCallId);
+        break;
+      case "unit-state":
+        this.#units.take(this.#now, input);
+        break;
+      case "stop-plan":
+        this.#active.stops.plan = input.plan;
         break;
       case "stop-all":
         this.#stopAll(input.reason);
@@ -274,12 +275,10 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
       for (const request of instance.dropAll()) this.#answers.refuse(request, "stopping", reason);
       this.#monitors.endAll(instance);
     }
-    this.#runOwn(this.#emergency.begin(this.#active, this.#term));
+    for (const each of this.#emergency.begin(this.#active, this.#term)) {
+      this.#enqueue(this.#instances.of(each.resource), each, true);
+    }
     this.#reportEmergency();
-  }
-
-  #runOwn(requests: readonly OperationRequest[]): void {
-    for (const each of requests) this.#enqueue(this.#instances.of(each.resource), each, true);
   }
 
   #reportEmergency(): void {
@@ -303,17 +302,17 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
       instance.rest();
     }
     // The guardian is told before anything runs, and once for all: its list may be long.
-    if (commands.length > 0) this.#emitActive();
+    this.#emitActive();
     for (const command of commands) this.#outputs.action({ kind: "run", command });
   }
 
   #begin(instance: LocalInstance, next: NextRun): AgentCommand[] {
-    const request = this.#active.asStarted(next.request);
+    const asked = next.request;
+    const request = this.#active.asStarted(asked);
     const { agent, timeoutMs } = request;
     const runId = ++this.#lastRunId;
     const deadline = this.#now + timeoutMs + this.#limits.reportGraceMs;
     const startedAt = this.#records.wallSeconds();
-    const asked = next.request;
     instance.run = { ...next, request, asked, runId, startedAt, deadline, overdue: false };
     this.#runs.set(runId, instance);
     if (next.monitor?.last === undefined && !next.isLook) this.#records.recordPending(request);
@@ -324,6 +323,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
   }
 
   #emitActive(): void {
+    this.#active.stops.timeouts = this.#records.agents.timeouts();
     for (const each of this.#active.takeNews(this.#environment)) this.#outputs.action(each);
   }
 

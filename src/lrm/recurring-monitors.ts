@@ -1,5 +1,5 @@
 import type { Instant, Millis } from "../core/units.ts";
-import { OCF } from "../model/exit-code.ts";
+import { isActiveCode, OCF } from "../model/exit-code.ts";
 import type { OperationRequest } from "../model/operation.ts";
 import type { Answerer } from "./answerer.ts";
 import { type AgentRun, type LocalInstance, monitorLabel } from "./local-instance.ts";
@@ -58,6 +58,14 @@ export class RecurringMonitors {
     }
   }
 
+  /** Makes the monitors due that last found the instance active. One that is running now runs again. */
+  recheckActive(now: Instant, instance: LocalInstance): void {
+    for (const monitor of instance.monitors.values()) {
+      if (instance.run?.monitor === monitor) monitor.isOutdated = true;
+      else if (monitor.last !== undefined && isActiveCode(monitor.last.rc)) monitor.nextAt = now;
+    }
+  }
+
   /** The most frequent one seems to have failed just now; false: there is none. */
   fail(now: Instant, instance: LocalInstance, outcome: RecordedOutcome): boolean {
     const all = [...instance.monitors].sort(([a], [b]) => (a < b ? -1 : 1));
@@ -101,7 +109,9 @@ export class RecurringMonitors {
     const { last } = monitor;
     const same = last?.rc === outcome.rc && last.status === outcome.status;
     monitor.last = { rc: outcome.rc, status: outcome.status };
-    monitor.nextAt = now + request.intervalMs;
+    monitor.nextAt =
+      monitor.isOutdated && isActiveCode(outcome.rc) ? now : now + request.intervalMs;
+    monitor.isOutdated = false;
     if (same && !hasFailed(request, outcome)) return true;
     const record = this.#records.recordEnd(run, outcome, !same);
     this.#answers.reply(request, record);

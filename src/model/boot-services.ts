@@ -48,15 +48,30 @@ export function unitName(name: string): string {
 /** The resources of a definition that a machine starts at boot, by unit. */
 export function startedAtBoot(policy: PolicyDefinition, boot: BootServices): StartedAtBoot[] {
   const found = new Map<string, string[]>();
-  for (const { id, agent, params } of primitives(policy)) {
-    for (const name of servicesOf(agent, params)) {
-      const unit = boot.get(unitName(name))?.replace(/\.service$/, "");
-      if (unit !== undefined) found.set(unit, [...(found.get(unit) ?? []), id]);
-    }
+  for (const [name, ids] of managedUnits(policy)) {
+    const unit = boot.get(name)?.replace(/\.service$/, "");
+    if (unit !== undefined) found.set(unit, [...(found.get(unit) ?? []), ...ids]);
   }
   return [...found]
     .map(([unit, resources]) => ({ unit, resources: [...new Set(resources)].sort() }))
     .sort((a, b) => (a.unit < b.unit ? -1 : 1));
+}
+
+/** The state of a managed unit according to systemd. `down` includes a unit that is stopping. */
+export interface UnitReport {
+  readonly resources: readonly string[];
+  readonly state: "up" | "starting" | "down";
+}
+
+/** The units that a definition manages, each with the ids of its resources. */
+export function managedUnits(policy: PolicyDefinition): Map<string, string[]> {
+  const units = new Map<string, string[]>();
+  for (const { id, agent, params } of primitives(policy)) {
+    for (const unit of servicesOf(agent, params).map(unitName)) {
+      units.set(unit, [...(units.get(unit) ?? []), id]);
+    }
+  }
+  return units;
 }
 
 function servicesOf(agent: AgentName, params: readonly AttributeSet[]): string[] {

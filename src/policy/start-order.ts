@@ -27,12 +27,19 @@ const known = new WeakMap<PolicyDefinition, StartOrder>();
  * the engine itself works with instances and actions.
  */
 export function startOrder(policy: PolicyDefinition): StartOrder {
-  const found = known.get(policy) ?? readOrder(policy);
+  const found =
+    known.get(policy) ?? readOrder(policy, (order) => (isMandatory(order) ? "forward" : "ignored"));
   known.set(policy, found);
   return found;
 }
 
-function readOrder(policy: PolicyDefinition): StartOrder {
+/** How a constraint counts; `reversed` exchanges its two sides. */
+export type Direction = "forward" | "reversed" | "ignored";
+
+export function readOrder(
+  policy: PolicyDefinition,
+  directionOf: (order: OrderConstraint) => Direction,
+): StartOrder {
   const ends = new Map<string, Ends>();
   const before = new Map<string, Set<string>>();
   const after = new Map<string, Set<string>>();
@@ -43,6 +50,10 @@ function readOrder(policy: PolicyDefinition): StartOrder {
   const visit = (resource: ResourceDefinition): Ends => {
     const own = endsOf(resource, visit);
     ends.set(resource.id, own);
+    if (resource.kind === "primitive" && resource.template !== undefined) {
+      const users = [...(ends.get(resource.template)?.first ?? []), resource.id];
+      ends.set(resource.template, { first: users, last: users });
+    }
     if (resource.kind === "group") {
       for (const [index, { id }] of resource.members.slice(1).entries()) {
         link(resource.members[index]!.id, id);
@@ -54,8 +65,9 @@ function readOrder(policy: PolicyDefinition): StartOrder {
   const named = (id: string, end: keyof Ends): readonly string[] =>
     (policy.tags.get(id) ?? [id]).flatMap((each) => ends.get(each)?.[end] ?? []);
   for (const constraint of policy.constraints) {
-    if (constraint.kind !== "order" || !isMandatory(constraint)) continue;
-    for (const [first, then] of pairsOf(constraint)) {
+    if (constraint.kind !== "order" || directionOf(constraint) === "ignored") continue;
+    for (const [a, b] of pairsOf(constraint)) {
+      const [first, then] = directionOf(constraint) === "forward" ? [a, b] : [b, a];
       for (const from of named(first, "last"))
         for (const to of named(then, "first")) link(from, to);
     }

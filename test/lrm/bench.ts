@@ -1,5 +1,5 @@
-import type { LocalInput, LocalOutput } from "../../src/lrm/local-events.ts";
-import { LocalManager, type LocalManagerOptions } from "../../src/lrm/local-manager.ts";
+import type { LocalInput, LocalManagerOptions, LocalOutput } from "../../src/lrm/local-events.ts";
+import { LocalManager } from "../../src/lrm/local-manager.ts";
 import type { AgentOutcome, OperationRequest } from "../../src/model/operation.ts";
 
 const EPOCH = 1_000_000_000;

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { GuardEntries, guardAddresses } from "../../src/lrm/guard-entries.ts";
 import { ocfEnvironment } from "../../src/lrm/ocf-environment.ts";
+import { OwnStops } from "../../src/lrm/own-stops.ts";
 import { describeExitCode, isActiveCode } from "../../src/model/exit-code.ts";
 import type { OperationRequest } from "../../src/model/operation.ts";
 import { maskSecrets } from "../../src/model/secret-mask.ts";
@@ -107,7 +108,10 @@ test.each([
   const agent = { class: "ocf", provider: "paceline", type: "vip" };
   const start = { resource: "a", agent, operation: "start", intervalMs: 0, timeoutMs: 1, params };
   const request = { ...start, id: 1, meta: {} } as unknown as OperationRequest;
-  const [entry] = new GuardEntries().of([request], INSTALLATION);
+  const [entry] = new GuardEntries(new OwnStops()).of(
+    [{ request, order: 1, promoted: false }],
+    INSTALLATION,
+  );
   expect(entry?.addresses).toEqual(expected);
 });
 

@@ -67,6 +67,29 @@ ${text}`;
     expect(await stopsAfterKill()).toEqual(["db stop 20000 new"]);
   });
 
+  test("the guardian runs the operations of a clean stop, even for resources that were only probed", async () => {
+    start(`resources:
+  app: { agent: ocf:paceline:logger, operations: { start: { timeout: 40s, params: { mode: cold } } } }
+  db:
+    agent: ocf:paceline:logger
+    operations: { demote: { timeout: 50s }, stop: { timeout: 5min, params: { mode: fast } } }
+  dbs: { clone: db, meta: { promotable: true } }
+  disk: { agent: ocf:paceline:logger }
+constraints:
+  order:
+    - { first: "dbs:promote", then: "app:start" }
+    - { first: disk, then: dbs, kind: Optional }`);
+    const stops = ["app stop 20000", "db demote 50000", "db stop 300000 fast", "disk stop 20000"];
+    await logged("app start");
+    await node.stop();
+    expect(log().trim().split("\n").slice(-4)).toEqual(stops);
+    writeFileSync(join(node.agentRunDir, "log"), "");
+    writeFileSync(join(node.agentRunDir, "disk"), "0");
+    node.start();
+    await logged("app start");
+    expect(await stopsAfterKill()).toEqual(stops);
+  });
+
   test("helpers that are stopped or killed are reported and replaced", async () => {
     start(
       "resources: { db: { agent: ocf:paceline:logger }, ip: { agent: vip, params: { ip: 10.77.0.100/24 } } }",

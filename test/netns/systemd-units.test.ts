@@ -19,7 +19,8 @@ properties: { fencing-enabled: false }
 resources:
   lower: { agent: systemd:pcllower }
   middle: { agent: dummy, params: { log: ${LOG} } }
-  upper: { agent: systemd:pclupper }
+  upper: { agent: systemd:pclupper, operations: { monitor: 1h } }
+  spare: { agent: systemd:pclalias, meta: { target-role: Stopped } }
   all: { group: [lower, middle, upper] }
 `;
 
@@ -153,6 +154,8 @@ describe.skipIf(lacks(CONTAINERS))("units of systemd as resources", { timeout: 1
       await container.must(process.execPath, join(ROOT, "dist/cli/main.js"), "install");
       await write("/etc/paceline/cluster.yaml", DEFINITION);
       for (const name of ["lower", "upper"]) await writeUnit(`pcl${name}`, unit(name));
+      await container.must("ln", "-s", "pclspare.service", "/etc/systemd/system/pclalias.service");
+      await writeUnit("pclspare", unit("spare"));
       await container.must("systemctl", "start", "paceline");
       await until("the resources run", started);
       await container.must("rm", "-f", LOG);
@@ -189,6 +192,24 @@ describe.skipIf(lacks(CONTAINERS))("units of systemd as resources", { timeout: 1
       await until("it runs", async () => (await show("ActiveState", "pcllower")) === "active");
       await until("all is well", isWell);
       expect(done()).toEqual(["lower stops", "lower stopped"]);
+    });
+
+    test("a unit that dies is recovered without waiting for its monitor", async () => {
+      const pid = await show("MainPID", "pclupper");
+      await container.must("kill", "-9", pid);
+      await until(
+        "it runs again",
+        async () => !["0", pid].includes(await show("MainPID", "pclupper")),
+      );
+      expect((await paceline("resource", "cleanup", "upper", "--wait")).code).toBe(0);
+    });
+
+    test("a unit that is started by hand is found and stopped", async () => {
+      await container.must("systemctl", "start", "pclspare");
+      await until(
+        "it is stopped",
+        async () => (await show("ActiveState", "pclspare")) === "inactive",
+      );
     });
 
     test("needrestart is told to leave the daemon and the managed units alone", async () => {

@@ -1,0 +1,45 @@
+import { resourceIdOf } from "../model/instance-id.ts";
+import type { AgentTimeouts, OperationRequest, StopOrder } from "../model/operation.ts";
+import { timeoutOf } from "./advertised-timeouts.ts";
+import { asStarted, ownRequest } from "./as-started.ts";
+
+export interface PlannedRequest {
+  readonly request: OperationRequest;
+  /** No timeout is configured: the one that the agent suggests applies, if it is longer. */
+  readonly isTimeoutDefault: boolean;
+}
+
+/** The requests that a DC would send to stop a primitive on this node. */
+export interface PlannedStop {
+  readonly stop: PlannedRequest | undefined;
+  readonly demote: PlannedRequest | undefined;
+  readonly order: StopOrder | undefined;
+}
+
+/** By the ids of the primitives in the definition. */
+export type StopPlan = ReadonlyMap<string, PlannedStop>;
+
+/** For a resource that the definition no longer contains. */
+const UNPLANNED_TIMEOUT_MIN_MS = 20_000;
+
+/** Describes the stops that run without an order from the DC, in the daemon or in its guardian. */
+export class OwnStops {
+  plan: StopPlan = new Map();
+  timeouts: AgentTimeouts | undefined;
+
+  orderOf(instance: string): StopOrder | undefined {
+    return this.plan.get(resourceIdOf(instance))?.order;
+  }
+
+  request(started: OperationRequest, operation: "stop" | "demote", term: number): OperationRequest {
+    const { resource, agent } = started;
+    const planned = this.plan.get(resourceIdOf(resource))?.[operation];
+    const request = planned ? asStarted({ ...planned.request, resource }, started) : started;
+    const timeoutMs = Math.max(
+      request.timeoutMs,
+      planned ? 0 : UNPLANNED_TIMEOUT_MIN_MS,
+      planned?.isTimeoutDefault === false ? 0 : (timeoutOf(this.timeouts, agent, operation) ?? 0),
+    );
+    return { ...ownRequest(request, operation, term), timeoutMs, fatalFailure: true };
+  }
+}
