@@ -258,10 +258,3 @@ function faultsOf({ name, by, remarks }: ServiceForwarding): ForwardingFault[] {
 function isSameServer(a: ServerSettings, b: ServerSettings): boolean {
   return a.address === b.address && a.port === b.port;
 }
-
-/** Whether the results of checks of one are valid for the other. */
-export function isAskedAlike(a: ServerSettings, b: ServerSettings): boolean {
-  const question = ({ address, port, check }: ServerSettings) =>
-    JSON.stringify([address, port, check]);
-  return question(a) === question(b);
-}

@@ -10,7 +10,7 @@ import {
   serviceAttribute,
 } from "../model/service-definition.ts";
 import type { ServiceStanding } from "../model/service-standing.ts";
-import { BalancedService, isAskedAlike } from "./balanced-service.ts";
+import { BalancedService } from "./balanced-service.ts";
 import type { BalancerInput, BalancerOutput, TakenOut } from "./balancer-events.ts";
 import { ReachReports } from "./reach-reports.ts";
 
@@ -29,11 +29,17 @@ interface KnownServer {
   readonly server: ServerSettings;
 }
 
+/** Servers of several services that share one check. The first one gives it its id. */
+type CheckGroup = [KnownServer, ...KnownServer[]];
+
 /** `textHash` gives one of so many numbers. */
 const HASHES = 2 ** 32;
 
 /** The longest pause between the first checks of two servers. */
 const FIRST_GAP_MS: Millis = 20;
+
+/** All first checks begin within this time, unless each needs a process. */
+const FIRST_ROUND_MS: Millis = 1_000;
 
 /**
  * The load balancing of a node: checks the servers of every service, and decides what the kernel forwards.
@@ -41,7 +47,7 @@ const FIRST_GAP_MS: Millis = 20;
  * 1. Every node that runs resources does so, whether or not it holds the address: a node that takes over has the table
  *    in force already.
  * 2. A server is checked every `interval`, and one check of it runs at a time. Servers take turns, and nodes
- *    are not in step.
+ *    are not in step. Services that check a server in the same way share the result.
  * 3. `ServerHealth` turns results into states, `server-weights` turns states into shares.
  * 4. A service is paused until each of its servers was checked.
  * 5. Once the kernel has the rules, the number of servers that the node reaches, or their weight, becomes a node
@@ -52,8 +58,8 @@ const FIRST_GAP_MS: Millis = 20;
 export class Balancer implements Machine<BalancerInput, BalancerOutput> {
   readonly #options: BalancerOptions;
   readonly #services = new Map<string, BalancedService>();
-  /** Of all services, by `serverId`. */
-  #servers: ReadonlyMap<string, KnownServer> = new Map();
+  /** By the `serverId` of the first server. */
+  #groups: ReadonlyMap<string, CheckGroup> = new Map();
   /** When a server is checked next, by `serverId`. */
   readonly #timers = new Timers();
   /** Checks that have not ended, by the server. */
@@ -87,9 +93,11 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
     switch (input.kind) {
       case "configure":
         return [...this.#configure(now, input.services), ...this.#settle(now)];
-      case "taken-out":
+      case "taken-out": {
         this.#takenOut = input.servers;
-        return this.#takeOut() ? this.#settle(now) : [];
+        const changed = this.#takeOut();
+        return changed.length > 0 ? this.#settle(now, changed) : [];
+      }
       case "resources-changed":
         return [...this.#services.values()].flatMap((service) => this.#reportReach(now, service));
       case "forwarding":
@@ -107,18 +115,21 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
     { run: { id, runId }, result }: Extract<BalancerInput, { kind: "checked" }>,
   ): BalancerOutput[] {
     const beganUnlinked = this.#unlinked.delete(runId);
-    const [name = "", server = ""] = id.split("/");
-    const service = this.#services.get(name);
-    if (this.#runs.get(id) !== runId || service === undefined) return [];
+    if (this.#runs.get(id) !== runId) return [];
     this.#runs.delete(id);
-    const isSilent = !result.ok && !result.isRefused && service.isChecked(server);
-    if (isSilent && (beganUnlinked || !this.#options.hasLink(service.settings.resource))) return [];
-    const isNew = service.take(server, result);
-    const retryMs = result.ok ? undefined : service.retryMs(server);
-    if (retryMs !== undefined) {
-      this.#timers.set(id, Math.min(now + retryMs, this.#timers.deadline(id) ?? Infinity));
-    }
-    return isNew ? this.#settle(now, service) : [];
+    const changed = this.#groups.get(id)!.flatMap(({ service: name, server }) => {
+      const service = this.#services.get(name)!;
+      const isSilent = !result.ok && !result.isRefused && service.isChecked(server.name);
+      if (isSilent && (beganUnlinked || !this.#options.hasLink(service.settings.resource)))
+        return [];
+      const isNew = service.take(server.name, result);
+      const retryMs = result.ok ? undefined : service.retryMs(server.name);
+      if (retryMs !== undefined) {
+        this.#timers.set(id, Math.min(now + retryMs, this.#timers.deadline(id) ?? Infinity));
+      }
+      return isNew ? [service] : [];
+    });
+    return changed.length > 0 ? this.#settle(now, changed) : [];
   }
 
   #configure(now: Instant, services: readonly ServiceSettings[]): BalancerOutput[] {
@@ -143,45 +154,41 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
 
   /** New servers are checked at once, one after the other; the others when they are due. */
   #schedule(now: Instant): void {
-    const before = this.#servers;
-    const entries = [...this.#services.values()].flatMap(
-      ({ settings: { name: service, servers } }) =>
-        servers.map((server) => ({ id: serverId(service, server.name), service, server })),
+    const before = this.#groups;
+    this.#groups = checkGroups([...this.#services.values()].map(({ settings }) => settings));
+    const textOf = (group?: CheckGroup) =>
+      group?.map(({ id, server }) => id + questionOf(server)).join();
+    const fresh = [...this.#groups].filter(
+      ([id, group]) => textOf(group) !== textOf(before.get(id)),
     );
-    this.#servers = new Map(entries.map((each) => [each.id, each]));
-    const isAsBefore = ({ id, server }: KnownServer) => {
-      const known = before.get(id);
-      return known !== undefined && isAskedAlike(known.server, server);
-    };
-    const fresh = entries.filter((each) => !isAsBefore(each));
-    const gone = [...before.keys()].filter((id) => !this.#servers.has(id));
-    for (const id of [...gone, ...fresh.map((each) => each.id)]) {
+    const gone = [...before.keys()].filter((id) => !this.#groups.has(id));
+    for (const id of [...gone, ...fresh.map(([each]) => each)]) {
       this.#timers.clear(id);
       this.#runs.delete(id);
     }
-    for (const [index, { id, server }] of fresh.entries()) {
+    for (const [index, [id, [{ server }]]] of fresh.entries()) {
       if (server.check === undefined) continue;
-      const gap = Math.min(FIRST_GAP_MS, server.check.intervalMs / fresh.length);
-      this.#timers.set(id, now + index * gap);
+      const { kind, intervalMs } = server.check;
+      const roundMs =
+        kind === "command" || kind === "ping" ? intervalMs : Math.min(intervalMs, FIRST_ROUND_MS);
+      this.#timers.set(id, now + index * Math.min(FIRST_GAP_MS, roundMs / fresh.length));
     }
   }
 
-  #takeOut(): boolean {
-    const changed = [...this.#services.values()].map((each) => each.takeOut(this.#takenOut));
-    return changed.includes(true);
+  /** Returns the services that have changed. */
+  #takeOut(): BalancedService[] {
+    return [...this.#services.values()].filter((each) => each.takeOut(this.#takenOut));
   }
 
   #tick(now: Instant): BalancerOutput[] {
-    const due = this.#timers.takeExpired(now).flatMap((id) => this.#servers.get(id) ?? []);
-    const outputs = due.flatMap((each) => this.#check(now, each));
+    const outputs = this.#timers.takeExpired(now).flatMap((id) => this.#check(now, id));
     const isLater = now >= Math.min(this.#reach.nextDeadline() ?? now + 1, this.#stepAt ?? now + 1);
     return isLater ? [...outputs, ...this.#settle(now)] : outputs;
   }
 
-  #check(
-    now: Instant,
-    { id, service, server: { check, name, address, port } }: KnownServer,
-  ): BalancerOutput[] {
+  #check(now: Instant, id: string): BalancerOutput[] {
+    const [{ service, server: settings }] = this.#groups.get(id)!;
+    const { check, name, address, port } = settings;
     if (check === undefined) return [];
     const balanced = this.#services.get(service)!;
     const isFirst = !balanced.isChecked(name);
@@ -196,10 +203,10 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
     return [{ kind: "check-server", run: { id, runId: this.#lastRunId, check, server } }];
   }
 
-  /** Derives the outputs from the state of all services, or of the only one that has changed. */
-  #settle(now: Instant, only?: BalancedService): BalancerOutput[] {
+  /** Derives the outputs from the state of all services, or of only those that have changed. */
+  #settle(now: Instant, only?: readonly BalancedService[]): BalancerOutput[] {
     const outputs: BalancerOutput[] = [];
-    const services = only === undefined ? [...this.#services.values()] : [only];
+    const services = only ?? [...this.#services.values()];
     for (const service of services) {
       const { resource } = service.settings;
       for (const told of service.judge(now, this.#options.wall())) {
@@ -210,7 +217,7 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
     const steps = services.flatMap((service) => service.nextStep(now) ?? []);
     this.#stepAt = earliest([...steps, only && this.#stepAt]);
     // Each first result would otherwise be a message to the DC.
-    if (only?.isReady === false) return outputs;
+    if (only?.every(({ isReady }) => !isReady)) return outputs;
     const forwarded = new Map(only && this.#forwarded);
     const standing = new Map(only && this.#standing);
     for (const service of services) {
@@ -241,6 +248,30 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
     if (count === undefined) return [];
     return [{ kind: "attribute", name: serviceAttribute(settings.name), value: String(count) }];
   }
+}
+
+/** Only services on one address share checks, because a result counts only while that address has a link. */
+function checkGroups(services: readonly ServiceSettings[]): Map<string, CheckGroup> {
+  const groups = new Map<string, CheckGroup>();
+  for (const { name: service, resource, servers } of services) {
+    for (const server of servers) {
+      const known = { id: serverId(service, server.name), service, server };
+      const key = resource + questionOf(server);
+      if (groups.has(key)) groups.get(key)!.push(known);
+      else groups.set(key, [known]);
+    }
+  }
+  return new Map([...groups.values()].map((group) => [group[0].id, group]));
+}
+
+/** Returns everything that the result of a check depends on. */
+function questionOf({ name, address, port, check }: ServerSettings): string {
+  return JSON.stringify([
+    address,
+    check?.kind !== "ping" && port,
+    check?.kind === "command" && name,
+    check,
+  ]);
 }
 
 function listenOf({ protocol, address, port }: ServiceSettings): string {

@@ -1,4 +1,5 @@
 import { chmodSync, existsSync, readFileSync, statSync } from "node:fs";
+import { keepAddressNames } from "../config/address-names.ts";
 import { hasSecrets } from "../config/definition-secrets.ts";
 import { diffDefinitions } from "../config/diff-definitions.ts";
 import { decodeDefinition, loadDefinition } from "../config/load-definition.ts";
@@ -119,7 +120,7 @@ export class DefinitionFile {
       const { mtimeMs, ctimeMs, size, ino } = statSync(this.path);
       mark = `${mtimeMs} ${ctimeMs} ${size} ${ino}`;
       if (this.#looked?.mark !== mark) {
-        const differs = this.#text() !== this.#committed;
+        const differs = !commitsAs(this.#text(), this.#committed);
         this.#looked = { mark, differs };
       }
     } catch {
@@ -194,7 +195,8 @@ export class DefinitionFile {
     if (isEdited && !earlier.includes(current ?? "")) return { edited: true };
     try {
       const isKept = this.keptAs !== undefined && current === this.#keptText;
-      const isOurs = current === undefined || committed.includes(current) || isKept;
+      const isOurs =
+        current === undefined || committed.includes(current) || commitsAs(current, text) || isKept;
       const as = `${this.path}.before-${stamp}`;
       if (!isOurs) {
         replaceFile(as, current ?? "", { mode: modeFor(current ?? "", mode), lasting: true });
@@ -214,6 +216,11 @@ export class DefinitionFile {
 /** A file with secrets is not for all users. A mode such as 0640 was chosen for a group, and stays. */
 function modeFor(text: string, mode: number): number {
   return (mode & 0o007) !== 0 && hasSecrets(text) ? mode & 0o700 : mode;
+}
+
+/** Whether `paceline config apply` turns the written text into the committed one. */
+function commitsAs(written: string, committed: string): boolean {
+  return written === committed || keepAddressNames(written, committed) === committed;
 }
 
 /** What a text that was not applied would change in the committed one, in a few lines. */

@@ -7,7 +7,8 @@ export async function failureOf(
   probe: (late: AbortSignal) => Promise<void>,
 ): Promise<{ readonly detail: string; readonly isRefused: boolean } | undefined> {
   const late = new AbortController();
-  const timer = setTimeout(() => late.abort(), timeoutMs);
+  // Timers run before I/O. An answer that arrived while this process was busy must still count.
+  const timer = setTimeout(() => setImmediate(() => late.abort()), timeoutMs);
   try {
     await probe(late.signal);
     return undefined;

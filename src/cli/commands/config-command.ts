@@ -1,5 +1,6 @@
 import { statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
+import { keepAddressNames } from "../../config/address-names.ts";
 import { maskDefinition } from "../../config/definition-secrets.ts";
 import { diffDefinitions } from "../../config/diff-definitions.ts";
 import { decodeDefinition, loadDefinition } from "../../config/load-definition.ts";
@@ -60,7 +61,7 @@ export async function configHistory(context: CliContext): Promise<ExitCode> {
 
 /** `paceline config diff [file]`: what differs in words, then line by line. */
 export async function diffConfig(context: CliContext, file: string | undefined): Promise<ExitCode> {
-  const source = await readDefinition(file);
+  const source = await withAddressNames(context, await readDefinition(file));
   const inForce = await withClient(context, (client) => client.request({ method: "config-show" }));
   const before = loadDefinition(inForce.text, { inForce: true });
   const words =
@@ -122,7 +123,7 @@ export async function applySource(
   const comment = options.comment === undefined ? {} : { comment: options.comment };
   const request = {
     method: "config-apply",
-    text: source.text,
+    text: (await withAddressNames(context, source)).text,
     author: authorOf(context),
     ...comment,
     ...base,
@@ -151,6 +152,24 @@ async function knownInForce(context: CliContext, source: CheckedSource): Promise
     client.request({ method: "config-show" }),
   ).catch(() => undefined);
   return shown?.text === source.text ? { ...source, ...kept, definition: kept.definition } : source;
+}
+
+/** Returns the text to commit; see `keepAddressNames`. */
+async function withAddressNames(
+  context: CliContext,
+  source: CheckedSource,
+): Promise<CheckedSource> {
+  if (source.definition?.services === undefined) return source;
+  const shown = await withClient(context, (client) =>
+    client.request({ method: "config-show" }),
+  ).catch(() => undefined);
+  const text = shown === undefined ? source.text : keepAddressNames(source.text, shown.text);
+  if (text === source.text) return source;
+  if (!context.json)
+    context.err(
+      "the address of a service is declared under resources, so that it keeps its name and is not restarted\n",
+    );
+  return { ...source, text, definition: loadDefinition(text).definition };
 }
 
 /** `paceline config rollback VERSION`. */

@@ -25,12 +25,13 @@ export function serviceReports(
     const services = collected?.get(node)?.services;
     return services === undefined ? [] : [{ node, services }];
   });
+  const overrides = takenOutBy(source);
   return (definition.services ?? []).map((settings) => {
     const seen = views.flatMap(({ node, services }): Seen[] => {
       const standing = services.find(({ name }) => name === settings.name);
       return standing === undefined ? [] : [{ node, standing }];
     });
-    return reportOf(source, settings, seen, holderOf(settings.resource));
+    return reportOf(overrides, settings, seen, holderOf(settings.resource));
   });
 }
 
@@ -40,7 +41,7 @@ interface Seen {
 }
 
 function reportOf(
-  source: ServiceSource,
+  overrides: TakenOut,
   settings: ServiceSettings,
   seen: readonly Seen[],
   holder: string | undefined,
@@ -50,7 +51,7 @@ function reportOf(
   const servers = settings.servers.map((server): ServerReport => {
     const { name: id, address: at, port: to, weight: fullWeight } = server;
     const state = of(view, id)?.state ?? "unknown";
-    const takenOut = takenOutBy(source, serverId(name, id));
+    const takenOut = overrides.get(serverId(name, id));
     const otherwise = seen
       .map((each) => ({ node: each.node, state: of(each, id)?.state ?? "unknown" }))
       .filter((each) => each.state !== state && each.state !== "unknown");
@@ -97,10 +98,12 @@ function of(view: Seen | undefined, server: string): ServerStanding | undefined 
   return view?.standing.servers.find(({ name }) => name === server);
 }
 
-function takenOutBy({ cib, wall }: ServiceSource, target: string): ServerReport["takenOut"] {
-  const [found] = cib.overrides.flatMap(
-    ({ kind, target: of, expires = Number.POSITIVE_INFINITY }) =>
-      isServerOverride(kind) && of === target && expires > wall ? [kind] : [],
+type TakenOut = ReadonlyMap<string, ServerReport["takenOut"]>;
+
+function takenOutBy({ cib, wall }: ServiceSource): TakenOut {
+  return new Map(
+    cib.overrides.flatMap(({ kind, target, expires = Number.POSITIVE_INFINITY }) =>
+      isServerOverride(kind) && expires > wall ? [[target, kind] as const] : [],
+    ),
   );
-  return found;
 }

@@ -8,7 +8,8 @@ import { table } from "../bench-table.ts";
 const { values } = parseArgs({
   options: {
     services: { type: "string", default: "100" },
-    interval: { type: "string", default: "2s" },
+    /** Gives each service a different check, so that no result is shared. */
+    distinct: { type: "boolean", default: false },
   },
 });
 if (!canMakeNamespaces()) {
@@ -23,7 +24,7 @@ const servers = ["10.78.0.3", ...aliases]
   .join(", ");
 const services = ports.map(
   (port) =>
-    `  s${port}: { listen: ${VIP}:${port}, servers: { ${servers} }, check: { interval: ${values.interval} } }\n`,
+    `  s${port}: { listen: ${VIP}:${port}, servers: { ${servers} }, check: { interval: ${values.distinct ? port - 6000 : 2000}ms } }\n`,
 );
 const lab = new BalanceLab(
   2,
@@ -42,14 +43,15 @@ async function timeUntil(what: string, isDone: () => Promise<boolean>): Promise<
   return [what, `${(performance.now() - start).toFixed(0)} ms`];
 }
 
-/** Measures from the end of the command until a connection to the server is reset. */
+/** Measures from the start of the CLI until a connection to the server is reset. */
 async function disable(what: string, server: string): Promise<string[]> {
   const source = await until("a connection to h0", async () => {
     const sources = lab.newPorts(30);
     return sources[(await lab.ask(sources, { port })).indexOf("web1")];
   });
-  await lab.directors[0]!.paceline("server", "disable", server);
+  const command = lab.directors[0]!.paceline("server", "disable", server);
   const row = await timeUntil(what, async () => (await lab.ask([source], { port }))[0] !== "web1");
+  await command;
   await lab.directors[0]!.paceline("server", "enable", server);
   return row;
 }
