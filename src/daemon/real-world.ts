@@ -160,8 +160,8 @@ export class RealWorld implements World {
       const complaint = await complaintOf(check.command, {}, check.timeoutMs);
       return complaint === undefined ? { passed: [""] } : { passed: [], complaint };
     }
-    const { probe } = await import("../io/check-probe.ts");
-    return { passed: await probe(check) };
+    const { probeWithReasons } = await import("../io/check-probe.ts");
+    return await probeWithReasons(check);
   }
   async checkServer(run: CheckRun): Promise<CheckResult> {
     const { probeServer } = await import("../io/server-probe.ts");

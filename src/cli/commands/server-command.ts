@@ -36,11 +36,14 @@ export async function takeOutServer(
   return await withClient(context, async (client) => {
     const report = await client.request({ method: "status" });
     const found = knownServers(report, name);
-    const overrides = [];
-    for (const { target } of found) {
-      const override = overrideFor(context, { kind, target }, options);
-      overrides.push((await client.request({ method: "override-set", override })).override);
-    }
+    // Sent together, so that the cluster commits and applies them in few steps.
+    const overrides = await Promise.all(
+      found.map(async ({ target }) => {
+        const override = overrideFor(context, { kind, target }, options);
+        return (await client.request({ method: "override-set", override }, { timeoutMs: 60_000 }))
+          .override;
+      }),
+    );
     if (context.json) {
       printJson(context, { overrides });
       return EXIT.ok;
