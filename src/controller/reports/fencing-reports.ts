@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/units.ts";
-import { levelsFor } from "../../fencing/device-use.ts";
+import { levelsFor, proofOf } from "../../fencing/device-use.ts";
 import { fenceLoopLimits } from "../../model/fence-loop.ts";
 import type { StatusReport, StatusWarning } from "../../model/status-report.ts";
 import { heldBackText } from "../../model/status-words.ts";
@@ -85,7 +85,8 @@ function deviceWarnings(node: NodeFacts, { trust, checks }: FencingState): Statu
     }
     for (const use of level) {
       const [device, target] = [use.device.name, use.target];
-      if (!trust.isDistrusted(node, device, target)) continue;
+      // A device that was changed to report no state could never clear the verdict.
+      if (proofOf(use.device) === "none" || !trust.isDistrusted(node, device, target)) continue;
       found.set(
         `${target} ${device}`,
         warning("FENCE_DEVICE_DISTRUSTED", "error", { device, target }),
