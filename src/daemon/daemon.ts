@@ -35,6 +35,7 @@ import { listenToFiles } from "./file-changes.ts";
 import { helperAnswers } from "./helper-answers.ts";
 import { openTimeline, tellOfDownTime } from "./kept-timeline.ts";
 import { kernelForwarder } from "./kernel-forwarding.ts";
+import { withLinkFigures } from "./link-figures.ts";
 import { localPlanners } from "./local-planner.ts";
 import { LocalTroubles } from "./local-troubles.ts";
 import { localHandler } from "./local-view.ts";
@@ -223,7 +224,7 @@ async function openDoors(
     runDir,
     onTrouble: warn,
     onMissing,
-    handler,
+    handler: withLinkFigures(handler, () => world.messenger?.quality()),
     mask: maskDefinition,
   });
   void world.server.allow(access);

@@ -160,6 +160,7 @@ export class PeerLifecycle {
         hearsUs: before?.hearsUs ?? false,
         soughtAt: before?.soughtAt ?? Number.NEGATIVE_INFINITY,
         answers: before?.answers === true && before.address === address,
+        roundTripMs: before?.address === address ? before?.roundTripMs : undefined,
         groupless: before?.groupless ?? NONE,
         copiesUntil: before?.copiesUntil ?? Number.NEGATIVE_INFINITY,
         askedAt: before?.askedAt ?? Number.NEGATIVE_INFINITY,

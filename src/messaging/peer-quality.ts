@@ -6,7 +6,11 @@ import type { RemotePeer } from "./remote-peer.ts";
 export function peerQuality(peers: Iterable<RemotePeer>, now: Instant): PeerQuality[] {
   return [...peers].map((peer) => {
     const { name: node, roundTripMs } = peer;
-    const links = peer.links.map(({ up }, link) => ({ link, up }));
+    const links = peer.links.map(({ up, roundTripMs: ms }, link) => ({
+      link,
+      up,
+      ...(up && ms !== undefined && { roundTripMs: ms }),
+    }));
     if (peer.status !== "up") return { node, links };
     const regularity = peer.detector.regularity(now);
     return { node, links, ...regularity, ...(roundTripMs === undefined ? {} : { roundTripMs }) };

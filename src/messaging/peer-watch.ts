@@ -162,7 +162,10 @@ export class PeerWatch {
     const roundTripMs = peer.ponged(nonce, this.#context.now);
     if (roundTripMs === undefined) return;
     const link = peer.links[linkIndex];
-    if (link !== undefined) link.answers = true;
+    if (link !== undefined) {
+      link.answers = true;
+      link.roundTripMs = roundTripMs;
+    }
     if (roundTripMs <= peer.detector.intervalMs) return;
     if (peer.repetitions++ < REPETITIONS_MAX) this.#context.ping(peer);
   }

@@ -36,6 +36,8 @@ export interface PeerLink {
   soughtAt: Instant;
   /** A ping of ours was answered on it since it came up: what is sent to its address arrives. */
   answers: boolean;
+  /** The round trip of the last answered ping. */
+  roundTripMs: Millis | undefined;
   /** Answers to pings of ours on it since the peer was last heard there by the group. */
   groupless: Row;
   /** What goes to the group also goes to its address there until then. */

@@ -134,7 +134,12 @@ export type PeerEvent =
 /** How a peer is heard lately. */
 export interface PeerQuality {
   readonly node: string;
-  readonly links: readonly { readonly link: number; readonly up: boolean }[];
+  readonly links: readonly {
+    readonly link: number;
+    readonly up: boolean;
+    /** The last round trip on this link, while it is up. */
+    readonly roundTripMs?: Millis;
+  }[];
   /** The shortest of the last ones; undefined before the first, and while it is not heard. */
   readonly roundTripMs?: Millis;
   /** Of its advertisements, 0 to 1. */

@@ -55,6 +55,22 @@ describe.skipIf(lacks(NAMESPACES))("what is not well is said, by status and by -
     expect(shown.stdout).toContain(command);
   }
 
+  test("every node reports the round trips of the links", async () => {
+    for (const each of lab.nodes) {
+      const links = await until(
+        `${each.name} has measured its links`,
+        async () => {
+          const found = (await each.report())?.nodes.flatMap((row) => row.links) ?? [];
+          const isMeasured =
+            found.length > 1 && found.every(({ roundTripMs }) => roundTripMs !== null);
+          return isMeasured ? found : undefined;
+        },
+        40_000,
+      );
+      expect(links[0]?.lossPercent).toBeTypeOf("number");
+    }
+  }, 120_000);
+
   test("a replica that was given up for good", async () => {
     const fail = '[ { rule: "#uname eq node2", score: 1, values: { fail: start } } ]';
     const { code, stderr } = await apply(
