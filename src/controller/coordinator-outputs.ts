@@ -8,6 +8,7 @@ import type { Coordinator } from "./planning/coordinator.ts";
 import type { CoordinatorOutput } from "./planning/coordinator-ports.ts";
 import { noteServices } from "./reports/service-faults.ts";
 import type { FailureRetries } from "./retries/failure-retries.ts";
+import { noteReleaseWait } from "./settle-grace.ts";
 import type { ThisNode } from "./this-node.ts";
 
 /** Performs what the coordinator asks for. */
@@ -28,6 +29,7 @@ export function fromCoordinator(parts: NodeParts, outputs: readonly CoordinatorO
         parts.planning.announcing.planned(output.plan);
         if (parts.retries.routine.begins(output.plan)) break;
         noteServices(node, parts.planning.coordinator);
+        noteReleaseWait(parts);
         node.incidents.planned(output.plan, output.transitionId, node.wall());
         break;
       case "settled":

@@ -10,6 +10,7 @@ import { isSpared, type Silence } from "./grace/silences.ts";
 import { isDc, isQuorate } from "./node-facts.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { listeningMs } from "./peers/listening.ts";
+import { nodesStillReleasing } from "./peers/release-time.ts";
 import { awaitsRestart } from "./peers/restart-grace.ts";
 import { isQuorateWithout } from "./requests/what-if-requests.ts";
 import type { ThisNode } from "./this-node.ts";
@@ -38,10 +39,23 @@ export function settleGrace(parts: NodeParts): void {
     judged.filter((each) => isSpared(node, each)),
   );
   for (const silence of judged) reportLoss(node, silence);
+  noteReleaseWait(parts);
   if (grace.heldFor !== undefined && grace.heldFor !== summaryOf(node, waits)) {
     grace.heldFor = undefined;
     node.events.add("coordinator", { kind: "replan", reason: "a grace period has ended" });
   }
+}
+
+/** Tells the timeline which unfenced nodes are being given time to stop their resources. */
+export function noteReleaseWait({ node, grace, peers, planning }: NodeParts): void {
+  if (!isDc(node) || node.definition.choices.fencingEnabled) return;
+  const { status } = planning.coordinator;
+  const lost = grace.waits(node, status).silent.filter((each) => !isSpared(node, each));
+  const nodes =
+    lost.length > 0
+      ? lost.map(({ name }) => name)
+      : nodesStillReleasing(node, peers.takeovers, status);
+  node.incidents.awaitsRelease(nodes, node.wall());
 }
 
 /** Whether this node will fence that peer, or recover its resources, once it is lost. */

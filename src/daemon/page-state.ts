@@ -1,5 +1,6 @@
 import type { WallTime } from "../core/units.ts";
 import type { ExplainReport, TimelineEntry } from "../model/control.ts";
+import { shownPhase } from "../model/incident-times.ts";
 import { placementWords } from "../model/placement-words.ts";
 import { hasQuorum } from "../model/service-report.ts";
 import type { ResourceReport, StatusReport } from "../model/status-report.ts";
@@ -134,7 +135,11 @@ function addressRows({ addresses }: PageSource, report: StatusReport): object[] 
 function shownIncident({ entries, ...incident }: Incident): object {
   return {
     ...incident,
-    entries: entries.map(({ at, phase, message }) => ({ at, phase, message })),
+    entries: entries.map((each) => ({
+      at: each.at,
+      phase: shownPhase(each),
+      message: each.message,
+    })),
   };
 }
 

@@ -33,8 +33,9 @@ export class Answerer {
     return answered !== undefined;
   }
 
-  reply(request: OperationRequest, record: OperationResult["record"]): void {
-    this.#remember(this.#records.resultOf(request, record));
+  reply(request: OperationRequest, record: OperationResult["record"], unnoticedMs?: number): void {
+    const result = this.#records.resultOf(request, record);
+    this.#remember(unnoticedMs === undefined ? result : { ...result, unnoticedMs });
   }
 
   cancelled(request: OperationRequest): void {

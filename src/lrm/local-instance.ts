@@ -23,6 +23,8 @@ export interface RecurringMonitor {
   last: { readonly rc: number; readonly status: number } | undefined;
   /** Its last run missed an address, which the node may put up again: the next one decides. */
   hasMissed?: boolean;
+  /** When its last run was due, if that run succeeded. */
+  healthyAt?: Instant | undefined;
   /** The resource may have ended after the current run looked at it. */
   isOutdated?: boolean;
 }

@@ -1,5 +1,5 @@
 import type { Instant, Millis } from "../core/units.ts";
-import { isActiveCode, OCF } from "../model/exit-code.ts";
+import { isActiveCode, isDegradedCode, OCF } from "../model/exit-code.ts";
 import type { OperationRequest } from "../model/operation.ts";
 import type { Answerer } from "./answerer.ts";
 import { type AgentRun, type LocalInstance, monitorLabel } from "./local-instance.ts";
@@ -61,6 +61,8 @@ export class RecurringMonitors {
   /** Makes the monitors due that last found the instance active. One that is running now runs again. */
   recheckActive(now: Instant, instance: LocalInstance): void {
     for (const monitor of instance.monitors.values()) {
+      // The event dates the failure better than the last good run.
+      if (monitor.healthyAt !== undefined) monitor.healthyAt = now;
       if (instance.run?.monitor === monitor) monitor.isOutdated = true;
       else if (monitor.last !== undefined && isActiveCode(monitor.last.rc)) monitor.nextAt = now;
     }
@@ -106,7 +108,9 @@ export class RecurringMonitors {
         now + (doubt === "shared" ? Math.min(request.intervalMs, AGAIN_MS) : AGAIN_MS);
       return false;
     }
-    const { last } = monitor;
+    const { last, healthyAt } = monitor;
+    const isDown = hasFailed(request, outcome) && !isDegradedCode(outcome.rc);
+    monitor.healthyAt = isDown ? undefined : monitor.nextAt;
     const same = last?.rc === outcome.rc && last.status === outcome.status;
     monitor.last = { rc: outcome.rc, status: outcome.status };
     monitor.nextAt =
@@ -114,7 +118,8 @@ export class RecurringMonitors {
     monitor.isOutdated = false;
     if (same && !hasFailed(request, outcome)) return true;
     const record = this.#records.recordEnd(run, outcome, !same);
-    this.#answers.reply(request, record);
+    const unnoticedMs = isDown && healthyAt !== undefined ? Math.round(now - healthyAt) : undefined;
+    this.#answers.reply(request, record, unnoticedMs);
     return true;
   }
 }

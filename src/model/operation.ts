@@ -82,6 +82,8 @@ export interface OperationResult {
   readonly refused?: "stale-term" | "queue-full" | "stopping" | "superseded";
   /** The request had been answered before; this is the same answer again. */
   readonly duplicate?: boolean;
+  /** For the first failure of a recurring monitor: the time since the resource was known to be healthy. */
+  readonly unnoticedMs?: number;
 }
 
 /**

@@ -29,6 +29,8 @@ export type TimelineFact =
       readonly silentMs: Millis;
       readonly isOff: boolean;
     }
+  /** The wait for unfenced nodes to stop their resources has ended. */
+  | { readonly code: "RELEASE_AWAITED"; readonly nodes: readonly string[] }
   /** The node was without quorum for `ms`, and returned within the grace period. */
   | {
       readonly code: "INTERRUPTION";
@@ -56,6 +58,8 @@ export type TimelineFact =
       readonly rc: number;
       readonly status: number;
       readonly exitReason?: string;
+      /** A monitor found the failure, which happened at most this long before. */
+      readonly unnoticedMs?: Millis;
     } & OperationFact)
   /** `operation`: off, on or reboot. */
   | {

@@ -33,6 +33,7 @@ const WORDS: Words<TimelineFact> = {
   },
   GRACE_OVER: ({ node, silentMs, isOff }) =>
     `${node} is lost: ${isOff ? "its power devices report that it is off" : `it has been silent for ${spanText(silentMs)}`}`,
+  RELEASE_AWAITED: ({ nodes }) => `waited for ${nodes.join(", ")} to release resources`,
   INTERRUPTION: ({ node, ms, graceMs }) =>
     `${node} rode out an interruption of ${spanText(ms)} (grace period: ${spanText(graceMs)})`,
   NODE_EXPELLED: ({ node, silentMs }) =>

@@ -1,10 +1,11 @@
 import type { WallTime } from "../core/units.ts";
 import type { TimelineEntry } from "../model/control.ts";
+import { onsetOf, type ShownPhase, shownPhase } from "../model/incident-times.ts";
 import { toldOnce } from "./cut-off-stories.ts";
 
 /** A phase of an incident: it ends with its own entry, and begins with the one before. */
 export interface IncidentPhase {
-  readonly phase: TimelineEntry["phase"];
+  readonly phase: ShownPhase;
   readonly from: WallTime;
   readonly to: WallTime;
 }
@@ -46,7 +47,7 @@ function incident(id: string, unsorted: readonly TimelineEntry[]): Incident | un
   const faulty = new Set(entries.flatMap(({ phase, node }) => (phase === "fault" ? node : [])));
   return {
     id,
-    from: first.at,
+    from: onsetOf(first),
     ...(end === undefined ? {} : { to: end.at }),
     left: end?.left === true,
     isFailover: entries.some(
@@ -59,7 +60,13 @@ function incident(id: string, unsorted: readonly TimelineEntry[]): Incident | un
 
 function phasesOf(entries: readonly TimelineEntry[]): IncidentPhase[] {
   const phases: IncidentPhase[] = [];
-  for (const [index, { phase, at }] of entries.slice(1).entries()) {
+  const [first] = entries;
+  if (first !== undefined && onsetOf(first) < first.at) {
+    phases.push({ phase: "detection", from: onsetOf(first), to: first.at });
+  }
+  for (const [index, entry] of entries.slice(1).entries()) {
+    const { at } = entry;
+    const phase = shownPhase(entry);
     const last = phases.at(-1);
     if (last?.phase === phase) phases[phases.length - 1] = { ...last, to: at };
     else phases.push({ phase, from: entries[index]?.at ?? at, to: at });

@@ -1,5 +1,6 @@
 import type { Millis, WallTime } from "../core/units.ts";
 import type { TimelineEntry } from "../model/control.ts";
+import { onsetOf } from "../model/incident-times.ts";
 import type { ResourceReport } from "../model/status-report.ts";
 import { isUnknown } from "../model/status-words.ts";
 import { harmlessCrashes } from "./harmless-crashes.ts";
@@ -25,6 +26,8 @@ type ServiceEvent = Pick<TimelineEntry, "at" | "incident"> & {
    */
   readonly kind: "up" | "found" | "stopped" | "gone" | "unstarted" | "failed" | "settled";
   readonly node: string;
+  /** The earliest time of a failure that was noticed only at `at`. */
+  readonly onset?: WallTime;
 };
 
 /**
@@ -37,7 +40,7 @@ export function serviceRecord(
   timeline: readonly TimelineEntry[],
   now: WallTime,
 ): ServiceRecord | undefined {
-  const begin = Math.min(now, ...timeline.map(({ at }) => at));
+  const begin = Math.min(now, ...timeline.map(onsetOf));
   const [first] = rows;
   if (first === undefined) return undefined;
   const serving = rows.filter(({ role }) => (first.promotable ? role === "Promoted" : isUp(role)));
@@ -85,7 +88,13 @@ function eventsOf(
     if (isNode) return harmless.has(entry) ? [] : [{ ...event, kind: "failed" }];
     if (resource?.replace(/:\d+$/, "") !== id) return [];
     if (phase === "fault") {
-      return [{ ...event, kind: kinds.up.includes(operation) ? "unstarted" : "failed" }];
+      return [
+        {
+          ...event,
+          onset: onsetOf(entry),
+          kind: kinds.up.includes(operation) ? "unstarted" : "failed",
+        },
+      ];
     }
     if (kinds.up.includes(operation)) return [{ ...event, kind: "up" }];
     if (!kinds.down.includes(operation)) return [];
@@ -173,7 +182,7 @@ class ServiceWatch {
 
   take(event: ServiceEvent): void {
     this.#move(event);
-    const { at, kind, incident } = event;
+    const { at, kind, incident, onset = at } = event;
     if (this.#active.size > 0) {
       this.#from ??= at;
       this.#close(at);
@@ -185,7 +194,8 @@ class ServiceWatch {
     const isTurn = kind === "settled" || kind === "unstarted";
     if (this.#down !== undefined && (!isTurn || this.#down.isPlanned === isPlanned)) return;
     this.#close(at);
-    this.#down = { from: at, isPlanned };
+    const upSince = this.#outages.at(-1)?.to ?? this.#from;
+    this.#down = { from: Math.max(onset, upSince), isPlanned };
   }
 
   end({ begin, now, since, isActive, isMissed }: Ending): ServiceRecord | undefined {

@@ -1,6 +1,7 @@
 import { spanText } from "../core/span-text.ts";
 import type { WallTime } from "../core/units.ts";
 import type { TimelineEntry } from "../model/control.ts";
+import { onsetOf, shownPhase } from "../model/incident-times.ts";
 import { columns } from "./columns.ts";
 import { type Paint, plain, type Style } from "./paint.ts";
 import { clockText } from "./time-text.ts";
@@ -89,10 +90,10 @@ function incidentLines(
 ): string[] {
   const { first } = span;
   const end = endText(block.at(-1) ?? first, span, paint);
-  const head = `${paint("dim", clockText(first.at, now))}  ${paint("bold", `incident ${plain(first.incident ?? "")}`)}  ${end}`;
+  const head = `${paint("dim", clockText(onsetOf(first), now))}  ${paint("bold", `incident ${plain(first.incident ?? "")}`)}  ${end}`;
   const rows = block.map((entry) => [
-    paint("dim", `+${spanText(entry.at - first.at)}`),
-    paint(PHASE_STYLE[entry.phase], entry.phase),
+    paint("dim", `+${spanText(entry.at - onsetOf(first))}`),
+    paint(PHASE_STYLE[entry.phase], shownPhase(entry)),
     entryText(entry),
   ]);
   return [head, ...columns(rows, "    ")];
@@ -101,7 +102,9 @@ function incidentLines(
 function endText(last: TimelineEntry, { first, endedAt }: IncidentSpan, paint: Paint): string {
   // How it began may be more entries ago than are shown.
   const after = (at: WallTime) =>
-    first.phase === "fault" ? ` after ${spanText(at - first.at)}` : "; its beginning is not shown";
+    first.phase === "fault"
+      ? ` after ${spanText(at - onsetOf(first))}`
+      : "; its beginning is not shown";
   if (last.phase === "stable" && last.left !== true) {
     return paint("green", `stable${after(last.at)}`);
   }
@@ -111,7 +114,9 @@ function endText(last: TimelineEntry, { first, endedAt }: IncidentSpan, paint: P
 }
 
 function entryText(entry: TimelineEntry): string {
-  return plain(entry.message);
+  const unnoticedMs = entry.at - onsetOf(entry);
+  const bound = unnoticedMs > 0 ? ` (unnoticed for up to ${spanText(unnoticedMs)})` : "";
+  return `${plain(entry.message)}${bound}`;
 }
 
 const PHASE_STYLE: Readonly<Record<TimelineEntry["phase"], Style>> = {

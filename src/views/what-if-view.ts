@@ -11,7 +11,10 @@ export function whatIfLines({ changes, quorate, phases, unmeasured }: WhatIfRepo
   if (!quorate) lines.push("the nodes left would have no quorum: no-quorum-policy decides");
   if (phases.length > 0) {
     const total = phases.reduce((sum, { ms }) => sum + ms, 0);
-    const parts = phases.map(({ phase, ms }) => `${phase} ${spanText(ms)}`).join(", ");
+    // The only time that is predicted for a decision is the wait for a release.
+    const parts = phases
+      .map(({ phase, ms }) => `${phase === "decision" ? "release" : phase} ${spanText(ms)}`)
+      .join(", ");
     lines.push(`it would take about ${spanText(total)}: ${parts}`);
   }
   if (unmeasured.length > 0) {

@@ -2,10 +2,14 @@ import { expect, test } from "vitest";
 import { isWell } from "../../src/cli/commands/well-verdict.ts";
 import { pageState } from "../../src/daemon/page-state.ts";
 import type { StatusReport } from "../../src/model/status-report.ts";
+import { summaryOf } from "../../src/monitoring/availability.ts";
+import { incidentsOf } from "../../src/monitoring/incidents.ts";
+import { serviceRecord } from "../../src/monitoring/outages.ts";
 import { createPaint } from "../../src/views/paint.ts";
 import { findProblems } from "../../src/views/problems.ts";
 import { statusView } from "../../src/views/status-view.ts";
-import { graceCluster, isolate } from "./grace-cluster.ts";
+import { timelineView } from "../../src/views/timeline-view.ts";
+import { graceCluster, isolate, timelineOf } from "./grace-cluster.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import { asked, statusOf } from "./small-cluster.ts";
 
@@ -114,3 +118,47 @@ constraints:
   // The simulated agent sets no promotion score.
   expect(failing()).toEqual(["a", "b", "c", "set", "banned"]);
 });
+
+test("an outage counts from the last good monitor", () => {
+  const resources = "  web: { agent: dummy, prefer: [node2], operations: { monitor: 10s } }\n";
+  const { cluster, timeUntil } = graceCluster({ nodes: 3, fencing: "none", resources });
+  cluster.runFor(5_000);
+  cluster.host("node2").world.kill("web");
+  const realMs = timeUntil(/start web/);
+  expect(realMs).toBeGreaterThan(5_000);
+  cluster.runFor(2_000);
+  const { resources: rows, at } = statusOf(cluster);
+  const timeline = timelineOf(cluster);
+  const [outage] = serviceRecord(
+    rows.filter(({ id }) => id === "web"),
+    timeline,
+    at,
+  )!.outages;
+  expect(outage!.to - outage!.from).toBeGreaterThan(realMs);
+  expect(outage!.to - outage!.from).toBeLessThan(11_000);
+  expect(incidentsOf(timeline)[0]?.phases[0]).toMatchObject({
+    phase: "detection",
+    from: outage!.from,
+  });
+  expect(timelineView(timeline, at, createPaint(false))).toContain("unnoticed for up to 10");
+});
+
+test.each(["4s", "0s"])(
+  "the wait for a release is not counted as decision (grace period: %s)",
+  (grace) => {
+    const { cluster } = graceCluster({
+      nodes: 3,
+      fencing: "none",
+      properties: `grace-period: ${grace}`,
+    });
+    isolate(cluster, "node1");
+    cluster.runFor(10_000);
+    const timeline = timelineOf(cluster);
+    const spans = new Map(
+      summaryOf(incidentsOf(timeline)[0]!).phases.map(({ phase, ms }) => [phase, ms]),
+    );
+    expect(spans.get("release")).toBeGreaterThan(100);
+    expect(spans.get("decision")).toBeLessThan(50);
+    expect(timelineView(timeline, 0, createPaint(false))).toMatch(/release +waited for node1/);
+  },
+);

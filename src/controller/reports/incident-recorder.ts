@@ -24,6 +24,8 @@ export class IncidentRecorder {
   /** The last decision, until something follows from it: the same decision again is not recorded. */
   #decided: string | undefined;
   #detectedAt: WallTime = 0;
+  /** The last wait for a release. It is recorded only if a decision follows. */
+  #release: { readonly nodes: readonly string[]; endedAt?: WallTime } | undefined;
   #staying: StayingCopies | undefined;
   /** Keys of starts by standing orders. The same record answers a plan that has asked for the start as well. */
   readonly #startedAlone = new Set<string>();
@@ -103,6 +105,21 @@ export class IncidentRecorder {
     this.#publish(this.timeline.witnessed(wall, fact, { node, downSince }));
   }
 
+  /** Notes the lost nodes that the DC currently waits for. */
+  awaitsRelease(nodes: readonly string[], wall: WallTime): void {
+    if (nodes.length > 0) this.#release = { nodes };
+    else if (this.#release !== undefined) this.#release.endedAt ??= wall;
+  }
+
+  #recordRelease(decidedAt: WallTime): void {
+    const { nodes = [], endedAt } = this.#release ?? {};
+    if (endedAt === undefined) return;
+    this.#release = undefined;
+    const at = Math.min(endedAt, decidedAt);
+    if (!this.timeline.wasOpenAt(at)) return;
+    this.#publish(this.timeline.step(at, "detection", { code: "RELEASE_AWAITED", nodes }));
+  }
+
   planned(plan: Plan, transitionId: number, wall: WallTime): void {
     this.#startedAt = wall;
     this.#staying = new StayingCopies(plan);
@@ -113,6 +130,7 @@ export class IncidentRecorder {
     const decided = changesWords(changes);
     if (decided === this.#decided) return;
     this.#decided = decided;
+    this.#recordRelease(wall);
     const fact = { code: "DECIDED", transition: transitionId, ...changes } as const;
     this.#publish(this.timeline.step(wall, "decision", fact));
   }
@@ -125,6 +143,7 @@ export class IncidentRecorder {
   ): void {
     const { resource, node, key } = result;
     const at = Math.min(wall, Math.max(this.#detectedAt, wall - agoMs));
+    this.#recordRelease(at);
     const fact = { code: "STANDING_ORDER", resource, node, lost } as const;
     this.#publish(this.timeline.step(at, "decision", fact, { node, resource }));
     this.result(result, Math.min(wall, at + tookMs));
@@ -155,7 +174,8 @@ export class IncidentRecorder {
     this.#staying?.failed(resource, node);
     this.#decided = undefined;
     const { rc, status, exitReason } = record;
-    const why = exitReason ? { exitReason } : {};
+    const { unnoticedMs = 0 } = result;
+    const why = { ...(exitReason ? { exitReason } : {}), ...(unnoticedMs > 0 && { unnoticedMs }) };
     const fact = { code: "OPERATION_FAILED", ...where, rc, status, ...why } as const;
     this.#publish(this.timeline.fault(wall, fact, where));
   }

@@ -1,5 +1,6 @@
 import type { WallTime } from "../../core/units.ts";
 import type { TimelineEntry } from "../../model/control.ts";
+import { onsetOf } from "../../model/incident-times.ts";
 import type { TimelineFact, Undone } from "../../model/timeline-fact.ts";
 import { timelineWords } from "../../model/timeline-words.ts";
 import { isDealtWith, OpenIncidents } from "./open-incidents.ts";
@@ -64,8 +65,13 @@ export class Timeline {
 
   /** Opens an incident, or adds a fault to the open one. */
   fault(at: WallTime, fact: TimelineFact, where: Where = {}): TimelineEntry {
-    const incident = this.#incidentAt(at);
+    const incident = this.#incidentAt(onsetOf({ at, fact }));
     return this.#certain({ at, incident, phase: "fault", fact, ...where });
+  }
+
+  /** Whether the open incident had begun by that time. */
+  wasOpenAt(at: WallTime): boolean {
+    return this.#incident !== undefined && this.#openedAt <= at;
   }
 
   /** A step of the open incident; a change or note where there is none. */
