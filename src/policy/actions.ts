@@ -1,11 +1,16 @@
-import { ACT, Action, ORDER } from "./action.ts";
+import { ACT, ORDER } from "./action.ts";
 import type { NoQuorumPolicy } from "./engine-options.ts";
+import {
+  Action,
+  type Node,
+  type Resource,
+  type ResourceActions,
+  type ResourceTask,
+} from "./entities.ts";
 import { canFence, fenceNode } from "./fencing-need.ts";
-import type { Resource } from "./resource.ts";
-import type { ResourceActions } from "./resource-parts.ts";
 import { isActive, isOnlyGuessed } from "./resource-state.ts";
-import type { ResourceTask } from "./resource-task.ts";
-import { type Node, ROLE, type WorkingSet } from "./working-set.ts";
+import { ROLE } from "./unpack/roles.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * Creating and finding actions. Pacemaker looks actions up by scanning lists; here every resource

@@ -1,10 +1,9 @@
 import { isLocalAddress } from "../model/vip-addresses.ts";
-import { Action, ORDER } from "./action.ts";
-import type { Resource } from "./resource.ts";
+import { ORDER } from "./action.ts";
+import { Action, type Resource } from "./entities.ts";
 import { primitivesOf } from "./resource-state.ts";
+import type { Ordering } from "./working-parts.ts";
 import type { WorkingSet } from "./working-set.ts";
-
-type Ordering = WorkingSet["orderings"][number];
 
 const MANDATORY = ORDER.nextImpliesFirst | ORDER.restart;
 const STOPPING: readonly string[] = ["stop", "stopped", "demote"];

@@ -7,10 +7,9 @@ import type {
   ResourceDefinition,
 } from "../model/policy-definition.ts";
 import { isLocalAddress, listedAddresses } from "../model/vip-addresses.ts";
+import type { Resource } from "./entities.ts";
 import { followersOfInterfaceMakers } from "./interface-makers.ts";
-import type { Resource } from "./resource.ts";
 import { topOf } from "./resource-state.ts";
-
 import { unpack } from "./unpack/unpack.ts";
 import { finish } from "./work.ts";
 import { WorkingSet } from "./working-set.ts";

@@ -1,9 +1,9 @@
 import { ACT } from "./action.ts";
+import type { Assignment, Node, Resource } from "./entities.ts";
 import { isAllowed } from "./nodes.ts";
-import type { Resource } from "./resource.ts";
-import type { Assignment } from "./resource-parts.ts";
+import { ROLE } from "./unpack/roles.ts";
 import { consumeCapacity, releaseCapacity } from "./utilization.ts";
-import { type Node, ROLE, type WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /** Giving a node to a resource, and taking it back. */
 
@@ -40,7 +40,6 @@ export function assignResource(
     return changed;
   }
   assignment.node = chosen;
-  chosen.assigned.push(resource);
   chosen.load++;
   consumeCapacity(chosen, resource.config);
   return changed;
@@ -70,8 +69,6 @@ export function unassignResource(resource: Resource): void {
   const old = assignment.node;
   if (old) {
     assignment.node = undefined;
-    const at = old.assigned.lastIndexOf(resource);
-    if (at >= 0) old.assigned.splice(at, 1);
     old.load--;
     releaseCapacity(old, resource.config);
   }

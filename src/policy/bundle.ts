@@ -1,28 +1,21 @@
 import { INFINITY_SCORE } from "../model/score.ts";
-import { type Action, ORDER } from "./action.ts";
-import { findByTask, pseudoAction } from "./actions.ts";
+import { ORDER } from "./action.ts";
+import { pseudoAction } from "./actions.ts";
 import { assignResource } from "./assign.ts";
 import { intersectNodes } from "./colocation.ts";
 import { newColocation } from "./colocation-unpack.ts";
-import {
-  assignInstances,
-  collectiveActionFlags,
-  createInstanceActions,
-  sortInstances,
-} from "./instances.ts";
-import { instanceMatches, instanceTaskOf } from "./interleave.ts";
+import type { Assignment, BundleReplica, Colocation, Node, Resource } from "./entities.ts";
+import { instanceMatches } from "./instance-match.ts";
+import { assignInstances, createInstanceActions, sortInstances } from "./instances.ts";
 import { thresholdReached } from "./location.ts";
 import { sortedNodes } from "./nodes.ts";
 import { addOrdering } from "./ordering.ts";
-import { probeOnNode } from "./probes.ts";
 import { orderRestarts } from "./promotable.ts";
-import type { Resource } from "./resource.ts";
-import type { Assignment } from "./resource-parts.ts";
 import { anyBlocked, instancesOf, isBundled, isCollective, locationOf } from "./resource-state.ts";
+import { ROLE } from "./unpack/roles.ts";
 import { addInternalConstraints, applyColocation, assign, createActions } from "./variant.ts";
 import type { NestedWork } from "./work.ts";
-import type { BundleReplica } from "./working-parts.ts";
-import { type Colocation, type Node, ROLE, type WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * Bundles: replicas of a container, each with an address, a connection into it, and an instance of
@@ -235,45 +228,4 @@ export function applyBundleColocation(
   }
   if (mandatory) intersectNodes(ws, dependent.assignment, colocation, hosts, false);
   return delta;
-}
-
-const INSIDE = new Set(["notify", "notified", "promote", "promoted", "demote", "demoted"]);
-
-/** Promotion and notification are the contents' business, the rest the containers'. */
-export function bundleActionFlags(action: Action, node: Node | undefined): number {
-  const bundle = action.resource!;
-  const inner = bundle.bundle?.childClone;
-  const task = inner ? instanceTaskOf(inner, action.task) : action.task;
-  const members = inner && INSIDE.has(task) ? inner.children : instancesOf(bundle);
-  return collectiveActionFlags(action, members, node);
-}
-
-/** Probes of one replica on a node; a connection is probed once its container may run. */
-function probeReplica(ws: WorkingSet, bundle: Resource, replica: BundleReplica, node: Node): void {
-  const { ip, child, container, remote } = replica;
-  const state = bundle.bundle!;
-  if (ip) probeOnNode(ws, ip, node);
-  if (child && node === replica.node) probeOnNode(ws, child, node);
-  probeOnNode(ws, container, node);
-  if (findByTask(container.actions, "monitor", node) && state.replicasPerHost === 1) {
-    // With one replica per host, no other starts there before it is known that none runs.
-    for (const other of state.replicas) {
-      if (other === replica) continue;
-      const flags = ORDER.ordered | ORDER.ifOnSameNode;
-      addOrdering(ws, container.task("monitor"), other.container.task("start"), flags);
-    }
-  }
-  if (!remote) return;
-  probeOnNode(ws, remote, node);
-  const probe = (remote.actions.slots.get("monitor_0") ?? []).find(
-    (action) => action.node === node,
-  );
-  if (!probe) return;
-  const start = container.task("start");
-  addOrdering(ws, start, probe, ORDER.nestedProbe);
-}
-
-/** Probes all that a bundle is made of. */
-export function probeBundle(ws: WorkingSet, bundle: Resource, node: Node): void {
-  for (const replica of bundle.bundle?.replicas ?? []) probeReplica(ws, bundle, replica, node);
 }

@@ -1,9 +1,8 @@
-import type { Action } from "./action.ts";
 import { ORDER } from "./action.ts";
 import { resourceAction } from "./actions.ts";
+import type { Action, Node, Resource } from "./entities.ts";
 import { addOrdering } from "./ordering.ts";
-import type { Resource } from "./resource.ts";
-import type { Node, WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /** Forgetting: operation histories and failcounts that no longer mean anything. */
 

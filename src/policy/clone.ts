@@ -3,8 +3,9 @@ import { ORDER } from "./action.ts";
 import { assignResource } from "./assign.ts";
 import { intersectNodes } from "./colocation.ts";
 import { thisWithColocations, withThisColocations } from "./colocation-lists.ts";
+import type { Colocation, Node, Resource } from "./entities.ts";
+import { compatibleInstance } from "./instance-match.ts";
 import { assignInstances, createInstanceActions, sortInstances } from "./instances.ts";
-import { compatibleInstance } from "./interleave.ts";
 import { addOrdering } from "./ordering.ts";
 import {
   addPromotionScores,
@@ -13,12 +14,12 @@ import {
   orderPromotable,
   setInstanceRoles,
 } from "./promotable.ts";
-import type { Resource } from "./resource.ts";
 import { anyBlocked, locationOf } from "./resource-state.ts";
 import { addDependentScores } from "./score-merging.ts";
+import { ROLE } from "./unpack/roles.ts";
 import { addInternalConstraints, applyColocation, assign } from "./variant.ts";
 import type { NestedWork } from "./work.ts";
-import { type Colocation, type Node, ROLE, type WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /** Clones: several instances of one primitive or group. */
 

@@ -1,10 +1,11 @@
 import { INFINITY_SCORE } from "../model/score.ts";
-import { ACT, type Action } from "./action.ts";
+import { ACT } from "./action.ts";
 import { findByTask } from "./actions.ts";
 import { withThisColocations } from "./colocation-lists.ts";
-import type { Resource } from "./resource.ts";
+import type { Action, Resource } from "./entities.ts";
 import { outermost } from "./resource-state.ts";
-import { ROLE, type WorkingSet } from "./working-set.ts";
+import { ROLE } from "./unpack/roles.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * A resource that cannot start (or be promoted) takes with it what must run where it runs.

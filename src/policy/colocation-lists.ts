@@ -1,7 +1,6 @@
 import { INFINITY_SCORE } from "../model/score.ts";
-import type { Resource } from "./resource.ts";
+import type { Colocation, Resource } from "./entities.ts";
 import { isBundled, topOf } from "./resource-state.ts";
-import type { Colocation } from "./working-set.ts";
 
 /**
  * Which colocations count for a resource: its own, and those of the group, clone or bundle around

@@ -10,12 +10,11 @@ import {
   setOf,
   setResources,
 } from "./constraint-lookup.ts";
+import type { Colocation, Resource } from "./entities.ts";
 import { addOrdering } from "./ordering.ts";
-import type { Resource } from "./resource.ts";
 import type { ResourceConfig } from "./resource-parts.ts";
-
-import { parseRole } from "./unpack/roles.ts";
-import { type Colocation, ROLE, type RoleRank, type WorkingSet } from "./working-set.ts";
+import { parseRole, ROLE, type RoleRank } from "./unpack/roles.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /** Colocation constraints as written, into pairs of resources. */
 

@@ -1,10 +1,10 @@
 import { addScores, INFINITY_SCORE } from "../model/score.ts";
+import type { Assignment, Colocation, Node, Resource } from "./entities.ts";
 import { anyAllowed } from "./nodes.ts";
 import { colocationSource, noInstanceOf } from "./plain-reasons.ts";
-import type { Resource } from "./resource.ts";
-import type { Assignment } from "./resource-parts.ts";
 import { isBundled, outermost, topOf } from "./resource-state.ts";
-import { type Colocation, type Node, ROLE, type WorkingSet } from "./working-set.ts";
+import { ROLE } from "./unpack/roles.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * Colocation of two primitives (or instances): what an assigned primary means for a dependent

@@ -1,5 +1,5 @@
 import type { ResourceSet } from "../model/policy-definition.ts";
-import type { Resource } from "./resource.ts";
+import type { Resource } from "./entities.ts";
 import { outermost } from "./resource-state.ts";
 import type { WorkingSet } from "./working-set.ts";
 

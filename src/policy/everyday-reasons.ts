@@ -1,7 +1,7 @@
-import { ACT, type Action, ORDER } from "./action.ts";
+import { ACT, ORDER } from "./action.ts";
+import type { Action, Resource } from "./entities.ts";
 import { causeWords, nodeProblem } from "./plain-reasons.ts";
-import type { Resource } from "./resource.ts";
-import { ROLE } from "./working-set.ts";
+import { ROLE } from "./unpack/roles.ts";
 
 /** Reasons for what nothing out of the ordinary asks for, and for what cannot be done. */
 

@@ -1,9 +1,9 @@
 import type { WallTime } from "../core/units.ts";
-import { type Failback, failbackDelay } from "../model/failback.ts";
+import type { Failback } from "../model/failback.ts";
 import type { ScoreSource } from "../model/plan.ts";
+import type { Resource } from "./entities.ts";
 import { isAvailable } from "./nodes.ts";
-import type { Resource } from "./resource.ts";
-import { isCollective, outermost, primitivesOf } from "./resource-state.ts";
+import { outermost, primitivesOf } from "./resource-state.ts";
 import type { WorkingSet } from "./working-set.ts";
 
 /**
@@ -13,22 +13,6 @@ import type { WorkingSet } from "./working-set.ts";
  * as if nothing had to wait. What would go back then, and may not yet, gets the stickiness of `never`,
  * and nodes are assigned anew: so what is colocated with it waits, too, and a ban moves it at once.
  */
-
-/** Less than INFINITY, which a move by hand has, even if 90 members of a group add theirs up. */
-const STAYING = 10_000;
-
-/** Gives a resource the stickiness that its `failback` means. */
-export function applyFailback(ws: WorkingSet, resource: Resource): void {
-  const { config } = resource;
-  const top = outermost(resource);
-  // Instances of a clone are spread, and none of them has a place of its own to go back to.
-  if (isCollective(top)) return;
-  config.failbackMs = failbackDelay(config.meta.get("failback") ?? "");
-  if (config.failbackMs === undefined) return;
-  const stays = config.failbackMs === Number.POSITIVE_INFINITY || ws.waiting.has(top.id);
-  config.stickiness = stays ? STAYING : 0;
-  if (config.failbackMs > 0 && Number.isFinite(config.failbackMs)) ws.mayWait = true;
-}
 
 /** Where the stickiness of a resource comes from. */
 export function stickinessSource({ config }: Resource): ScoreSource {

@@ -1,4 +1,5 @@
-import type { Node, WorkingSet } from "./working-set.ts";
+import type { Node } from "./entities.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * Whether and why a node must be fenced. This only marks nodes; fencing.ts makes the actions.

@@ -1,4 +1,4 @@
-import { ACT, type Action, ORDER } from "./action.ts";
+import { ACT, ORDER } from "./action.ts";
 import {
   actionsInSlotOn,
   clusterAction,
@@ -6,13 +6,13 @@ import {
   orderActions,
   requirementOf,
 } from "./actions.ts";
+import type { Action, Node, Resource } from "./entities.ts";
 import { fenceAction } from "./fence-action.ts";
 import { canFence } from "./fencing-need.ts";
 import { orderNotificationsAfterFencing } from "./notify.ts";
 import { addOrdering } from "./ordering.ts";
-import type { Resource } from "./resource.ts";
 import { isAnonymousClone, isBundled, topOf } from "./resource-state.ts";
-import type { Node, WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /** Fencing and shutdown of nodes, and what of the resources' actions waits for them. */
 

@@ -1,4 +1,5 @@
-import { ACT, type Action, type Link, ORDER } from "./action.ts";
+import { ACT, ORDER } from "./action.ts";
+import type { Action, Link } from "./entities.ts";
 import { isClone } from "./resource-state.ts";
 import type { WorkingSet } from "./working-set.ts";
 

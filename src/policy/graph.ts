@@ -1,15 +1,16 @@
 import type { PlanAction } from "../model/plan.ts";
-import { ACT, type Action, ORDER } from "./action.ts";
+import { ACT, ORDER } from "./action.ts";
 import { AgentCalls, type Draft } from "./agent-call.ts";
+import { actionFlags } from "./collective-flags.ts";
+import type { Action, Resource } from "./entities.ts";
 import { reasonOf } from "./everyday-reasons.ts";
 import { executionOrder, type Wait } from "./execution-order.ts";
 import { belongsInGraph, inputCounts } from "./graph-inputs.ts";
 import { expandNotifications } from "./notify.ts";
-import type { Resource } from "./resource.ts";
-import { stripInstance } from "./unpack/tree.ts";
-import { actionFlags } from "./variant.ts";
+import { stripInstance } from "./resource-state.ts";
+import { ROLE } from "./unpack/roles.ts";
 import type { Work } from "./work.ts";
-import { ROLE, type WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /** Reads the transition graph out of the working set. */
 

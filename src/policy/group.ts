@@ -1,20 +1,13 @@
 import { addScores, INFINITY_SCORE } from "../model/score.ts";
-import { ACT, type Action, ORDER } from "./action.ts";
-import { findByTask, pseudoAction } from "./actions.ts";
+import { ORDER } from "./action.ts";
+import { pseudoAction } from "./actions.ts";
 import { newColocation } from "./colocation-unpack.ts";
-import { instanceTaskOf } from "./interleave.ts";
+import type { Colocation, Node, Resource } from "./entities.ts";
 import { addOrdering } from "./ordering.ts";
-import type { Resource } from "./resource.ts";
 import { isColocatedGroup, isOrderedGroup, topOf } from "./resource-state.ts";
-import {
-  actionFlags,
-  addInternalConstraints,
-  applyColocation,
-  assign,
-  createActions,
-} from "./variant.ts";
+import { addInternalConstraints, applyColocation, assign, createActions } from "./variant.ts";
 import type { NestedWork } from "./work.ts";
-import type { Colocation, Node, WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /** Groups: each member where the one before it is, started after it and stopped before it. */
 
@@ -175,27 +168,4 @@ export function colocateWithGroup(
     delta = addScores(delta, applyColocation(ws, dependent, member, colocation));
   }
   return delta;
-}
-
-/** A group's mark is required if any member's action is, and unrunnable unless all can run. */
-export function groupActionFlags(action: Action, node: Node | undefined): number {
-  let flags = ACT.optional | ACT.runnable | ACT.pseudo;
-  for (const member of action.resource!.children) {
-    const task = instanceTaskOf(member, action.task);
-    const same = findByTask(member.actions, task, node);
-    if (same) {
-      const own = actionFlags(same, node);
-      if (flags & ACT.optional && !(own & ACT.optional)) {
-        flags &= ~ACT.optional;
-        action.clear(ACT.optional);
-      }
-      if (task !== action.task && flags & ACT.runnable && !(own & ACT.runnable)) {
-        flags &= ~ACT.runnable;
-        action.clear(ACT.runnable);
-      }
-    } else if (task !== "stop" && task !== "demote") {
-      flags &= ~ACT.runnable;
-    }
-  }
-  return flags;
 }

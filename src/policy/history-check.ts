@@ -1,18 +1,22 @@
 import { ORDER } from "./action.ts";
 import { resourceAction } from "./actions.ts";
 import { clearFailcount, scheduleCleanup } from "./cleanup.ts";
+import type { Node, Resource, ResourceTask } from "./entities.ts";
 import { isAvailable } from "./nodes.ts";
 import { allHistories, type HistoryEntry, type NodeHistory } from "./operation-history-types.ts";
 import { addOrdering } from "./ordering.ts";
 import { reschedule, scheduleCancel } from "./recurring.ts";
-import type { Resource } from "./resource.ts";
 import type { ResourceConfig } from "./resource-parts.ts";
-import { isAnonymousClone, isClone, primitivesOf, topOf } from "./resource-state.ts";
-import type { ResourceTask } from "./resource-task.ts";
+import {
+  followsContainer,
+  isAnonymousClone,
+  isClone,
+  primitivesOf,
+  topOf,
+} from "./resource-state.ts";
 import { triggerUnfencing } from "./unfencing.ts";
-import { followsContainer } from "./unpack/tree.ts";
 import type { Work } from "./work.ts";
-import type { Node, WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * What the recorded operations say beyond the resource's state: which recurring operations are
@@ -56,11 +60,12 @@ export function* noteRecurring(ws: WorkingSet): Work {
 
 function noteOn(ws: WorkingSet, resource: Resource, history: NodeHistory): void {
   const { start, stop } = boundsOf(history.entries);
-  if (!history.node.online) return;
+  const node = ws.nodes[history.nodeIndex]!;
+  if (!node.online) return;
   history.entries.forEach(({ record }, i) => {
     if (start < stop && i <= stop) return;
     if (i < start || record.intervalMs === 0 || record.status === -1) return;
-    resourceAction(ws, resource.task(record.operation, record.intervalMs), history.node, true);
+    resourceAction(ws, resource.task(record.operation, record.intervalMs), node, true);
   });
 }
 
@@ -83,7 +88,7 @@ function checkAgent(
   holder: Resource | undefined,
 ): void {
   if (!agentChanged(resource.config, history)) return;
-  const { node } = history;
+  const node = ws.nodes[history.nodeIndex]!;
   triggerUnfencing(ws, resource, node, "Device definition changed");
   const cleanup = scheduleCleanup(ws, resource, node, false);
   if (holder === undefined) return;
@@ -131,10 +136,11 @@ function isConfigured(config: ResourceConfig, task: string, intervalMs: number):
 function checkOperation(
   ws: WorkingSet,
   resource: Resource,
+  node: Node,
   entry: HistoryEntry,
   before: HistoryEntry | undefined,
 ): boolean {
-  const { record, node } = entry;
+  const { record } = entry;
   const { operation, intervalMs } = record;
   if (intervalMs > 0 && !isConfigured(resource.config, operation, intervalMs)) {
     if (ws.options.stopOrphanActions) {
@@ -170,7 +176,8 @@ function checkHistory(
   history: NodeHistory,
   sharers: readonly Resource[],
 ): void {
-  const { node, entries } = history;
+  const { entries } = history;
+  const node = ws.nodes[history.nodeIndex]!;
   if (resource.found.orphan) {
     if (!isAnonymousClone(topOf(resource))) scheduleCleanup(ws, resource, node, false);
     return;
@@ -189,9 +196,9 @@ function checkHistory(
     } else if (intervalMs > 0 || CHECKED.has(operation)) {
       const before = entries.find((each, at) => at >= start && at < i && isSame(each, entry));
       if (followsContainer(resource.config)) {
-        ws.lateChecks.push({ resource, entry, before, isLastFailure: false });
+        ws.lateChecks.push({ resource, node, entry, before, isLastFailure: false });
       } else {
-        checkActive(ws, resource, entry, before);
+        checkActive(ws, resource, node, entry, before);
       }
     }
   });
@@ -200,25 +207,26 @@ function checkHistory(
 function checkActive(
   ws: WorkingSet,
   resource: Resource,
+  node: Node,
   entry: HistoryEntry,
   before: HistoryEntry | undefined,
 ): void {
-  const changed = checkOperation(ws, resource, entry, before);
-  if (changed && ws.services.ownFailcount(resource, entry.node).count !== 0) {
-    clearFailcount(ws, resource, entry.node, "action definition changed");
+  const changed = checkOperation(ws, resource, node, entry, before);
+  if (changed && ws.services.ownFailcount(resource, node).count !== 0) {
+    clearFailcount(ws, resource, node, "action definition changed");
   }
 }
 
 /** Compares what had to wait until the assignment: connections that go to where the container is. */
 export function checkLate(ws: WorkingSet): void {
-  for (const { resource, entry, before, isLastFailure } of ws.lateChecks) {
+  for (const { resource, node, entry, before, isLastFailure } of ws.lateChecks) {
     if (!isLastFailure) {
-      checkActive(ws, resource, entry, before);
+      checkActive(ws, resource, node, entry, before);
       continue;
     }
-    const verdict = ws.services.compareDigest(resource, entry.node, entry.record);
+    const verdict = ws.services.compareDigest(resource, node, entry.record);
     if (verdict === "match" || verdict === "unknown") continue;
-    clearFailcount(ws, resource, entry.node, "resource parameters have changed");
+    clearFailcount(ws, resource, node, "resource parameters have changed");
   }
 }
 
@@ -252,7 +260,8 @@ export function* checkHistories(ws: WorkingSet): Work {
   for (const top of ws.resources) {
     for (const owner of primitivesOf(top)) {
       for (const history of allHistories(owner.found.histories)) {
-        const { node, recordedId } = history;
+        const { recordedId } = history;
+        const node = ws.nodes[history.nodeIndex]!;
         if (!node.maintenance && !isAvailable(node)) continue;
         const alone = recordedId === owner.id && !isClone(top);
         const others = alone ? undefined : index.get(recordedId);

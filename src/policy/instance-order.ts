@@ -1,12 +1,11 @@
 import { hasInfluence } from "./colocation.ts";
 import { thisWithColocations, withThisColocations } from "./colocation-lists.ts";
+import type { Assignment, Node, Resource } from "./entities.ts";
 import { isAvailable } from "./nodes.ts";
-import type { Resource } from "./resource.ts";
-import type { Assignment } from "./resource-parts.ts";
 import { activeNode, didFail } from "./resource-state.ts";
 import { mergeScores } from "./score-merging.ts";
 import { ScoreTable } from "./score-table.ts";
-import type { Node, WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /** Which of two instances is to be assigned first. */
 

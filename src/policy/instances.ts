@@ -1,20 +1,18 @@
 import type { ScorePart } from "../model/plan.ts";
 import { INFINITY_SCORE } from "../model/score.ts";
-import { ACT, type Action } from "./action.ts";
-import { findByTask, pseudoAction } from "./actions.ts";
+import { ACT } from "./action.ts";
+import { pseudoAction } from "./actions.ts";
 import { unassignResource } from "./assign.ts";
+import type { Assignment, Node, Resource } from "./entities.ts";
 import { compareInstances } from "./instance-order.ts";
-import { instanceTask } from "./interleave.ts";
 import { addLocation, isAvailable } from "./nodes.ts";
 import { createCloneNotifications } from "./notify.ts";
 import { nodeProblem } from "./plain-reasons.ts";
-import type { Resource } from "./resource.ts";
-import type { Assignment } from "./resource-parts.ts";
 import { currentNode } from "./resource-state.ts";
 import type { ScoreTable } from "./score-table.ts";
-import { actionFlags, assign, createActions } from "./variant.ts";
+import { assign, createActions } from "./variant.ts";
 import type { NestedWork } from "./work.ts";
-import type { Node, WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * Placing and running the instances of clones and the containers of bundles. The collective counts
@@ -245,33 +243,6 @@ export function createInstanceActions(
   if (collective.variant === "clone") {
     createCloneNotifications(ws, collective, { start, started, stop, stopped });
   }
-}
-
-/** The flags of a collective's mark: required if any instance's action is, runnable if any can run. */
-export function collectiveActionFlags(
-  action: Action,
-  instances: readonly Resource[],
-  node: Node | undefined,
-): number {
-  const task = instanceTask(action);
-  let flags = ACT.optional | ACT.runnable | ACT.pseudo;
-  let anyRunnable = false;
-  for (const instance of instances) {
-    const own = instance.variant === "primitive" ? node : undefined;
-    const same = findByTask(instance.actions, task, own);
-    if (!same) continue;
-    const instanceFlags = actionFlags(same, node);
-    if (flags & ACT.optional && !(instanceFlags & ACT.optional)) {
-      flags &= ~ACT.optional;
-      action.clear(ACT.optional);
-    }
-    if (instanceFlags & ACT.runnable) anyRunnable = true;
-  }
-  if (!anyRunnable) {
-    flags &= ~ACT.runnable;
-    if (!node) action.clear(ACT.runnable);
-  }
-  return flags;
 }
 
 /** Sorts instances into the order in which they are to be assigned. */

@@ -5,10 +5,10 @@ import {
   readInterfaceFault,
 } from "../model/interface-fault.ts";
 import { INFINITY_SCORE } from "../model/score.ts";
+import type { Node, Resource } from "./entities.ts";
 import { isAvailable } from "./nodes.ts";
-import type { Resource } from "./resource.ts";
 import { topOf } from "./resource-state.ts";
-import type { Node, WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * Keeps addresses from nodes that can't serve them, by what the nodes tell of their interfaces.

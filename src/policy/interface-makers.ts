@@ -1,4 +1,4 @@
-import type { Resource } from "./resource.ts";
+import type { Resource } from "./entities.ts";
 import { startOrder } from "./start-order.ts";
 import type { WorkingSet } from "./working-set.ts";
 

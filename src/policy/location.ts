@@ -5,27 +5,17 @@ import type { Rule } from "../model/rule.ts";
 import { writeRule } from "../model/rule-text.ts";
 import { INFINITY_SCORE, parseLooseScore } from "../model/score.ts";
 import { constraintResource, expandSet, ignored, namedMembers } from "./constraint-lookup.ts";
+import type { Assignment, Node, Resource } from "./entities.ts";
 import { stickinessSource } from "./failback-waits.ts";
-import type { Resource } from "./resource.ts";
-import type { Assignment } from "./resource-parts.ts";
 import { isColocatedGroup, topOf } from "./resource-state.ts";
 import { parseDateTime } from "./rules/date-time.ts";
 import { evaluateRule } from "./rules/evaluate.ts";
 import { failedBan } from "./score-table.ts";
-import { parseRole } from "./unpack/roles.ts";
-import {
-  type Discovery,
-  type LocationUse,
-  type Node,
-  ROLE,
-  type RoleRank,
-  type WorkingSet,
-} from "./working-set.ts";
+import { parseRole, ROLE, type RoleRank } from "./unpack/roles.ts";
+import { DISCOVERY, type Discovery, type LocationUse } from "./working-parts.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /** Where resources may and would rather run: location constraints, stickiness, health, failures. */
-
-/** exclusive > never > always: the strongest word on a node counts. */
-export const DISCOVERY: Readonly<Record<Discovery, number>> = { always: 0, never: 1, exclusive: 2 };
 
 /** An instance starts before it is promoted, so only the promoted role can have places of its own. */
 function locationRole(text: string | undefined): RoleRank | undefined {
@@ -371,11 +361,3 @@ export function applyNodeCriteria(ws: WorkingSet): void {
     }
   }
 }
-
-/** For probes: 0 always, 1 never, 2 exclusive. */
-export function discoveryMode(assignment: Assignment, node: Node): number {
-  return assignment.discovery?.[node.index] ?? 0;
-}
-
-export const NEVER_DISCOVER = DISCOVERY.never;
-export const EXCLUSIVE_DISCOVER = DISCOVERY.exclusive;

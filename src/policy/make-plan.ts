@@ -5,8 +5,10 @@ import type { Plan } from "../model/plan.ts";
 import type { PolicyDefinition } from "../model/policy-definition.ts";
 import { ORDER } from "./action.ts";
 import { orderActions, resourceAction } from "./actions.ts";
+import { applyOrderings } from "./apply-orderings.ts";
 import { clearFailcount, clearHistory, clearOrphanFailcounts } from "./cleanup.ts";
 import { unpackColocation } from "./colocation-unpack.ts";
+import type { Node, Resource } from "./entities.ts";
 import { findFailbacks, waitingAt } from "./failback-waits.ts";
 import { fenceAction } from "./fence-action.ts";
 import { scheduleFencingAndShutdowns } from "./fencing.ts";
@@ -15,12 +17,10 @@ import { checkHistories, checkLate, noteRecurring } from "./history-check.ts";
 import { applyInterfaceFaults } from "./interface-faults.ts";
 import { applyHealth, applyNodeCriteria, unpackLocation } from "./location.ts";
 import { noteBlocked } from "./notices.ts";
-import { applyOrderings } from "./ordering.ts";
 import { unpackOrder } from "./ordering-unpack.ts";
 import { createPlacements } from "./placement.ts";
 import { scheduleProbes } from "./probes.ts";
 import { orderRemoteConnections } from "./remote.ts";
-import type { Resource } from "./resource.ts";
 import { sortByAssignment } from "./resource-order.ts";
 import { isBundled } from "./resource-state.ts";
 import { applyShutdownLocks } from "./shutdown-lock.ts";
@@ -28,8 +28,9 @@ import { createSummary } from "./summary.ts";
 import { unpackTicket } from "./tickets.ts";
 import { unpack } from "./unpack/unpack.ts";
 import { addInternalConstraints, assign, createActions } from "./variant.ts";
+import { VARIANTS } from "./variant-table.ts";
 import { finish, flat, forEach, type Work } from "./work.ts";
-import { type Node, WorkingSet } from "./working-set.ts";
+import { WorkingSet } from "./working-set.ts";
 
 /**
  * The policy engine: what should run where, and how to get there. Pacemaker's scheduler in stages:
@@ -176,6 +177,7 @@ function* assigned(
   waiting: ReadonlySet<string>,
 ): Work<WorkingSet> {
   const ws = new WorkingSet(definition, status, Math.floor(now / 1000));
+  ws.variants = VARIANTS;
   ws.waiting = waiting;
   ws.explain = options.explain ?? false;
   ws.sanitized = options.sanitized ?? false;

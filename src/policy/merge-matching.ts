@@ -1,11 +1,12 @@
 import { addScores, INFINITY_SCORE } from "../model/score.ts";
 import { colocationValue, hasInfluence, sameValue } from "./colocation.ts";
+import type { Assignment, Colocation, Resource } from "./entities.ts";
+import type { MergeTrace } from "./merge-trace.ts";
 import { isAvailable } from "./nodes.ts";
-import type { Resource } from "./resource.ts";
-import type { Assignment } from "./resource-parts.ts";
 import { isBundled } from "./resource-state.ts";
 import type { ScoreTable } from "./score-table.ts";
-import { type Colocation, ROLE, type WorkingSet } from "./working-set.ts";
+import { ROLE } from "./unpack/roles.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /** One step of a chain of colocations: what a single resource's scores do to the table. */
 
@@ -20,6 +21,8 @@ export interface Chain {
   readonly nonNegative: boolean;
   /** Roll a merge back that leaves no node; after the first step always so. */
   readonly active: boolean;
+  /** Records the origin of each change; set only while explaining. */
+  readonly trace?: MergeTrace | undefined;
 }
 
 /** A node whose merged score would turn negative: out of the reckoning, but not forbidden. */
@@ -27,7 +30,7 @@ const UNUSABLE = -100 * INFINITY_SCORE;
 
 /** Adds the scores of one resource, multiplied by the factor, to the target's for nodes that match. */
 export function mergeMatching(
-  { ws, target, nonNegative }: Chain,
+  { ws, target, nonNegative, trace }: Chain,
   source: Resource,
   colocation: Colocation,
   factor: number,
@@ -61,7 +64,7 @@ export function mergeMatching(
     if (nonNegative && after < 0 && before > 0) work.set(index, UNUSABLE);
     else if (nonNegative && after < 0 && before === 0) continue;
     else work.set(index, after);
-    ws.mergeTrace?.add(index, work.scores[index]! - before);
+    trace?.add(index, work.scores[index]! - before);
   }
 }
 

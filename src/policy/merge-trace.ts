@@ -1,7 +1,6 @@
+import type { Colocation, Node, Resource } from "./entities.ts";
 import { colocationSource } from "./plain-reasons.ts";
-import type { Resource } from "./resource.ts";
 import type { ScoreTable } from "./score-table.ts";
-import type { Colocation, Node } from "./working-set.ts";
 
 /** What one resource of a chain of colocations has changed about a node. */
 interface Step {

@@ -1,9 +1,9 @@
 import { ACT, ORDER } from "./action.ts";
 import { resourceAction } from "./actions.ts";
 import { scheduleCleanup } from "./cleanup.ts";
+import type { Node, Resource } from "./entities.ts";
 import { addOrdering } from "./ordering.ts";
-import type { Resource } from "./resource.ts";
-import type { Node, WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * Live migration: migrate_to on the source, migrate_from on the target, then the stop on the

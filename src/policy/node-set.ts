@@ -1,4 +1,6 @@
-import type { Node } from "./working-set.ts";
+interface Indexed {
+  readonly index: number;
+}
 
 /** A set of nodes as bits: thousands of resources have one, and most hold every node. */
 export class NodeSet {
@@ -11,12 +13,12 @@ export class NodeSet {
     return this.#size;
   }
 
-  has({ index }: Node): boolean {
+  has({ index }: Indexed): boolean {
     const bits = index < 32 ? this.#bits : (this.#more?.[(index >> 5) - 1] ?? 0);
     return (bits & (1 << (index & 31))) !== 0;
   }
 
-  add(node: Node): void {
+  add(node: Indexed): void {
     if (this.has(node)) return;
     this.#size++;
     const { index } = node;

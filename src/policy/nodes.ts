@@ -1,10 +1,9 @@
 import type { ScoreSource } from "../model/plan.ts";
 import { INFINITY_SCORE } from "../model/score.ts";
-import type { Resource } from "./resource.ts";
+import type { Node, Resource } from "./entities.ts";
 import { locationOf } from "./resource-state.ts";
 import type { ScoreTable } from "./score-table.ts";
-import { compareCapacity } from "./utilization.ts";
-import type { Node, WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /** Can it run resources at all: online, and neither leaving nor in doubt nor set aside. */
 export function isAvailable(node: Node): boolean {
@@ -100,4 +99,16 @@ export function addLocation(
     return;
   }
   for (const each of ws.nodes) resource.assignment.allowed.add(each.index, score, source);
+}
+
+/** Which node has the greater free capacity: negative if the first has, by number of attributes. */
+export function compareCapacity(a: Node, b: Node): number {
+  let result = 0;
+  for (const name of new Set([...a.remaining.keys(), ...b.remaining.keys()])) {
+    const left = Math.min(a.remaining.get(name) ?? 0, INFINITY_SCORE);
+    const right = Math.min(b.remaining.get(name) ?? 0, INFINITY_SCORE);
+    if (left > right) result--;
+    else if (left < right) result++;
+  }
+  return result;
 }

@@ -1,6 +1,6 @@
 import type { BlockedReason } from "../model/status-codes.ts";
 import { blockedWords } from "../model/status-words.ts";
-import type { Resource } from "./resource.ts";
+import type { Resource } from "./entities.ts";
 import { primitivesOf } from "./resource-state.ts";
 import type { WorkingSet } from "./working-set.ts";
 

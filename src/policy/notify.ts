@@ -1,9 +1,11 @@
 import { INFINITY_SCORE } from "../model/score.ts";
-import { ACT, type Action, type Notification, ORDER } from "./action.ts";
+import { ACT, type Notification, ORDER } from "./action.ts";
 import { findByTask, orderActions, resourceAction } from "./actions.ts";
-import type { Resource } from "./resource.ts";
+import type { Action, Node, Resource } from "./entities.ts";
 import { primitivesOf, topOf } from "./resource-state.ts";
-import { type Node, ROLE, type WorkingSet } from "./working-set.ts";
+import { ROLE } from "./unpack/roles.ts";
+import type { Notifications, NotifiedTask } from "./working-parts.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * Clone notifications: before and after anything happens to an instance, all that are active are
@@ -12,17 +14,6 @@ import { type Node, ROLE, type WorkingSet } from "./working-set.ts";
  *     pre mark -> pre-notify each -> pre done -> operation ... complete
  *              -> post mark -> post-notify each -> post done
  */
-
-type NotifiedTask = "start" | "stop" | "promote" | "demote";
-
-/** The marks around one operation of a clone. */
-export interface Notifications {
-  readonly task: NotifiedTask;
-  pre?: Action;
-  preDone?: Action;
-  post?: Action;
-  postDone?: Action;
-}
 
 interface Entry {
   readonly resource: Resource;

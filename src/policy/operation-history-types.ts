@@ -1,7 +1,7 @@
 import type { OperationRecord } from "../model/cluster-status.ts";
 import type { AgentName } from "../model/policy-definition.ts";
 import type { AttributeSet } from "../model/rule.ts";
-import type { Node, RoleRank } from "./working-set.ts";
+import type { RoleRank } from "./unpack/roles.ts";
 
 /** What a recorded result's digests say against today's parameters (see unpack/digests). */
 export type DigestVerdict = "match" | "unknown" | "changed" | "restart" | "reload";
@@ -9,7 +9,6 @@ export type DigestVerdict = "match" | "unknown" | "changed" | "restart" | "reloa
 /** One recorded operation of one resource on one node, as the history keeps it, oldest first. */
 export interface HistoryEntry {
   readonly record: OperationRecord;
-  readonly node: Node;
   /** Counted as failed (an unexpected result that is neither expired nor ignored). */
   failed: boolean;
   expired: boolean;
@@ -17,7 +16,7 @@ export interface HistoryEntry {
 
 /** What is recorded of one resource instance on one node. */
 interface Recorded {
-  readonly node: Node;
+  readonly nodeIndex: number;
   /** Id under which it was recorded. */
   readonly recordedId: string;
   readonly agent: AgentName;
@@ -30,7 +29,7 @@ interface Recorded {
 
 /** The history of one resource instance on one node. */
 export class NodeHistory implements Omit<Recorded, "records"> {
-  readonly node: Node;
+  readonly nodeIndex: number;
   readonly recordedId: string;
   readonly agent: AgentName;
   readonly quiet: boolean;
@@ -38,8 +37,8 @@ export class NodeHistory implements Omit<Recorded, "records"> {
   readonly #records: readonly OperationRecord[];
   #entries: readonly HistoryEntry[] | undefined;
 
-  constructor({ node, recordedId, agent, records, quiet, earlier }: Recorded) {
-    this.node = node;
+  constructor({ nodeIndex, recordedId, agent, records, quiet, earlier }: Recorded) {
+    this.nodeIndex = nodeIndex;
     this.recordedId = recordedId;
     this.agent = agent;
     this.quiet = quiet;
@@ -50,7 +49,7 @@ export class NodeHistory implements Omit<Recorded, "records"> {
   /** Sorted by call id, pending last. */
   get entries(): readonly HistoryEntry[] {
     this.#entries ??= this.#records.map((record) => {
-      return { record, node: this.node, failed: false, expired: false };
+      return { record, failed: false, expired: false };
     });
     return this.#entries;
   }

@@ -1,6 +1,6 @@
 import type { Millis } from "../core/units.ts";
 import type { AgentName, PolicyDefinition } from "../model/policy-definition.ts";
-import type { Resource } from "./resource.ts";
+import type { Resource } from "./entities.ts";
 import { unpack } from "./unpack/unpack.ts";
 import { finish } from "./work.ts";
 import { WorkingSet } from "./working-set.ts";

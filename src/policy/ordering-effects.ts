@@ -1,7 +1,8 @@
-import { ACT, type Action, ORDER } from "./action.ts";
+import { ACT, ORDER } from "./action.ts";
+import type { Action, Node } from "./entities.ts";
 import { causeWords } from "./plain-reasons.ts";
 import { primitivesOf, roleOf } from "./resource-state.ts";
-import { type Node, ROLE } from "./working-set.ts";
+import { ROLE } from "./unpack/roles.ts";
 
 /** What has changed by an ordering, as bits. */
 export const FIRST_CHANGED = 1;

@@ -1,7 +1,7 @@
 import { isTrue, parseBoolean } from "../core/written-boolean.ts";
 import type { OrderConstraint, ResourceSet } from "../model/policy-definition.ts";
 import { parseLooseScore } from "../model/score.ts";
-import { ACT, type Action, ORDER } from "./action.ts";
+import { ACT, ORDER } from "./action.ts";
 import { clusterMark } from "./actions.ts";
 import {
   constraintEnd,
@@ -10,9 +10,8 @@ import {
   setOf,
   setResources,
 } from "./constraint-lookup.ts";
+import type { Action, Resource, ResourceTask } from "./entities.ts";
 import { addOrdering } from "./ordering.ts";
-import type { Resource } from "./resource.ts";
-import type { ResourceTask } from "./resource-task.ts";
 import type { WorkingSet } from "./working-set.ts";
 
 /** Order constraints as written, into orderings of actions (Pacemaker Explained, "Ordering"). */

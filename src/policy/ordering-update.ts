@@ -1,6 +1,8 @@
-import { ACT, type Action, type Link, ORDER } from "./action.ts";
-import { orderActions } from "./actions.ts";
+import { ACT, ORDER } from "./action.ts";
+import { findBySlot, orderActions } from "./actions.ts";
+import { actionFlags } from "./collective-flags.ts";
 import { blockColocationDependents } from "./colocation-block.ts";
+import type { Action, Link, Node, Resource } from "./entities.ts";
 import { updateInstances } from "./interleave.ts";
 import {
   applyMarkFlags,
@@ -10,12 +12,9 @@ import {
   FIRST_CHANGED,
   NEXT_CHANGED,
 } from "./ordering-effects.ts";
-import type { Resource } from "./resource.ts";
-import { isClone, isCollective, locationOf } from "./resource-state.ts";
-import { successAction } from "./success-mark.ts";
-import { actionFlags } from "./variant.ts";
+import { isAncestor, isBundled, isClone, isCollective, locationOf } from "./resource-state.ts";
 import type { Work } from "./work.ts";
-import type { Node, WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * Lets every ordering have its effect: a necessary action makes others necessary, one that cannot
@@ -25,7 +24,7 @@ import type { Node, WorkingSet } from "./working-set.ts";
 /** A yield for each would cost as much as most do. */
 const LINKS_PER_SLICE = 100;
 
-export class OrderingUpdater {
+class OrderingUpdater {
   readonly ws: WorkingSet;
   /** Those to be updated, the next one last. */
   readonly #stack: Action[] = [];
@@ -122,7 +121,7 @@ export class OrderingUpdater {
     const resource = first.resource;
     if (!resource || !next.resource || resource === next.resource) return first;
     if (resource.variant === "primitive" || next.resource.parent === resource) return first;
-    if (isAncestorOf(resource, next.resource)) return first;
+    if (isAncestor(resource, next.resource)) return first;
     return successAction(first, resource) ?? first;
   }
 
@@ -277,11 +276,6 @@ function effectOf({ firstFlags, node }: SeenLink, type: number, about: number): 
   return { type, about, firstFlags, node };
 }
 
-function isAncestorOf(resource: Resource, of: Resource): boolean {
-  for (let parent = of.parent; parent; parent = parent.parent) if (parent === resource) return true;
-  return false;
-}
-
 /** A group's start has no node of its own; it is where the group will be. */
 function placeOf(action: Action): Node | undefined {
   if (action.resource?.variant === "group" && action.task === "start") {
@@ -300,4 +294,27 @@ function flagsForOrdering(action: Action, node: Node | undefined): number {
 /** Updates every action, and whatever that touches. */
 export function* updateAllActions(ws: WorkingSet): Work {
   yield* new OrderingUpdater(ws).run();
+}
+
+const SUCCESS_OF: Readonly<Record<string, string>> = {
+  start: "running",
+  stop: "stopped",
+  promote: "promoted",
+  demote: "demoted",
+};
+const SUCCESSES = new Set(Object.values(SUCCESS_OF));
+
+/** The mark that says "all of it has started" (or, with notifications, "and everybody knows"). */
+function successAction(first: Action, resource: Resource): Action | undefined {
+  if (first.intervalMs > 0 || first.notification !== undefined) return undefined;
+  const done = SUCCESS_OF[first.task] ?? (SUCCESSES.has(first.task) ? first.task : undefined);
+  if (!done) return undefined;
+  // A bundle's contents may have notifications, but the bundle has no mark for them.
+  if (resource.bundle) {
+    if (resource.config.notify || resource.bundle.childClone?.config.notify) return undefined;
+  }
+  if (resource.config.notify && (isClone(resource) || isBundled(resource))) {
+    return findBySlot(resource.actions, `confirmed-post_notify_${done}_0`);
+  }
+  return findBySlot(resource.actions, `${done}_0`);
 }

@@ -1,10 +1,9 @@
 import type { NodeScore, Placement } from "../model/plan.ts";
+import type { Assignment, Resource } from "./entities.ts";
 import { isAvailable } from "./nodes.ts";
-import type { Resource } from "./resource.ts";
-import type { Assignment } from "./resource-parts.ts";
 import { outermost } from "./resource-state.ts";
-import { roleName } from "./summary.ts";
-import { ROLE, type WorkingSet } from "./working-set.ts";
+import { ROLE, roleName } from "./unpack/roles.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /** Where everything is and is to be, with the scores that decided it. */
 

@@ -1,7 +1,6 @@
-import type { Action } from "./action.ts";
-import type { Resource } from "./resource.ts";
-import type { Colocation, Node, WorkingSet } from "./working-set.ts";
-import { ROLE } from "./working-set.ts";
+import type { Action, Colocation, Node, Resource } from "./entities.ts";
+import { ROLE } from "./unpack/roles.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /** Reasons in an administrator's words. */
 

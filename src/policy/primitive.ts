@@ -3,17 +3,17 @@ import { ORDER } from "./action.ts";
 import { assignResource } from "./assign.ts";
 import { thisWithColocations, withThisColocations } from "./colocation-lists.ts";
 import { newColocation } from "./colocation-unpack.ts";
+import type { Assignment, Colocation, Node, Resource } from "./entities.ts";
 import { addLocation, anyAllowed, bestNode, isAllowed, isAvailable } from "./nodes.ts";
 import { addOrdering } from "./ordering.ts";
-import type { Resource } from "./resource.ts";
-import type { Assignment } from "./resource-parts.ts";
 import { currentNode, isUniqueClone, topOf } from "./resource-state.ts";
 import { addDependentScores } from "./score-merging.ts";
 import { orderRestartAfterUnfencing } from "./unfencing.ts";
+import { ROLE } from "./unpack/roles.ts";
 import { banInsufficientCapacity, orderByLoad } from "./utilization.ts";
 import { applyColocation, assign } from "./variant.ts";
 import type { NestedWork } from "./work.ts";
-import { type Colocation, type Node, ROLE, type WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /** Primitives: choosing their node, and the constraints that they bring along. */
 

@@ -1,8 +1,8 @@
-import { ACT, type Action, type Link, ORDER } from "./action.ts";
+import { ACT, ORDER } from "./action.ts";
 import { actionsInSlot, orderActions } from "./actions.ts";
-import { compatibleInstance } from "./interleave.ts";
+import type { Action, Link, Resource } from "./entities.ts";
+import { compatibleInstance } from "./instance-match.ts";
 import { actionsAt } from "./ordering.ts";
-import type { Resource } from "./resource.ts";
 import { isCollective, primitivesOf, topOf } from "./resource-state.ts";
 import type { Work } from "./work.ts";
 import type { WorkingSet } from "./working-set.ts";

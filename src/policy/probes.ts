@@ -1,21 +1,27 @@
 import { isTrue } from "../core/written-boolean.ts";
 import { readStartedAtBoot, STARTED_AT_BOOT } from "../model/boot-services.ts";
 import { INFINITY_SCORE } from "../model/score.ts";
-import { ACT, type Action, ORDER } from "./action.ts";
-import { clusterAction, resourceAction } from "./actions.ts";
-import { probeBundle } from "./bundle.ts";
+import { ACT, ORDER } from "./action.ts";
+import { clusterAction, findByTask, resourceAction } from "./actions.ts";
+import type {
+  Action,
+  Assignment,
+  BundleReplica,
+  Node,
+  Resource,
+  ResourceTask,
+} from "./entities.ts";
 import { fenceNode } from "./fencing-need.ts";
 import { compareNumbers } from "./instance-order.ts";
-import { discoveryMode, EXCLUSIVE_DISCOVER, NEVER_DISCOVER } from "./location.ts";
 import { addOrdering } from "./ordering.ts";
 import { isFailedRemote } from "./remote.ts";
-import type { Resource } from "./resource.ts";
-import type { Assignment, ResourceConfig } from "./resource-parts.ts";
+import type { ResourceConfig } from "./resource-parts.ts";
 import { isBundled, isClone, locationOf, primitivesOf, topOf } from "./resource-state.ts";
-import type { ResourceTask } from "./resource-task.ts";
 import { orderAfterUnfencing } from "./unfencing.ts";
+import { ROLE } from "./unpack/roles.ts";
 import type { Work } from "./work.ts";
-import { type Node, ROLE, type WorkingSet } from "./working-set.ts";
+import { DISCOVERY } from "./working-parts.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * Probes: before anything is started, every node is asked what runs there already. A resource is
@@ -59,11 +65,11 @@ function isDiscoverable(resource: Resource, assignment: Assignment, node: Node):
   const mode = discoveryMode(resource.assignment, node);
   // A bundle's node runs only what is in the bundle, which has a location of its own.
   const inside = node.connection !== undefined && isBundled(node.connection);
-  if (inside && mode !== EXCLUSIVE_DISCOVER) return false;
+  if (inside && mode !== DISCOVERY.exclusive) return false;
   if (resource.assignment.exclusiveDiscovery || assignment.exclusiveDiscovery) {
-    return resource.assignment.allowed.has(node.index) && mode === EXCLUSIVE_DISCOVER;
+    return resource.assignment.allowed.has(node.index) && mode === DISCOVERY.exclusive;
   }
-  return mode !== NEVER_DISCOVER;
+  return mode !== DISCOVERY.never;
 }
 
 /** On a guest that is down or going down nothing runs; starts wait for its recovery instead. */
@@ -130,7 +136,7 @@ function isKnownOn(resource: Resource, node: Node): boolean {
 function probeClone(ws: WorkingSet, clone: Resource, node: Node): void {
   const { assignment } = clone;
   if (assignment.exclusiveDiscovery && assignment.allowed.has(node.index)) {
-    if (discoveryMode(assignment, node) !== EXCLUSIVE_DISCOVER) {
+    if (discoveryMode(assignment, node) !== DISCOVERY.exclusive) {
       assignment.allowed.delete(node.index);
       return;
     }
@@ -147,7 +153,7 @@ function probeClone(ws: WorkingSet, clone: Resource, node: Node): void {
 }
 
 /** Probes a resource, or all in it, on a node, as far as needed. */
-export function probeOnNode(ws: WorkingSet, resource: Resource, node: Node): void {
+function probeOnNode(ws: WorkingSet, resource: Resource, node: Node): void {
   if (isNoPlace(resource, node)) return;
   if (resource.bundle) {
     probeBundle(ws, resource, node);
@@ -188,4 +194,39 @@ export function* scheduleProbes(ws: WorkingSet): Work {
       if (++done % PROBES_PER_SLICE === 0) yield PROBES_PER_SLICE / 5;
     }
   }
+}
+
+/** For probes: 0 always, 1 never, 2 exclusive. */
+function discoveryMode(assignment: Assignment, node: Node): number {
+  return assignment.discovery?.[node.index] ?? 0;
+}
+
+/** Probes all that a bundle is made of. */
+function probeBundle(ws: WorkingSet, bundle: Resource, node: Node): void {
+  for (const replica of bundle.bundle?.replicas ?? []) probeReplica(ws, bundle, replica, node);
+}
+
+/** Probes of one replica on a node; a connection is probed once its container may run. */
+function probeReplica(ws: WorkingSet, bundle: Resource, replica: BundleReplica, node: Node): void {
+  const { ip, child, container, remote } = replica;
+  const state = bundle.bundle!;
+  if (ip) probeOnNode(ws, ip, node);
+  if (child && node === replica.node) probeOnNode(ws, child, node);
+  probeOnNode(ws, container, node);
+  if (findByTask(container.actions, "monitor", node) && state.replicasPerHost === 1) {
+    // With one replica per host, no other starts there before it is known that none runs.
+    for (const other of state.replicas) {
+      if (other === replica) continue;
+      const flags = ORDER.ordered | ORDER.ifOnSameNode;
+      addOrdering(ws, container.task("monitor"), other.container.task("start"), flags);
+    }
+  }
+  if (!remote) return;
+  probeOnNode(ws, remote, node);
+  const probe = (remote.actions.slots.get("monitor_0") ?? []).find(
+    (action) => action.node === node,
+  );
+  if (!probe) return;
+  const start = container.task("start");
+  addOrdering(ws, start, probe, ORDER.nestedProbe);
 }

@@ -3,18 +3,18 @@ import { ACT, ORDER } from "./action.ts";
 import { pseudoAction } from "./actions.ts";
 import { colocationValue, hasInfluence, intersectNodes, sameValue } from "./colocation.ts";
 import { thisWithColocations, withThisColocations } from "./colocation-lists.ts";
+import type { Assignment, Colocation, Node, Resource } from "./entities.ts";
+import { compatibleInstance } from "./instance-match.ts";
 import { compareInstances } from "./instance-order.ts";
-import { compatibleInstance } from "./interleave.ts";
 import { guestWillRun, isAvailable } from "./nodes.ts";
 import { createPromotionNotifications } from "./notify.ts";
 import { addOrdering } from "./ordering.ts";
-import type { Resource } from "./resource.ts";
-import type { Assignment } from "./resource-parts.ts";
 import { locationOf, primitivesOf, roleOf, topOf } from "./resource-state.ts";
 import { mergeScores } from "./score-merging.ts";
 import { banPromotionWithoutTicket } from "./tickets.ts";
+import { ROLE } from "./unpack/roles.ts";
 import { applyColocation, createActions } from "./variant.ts";
-import { type Colocation, type Node, ROLE, type WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * Promotable clones: who is promoted. Each agent says how fit its node is (the node attribute

@@ -1,14 +1,13 @@
-import { ACT, type Action, ORDER } from "./action.ts";
+import { ACT, ORDER } from "./action.ts";
 import { actionsExactly, orderActions, resourceAction, retask } from "./actions.ts";
+import type { Action, Node, Resource, ResourceTask } from "./entities.ts";
 import type { ConfiguredOperation } from "./operation-history-types.ts";
 import { addOrdering } from "./ordering.ts";
-import type { Resource } from "./resource.ts";
 import type { ResourceConfig } from "./resource-parts.ts";
 import { topOf } from "./resource-state.ts";
-import type { ResourceTask } from "./resource-task.ts";
 import { triggerUnfencing } from "./unfencing.ts";
-import { actionFlags } from "./variant.ts";
-import { type Node, ROLE, type WorkingSet } from "./working-set.ts";
+import { ROLE } from "./unpack/roles.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /** Recurring operations: starting those that should run, cancelling those that should not. */
 
@@ -61,7 +60,7 @@ export function reschedule(ws: WorkingSet, what: ResourceTask, node: Node): void
 
 function isAlreadyActive(what: ResourceTask, node: Node | undefined, start: Action): boolean {
   if (!node) return false;
-  if (!(actionFlags(start, undefined) & ACT.optional)) return false;
+  if (!start.is(ACT.optional)) return false;
   const running = actionsExactly(what.resource.actions, what.slot, node);
   return running.length > 0 && !running.some((action) => action.is(ACT.reschedule));
 }

@@ -1,9 +1,10 @@
-import { ACT, type Action, ORDER } from "./action.ts";
+import { ACT, ORDER } from "./action.ts";
+import type { Action, Node, Resource } from "./entities.ts";
 import { fenceNode } from "./fencing-need.ts";
 import { addOrdering } from "./ordering.ts";
-import type { Resource } from "./resource.ts";
 import { currentNode } from "./resource-state.ts";
-import { type Node, ROLE, type WorkingSet } from "./working-set.ts";
+import { ROLE } from "./unpack/roles.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * Remote and guest nodes: everything on them goes through a connection that is itself a resource.

@@ -1,11 +1,11 @@
 import { INFINITY_SCORE } from "../model/score.ts";
+import type { Node, Resource } from "./entities.ts";
 import { compareNodes } from "./nodes.ts";
-import type { Resource } from "./resource.ts";
 import { currentNode } from "./resource-state.ts";
 import { mergingUnits, scoresWithPrimaries } from "./score-merging.ts";
 import { ScoreTable } from "./score-table.ts";
 import type { Work } from "./work.ts";
-import type { Node, WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * With a placement strategy, resources are assigned in the order of priority, then of the score

@@ -1,7 +1,7 @@
 import { isTrue } from "../core/written-boolean.ts";
-import type { Resource } from "./resource.ts";
-import type { FoundState, ResourceConfig } from "./resource-parts.ts";
-import { type Node, ROLE, type RoleRank } from "./working-set.ts";
+import type { FoundState, Node, Resource } from "./entities.ts";
+import type { ResourceConfig } from "./resource-parts.ts";
+import { ROLE, type RoleRank } from "./unpack/roles.ts";
 
 /** Questions about a resource of any variant that need no decision of the plan. */
 
@@ -192,3 +192,31 @@ export function isOnlyGuessed({ runningOn, histories }: FoundState): boolean {
 
 const RUNS_AFTER = ["start", "monitor", "promote", "demote", "migrate_from"];
 const STOPPED_AFTER = ["stop", "migrate_to"];
+
+/** The resource and all below it. */
+export function subtree(resource: Resource, found: Resource[] = []): Resource[] {
+  found.push(resource);
+  for (const child of resource.children) subtree(child, found);
+  return found;
+}
+
+/** An id without its instance number: `web:12` is `web`. */
+export function stripInstance(id: string): string {
+  return id.replace(/:\d*$/, "");
+}
+
+/** Whether the address of a connection is that of the node where its container happens to be. */
+export function followsContainer(config: ResourceConfig): boolean {
+  return config.isRemoteConnection && /^#uname$/i.test(config.params.get("addr") ?? "");
+}
+
+/** The node where a connection's container will be; where it is, if that is not decided. */
+export function containerHost(connection: Resource): Node | undefined {
+  const container = connection.container;
+  return container?.assignment.node ?? container?.found.runningOn[0];
+}
+
+export function isAncestor(resource: Resource, of: Resource): boolean {
+  for (let parent = of.parent; parent; parent = parent.parent) if (parent === resource) return true;
+  return false;
+}

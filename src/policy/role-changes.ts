@@ -1,14 +1,14 @@
 import { ACT, ORDER } from "./action.ts";
 import { actionsExactly, orderActions, resourceAction } from "./actions.ts";
 import { scheduleCleanup } from "./cleanup.ts";
+import type { Assignment, Node, Resource } from "./entities.ts";
 import { abortDanglingMigration, canMigrate, createMigrationActions } from "./migration.ts";
 import { nodeProblem, whyStopped } from "./plain-reasons.ts";
 import { createRecurringActions } from "./recurring.ts";
-import type { Resource } from "./resource.ts";
-import type { Assignment } from "./resource-parts.ts";
 import { activeNode } from "./resource-state.ts";
 import { isUnfenced, orderAfterUnfencing, unfenceAction } from "./unfencing.ts";
-import { type Node, ROLE, type RoleRank, type WorkingSet } from "./working-set.ts";
+import { ROLE, type RoleRank } from "./unpack/roles.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * From the role and place that a primitive has to those it is to have: a walk through the roles,

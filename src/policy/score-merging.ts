@@ -1,13 +1,13 @@
 import { INFINITY_SCORE } from "../model/score.ts";
 import { hasInfluence } from "./colocation.ts";
 import { thisWithColocations, withThisColocations } from "./colocation-lists.ts";
+import type { Colocation, Resource } from "./entities.ts";
 import { type Chain, mergeMatching, usableAgain } from "./merge-matching.ts";
 import { MergeTrace } from "./merge-trace.ts";
 import { anyAllowed } from "./nodes.ts";
-import type { Resource } from "./resource.ts";
 import type { ScoreTable } from "./score-table.ts";
 import type { Work } from "./work.ts";
-import type { Colocation, WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * How the wishes of those who are to be where a resource is, and of theirs, flow into its scores:
@@ -49,11 +49,9 @@ export function* addDependentScores(
   if (!hasInfluence(colocation)) return;
   const before = target.assignment.allowed;
   const trace = before.parts && new MergeTrace();
-  ws.mergeTrace = trace;
   const nonNegative = target.variant === "clone";
-  const chain = { ws, target, thisWith: false, nonNegative, active: true };
+  const chain = { ws, target, thisWith: false, nonNegative, active: true, trace };
   const merged = mergeScores(chain, colocation.dependent, colocation, before);
-  ws.mergeTrace = undefined;
   if (merged !== before) {
     trace?.explain(ws.nodes, before, merged, colocation);
     target.assignment.allowed = merged;
@@ -101,7 +99,7 @@ function mergeFrom(
   chain.ws.merges++;
   const speaker = source.variant === "group" ? source.children[0] : source;
   if (speaker === undefined || speaker.assignment.mergingScores) return table;
-  const leave = chain.ws.mergeTrace?.enter(source);
+  const leave = chain.trace?.enter(source);
   speaker.assignment.mergingScores = true;
   const merged = mergeSpeaker(chain, speaker, colocation, factor, table);
   speaker.assignment.mergingScores = false;
@@ -117,13 +115,13 @@ function mergeSpeaker(
   table: ScoreTable,
 ): ScoreTable {
   const { ws, nonNegative, active } = chain;
-  const mark = ws.mergeTrace?.length ?? 0;
+  const mark = chain.trace?.length ?? 0;
   let work = table.copy();
   mergeMatching(chain, source, colocation, factor, work);
   if (anyAllowed(ws, work)) {
     work = followChain(chain, source, factor, work);
   } else if (active) {
-    ws.mergeTrace?.undo(mark);
+    chain.trace?.undo(mark);
     return table;
   }
   if (nonNegative) usableAgain(work);

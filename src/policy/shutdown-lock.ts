@@ -1,7 +1,7 @@
 import { INFINITY_SCORE } from "../model/score.ts";
 import { clearHistory } from "./cleanup.ts";
+import type { Resource } from "./entities.ts";
 import { addLocation } from "./nodes.ts";
-import type { Resource } from "./resource.ts";
 import type { WorkingSet } from "./working-set.ts";
 
 /**

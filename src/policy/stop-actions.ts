@@ -3,7 +3,7 @@ import type { PlanAction } from "../model/plan.ts";
 import type { PolicyDefinition } from "../model/policy-definition.ts";
 import { resourceAction } from "./actions.ts";
 import { AgentCalls, type Draft } from "./agent-call.ts";
-import type { Resource } from "./resource.ts";
+import type { Resource } from "./entities.ts";
 import { unpack } from "./unpack/unpack.ts";
 import { finish } from "./work.ts";
 import { WorkingSet } from "./working-set.ts";

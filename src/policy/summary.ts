@@ -1,25 +1,13 @@
-import type { Role, SummaryRow } from "../model/plan.ts";
-import { ACT, type Action } from "./action.ts";
+import type { SummaryRow } from "../model/plan.ts";
+import { ACT } from "./action.ts";
 import { actionsInSlot } from "./actions.ts";
+import type { Action, Node, Resource, ResourceActions } from "./entities.ts";
 import { obstacleOf } from "./everyday-reasons.ts";
-import type { Resource } from "./resource.ts";
-import type { ResourceActions } from "./resource-parts.ts";
 import { currentNode } from "./resource-state.ts";
-import { type Node, ROLE, type RoleRank, type WorkingSet } from "./working-set.ts";
+import { ROLE, type RoleRank, roleName } from "./unpack/roles.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /** The plan in a row per resource that changes, as a person would tell it. */
-
-const ROLE_NAMES: Readonly<Record<RoleRank, Role>> = {
-  [ROLE.unknown]: "Stopped",
-  [ROLE.stopped]: "Stopped",
-  [ROLE.started]: "Started",
-  [ROLE.unpromoted]: "Unpromoted",
-  [ROLE.promoted]: "Promoted",
-};
-
-export function roleName(role: RoleRank): Role {
-  return ROLE_NAMES[role];
-}
 
 /** The newest action in a slot, on a node or on none yet. */
 function actionOn(

@@ -8,13 +8,12 @@ import {
   namedMembers,
   setResources,
 } from "./constraint-lookup.ts";
+import type { FoundState, Resource } from "./entities.ts";
 import { fenceNode } from "./fencing-need.ts";
 import { addLocation } from "./nodes.ts";
-import type { Resource } from "./resource.ts";
-import type { FoundState } from "./resource-parts.ts";
-import { parseRole } from "./unpack/roles.ts";
-import type { Ticket, TicketUse } from "./working-parts.ts";
-import { ROLE, type WorkingSet } from "./working-set.ts";
+import type { Ticket, TicketUse } from "./resource-parts.ts";
+import { parseRole, ROLE } from "./unpack/roles.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * Tickets: what a site may run only while it holds the ticket (Pacemaker Explained, "Multi-Site
@@ -113,7 +112,7 @@ function addTicket(
   const started = roleText === undefined || /^started$/i.test(roleText);
   const role = started ? ROLE.unknown : (parseRole(roleText) ?? ROLE.unknown);
   const policy = lossPolicy(ws, ticket, loss, role === ROLE.promoted);
-  const use: TicketUse = { id, resource, ticket, role, lossPolicy: policy };
+  const use: TicketUse = { id, ticket, role, lossPolicy: policy };
   resource.constraints.tickets.push(use);
   applyTicket(ws, resource, use);
 }

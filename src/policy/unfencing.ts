@@ -1,9 +1,9 @@
-import { type Action, ORDER } from "./action.ts";
+import { ORDER } from "./action.ts";
 import { orderActions } from "./actions.ts";
+import type { Action, Node, Resource } from "./entities.ts";
 import { fenceAction } from "./fence-action.ts";
 import { addOrdering } from "./ordering.ts";
-import type { Resource } from "./resource.ts";
-import type { Node, WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /**
  * Unfencing: fence devices that cut a node off from shared storage must let it in again (the

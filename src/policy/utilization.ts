@@ -1,30 +1,18 @@
 import { INFINITY_SCORE } from "../model/score.ts";
-import { ACT, type Action, ORDER } from "./action.ts";
+import { ACT, ORDER } from "./action.ts";
 import { clusterMark } from "./actions.ts";
 import { colocationAffects } from "./colocation.ts";
 import { thisWithColocations, withThisColocations } from "./colocation-lists.ts";
-import { addLocation, isAllowed, sortedNodes } from "./nodes.ts";
+import type { Action, Node, Resource } from "./entities.ts";
+import { addLocation, compareCapacity, isAllowed, sortedNodes } from "./nodes.ts";
 import { addOrdering } from "./ordering.ts";
-import type { Resource } from "./resource.ts";
 import type { ResourceConfig } from "./resource-parts.ts";
 import { isClone, isColocatedGroup } from "./resource-state.ts";
-import type { Node, WorkingSet } from "./working-set.ts";
+import type { WorkingSet } from "./working-set.ts";
 
 /** Free capacity of nodes and what resources take of it (Pacemaker Explained, "Utilization"). */
 
 type Amounts = Map<string, number>;
-
-/** Which node has the greater free capacity: negative if the first has, by number of attributes. */
-export function compareCapacity(a: Node, b: Node): number {
-  let result = 0;
-  for (const name of new Set([...a.remaining.keys(), ...b.remaining.keys()])) {
-    const left = Math.min(a.remaining.get(name) ?? 0, INFINITY_SCORE);
-    const right = Math.min(b.remaining.get(name) ?? 0, INFINITY_SCORE);
-    if (left > right) result--;
-    else if (left < right) result++;
-  }
-  return result;
-}
 
 export function consumeCapacity(node: Node, config: ResourceConfig): void {
   change(node.remaining, config.utilization, -1);

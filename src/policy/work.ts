@@ -1,4 +1,4 @@
-import type { Resource } from "./resource.ts";
+import type { Resource } from "./entities.ts";
 
 /**
  * Work that can be done in slices, so that a large plan does not keep everything else waiting: it

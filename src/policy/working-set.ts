@@ -2,15 +2,22 @@ import type { ClusterStatus } from "../model/cluster-status.ts";
 import type { Failback } from "../model/failback.ts";
 import type { PlanNotice } from "../model/plan.ts";
 import type { PolicyDefinition, ResourceDefinition } from "../model/policy-definition.ts";
-import type { Score } from "../model/score.ts";
-import type { Action, Ordering } from "./action.ts";
 import type { ClusterOptions } from "./engine-options.ts";
-import type { MergeTrace } from "./merge-trace.ts";
-import type { Notifications } from "./notify.ts";
-import type { Resource } from "./resource.ts";
+import type { Action, Colocation, Node, Resource, Variant } from "./entities.ts";
+import type { Ticket } from "./resource-parts.ts";
 import { UTC } from "./rules/time-zone.ts";
-import type { UnpackServices } from "./unpack-services.ts";
-import type { Demand, FailcountClear, LateCheck, SharedParams, Ticket } from "./working-parts.ts";
+import type { NestedWork } from "./work.ts";
+import type {
+  Demand,
+  FailcountClear,
+  LateCheck,
+  LocationUse,
+  Notifications,
+  NotifiedTask,
+  Ordering,
+  SharedParams,
+  UnpackServices,
+} from "./working-parts.ts";
 
 /**
  * The working set: everything one run of the engine knows and decides. It is filled by
@@ -18,101 +25,30 @@ import type { Demand, FailcountClear, LateCheck, SharedParams, Ticket } from "./
  * and thrown away when the plan has been read out of it. Nothing outside src/policy sees it.
  */
 
-/** Roles as ranks, so that "at least Unpromoted" is a comparison. */
-export const ROLE = { unknown: 0, stopped: 1, started: 2, unpromoted: 3, promoted: 4 } as const;
-export type RoleRank = (typeof ROLE)[keyof typeof ROLE];
-
-/** A cluster node, or a remote or guest node. */
-export class Node {
-  /** Position in `WorkingSet.nodes`; the index into every score table. */
-  readonly index: number;
-  readonly id: string;
-  readonly name: string;
-  kind: "member" | "remote" | "guest" | "ping" = "member";
-  online = false;
-  standby = false;
-  /** Standby because an operation with on-fail=standby failed there. */
-  standbyOnFail = false;
-  unclean = false;
-  /** Never heard of: not in the status. */
-  unseen = true;
-  pending = false;
-  shutdown = false;
-  expectedUp = false;
-  isDc = false;
-  maintenance = false;
-  /** False: `resource-discovery-enabled=false`, only for remote and guest nodes. */
-  discoveryEnabled = true;
-  remoteRequiresReset = false;
-  remoteWasFenced = false;
-  remoteMaintenance = false;
-  unpacked = false;
-  /** Why it is to be fenced, first reason given. */
-  fenceReason: string | undefined;
-  /** It is lost without a word: `priority-fencing-delay` applies to its fencing. */
-  fencePriorityDelay = false;
-  /** Sum of priorities of what runs there, for priority-fencing-delay. */
-  priority = 0;
-  healthScore: Score = 0;
-  /** red, yellow or green for display; undefined when health says nothing. */
-  health: string | undefined;
-  attributes = new Map<string, string>();
-  utilization = new Map<string, number>();
-  /** What is left of utilization during assignment. */
-  remaining = new Map<string, number>();
-  /** Epoch seconds of the shutdown request, if any. */
-  shutdownRequestedAt = 0;
-  /** Resources found active here before the plan. */
-  readonly running: Resource[] = [];
-  /** Resources assigned here by the plan. */
-  readonly assigned: Resource[] = [];
-  /** Number of assigned primitive instances (Pacemaker's tie-breaker). */
-  load = 0;
-  /** The connection resource of a remote or guest node. */
-  connection: Resource | undefined;
-
-  constructor(index: number, id: string, name: string) {
-    this.index = index;
-    this.id = id;
-    this.name = name;
-  }
+/** The steps that each variant implements in its own way. They are called through variant.ts. */
+interface VariantMethods {
+  assign(
+    ws: WorkingSet,
+    resource: Resource,
+    prefer: Node | undefined,
+    stopIfFail: boolean,
+  ): NestedWork<Node | undefined>;
+  createActions(ws: WorkingSet, resource: Resource): void;
+  addInternalConstraints(ws: WorkingSet, resource: Resource): void;
+  /** Applies a colocation whose primary is of this variant. */
+  colocateAsPrimary: ApplyColocation;
+  /** Takes precedence over the primary's method, for a dependent that is not a primitive. */
+  colocateAsDependent?: ApplyColocation;
 }
 
-/** Where a resource is allowed to be probed: location constraint's `resource-discovery`. */
-export type Discovery = "always" | "never" | "exclusive";
-/** As kept per node in `Assignment.discovery`: exclusive > never > always. */
-export const DISCOVERY: Readonly<Record<Discovery, number>> = { always: 0, never: 1, exclusive: 2 };
+type ApplyColocation = (
+  ws: WorkingSet,
+  dependent: Resource,
+  primary: Resource,
+  colocation: Colocation,
+) => number;
 
-/** A location constraint (or one rule of it) with the scores of its nodes. */
-export interface LocationUse {
-  readonly id: string;
-  readonly resource: Resource;
-  readonly roleFilter: RoleRank;
-  readonly discovery: Discovery;
-  readonly scores: readonly { readonly node: Node; readonly score: Score }[];
-  /** Where its scores come from, if not told by its id. */
-  readonly source?: string | undefined;
-  /** What its rule says, as one writes it; only while explaining. */
-  readonly says?: string | undefined;
-  /** Added last, and only for nodes that nothing speaks against. */
-  readonly isBonus?: boolean;
-}
-
-export interface Colocation {
-  readonly id: string;
-  readonly dependent: Resource;
-  readonly primary: Resource;
-  /** `#uname` unless said otherwise. */
-  readonly nodeAttribute: string;
-  readonly dependentRole: RoleRank;
-  readonly primaryRole: RoleRank;
-  readonly score: Score;
-  readonly influence: boolean;
-  /** From the definition, not from a group's or container's inside. */
-  readonly explicit: boolean;
-  /** For a deterministic order among equals. */
-  readonly sequence: number;
-}
+export type VariantTable = Readonly<Record<Variant, VariantMethods>>;
 
 export class WorkingSet {
   readonly definition: PolicyDefinition;
@@ -123,6 +59,8 @@ export class WorkingSet {
   readonly timeZone: string;
   options!: ClusterOptions;
   services!: UnpackServices;
+  /** Set by make-plan.ts; unpacking does not need it. */
+  variants!: VariantTable;
   quorate = false;
   dcNode: Node | undefined;
   readonly nodes: Node[] = [];
@@ -166,10 +104,7 @@ export class WorkingSet {
   /** Location constraints for the promoted role, by the resource that they name. */
   readonly promotedLocations = new Map<Resource, LocationUse[]>();
   /** The marks around the operations of clones with `notify` (notify.ts). */
-  readonly notifications = new Map<
-    Resource,
-    Map<"start" | "stop" | "promote" | "demote", Notifications>
-  >();
+  readonly notifications = new Map<Resource, Map<NotifiedTask, Notifications>>();
   /** Parameters by the definition that they come from, given those of what is around it. */
   readonly sharedParams = new Map<ResourceDefinition, SharedParams>();
   /** Counts the steps of wishes along chains of colocations (score-merging.ts). */
@@ -178,8 +113,6 @@ export class WorkingSet {
   mergesBeforePause = 0;
   /** How far along a chain the wishes are that are merged right now. */
   mergeDepth = 0;
-  /** Where the wishes come from that are merged right now; only while explaining. */
-  mergeTrace: MergeTrace | undefined;
   /** Counts traversals of the action graph (Action.visit). */
   visits = 0;
   /** The status may come from a report with its secrets masked (simulations). */

@@ -5,7 +5,7 @@ import type {
 } from "../../model/cluster-status.ts";
 import type { Plan, PlanAction } from "../../model/plan.ts";
 import type { PolicyDefinition } from "../../model/policy-definition.ts";
-import { stripInstance } from "../unpack/tree.ts";
+import { stripInstance } from "../resource-state.ts";
 import { unpack } from "../unpack/unpack.ts";
 import { finish } from "../work.ts";
 import { WorkingSet } from "../working-set.ts";

@@ -1,8 +1,8 @@
 import type { Role } from "../../model/plan.ts";
-import type { Resource } from "../resource.ts";
+import type { Node, Resource } from "../entities.ts";
 import { topOf } from "../resource-state.ts";
-
-import { type Node, ROLE, type RoleRank, type WorkingSet } from "../working-set.ts";
+import { ROLE, roleName } from "../unpack/roles.ts";
+import type { WorkingSet } from "../working-set.ts";
 
 /** The state of a cluster as people and tests read it: nodes, and every instance with its place. */
 export interface ClusterReport {
@@ -109,17 +109,4 @@ export function displayedRole(resource: Resource): Role {
   const promotable = topOf(resource).cloneConfig.isPromotable;
   if (resource.found.role === ROLE.started && promotable) return "Unpromoted";
   return roleName(resource.found.role);
-}
-
-export function roleName(role: RoleRank): Role {
-  switch (role) {
-    case ROLE.started:
-      return "Started";
-    case ROLE.unpromoted:
-      return "Unpromoted";
-    case ROLE.promoted:
-      return "Promoted";
-    default:
-      return "Stopped";
-  }
 }

@@ -1,9 +1,10 @@
 import { INFINITY_SCORE } from "../../model/score.ts";
+import type { Assignment, FoundState, Node, Resource } from "../entities.ts";
 import { addLocation } from "../nodes.ts";
-import type { Resource } from "../resource.ts";
-import type { Assignment, CloneConfig, FoundState } from "../resource-parts.ts";
+import type { CloneConfig } from "../resource-parts.ts";
 import { ScoreTable } from "../score-table.ts";
-import { type Node, ROLE, type WorkingSet } from "../working-set.ts";
+import type { WorkingSet } from "../working-set.ts";
+import { ROLE } from "./roles.ts";
 
 /** Forbids every node, whatever was said before. */
 export function forbidEverywhere(ws: WorkingSet, assignment: Assignment, source: string): void {
@@ -16,7 +17,6 @@ export function addRunning(ws: WorkingSet, resource: Resource, node: Node, faile
   if (resource.found.runningOn.includes(node)) return;
   resource.found.runningOn.push(node);
   if (resource.variant === "primitive") {
-    node.running.push(resource);
     addPriority(resource, node, failed);
     if (node.maintenance) {
       resource.managed = false;

@@ -1,10 +1,9 @@
 import { isTrue } from "../../core/written-boolean.ts";
-import type { BundleDefinition } from "../../model/policy-definition.ts";
-import type { Resource } from "../resource.ts";
+import type { BundleDefinition, ResourceDefinition } from "../../model/policy-definition.ts";
+import type { BundleReplica, Node, Resource } from "../entities.ts";
 import { ScoreTable } from "../score-table.ts";
-import type { BundleReplica } from "../working-parts.ts";
-import { DISCOVERY, type Node, type WorkingSet } from "../working-set.ts";
-
+import { DISCOVERY } from "../working-parts.ts";
+import type { WorkingSet } from "../working-set.ts";
 import {
   addressResource,
   type BundlePlan,
@@ -14,26 +13,33 @@ import {
   planBundle,
 } from "./bundle-parts.ts";
 import { connectionDefinition } from "./remote-nodes.ts";
-import { unpackResource } from "./resources.ts";
+
+/** Unpacks an implicit or contained resource of the bundle; returns undefined if it is invalid. */
+type UnpackPart = (definition: ResourceDefinition) => Resource | undefined;
+
+interface BundleContext {
+  readonly ws: WorkingSet;
+  readonly bundle: Resource;
+  readonly plan: BundlePlan;
+  readonly unpackPart: UnpackPart;
+}
 
 /** Unpacks a bundle into its replicas and their implicit resources. */
 export function unpackBundle(
   ws: WorkingSet,
   bundle: Resource,
   definition: BundleDefinition,
+  unpackPart: UnpackPart,
 ): boolean {
   const plan = planBundle(definition);
   if (plan === undefined) return false;
   if (plan.perHost === 1) bundle.cloneConfig.isUnique = false;
   bundle.cloneConfig.interleave = isTrue(bundle.config.meta.get("interleave"));
-  const clone =
-    plan.child === undefined
-      ? undefined
-      : unpackResource(ws, contentClone(plan, plan.child), bundle);
+  const clone = plan.child === undefined ? undefined : unpackPart(contentClone(plan, plan.child));
   if (plan.child !== undefined && clone === undefined) return false;
   const replicas: BundleReplica[] = [];
   for (let offset = 0; offset < plan.replicas; offset++) {
-    const replica = unpackReplica(ws, bundle, plan, clone, offset);
+    const replica = unpackReplica({ ws, bundle, plan, unpackPart }, clone, offset);
     if (replica === undefined) return false;
     replicas.push(replica);
   }
@@ -58,24 +64,23 @@ function shareMeta(bundle: Resource, clone: Resource): void {
 }
 
 function unpackReplica(
-  ws: WorkingSet,
-  bundle: Resource,
-  plan: BundlePlan,
+  context: BundleContext,
   clone: Resource | undefined,
   offset: number,
 ): BundleReplica | undefined {
+  const { ws, bundle, plan, unpackPart } = context;
   const child = clone?.children[offset];
-  const container = unpackResource(ws, containerResource(plan, offset), bundle);
+  const container = unpackPart(containerResource(plan, offset));
   if (container === undefined) return undefined;
   bundle.children.push(container);
   const address = addressResource(plan, offset);
-  const ip = address === undefined ? undefined : unpackResource(ws, address, bundle);
+  const ip = address === undefined ? undefined : unpackPart(address);
   if (ip !== undefined) bundle.children.push(ip);
   const node = ws.nodeByName.get(`${plan.id}-${offset}`);
   const inside =
     child === undefined || clone === undefined || node === undefined
       ? undefined
-      : connect(ws, bundle, plan, { clone, child, container, node, offset });
+      : connect(context, { clone, child, container, node, offset });
   if (child !== undefined) {
     if (plan.addresses[offset] !== undefined) {
       (child.config.meta as Map<string, string>).set("external-ip", plan.addresses[offset]!);
@@ -109,9 +114,7 @@ interface Contents {
 
 /** The connection to the node inside the container, on which only this replica's content runs. */
 function connect(
-  ws: WorkingSet,
-  bundle: Resource,
-  plan: BundlePlan,
+  { ws, bundle, plan, unpackPart }: BundleContext,
   { clone, child, container, node, offset }: Contents,
 ): Resource | undefined {
   const { address, port } = connectionAddress(plan, offset);
@@ -129,7 +132,7 @@ function connect(
   child.assignment.discovery = new Uint8Array(ws.nodes.length);
   child.assignment.discovery[node.index] = DISCOVERY.exclusive;
   clone.assignment.allowed.ban(node.index, "a replica's own node");
-  const remote = unpackResource(ws, definition, bundle);
+  const remote = unpackPart(definition);
   if (remote === undefined) return undefined;
   for (const each of ws.nodes) {
     if (each.kind !== "remote" && each.kind !== "guest") continue;

@@ -1,6 +1,7 @@
 import type { PolicyNode } from "../../model/policy-definition.ts";
+import { Node } from "../entities.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
-import { Node, type WorkingSet } from "../working-set.ts";
+import type { WorkingSet } from "../working-set.ts";
 import { bundleNodes } from "./bundle-parts.ts";
 import { connectionNodes, forgottenConnections } from "./remote-nodes.ts";
 import { ruleInput } from "./rule-input.ts";

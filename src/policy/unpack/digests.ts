@@ -1,15 +1,14 @@
 import { createHash } from "node:crypto";
 import type { OperationRecord } from "../../model/cluster-status.ts";
 import { digestText } from "../../model/parameter-digest.ts";
+import type { Node, Resource } from "../entities.ts";
 import type { DigestVerdict } from "../operation-history-types.ts";
-import type { Resource } from "../resource.ts";
+import { containerHost, followsContainer } from "../resource-state.ts";
 import { compareVersions } from "../rules/compare-values.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
-import type { Node, WorkingSet } from "../working-set.ts";
-import type { OperationConfigs } from "./operation-config.ts";
-import { findOperation } from "./operation-config.ts";
+import type { WorkingSet } from "../working-set.ts";
+import { findOperation, type OperationConfigs } from "./operation-config.ts";
 import { ruleInput } from "./rule-input.ts";
-import { containerHost, followsContainer } from "./tree.ts";
 
 /** What an operation gets, and the digest of it. */
 export interface OperationCall {

@@ -1,11 +1,10 @@
 import { EXECUTION, OCF } from "../../model/exit-code.ts";
 import { isLastFailure } from "../../model/last-failure.ts";
-import { isBundled } from "../resource-state.ts";
-import type { Node } from "../working-set.ts";
-import { ROLE } from "../working-set.ts";
+import type { Node } from "../entities.ts";
+import { followsContainer, isBundled } from "../resource-state.ts";
 import { isMaskedProbe, isProbe } from "./history-index.ts";
 import type { HistoryState, HistoryTools, Result } from "./history-state.ts";
-import { followsContainer } from "./tree.ts";
+import { ROLE } from "./roles.ts";
 
 /**
  * Whether a result is older than the resource's failure-timeout, and whether its failcount is
@@ -68,8 +67,13 @@ function waitsForFencing(tools: HistoryTools, { resource }: HistoryState, { reco
 function parametersChanged(tools: HistoryTools, state: HistoryState, { record }: Result): boolean {
   if (record.operation !== "start" && record.operation !== "monitor") return false;
   if (followsContainer(state.resource.config)) {
-    const entry = { record, node: state.node, failed: true, expired: false };
-    tools.ws.lateChecks.push({ resource: state.resource, entry, isLastFailure: true });
+    const entry = { record, failed: true, expired: false };
+    tools.ws.lateChecks.push({
+      resource: state.resource,
+      node: state.node,
+      entry,
+      isLastFailure: true,
+    });
     return false;
   }
   const verdict = tools.digests.compareAll(state.resource, state.node, record);

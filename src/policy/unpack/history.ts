@@ -1,22 +1,22 @@
 import type { NodeStatus, OperationRecord, ResourceHistory } from "../../model/cluster-status.ts";
+import { EXECUTION, OCF } from "../../model/exit-code.ts";
+import { isLastFailure } from "../../model/last-failure.ts";
 import type { AgentName } from "../../model/policy-definition.ts";
 import { INFINITY_SCORE } from "../../model/score.ts";
+import type { Node, Resource } from "../entities.ts";
 import { addLocation } from "../nodes.ts";
 import { NodeHistory } from "../operation-history-types.ts";
-import type { Resource } from "../resource.ts";
 import type { ResourceConfig } from "../resource-parts.ts";
 import type { Work } from "../work.ts";
-import type { Node } from "../working-set.ts";
-import { ROLE } from "../working-set.ts";
 import { addRunning } from "./active.ts";
 import { answerFailure } from "./failure-answer.ts";
 import { requestFencing } from "./fence-request.ts";
 import { compareRecords } from "./history-index.ts";
 import type { HistoryState, HistoryTools } from "./history-state.ts";
 import { interpretResult } from "./operation-result.ts";
-import { isQuietProbe } from "./quiet-probe.ts";
 import { findRecorded } from "./resource-lookup.ts";
 import { linkConnection, unpackResource } from "./resources.ts";
+import { ROLE } from "./roles.ts";
 
 /** A yield for each would cost as much as most histories do. */
 const HISTORIES_PER_SLICE = 50;
@@ -87,7 +87,7 @@ function noteHistory(
   while (found.histories.length < node.index) found.histories.push(undefined);
   const earlier = found.histories[node.index];
   const noted = new NodeHistory({
-    node,
+    nodeIndex: node.index,
     recordedId: history.resource,
     agent,
     records,
@@ -277,4 +277,20 @@ function unpackLock(
   }
   resource.found.lockNode = node;
   resource.found.lockTime = shutdownLock;
+}
+
+/**
+ * The history of most resources on most nodes: one probe that found nothing running. It is
+ * interpreted in one step; operation-result.ts would come to the same, at many times the cost.
+ */
+function isQuietProbe({ operations }: ResourceHistory): boolean {
+  if (operations.length !== 1) return false;
+  const record = operations[0]!;
+  return (
+    record.rc === OCF.notRunning &&
+    record.status === EXECUTION.done &&
+    record.intervalMs === 0 &&
+    record.operation === "monitor" &&
+    !isLastFailure(record)
+  );
 }

@@ -1,4 +1,4 @@
-import type { Resource } from "../resource.ts";
+import type { Resource } from "../entities.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
 import type { WorkingSet } from "../working-set.ts";
 import { ruleInput } from "./rule-input.ts";

@@ -6,12 +6,12 @@ import { addLocation } from "../nodes.ts";
 import type { OperationConfig } from "../operation-history-types.ts";
 import { isAnonymousClone, isBundled, topOf } from "../resource-state.ts";
 import { failedBan } from "../score-table.ts";
-import { ROLE } from "../working-set.ts";
 import { block, forbidEverywhere, setActive } from "./active.ts";
 import { checkExpiry, passOver } from "./expiry.ts";
 import { isMaskedProbe, isProbe, recordKey } from "./history-index.ts";
 import { type HistoryState, type HistoryTools, isMilder, type Result } from "./history-state.ts";
 import { migrateFromFailed, migrateToFailed, migrateToSucceeded } from "./migration-history.ts";
+import { ROLE } from "./roles.ts";
 
 /**
  * What one recorded result says of its resource: first it is read for what it means (remap), then

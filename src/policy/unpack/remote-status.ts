@@ -1,8 +1,9 @@
 import { isTrue, parseBoolean } from "../../core/written-boolean.ts";
 import type { NodeStatus } from "../../model/cluster-status.ts";
-import { type Node, ROLE, type WorkingSet } from "../working-set.ts";
-
+import type { Node } from "../entities.ts";
+import type { WorkingSet } from "../working-set.ts";
 import { shutdownRequested, transientAttributes } from "./node-status.ts";
+import { ROLE } from "./roles.ts";
 
 /** A remote or guest node is online while its connection is up and its container runs. */
 export function determineRemoteOnline(node: Node): void {
@@ -33,7 +34,6 @@ export function determineRemoteOnline(node: Node): void {
 
 /** Attributes and flags of a remote or guest node. */
 export function unpackRemoteState(ws: WorkingSet, node: Node, status: NodeStatus): void {
-  node.remoteMaintenance = status.remoteInMaintenance === true;
   if (!node.remoteRequiresReset) {
     node.unclean = false;
     node.unseen = false;

@@ -1,14 +1,13 @@
 import { isTrue } from "../../core/written-boolean.ts";
+import { failbackDelay } from "../../model/failback.ts";
 import { INFINITY_SCORE, parseLooseScore } from "../../model/score.ts";
-import { applyFailback } from "../failback-waits.ts";
-import type { Resource } from "../resource.ts";
+import type { Resource } from "../entities.ts";
 import type { MultipleActive, ResourceConfig } from "../resource-parts.ts";
-import { topOf } from "../resource-state.ts";
+import { isCollective, outermost, topOf } from "../resource-state.ts";
 import { parseInterval } from "../rules/interval.ts";
-import { ROLE, type RoleRank, type WorkingSet } from "../working-set.ts";
-
+import type { WorkingSet } from "../working-set.ts";
 import { isRemoteAgent } from "./remote-nodes.ts";
-import { parseRole } from "./roles.ts";
+import { parseRole, ROLE, type RoleRank } from "./roles.ts";
 
 /** Parses what the merged meta attributes say of any kind of resource. */
 export function applyMeta(ws: WorkingSet, resource: Resource): void {
@@ -148,4 +147,20 @@ function targetRole(ws: WorkingSet, resource: Resource): RoleRank | undefined {
     return undefined;
   }
   return role > ROLE.unpromoted ? undefined : role;
+}
+
+/** Less than INFINITY, which a move by hand has, even if 90 members of a group add theirs up. */
+const STAYING = 10_000;
+
+/** Gives a resource the stickiness that its `failback` means. */
+function applyFailback(ws: WorkingSet, resource: Resource): void {
+  const { config } = resource;
+  const top = outermost(resource);
+  // Instances of a clone are spread, and none of them has a place of its own to go back to.
+  if (isCollective(top)) return;
+  config.failbackMs = failbackDelay(config.meta.get("failback") ?? "");
+  if (config.failbackMs === undefined) return;
+  const stays = config.failbackMs === Number.POSITIVE_INFINITY || ws.waiting.has(top.id);
+  config.stickiness = stays ? STAYING : 0;
+  if (config.failbackMs > 0 && Number.isFinite(config.failbackMs)) ws.mayWait = true;
 }

@@ -1,9 +1,8 @@
-import type { Resource } from "../resource.ts";
+import type { Node, Resource } from "../entities.ts";
 import type { CloneConfig, ResourceConfig } from "../resource-parts.ts";
-import { isAnonymousClone, isBundled, topOf } from "../resource-state.ts";
-import type { Node, WorkingSet } from "../working-set.ts";
+import { isAnonymousClone, isBundled, stripInstance, subtree, topOf } from "../resource-state.ts";
+import type { WorkingSet } from "../working-set.ts";
 import { createInstance } from "./resources.ts";
-import { stripInstance, subtree } from "./tree.ts";
 
 /**
  * Finds the resource that a recorded history is of. Histories of anonymous clones carry no number

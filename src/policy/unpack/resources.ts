@@ -5,25 +5,24 @@ import type {
   PrimitiveDefinition,
   ResourceDefinition,
 } from "../../model/policy-definition.ts";
+import { type Assignment, type Node, Resource } from "../entities.ts";
 import type { ConfiguredOperation } from "../operation-history-types.ts";
-import { Resource } from "../resource.ts";
-import type { Assignment } from "../resource-parts.ts";
-import { topOf } from "../resource-state.ts";
+import { subtree, topOf } from "../resource-state.ts";
 import { parseInterval } from "../rules/interval.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
 import { ScoreTable } from "../score-table.ts";
 import type { Work } from "../work.ts";
-import { DISCOVERY, type Node, type WorkingSet } from "../working-set.ts";
+import { DISCOVERY } from "../working-parts.ts";
+import type { WorkingSet } from "../working-set.ts";
 import { unpackBundle } from "./bundles.ts";
 import { suspectUnseen, utilizationValue } from "./config-nodes.ts";
 import { countOr } from "./counts.ts";
 import { resourceMeta } from "./meta-attributes.ts";
 import { guestConnections } from "./remote-nodes.ts";
 import { applyMeta } from "./resource-flags.ts";
-import { parseRole } from "./roles.ts";
+import { parseRole, ROLE } from "./roles.ts";
 import { ruleInput } from "./rule-input.ts";
 import { expandTemplate } from "./templates.ts";
-import { subtree } from "./tree.ts";
 
 /**
  * Builds the tree of resources: templates merged, meta attributes inherited, the instances of
@@ -72,7 +71,7 @@ export function unpackResource(
   resource.config.params = sharedParams(ws, resource, definition);
   resource.assignment.allowed = ScoreTable.empty(ws.nodes.length, ws.explain);
   applyMeta(ws, resource);
-  resource.found.role = 1;
+  resource.found.role = ROLE.stopped;
   if (!unpackVariant(ws, resource, expanded, meta, instance)) return undefined;
   const guest = resource.config.isRemoteConnection && resource.config.containerId !== undefined;
   if (ws.options.symmetric || guest) allowEverywhere(ws, resource);
@@ -92,9 +91,9 @@ function unpackVariant(
     case "group":
       return unpackGroup(ws, resource, definition, instance);
     case "clone":
-      return unpackClone(ws, resource, definition, meta);
+      return unpackClone(ws, resource, meta);
     case "bundle":
-      return unpackBundle(ws, resource, definition);
+      return unpackBundle(ws, resource, definition, (part) => unpackResource(ws, part, resource));
   }
 }
 
@@ -236,12 +235,7 @@ function unpackGroup(
   return true;
 }
 
-function unpackClone(
-  ws: WorkingSet,
-  clone: Resource,
-  _definition: CloneDefinition,
-  meta: Map<string, string>,
-): boolean {
+function unpackClone(ws: WorkingSet, clone: Resource, meta: Map<string, string>): boolean {
   const { cloneConfig } = clone;
   if (cloneConfig.isPromotable) {
     cloneConfig.promotedMax = countOr(meta.get("promoted-max") ?? meta.get("master-max"), 1);

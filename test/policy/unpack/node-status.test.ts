@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
+import type { Node } from "../../../src/policy/entities.ts";
 import { compareNodeNames } from "../../../src/policy/unpack/config-nodes.ts";
-import type { Node } from "../../../src/policy/working-set.ts";
 import { NOW, options, unpacked } from "./unpacked.ts";
 
 function words(node: Node): string {

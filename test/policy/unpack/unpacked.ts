@@ -1,8 +1,9 @@
 import { readCib } from "../../../src/interop/cib-reader.ts";
-import type { Resource } from "../../../src/policy/resource.ts";
+import type { Resource } from "../../../src/policy/entities.ts";
+import { ROLE } from "../../../src/policy/unpack/roles.ts";
 import { unpack } from "../../../src/policy/unpack/unpack.ts";
 import { finish } from "../../../src/policy/work.ts";
-import { ROLE, WorkingSet } from "../../../src/policy/working-set.ts";
+import { WorkingSet } from "../../../src/policy/working-set.ts";
 import { block, type CibParts, cibText } from "../../interop/cib-parts.ts";
 
 export const NOW = 1_800_000_000;

@@ -1,0 +1,47 @@
+import {
+  applyBundleColocation,
+  assignBundle,
+  constrainBundle,
+  createBundleActions,
+} from "./bundle.ts";
+import { applyCloneColocation, assignClone, constrainClone, createCloneActions } from "./clone.ts";
+import { applyPrimitiveColocation } from "./colocation.ts";
+import {
+  assignGroup,
+  colocateGroupWith,
+  colocateWithGroup,
+  constrainGroup,
+  createGroupActions,
+} from "./group.ts";
+import { assignPrimitive, constrainPrimitive } from "./primitive.ts";
+import { createPrimitiveActions } from "./role-changes.ts";
+import type { VariantTable } from "./working-set.ts";
+
+/** The methods of each resource variant (Pacemaker's `pcmk__assignment_methods`). */
+export const VARIANTS: VariantTable = {
+  primitive: {
+    assign: assignPrimitive,
+    createActions: createPrimitiveActions,
+    addInternalConstraints: constrainPrimitive,
+    colocateAsPrimary: applyPrimitiveColocation,
+  },
+  group: {
+    assign: assignGroup,
+    createActions: createGroupActions,
+    addInternalConstraints: constrainGroup,
+    colocateAsPrimary: colocateWithGroup,
+    colocateAsDependent: colocateGroupWith,
+  },
+  clone: {
+    assign: assignClone,
+    createActions: createCloneActions,
+    addInternalConstraints: constrainClone,
+    colocateAsPrimary: applyCloneColocation,
+  },
+  bundle: {
+    assign: assignBundle,
+    createActions: createBundleActions,
+    addInternalConstraints: constrainBundle,
+    colocateAsPrimary: applyBundleColocation,
+  },
+};
