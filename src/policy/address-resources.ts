@@ -7,12 +7,12 @@ import type {
   ResourceDefinition,
 } from "../model/policy-definition.ts";
 import { isLocalAddress, listedAddresses } from "../model/vip-addresses.ts";
-import type { Resource } from "./entities.ts";
 import { followersOfInterfaceMakers } from "./interface-makers.ts";
-import { topOf } from "./resource-state.ts";
+import type { Resource } from "./state/entities.ts";
+import { topOf } from "./state/resource-state.ts";
+import { finish } from "./state/work.ts";
+import { WorkingSet } from "./state/working-set.ts";
 import { unpack } from "./unpack/unpack.ts";
-import { finish } from "./work.ts";
-import { WorkingSet } from "./working-set.ts";
 
 /** An address of the definition, with what one node is told of it. */
 export interface AddressResource {

@@ -1,6 +1,6 @@
-import type { Resource } from "./entities.ts";
 import { startOrder } from "./start-order.ts";
-import type { WorkingSet } from "./working-set.ts";
+import type { Resource } from "./state/entities.ts";
+import type { WorkingSet } from "./state/working-set.ts";
 
 /** Of the agents of these providers, only those in MAKERS can create an interface. Any other agent or unit may. */
 const KNOWN_PROVIDERS: readonly string[] = ["paceline", "heartbeat", "pacemaker", "linbit"];

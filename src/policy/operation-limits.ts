@@ -1,9 +1,9 @@
 import type { Millis } from "../core/units.ts";
 import type { AgentName, PolicyDefinition } from "../model/policy-definition.ts";
-import type { Resource } from "./entities.ts";
+import type { Resource } from "./state/entities.ts";
+import { finish } from "./state/work.ts";
+import { WorkingSet } from "./state/working-set.ts";
 import { unpack } from "./unpack/unpack.ts";
-import { finish } from "./work.ts";
-import { WorkingSet } from "./working-set.ts";
 
 /** How long one operation may take. */
 export interface OperationLimit {

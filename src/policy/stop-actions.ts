@@ -1,12 +1,12 @@
 import type { WallTime } from "../core/units.ts";
 import type { PlanAction } from "../model/plan.ts";
 import type { PolicyDefinition } from "../model/policy-definition.ts";
-import { resourceAction } from "./actions.ts";
-import { AgentCalls, type Draft } from "./agent-call.ts";
-import type { Resource } from "./entities.ts";
+import { AgentCalls, type Draft } from "./graph/agent-call.ts";
+import { resourceAction } from "./state/action-index.ts";
+import type { Resource } from "./state/entities.ts";
+import { finish } from "./state/work.ts";
+import { WorkingSet } from "./state/working-set.ts";
 import { unpack } from "./unpack/unpack.ts";
-import { finish } from "./work.ts";
-import { WorkingSet } from "./working-set.ts";
 
 /** The stop and the demote of each primitive on a node, as a plan would contain them. */
 export function stopActions(

@@ -1,6 +1,6 @@
 import type { SlicedPlanner } from "../../src/controller/planning/coordinator-ports.ts";
 import { planning } from "../../src/policy/make-plan.ts";
-import type { Work } from "../../src/policy/work.ts";
+import type { Work } from "../../src/policy/state/work.ts";
 
 /** The engine as if every step of it took long: each is a slice of its own. */
 export const slowPlanning: SlicedPlanner = (...input) => slowly(planning(...input));

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { readCib } from "../../src/interop/cib-reader.ts";
 import { plan, planning } from "../../src/policy/make-plan.ts";
 import { applyPlan } from "../../src/policy/outcome/apply-plan.ts";
-import { doSlice } from "../../src/policy/work.ts";
+import { doSlice } from "../../src/policy/state/work.ts";
 import { FAMILIES, familyConfiguration } from "../bench/policy/cluster-families.ts";
 import { freshStatus } from "../bench/policy/measure.ts";
 import { cibXml } from "../bench/policy/status-xml.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Constraint, ResourceSet } from "../../src/model/policy-definition.ts";
 import { plan, planning } from "../../src/policy/make-plan.ts";
-import { doSlice } from "../../src/policy/work.ts";
+import { doSlice } from "../../src/policy/state/work.ts";
 import { workOf } from "../support/work-count.ts";
 import { NOW_SECONDS, SmallCluster } from "./planned-cluster.ts";
 

@@ -9,7 +9,7 @@ import { isGraceAttribute } from "../../model/grace-period.ts";
 import type { MessagingConfig } from "../../model/peer.ts";
 import type { PolicyDefinition } from "../../model/policy-definition.ts";
 import type { AttributeSet } from "../../model/rule.ts";
-import { wantsUnfencing } from "../../policy/unfencing-wanted.ts";
+import { wantsUnfencing } from "../../policy/unpack/unfencing-wanted.ts";
 import { hostPatience } from "../peers/host-patience.ts";
 import { chainTo } from "../reports/failure-reports.ts";
 import { primitivesOf } from "../reports/resource-reports.ts";

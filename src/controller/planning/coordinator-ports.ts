@@ -7,7 +7,7 @@ import type { Failback } from "../../model/failback.ts";
 import type { LocalStatus, OperationResult } from "../../model/operation.ts";
 import type { Plan } from "../../model/plan.ts";
 import type { PolicyDefinition } from "../../model/policy-definition.ts";
-import type { Work } from "../../policy/work.ts";
+import type { Work } from "../../policy/state/work.ts";
 import type { RunnerInput } from "../../transition/transition-events.ts";
 import type { NodeMessage } from "../node-message.ts";
 import type { FailbackMemory } from "./failback-memory.ts";

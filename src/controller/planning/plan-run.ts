@@ -1,6 +1,6 @@
 import type { WallTime } from "../../core/units.ts";
 import type { Plan } from "../../model/plan.ts";
-import { doSlice, inOneGo, type Work } from "../../policy/work.ts";
+import { doSlice, inOneGo, type Work } from "../../policy/state/work.ts";
 import type { CoordinatorContext, Planner } from "./coordinator-ports.ts";
 
 type Planners = Pick<CoordinatorContext, "planner" | "slicedPlanner">;

@@ -5,10 +5,10 @@ import type {
 } from "../../model/cluster-status.ts";
 import type { Plan, PlanAction } from "../../model/plan.ts";
 import type { PolicyDefinition } from "../../model/policy-definition.ts";
-import { stripInstance } from "../resource-state.ts";
+import { stripInstance } from "../state/resource-state.ts";
+import { finish } from "../state/work.ts";
+import { WorkingSet } from "../state/working-set.ts";
 import { unpack } from "../unpack/unpack.ts";
-import { finish } from "../work.ts";
-import { WorkingSet } from "../working-set.ts";
 import { executionOrder } from "./graph-order.ts";
 import { StatusEditor } from "./status-editor.ts";
 

@@ -1,8 +1,8 @@
 import type { Role } from "../../model/plan.ts";
-import type { Node, Resource } from "../entities.ts";
-import { topOf } from "../resource-state.ts";
-import { ROLE, roleName } from "../unpack/roles.ts";
-import type { WorkingSet } from "../working-set.ts";
+import type { Node, Resource } from "../state/entities.ts";
+import { topOf } from "../state/resource-state.ts";
+import { ROLE, roleName } from "../state/roles.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 
 /** The state of a cluster as people and tests read it: nodes, and every instance with its place. */
 export interface ClusterReport {

@@ -2,9 +2,9 @@ import type { WallTime } from "../../core/units.ts";
 import type { ClusterStatus } from "../../model/cluster-status.ts";
 import type { Plan } from "../../model/plan.ts";
 import type { PolicyDefinition } from "../../model/policy-definition.ts";
+import { finish } from "../state/work.ts";
+import { WorkingSet } from "../state/working-set.ts";
 import { unpack } from "../unpack/unpack.ts";
-import { finish } from "../work.ts";
-import { WorkingSet } from "../working-set.ts";
 import { applyPlan } from "./apply-plan.ts";
 import { type ClusterReport, type NodeReport, reportStatus } from "./report.ts";
 

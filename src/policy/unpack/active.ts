@@ -1,10 +1,10 @@
 import { INFINITY_SCORE } from "../../model/score.ts";
-import type { Assignment, FoundState, Node, Resource } from "../entities.ts";
-import { addLocation } from "../nodes.ts";
-import type { CloneConfig } from "../resource-parts.ts";
-import { ScoreTable } from "../score-table.ts";
-import type { WorkingSet } from "../working-set.ts";
-import { ROLE } from "./roles.ts";
+import type { Assignment, FoundState, Node, Resource } from "../state/entities.ts";
+import { addLocation } from "../state/nodes.ts";
+import type { CloneConfig } from "../state/resource-config.ts";
+import { ROLE } from "../state/roles.ts";
+import { ScoreTable } from "../state/score-table.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 
 /** Forbids every node, whatever was said before. */
 export function forbidEverywhere(ws: WorkingSet, assignment: Assignment, source: string): void {

@@ -4,7 +4,7 @@ import type {
   CloneDefinition,
   PrimitiveDefinition,
 } from "../../model/policy-definition.ts";
-import type { WorkingSet } from "../working-set.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 import { countOr } from "./counts.ts";
 
 import { attributeSet } from "./remote-nodes.ts";

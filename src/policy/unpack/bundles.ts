@@ -1,9 +1,9 @@
 import { isTrue } from "../../core/written-boolean.ts";
 import type { BundleDefinition, ResourceDefinition } from "../../model/policy-definition.ts";
-import type { BundleReplica, Node, Resource } from "../entities.ts";
-import { ScoreTable } from "../score-table.ts";
-import { DISCOVERY } from "../working-parts.ts";
-import type { WorkingSet } from "../working-set.ts";
+import type { BundleReplica, Node, Resource } from "../state/entities.ts";
+import { ScoreTable } from "../state/score-table.ts";
+import { DISCOVERY } from "../state/working-parts.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 import {
   addressResource,
   type BundlePlan,

@@ -1,7 +1,7 @@
 import type { PolicyNode } from "../../model/policy-definition.ts";
-import { Node } from "../entities.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
-import type { WorkingSet } from "../working-set.ts";
+import { Node } from "../state/entities.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 import { bundleNodes } from "./bundle-parts.ts";
 import { connectionNodes, forgottenConnections } from "./remote-nodes.ts";
 import { ruleInput } from "./rule-input.ts";

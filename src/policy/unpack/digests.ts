@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
 import type { OperationRecord } from "../../model/cluster-status.ts";
 import { digestText } from "../../model/parameter-digest.ts";
-import type { Node, Resource } from "../entities.ts";
-import type { DigestVerdict } from "../operation-history-types.ts";
-import { containerHost, followsContainer } from "../resource-state.ts";
 import { compareVersions } from "../rules/compare-values.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
-import type { WorkingSet } from "../working-set.ts";
+import type { Node, Resource } from "../state/entities.ts";
+import type { DigestVerdict } from "../state/operation-history.ts";
+import { containerHost, followsContainer } from "../state/resource-state.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 import { findOperation, type OperationConfigs } from "./operation-config.ts";
 import { ruleInput } from "./rule-input.ts";
 

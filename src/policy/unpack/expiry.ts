@@ -1,10 +1,10 @@
 import { EXECUTION, OCF } from "../../model/exit-code.ts";
 import { isLastFailure } from "../../model/last-failure.ts";
-import type { Node } from "../entities.ts";
-import { followsContainer, isBundled } from "../resource-state.ts";
+import type { Node } from "../state/entities.ts";
+import { followsContainer, isBundled } from "../state/resource-state.ts";
+import { ROLE } from "../state/roles.ts";
 import { isMaskedProbe, isProbe } from "./history-index.ts";
 import type { HistoryState, HistoryTools, Result } from "./history-state.ts";
-import { ROLE } from "./roles.ts";
 
 /**
  * Whether a result is older than the resource's failure-timeout, and whether its failcount is

@@ -1,13 +1,13 @@
 import { INFINITY_SCORE } from "../../model/score.ts";
-import type { Node, Resource } from "../entities.ts";
-import { addLocation } from "../nodes.ts";
-import type { OperationConfig } from "../operation-history-types.ts";
-import { isBundled } from "../resource-state.ts";
-import { failedBan } from "../score-table.ts";
-import type { WorkingSet } from "../working-set.ts";
+import type { Node, Resource } from "../state/entities.ts";
+import { addLocation } from "../state/nodes.ts";
+import type { OperationConfig } from "../state/operation-history.ts";
+import { isBundled } from "../state/resource-state.ts";
+import { ROLE } from "../state/roles.ts";
+import { failedBan } from "../state/score-table.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 import { block } from "./active.ts";
 import { requestFencing } from "./fence-request.ts";
-import { ROLE } from "./roles.ts";
 
 /** Does what `on-fail` wants for a failure that still stands (Pacemaker Explained, `on-fail`). */
 export function answerFailure(

@@ -1,5 +1,5 @@
-import type { Node } from "../entities.ts";
-import type { WorkingSet } from "../working-set.ts";
+import type { Node } from "../state/entities.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 
 /**
  * Marks a node as not to be trusted: it must be fenced before what it may run starts elsewhere.

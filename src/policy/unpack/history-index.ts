@@ -4,7 +4,7 @@ import type {
   ResourceHistory,
 } from "../../model/cluster-status.ts";
 import { EXECUTION, OCF } from "../../model/exit-code.ts";
-import type { WorkingSet } from "../working-set.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 
 /**
  * The recorded histories by node name and resource id, as recorded. Only migrations look across

@@ -1,7 +1,7 @@
 import type { OperationRecord } from "../../model/cluster-status.ts";
-import type { Node, Resource } from "../entities.ts";
-import type { OperationConfig } from "../operation-history-types.ts";
-import type { WorkingSet } from "../working-set.ts";
+import type { Node, Resource } from "../state/entities.ts";
+import type { OperationConfig } from "../state/operation-history.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 import type { Digests } from "./digests.ts";
 import type { HistoryIndex } from "./history-index.ts";
 import type { OperationConfigs } from "./operation-config.ts";

@@ -3,11 +3,12 @@ import { EXECUTION, OCF } from "../../model/exit-code.ts";
 import { isLastFailure } from "../../model/last-failure.ts";
 import type { AgentName } from "../../model/policy-definition.ts";
 import { INFINITY_SCORE } from "../../model/score.ts";
-import type { Node, Resource } from "../entities.ts";
-import { addLocation } from "../nodes.ts";
-import { NodeHistory } from "../operation-history-types.ts";
-import type { ResourceConfig } from "../resource-parts.ts";
-import type { Work } from "../work.ts";
+import type { Node, Resource } from "../state/entities.ts";
+import { addLocation } from "../state/nodes.ts";
+import { NodeHistory } from "../state/operation-history.ts";
+import type { ResourceConfig } from "../state/resource-config.ts";
+import { ROLE } from "../state/roles.ts";
+import type { Work } from "../state/work.ts";
 import { addRunning } from "./active.ts";
 import { answerFailure } from "./failure-answer.ts";
 import { requestFencing } from "./fence-request.ts";
@@ -16,7 +17,6 @@ import type { HistoryState, HistoryTools } from "./history-state.ts";
 import { interpretResult } from "./operation-result.ts";
 import { findRecorded } from "./resource-lookup.ts";
 import { linkConnection, unpackResource } from "./resources.ts";
-import { ROLE } from "./roles.ts";
 
 /** A yield for each would cost as much as most histories do. */
 const HISTORIES_PER_SLICE = 50;

@@ -1,9 +1,9 @@
-import type { Resource } from "../entities.ts";
-import type { WorkingSet } from "../working-set.ts";
+import type { Resource } from "../state/entities.ts";
+import { ROLE, type RoleRank } from "../state/roles.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 import { addRunning, block } from "./active.ts";
 import { findStatusNode } from "./node-status.ts";
 import { findRecorded } from "./resource-lookup.ts";
-import { ROLE, type RoleRank } from "./roles.ts";
 
 /**
  * Resources that nodes left active when they went (Pacemaker has nothing like it: there a node that

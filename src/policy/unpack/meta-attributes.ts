@@ -1,6 +1,6 @@
-import type { Resource } from "../entities.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
-import type { WorkingSet } from "../working-set.ts";
+import type { Resource } from "../state/entities.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 import { ruleInput } from "./rule-input.ts";
 
 /**

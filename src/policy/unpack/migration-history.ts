@@ -1,9 +1,9 @@
 import type { OperationRecord } from "../../model/cluster-status.ts";
 import { EXECUTION, OCF } from "../../model/exit-code.ts";
+import { ROLE } from "../state/roles.ts";
 import { addRunning } from "./active.ts";
 import { compareRecords } from "./history-index.ts";
 import type { HistoryState, HistoryTools } from "./history-state.ts";
-import { ROLE } from "./roles.ts";
 
 /**
  * Live migrations in the history. A whole one is migrate_to on the source, migrate_from on the

@@ -1,8 +1,8 @@
 import { isTrue, parseBoolean } from "../../core/written-boolean.ts";
 import type { NodeStatus } from "../../model/cluster-status.ts";
 import { addScores, parseLooseScore } from "../../model/score.ts";
-import type { Node } from "../entities.ts";
-import type { WorkingSet } from "../working-set.ts";
+import type { Node } from "../state/entities.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 import { siteName, utilizationValue } from "./config-nodes.ts";
 import { requestFencing } from "./fence-request.ts";
 

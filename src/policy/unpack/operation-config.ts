@@ -1,12 +1,12 @@
-import type { Resource } from "../entities.ts";
-import type { ConfiguredOperation, OperationConfig } from "../operation-history-types.ts";
-import type { ResourceConfig } from "../resource-parts.ts";
 import { parseDateTime } from "../rules/date-time.ts";
 import type { RuleInput } from "../rules/evaluate.ts";
 import { parseInterval } from "../rules/interval.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
-import type { WorkingSet } from "../working-set.ts";
-import { ROLE, type RoleRank } from "./roles.ts";
+import type { Resource } from "../state/entities.ts";
+import type { ConfiguredOperation, OperationConfig } from "../state/operation-history.ts";
+import type { ResourceConfig } from "../state/resource-config.ts";
+import { ROLE, type RoleRank } from "../state/roles.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 import { ruleInput } from "./rule-input.ts";
 
 type OnFail = OperationConfig["onFail"];

@@ -1,17 +1,17 @@
 import type { OperationRecord } from "../../model/cluster-status.ts";
 import { EXECUTION, OCF } from "../../model/exit-code.ts";
 import { INFINITY_SCORE } from "../../model/score.ts";
-import { canFence } from "../fencing-need.ts";
-import { addLocation } from "../nodes.ts";
-import type { OperationConfig } from "../operation-history-types.ts";
-import { isAnonymousClone, isBundled, topOf } from "../resource-state.ts";
-import { failedBan } from "../score-table.ts";
+import { canFence } from "../state/fencing-need.ts";
+import { addLocation } from "../state/nodes.ts";
+import type { OperationConfig } from "../state/operation-history.ts";
+import { isAnonymousClone, isBundled, topOf } from "../state/resource-state.ts";
+import { ROLE } from "../state/roles.ts";
+import { failedBan } from "../state/score-table.ts";
 import { block, forbidEverywhere, setActive } from "./active.ts";
 import { checkExpiry, passOver } from "./expiry.ts";
 import { isMaskedProbe, isProbe, recordKey } from "./history-index.ts";
 import { type HistoryState, type HistoryTools, isMilder, type Result } from "./history-state.ts";
 import { migrateFromFailed, migrateToFailed, migrateToSucceeded } from "./migration-history.ts";
-import { ROLE } from "./roles.ts";
 
 /**
  * What one recorded result says of its resource: first it is read for what it means (remap), then

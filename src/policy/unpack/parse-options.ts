@@ -1,13 +1,12 @@
 import { parseBoolean } from "../../core/written-boolean.ts";
 import { FORMER_OPTIONS } from "../../model/former-options.ts";
 import { parseLooseScore, type Score } from "../../model/score.ts";
-import type { ClusterOptions, NoQuorumPolicy, PlacementStrategy } from "../engine-options.ts";
 import { parseInterval } from "../rules/interval.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
-import { wantsUnfencing } from "../unfencing-wanted.ts";
-import type { WorkingSet } from "../working-set.ts";
-
+import type { ClusterOptions, NoQuorumPolicy, PlacementStrategy } from "../state/engine-options.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 import { ruleInput } from "./rule-input.ts";
+import { wantsUnfencing } from "./unfencing-wanted.ts";
 
 /**
  * Cluster options (Pacemaker Explained, "Cluster Options"): merged, parsed, defaults filled in.

@@ -1,10 +1,10 @@
 import type { OperationRecord } from "../../model/cluster-status.ts";
 import { lastFailureId } from "../../model/last-failure.ts";
 import { addScores, parseLooseScore } from "../../model/score.ts";
-import type { FoundState, Node, Resource } from "../entities.ts";
-import { isBundled, stripInstance } from "../resource-state.ts";
-import type { Failcount } from "../working-parts.ts";
-import type { WorkingSet } from "../working-set.ts";
+import type { FoundState, Node, Resource } from "../state/entities.ts";
+import { isBundled, stripInstance } from "../state/resource-state.ts";
+import type { Failcount } from "../state/working-parts.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 
 /**
  * Failcounts live in node attributes `fail-count-RESOURCE#OPERATION_INTERVAL`, the time of the last

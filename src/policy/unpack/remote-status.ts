@@ -1,9 +1,9 @@
 import { isTrue, parseBoolean } from "../../core/written-boolean.ts";
 import type { NodeStatus } from "../../model/cluster-status.ts";
-import type { Node } from "../entities.ts";
-import type { WorkingSet } from "../working-set.ts";
+import type { Node } from "../state/entities.ts";
+import { ROLE } from "../state/roles.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 import { shutdownRequested, transientAttributes } from "./node-status.ts";
-import { ROLE } from "./roles.ts";
 
 /** A remote or guest node is online while its connection is up and its container runs. */
 export function determineRemoteOnline(node: Node): void {

@@ -1,13 +1,13 @@
 import { isTrue } from "../../core/written-boolean.ts";
 import { failbackDelay } from "../../model/failback.ts";
 import { INFINITY_SCORE, parseLooseScore } from "../../model/score.ts";
-import type { Resource } from "../entities.ts";
-import type { MultipleActive, ResourceConfig } from "../resource-parts.ts";
-import { isCollective, outermost, topOf } from "../resource-state.ts";
 import { parseInterval } from "../rules/interval.ts";
-import type { WorkingSet } from "../working-set.ts";
+import type { Resource } from "../state/entities.ts";
+import type { MultipleActive, ResourceConfig } from "../state/resource-config.ts";
+import { isCollective, outermost, topOf } from "../state/resource-state.ts";
+import { parseRole, ROLE, type RoleRank } from "../state/roles.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 import { isRemoteAgent } from "./remote-nodes.ts";
-import { parseRole, ROLE, type RoleRank } from "./roles.ts";
 
 /** Parses what the merged meta attributes say of any kind of resource. */
 export function applyMeta(ws: WorkingSet, resource: Resource): void {

@@ -1,7 +1,13 @@
-import type { Node, Resource } from "../entities.ts";
-import type { CloneConfig, ResourceConfig } from "../resource-parts.ts";
-import { isAnonymousClone, isBundled, stripInstance, subtree, topOf } from "../resource-state.ts";
-import type { WorkingSet } from "../working-set.ts";
+import type { Node, Resource } from "../state/entities.ts";
+import type { CloneConfig, ResourceConfig } from "../state/resource-config.ts";
+import {
+  isAnonymousClone,
+  isBundled,
+  stripInstance,
+  subtree,
+  topOf,
+} from "../state/resource-state.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 import { createInstance } from "./resources.ts";
 
 /**

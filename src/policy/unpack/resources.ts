@@ -5,22 +5,22 @@ import type {
   PrimitiveDefinition,
   ResourceDefinition,
 } from "../../model/policy-definition.ts";
-import { type Assignment, type Node, Resource } from "../entities.ts";
-import type { ConfiguredOperation } from "../operation-history-types.ts";
-import { subtree, topOf } from "../resource-state.ts";
 import { parseInterval } from "../rules/interval.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
-import { ScoreTable } from "../score-table.ts";
-import type { Work } from "../work.ts";
-import { DISCOVERY } from "../working-parts.ts";
-import type { WorkingSet } from "../working-set.ts";
+import { type Assignment, type Node, Resource } from "../state/entities.ts";
+import type { ConfiguredOperation } from "../state/operation-history.ts";
+import { subtree, topOf } from "../state/resource-state.ts";
+import { parseRole, ROLE } from "../state/roles.ts";
+import { ScoreTable } from "../state/score-table.ts";
+import type { Work } from "../state/work.ts";
+import { DISCOVERY } from "../state/working-parts.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 import { unpackBundle } from "./bundles.ts";
 import { suspectUnseen, utilizationValue } from "./config-nodes.ts";
 import { countOr } from "./counts.ts";
 import { resourceMeta } from "./meta-attributes.ts";
 import { guestConnections } from "./remote-nodes.ts";
 import { applyMeta } from "./resource-flags.ts";
-import { parseRole, ROLE } from "./roles.ts";
 import { ruleInput } from "./rule-input.ts";
 import { expandTemplate } from "./templates.ts";
 

@@ -1,11 +1,11 @@
-import type { Node } from "../entities.ts";
-import type { Work } from "../work.ts";
+import type { Node } from "../state/entities.ts";
+import { ROLE } from "../state/roles.ts";
+import type { Work } from "../state/work.ts";
 import { unpackNodeHistory } from "./history.ts";
 import type { HistoryTools } from "./history-state.ts";
 import { unpackLeftActive } from "./left-behind.ts";
 import { findStatusNode, unpackHealth, unpackNodeStatus } from "./node-status.ts";
 import { determineRemoteOnline, finishRemoteNodes, unpackRemoteState } from "./remote-status.ts";
-import { ROLE } from "./roles.ts";
 
 /**
  * Unpacks the status: first the nodes, then their histories. The history of a remote or guest node

@@ -1,6 +1,6 @@
-import type { Node, Resource } from "../entities.ts";
-import type { Work } from "../work.ts";
-import type { WorkingSet } from "../working-set.ts";
+import type { Node, Resource } from "../state/entities.ts";
+import type { Work } from "../state/work.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 import { unpackNodes } from "./config-nodes.ts";
 import { Digests } from "./digests.ts";
 import { HistoryIndex } from "./history-index.ts";

@@ -5,7 +5,7 @@ import type { ClusterStatus } from "../../../src/model/cluster-status.ts";
 import type { PolicyDefinition } from "../../../src/model/policy-definition.ts";
 import { plan, planning } from "../../../src/policy/make-plan.ts";
 import { applyPlan } from "../../../src/policy/outcome/apply-plan.ts";
-import { doSlice, type Work } from "../../../src/policy/work.ts";
+import { doSlice, type Work } from "../../../src/policy/state/work.ts";
 import { type Family, familyConfiguration, type Situation, type Size } from "./cluster-families.ts";
 import { cibXml } from "./status-xml.ts";
 

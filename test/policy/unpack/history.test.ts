@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { ROLE } from "../../../src/policy/state/roles.ts";
 import { digestOf } from "../../../src/policy/unpack/digests.ts";
-import { ROLE } from "../../../src/policy/unpack/roles.ts";
 import { block, member } from "../../interop/cib-parts.ts";
 import { history, NOW, options, state, unpacked } from "./unpacked.ts";
 

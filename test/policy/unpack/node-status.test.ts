@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Node } from "../../../src/policy/entities.ts";
+import type { Node } from "../../../src/policy/state/entities.ts";
 import { compareNodeNames } from "../../../src/policy/unpack/config-nodes.ts";
 import { NOW, options, unpacked } from "./unpacked.ts";
 

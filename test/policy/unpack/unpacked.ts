@@ -1,9 +1,9 @@
 import { readCib } from "../../../src/interop/cib-reader.ts";
-import type { Resource } from "../../../src/policy/entities.ts";
-import { ROLE } from "../../../src/policy/unpack/roles.ts";
+import type { Resource } from "../../../src/policy/state/entities.ts";
+import { ROLE } from "../../../src/policy/state/roles.ts";
+import { finish } from "../../../src/policy/state/work.ts";
+import { WorkingSet } from "../../../src/policy/state/working-set.ts";
 import { unpack } from "../../../src/policy/unpack/unpack.ts";
-import { finish } from "../../../src/policy/work.ts";
-import { WorkingSet } from "../../../src/policy/working-set.ts";
 import { block, type CibParts, cibText } from "../../interop/cib-parts.ts";
 
 export const NOW = 1_800_000_000;

@@ -1,0 +1,49 @@
+import { ORDER } from "../state/action-flags.ts";
+import { resourceAction } from "../state/action-index.ts";
+import type { Action, Node, Resource } from "../state/entities.ts";
+import { addOrdering } from "../state/ordering.ts";
+import type { WorkingSet } from "../state/working-set.ts";
+
+/** Forgetting: operation histories and failcounts that no longer mean anything. */
+
+/** Deletes a resource's history on a node after it has stopped there and before it starts again. */
+export function scheduleCleanup(
+  ws: WorkingSet,
+  resource: Resource,
+  node: Node,
+  optional: boolean,
+): Action | undefined {
+  if (resource.found.failed || node.unclean || !node.online) return undefined;
+  const action = resourceAction(ws, resource.task("delete"), node, optional);
+  const flags = optional ? ORDER.firstImpliesNext : ORDER.ordered;
+  addOrdering(ws, resource.task("stop"), resource.task("delete"), flags);
+  addOrdering(ws, resource.task("delete"), resource.task("start"), flags);
+  return action;
+}
+
+/** Deletes a resource's history on a node; the DC can do that for a node that is away. */
+export function clearHistory(ws: WorkingSet, resource: Resource, node: Node): Action {
+  return resourceAction(ws, resource.task("lrm_delete"), node, false);
+}
+
+/** Sets a failcount back to zero. */
+export function clearFailcount(
+  ws: WorkingSet,
+  resource: Resource,
+  node: Node,
+  reason: string,
+): Action {
+  const action = resourceAction(ws, resource.task("clear_failcount"), node, false);
+  action.reason = reason;
+  return action;
+}
+
+/** An orphan's failcounts go with it. */
+export function clearOrphanFailcounts(ws: WorkingSet, resource: Resource): void {
+  if (!resource.found.orphan) return;
+  for (const node of ws.nodes) {
+    if (!node.online || ws.services.ownFailcount(resource, node).count === 0) continue;
+    const action = clearFailcount(ws, resource, node, "it is orphaned");
+    addOrdering(ws, action, resource.task("stop"), ORDER.ordered);
+  }
+}

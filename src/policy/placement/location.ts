@@ -1,0 +1,368 @@
+import { compilePattern } from "../../core/posix-pattern.ts";
+import { isTrue } from "../../core/written-boolean.ts";
+import type { LocationConstraint } from "../../model/policy-definition.ts";
+import type { Rule } from "../../model/rule.ts";
+import { writeRule } from "../../model/rule-text.ts";
+import { INFINITY_SCORE, parseLooseScore } from "../../model/score.ts";
+import { parseDateTime } from "../rules/date-time.ts";
+import { evaluateRule } from "../rules/evaluate.ts";
+import {
+  constraintResource,
+  expandSet,
+  ignored,
+  namedMembers,
+} from "../state/constraint-lookup.ts";
+import type { Assignment, Node, Resource } from "../state/entities.ts";
+import { isColocatedGroup, topOf } from "../state/resource-state.ts";
+import { parseRole, ROLE, type RoleRank } from "../state/roles.ts";
+import { failedBan } from "../state/score-table.ts";
+import { DISCOVERY, type Discovery, type LocationUse } from "../state/working-parts.ts";
+import type { WorkingSet } from "../state/working-set.ts";
+import { stickinessSource } from "./failback-waits.ts";
+
+/** Where resources may and would rather run: location constraints, stickiness, health, failures. */
+
+/** An instance starts before it is promoted, so only the promoted role can have places of its own. */
+function locationRole(text: string | undefined): RoleRank | undefined {
+  if (text === undefined) return ROLE.unknown;
+  const role = parseRole(text);
+  if (role === undefined || role === ROLE.unknown) return undefined;
+  return role === ROLE.started || role === ROLE.unpromoted ? ROLE.unknown : role;
+}
+
+function discoveryOf(text: string | undefined): Discovery {
+  const word = text?.toLowerCase();
+  return word === "never" || word === "exclusive" ? word : "always";
+}
+
+function addUse(ws: WorkingSet, use: LocationUse): void {
+  ws.locations.push(use);
+  if (use.discovery === "exclusive") use.resource.assignment.exclusiveDiscovery = true;
+  if (use.roleFilter !== ROLE.promoted) return;
+  const list = ws.promotedLocations.get(use.resource);
+  if (list) list.push(use);
+  else ws.promotedLocations.set(use.resource, [use]);
+}
+
+/** Undefined: the node has no such score, and the rule says nothing of it (as Pacemaker since 3.0). */
+function ruleScore(
+  rule: Rule,
+  node: Node,
+  submatches: readonly (string | undefined)[],
+): number | undefined {
+  if (rule.score !== undefined) return rule.score;
+  if (rule.scoreAttribute === undefined) return 0;
+  const name = rule.scoreAttribute.replace(
+    /%([0-9])/g,
+    (whole, digit: string) => submatches[Number(digit)] ?? (submatches.length > 0 ? "" : whole),
+  );
+  return parseLooseScore(node.attributes.get(name) ?? "");
+}
+
+/** What `value-source: meta` finds: the meta attributes, and what the resource is. */
+function metaForRules({ baseId, config }: Resource): ReadonlyMap<string, string> {
+  const identity = Object.entries({ id: baseId, ...config.agent }).filter(([, value]) => value);
+  return new Map([...config.meta, ...identity]);
+}
+
+/**
+ * A check that has had no result on a node yet passes for what runs there: a check that was just added, or a daemon
+ * that was just restarted, stops nothing. What does not run there waits for the result.
+ */
+function attributesFor(
+  { definition: { passedChecks } }: WorkingSet,
+  { found }: Resource,
+  node: Node,
+): ReadonlyMap<string, string> {
+  if (passedChecks === undefined || !found.runningOn.includes(node)) return node.attributes;
+  const isComplete = [...passedChecks.keys()].every((name) => node.attributes.has(name));
+  return isComplete ? node.attributes : new Map([...passedChecks, ...node.attributes]);
+}
+
+function unpackRule(
+  ws: WorkingSet,
+  constraint: LocationConstraint,
+  resource: Resource,
+  rule: Rule,
+  submatches: readonly (string | undefined)[],
+): void {
+  const role = locationRole(rule.role);
+  if (role === undefined) {
+    ignored(ws, constraint.id, `${rule.role} is not a role`);
+    return;
+  }
+  const scores: { node: Node; score: number }[] = [];
+  const meta = metaForRules(resource);
+  for (const node of ws.nodes) {
+    if (isNotReady(constraint, resource, node)) continue;
+    const holds = evaluateRule(rule, {
+      nowSeconds: ws.nowSeconds,
+      timeZone: ws.timeZone,
+      nodeAttributes: attributesFor(ws, resource, node),
+      param: (name) => ws.services.paramsOn(resource, node).get(name),
+      meta,
+      submatches,
+      onChange: (at) => ws.recheckBy(at),
+    });
+    const score = holds ? ruleScore(rule, node, submatches) : undefined;
+    if (score !== undefined) scores.push({ node, score });
+  }
+  const discovery = discoveryOf(constraint.discovery);
+  const { id, says: source, isBonus = false } = constraint;
+  const says = ws.explain && source === undefined ? `rule: ${writeRule(rule)}` : undefined;
+  addUse(ws, { id, resource, roleFilter: role, discovery, scores, source, says, isBonus });
+}
+
+/**
+ * A node sets the attribute of a service, which is also the id of its constraint, once it can forward the service.
+ * Until then it must not take the address from a node that can.
+ */
+function isNotReady(
+  { id, setting, isBonus }: LocationConstraint,
+  resource: Resource,
+  node: Node,
+): boolean {
+  if (setting !== "service" || !isBonus || node.attributes.has(id)) return false;
+  const { runningOn } = resource.found;
+  return !runningOn.includes(node) && runningOn.some((holder) => holder.attributes.has(id));
+}
+
+/** What the set of a resource says of it, if it is in one. */
+interface SetOptions {
+  readonly role?: string | undefined;
+  readonly score?: string | undefined;
+}
+
+function unpackFor(
+  ws: WorkingSet,
+  constraint: LocationConstraint,
+  resource: Resource,
+  { role: setRole, score: setScore }: SetOptions,
+  submatches: readonly (string | undefined)[],
+): void {
+  const score = setScore === undefined ? constraint.score : (parseLooseScore(setScore) ?? 0);
+  if (constraint.node === undefined || score === undefined) {
+    for (const rule of constraint.rules) unpackRule(ws, constraint, resource, rule, submatches);
+    return;
+  }
+  const node = ws.nodeByName.get(constraint.node);
+  if (!node) {
+    ws.notice(
+      "info",
+      "location-node",
+      `constraint ${constraint.id}: ${constraint.node} is not a known node`,
+    );
+    return;
+  }
+  addUse(ws, {
+    id: constraint.id,
+    resource,
+    roleFilter: locationRole(setRole ?? constraint.role) ?? ROLE.unknown,
+    discovery: discoveryOf(constraint.discovery),
+    scores: [{ node, score }],
+    source: constraint.says,
+  });
+}
+
+function unpackPattern(ws: WorkingSet, constraint: LocationConstraint, pattern: string): void {
+  const inverted = pattern.startsWith("!");
+  const compiled = compilePattern(inverted ? pattern.slice(1) : pattern);
+  if ("problem" in compiled) {
+    ignored(ws, constraint.id, `${pattern} is not a regular expression: ${compiled.problem}`);
+    return;
+  }
+  for (const resource of ws.resources) {
+    const match = compiled.expression.exec(resource.id);
+    if (inverted === (match !== null)) continue;
+    unpackFor(ws, constraint, resource, {}, match ? [...match] : []);
+  }
+}
+
+function hasExpired(ws: WorkingSet, constraint: LocationConstraint): boolean {
+  if (constraint.expires === undefined) return false;
+  const end = parseDateTime(constraint.expires, ws.timeZone);
+  if (end === undefined) return false;
+  if (end <= ws.nowSeconds) return true;
+  ws.recheckBy(end);
+  return false;
+}
+
+/** Reads one location constraint into the working set. */
+export function unpackLocation(ws: WorkingSet, constraint: LocationConstraint): void {
+  if (hasExpired(ws, constraint)) return;
+  const targets: ({ readonly id: string } & SetOptions)[] = [];
+  for (const set of constraint.sets ?? []) {
+    const { members } = expandSet(ws, set);
+    for (const id of members) targets.push({ id, role: set.role, score: set.score });
+  }
+  if (constraint.resource !== undefined) {
+    for (const id of namedMembers(ws, constraint.resource) ?? [constraint.resource]) {
+      targets.push({ id });
+    }
+  }
+  for (const target of targets) {
+    const resource = constraintResource(ws, target.id);
+    if (resource) unpackFor(ws, constraint, resource, target, []);
+    else ignored(ws, constraint.id, `there is no resource ${target.id}`);
+  }
+  if (constraint.pattern !== undefined) unpackPattern(ws, constraint, constraint.pattern);
+}
+
+function applyTo(
+  ws: WorkingSet,
+  assignment: Assignment,
+  use: LocationUse,
+  withScores: boolean,
+): void {
+  if (use.roleFilter > ROLE.unknown && use.roleFilter !== assignment.nextRole) return;
+  const mode = DISCOVERY[use.discovery];
+  for (const { node, score } of use.scores) {
+    if (use.isBonus && !isFit(assignment, node)) continue;
+    const source = use.source ?? `location ${use.id}`;
+    assignment.allowed.add(node.index, withScores ? score : 0, source, use.says);
+    if (mode === 0) continue;
+    assignment.discovery ??= new Uint8Array(ws.nodes.length);
+    if (assignment.discovery[node.index]! >= mode) continue;
+    if (use.discovery === "exclusive") assignment.exclusiveDiscovery = true;
+    assignment.discovery[node.index] = mode;
+  }
+}
+
+/** Nothing that was said so far speaks against the node. */
+function isFit({ allowed }: Assignment, { index }: Node): boolean {
+  return allowed.has(index) && allowed.get(index) >= 0;
+}
+
+/** A bundle is where its containers are; only roles concern what is inside. */
+function applyToBundle(
+  ws: WorkingSet,
+  bundle: Resource,
+  use: LocationUse,
+  withScores: boolean,
+): void {
+  for (const { container, ip } of bundle.bundle!.replicas) {
+    applyTree(ws, container, use, withScores);
+    if (ip) applyTree(ws, ip, use, withScores);
+  }
+  const inner = bundle.bundle!.childClone;
+  if (!inner || use.roleFilter !== ROLE.promoted) return;
+  applyTree(ws, inner, use, withScores);
+  const list = ws.promotedLocations.get(inner);
+  if (list) list.push(use);
+  else ws.promotedLocations.set(inner, [use]);
+}
+
+function applyTree(
+  ws: WorkingSet,
+  resource: Resource,
+  use: LocationUse,
+  withScores: boolean,
+): void {
+  applyTo(ws, resource.assignment, use, withScores);
+  if (resource.bundle) {
+    applyToBundle(ws, resource, use, withScores);
+    return;
+  }
+  if (resource.variant !== "group") {
+    for (const child of resource.children) applyTree(ws, child, use, withScores);
+    return;
+  }
+  // The first member's scores stand for all of a colocated group.
+  const once = isColocatedGroup(resource.config);
+  resource.children.forEach((member, i) => {
+    applyTree(ws, member, use, withScores && (!once || i === 0));
+  });
+}
+
+/** Adds node health to the scores of everything (Pacemaker Explained, "Tracking Node Health"). */
+export function applyHealth(ws: WorkingSet): void {
+  const strategy = ws.options.nodeHealthStrategy;
+  if (strategy === "none") return;
+  for (const node of ws.nodes) {
+    if (node.healthScore === 0) continue;
+    for (const resource of ws.resources) {
+      if (node.healthScore < 0 && isTrue(resource.config.meta.get("allow-unhealthy-nodes")))
+        continue;
+      addUse(ws, {
+        id: `node health (${strategy})`,
+        resource,
+        roleFilter: ROLE.unknown,
+        discovery: "always",
+        scores: [{ node, score: node.healthScore }],
+      });
+    }
+  }
+}
+
+function applyStickiness(ws: WorkingSet, resource: Resource): void {
+  if (resource.children.length > 0) {
+    for (const child of resource.children) applyStickiness(ws, child);
+    return;
+  }
+  const node = resource.found.runningOn[0];
+  const stickiness = ws.status.staysPut === true ? INFINITY_SCORE : resource.config.stickiness;
+  if (!resource.managed || stickiness < 1 || !node || resource.found.runningOn.length > 1) return;
+  if (!ws.options.symmetric && !resource.assignment.allowed.has(node.index)) return;
+  resource.assignment.allowed.add(node.index, stickiness, stickinessSource(resource));
+}
+
+/** Has the resource failed too often on a node to be tried there again? */
+export function thresholdReached(ws: WorkingSet, resource: Resource, node: Node): boolean {
+  if (resource.config.migrationThreshold === 0 || resource.found.failureIgnored) return false;
+  const { count } = ws.services.failcount(resource, node);
+  return count > 0 && resource.config.migrationThreshold - count <= 0;
+}
+
+function banFailed(ws: WorkingSet, resource: Resource, node: Node): void {
+  if (resource.children.length > 0) {
+    for (const child of resource.children) banFailed(ws, child, node);
+    return;
+  }
+  if (resource.actions.tasks.get("clear_failcount")?.some((action) => action.node === node)) return;
+  if (!thresholdReached(ws, resource, node)) return;
+  const banned =
+    resource.cloneConfig.isUnique || !resource.parent ? resource : topOfFailure(resource);
+  const { count } = ws.services.failcount(resource, node);
+  const isFatal = count >= INFINITY_SCORE;
+  const reached = `migration-threshold ${resource.config.migrationThreshold} reached`;
+  banTree(banned, node, isFatal ? "a fatal failure there" : reached);
+}
+
+/** A member of an anonymous clone takes the clone away with it; that of a group, the group. */
+function topOfFailure(resource: Resource): Resource {
+  let top = resource;
+  while (top.parent && top.parent.variant !== "bundle") top = top.parent;
+  return top;
+}
+
+function banTree(resource: Resource, node: Node, why: string): void {
+  for (const child of resource.children) banTree(child, node, why);
+  resource.assignment.allowed.add(node.index, -INFINITY_SCORE, failedBan(why));
+}
+
+function applyExclusive(resource: Resource, node: Node): void {
+  if (!resource.assignment.exclusiveDiscovery && !topOf(resource).assignment.exclusiveDiscovery)
+    return;
+  for (const child of resource.children) applyExclusive(child, node);
+  if (!resource.assignment.allowed.has(node.index)) return;
+  if ((resource.assignment.discovery?.[node.index] ?? 0) === DISCOVERY.exclusive) return;
+  resource.assignment.allowed.ban(node.index, "resource-discovery=exclusive elsewhere");
+}
+
+/** Applies everything that depends on the node alone: locations, stickiness, failures. */
+export function applyNodeCriteria(ws: WorkingSet): void {
+  for (const use of ws.locations) if (!use.isBonus) applyTree(ws, use.resource, use, true);
+  for (const resource of ws.resources) applyStickiness(ws, resource);
+  for (const use of ws.locations) if (use.isBonus) applyTree(ws, use.resource, use, true);
+  const failing = new Set(ws.nodes.filter((node) => ws.services.anyFailcount(node)));
+  // What is in a bundle is meant for the bundle's own nodes.
+  const exclusive =
+    ws.bundleNodes.size > 0 || ws.locations.some(({ discovery }) => discovery === "exclusive");
+  if (failing.size === 0 && !exclusive) return;
+  for (const resource of ws.resources) {
+    for (const node of ws.nodes) {
+      if (failing.has(node)) banFailed(ws, resource, node);
+      if (exclusive) applyExclusive(resource, node);
+    }
+  }
+}

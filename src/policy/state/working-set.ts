@@ -1,0 +1,165 @@
+import type { ClusterStatus } from "../../model/cluster-status.ts";
+import type { Failback } from "../../model/failback.ts";
+import type { PlanNotice } from "../../model/plan.ts";
+import type { PolicyDefinition, ResourceDefinition } from "../../model/policy-definition.ts";
+import { UTC } from "../rules/time-zone.ts";
+import type { ClusterOptions } from "./engine-options.ts";
+import type { Action, Colocation, Node, Resource, Variant } from "./entities.ts";
+import type { Ticket } from "./resource-config.ts";
+import type { NestedWork } from "./work.ts";
+import type {
+  Demand,
+  FailcountClear,
+  LateCheck,
+  LocationUse,
+  Notifications,
+  NotifiedTask,
+  Ordering,
+  SharedParams,
+  UnpackServices,
+} from "./working-parts.ts";
+
+/**
+ * The working set: everything one run of the engine knows and decides. It is filled by
+ * `unpack/**` from the definition and the status, changed by the stages of the pipeline (plan.ts),
+ * and thrown away when the plan has been read out of it. Nothing outside src/policy sees it.
+ */
+
+/** The steps that each variant implements in its own way. They are called through variant.ts. */
+interface VariantMethods {
+  assign(
+    ws: WorkingSet,
+    resource: Resource,
+    prefer: Node | undefined,
+    stopIfFail: boolean,
+  ): NestedWork<Node | undefined>;
+  createActions(ws: WorkingSet, resource: Resource): void;
+  addInternalConstraints(ws: WorkingSet, resource: Resource): void;
+  /** Applies a colocation whose primary is of this variant. */
+  colocateAsPrimary: ApplyColocation;
+  /** Takes precedence over the primary's method, for a dependent that is not a primitive. */
+  colocateAsDependent?: ApplyColocation;
+}
+
+type ApplyColocation = (
+  ws: WorkingSet,
+  dependent: Resource,
+  primary: Resource,
+  colocation: Colocation,
+) => number;
+
+export type VariantTable = Readonly<Record<Variant, VariantMethods>>;
+
+export class WorkingSet {
+  readonly definition: PolicyDefinition;
+  readonly status: ClusterStatus;
+  /** Seconds since the epoch. */
+  readonly nowSeconds: number;
+  /** Times without an offset are of this zone. */
+  readonly timeZone: string;
+  options!: ClusterOptions;
+  services!: UnpackServices;
+  /** Set by make-plan.ts; unpacking does not need it. */
+  variants!: VariantTable;
+  quorate = false;
+  dcNode: Node | undefined;
+  readonly nodes: Node[] = [];
+  readonly nodeByName = new Map<string, Node>();
+  readonly nodeById = new Map<string, Node>();
+  /** Top-level resources in the order of the definition, orphans after them. */
+  readonly resources: Resource[] = [];
+  /** Every resource of the tree by instance id; clones' instances also as `rsc:N`. */
+  readonly resourceById = new Map<string, Resource>();
+  /** Instances and others by id in the definition. */
+  readonly byBaseId = new Map<string, Resource[]>();
+  /** Nodes inside bundles' containers: only their own content runs there. */
+  readonly bundleNodes = new Set<Node>();
+  /** Nodes that a bundle or the history will yet bring: nothing unpacked before knows of them. */
+  readonly nodesToCome = new Set<Node>();
+  readonly tickets = new Map<string, Ticket>();
+  readonly tags = new Map<string, readonly string[]>();
+  /** Template id → primitives made from it. */
+  readonly templateUsers = new Map<string, readonly string[]>();
+  readonly colocations: Colocation[] = [];
+  readonly locations: LocationUse[] = [];
+  readonly orderings: Ordering[] = [];
+  readonly actions: Action[] = [];
+  /** Actions without a resource, by key. */
+  readonly singletons = new Map<string, Action>();
+  readonly failcountClears: FailcountClear[] = [];
+  readonly lateChecks: LateCheck[] = [];
+  readonly demands: Demand[] = [];
+  /** Containers whose inside failed so that they must be restarted wherever they are. */
+  readonly containersToStop: Resource[] = [];
+  readonly notices: PlanNotice[] = [];
+  /** At least one fence device is configured and active, or a watchdog (as Pacemaker's flag). */
+  haveFenceDevice = false;
+  haveRemoteNodes = false;
+  /** At least one resource needs room of its own. */
+  haveUtilization = false;
+  /** Seconds since the epoch at which a re-plan is due even if nothing happens. */
+  recheckAt: number | undefined;
+  /** At least one resource requires unfencing. */
+  enableUnfencing = false;
+  /** Location constraints for the promoted role, by the resource that they name. */
+  readonly promotedLocations = new Map<Resource, LocationUse[]>();
+  /** The marks around the operations of clones with `notify` (notify.ts). */
+  readonly notifications = new Map<Resource, Map<NotifiedTask, Notifications>>();
+  /** Parameters by the definition that they come from, given those of what is around it. */
+  readonly sharedParams = new Map<ResourceDefinition, SharedParams>();
+  /** Counts the steps of wishes along chains of colocations (score-merging.ts). */
+  merges = 0;
+  /** How many of them there were when the work last paused. */
+  mergesBeforePause = 0;
+  /** How far along a chain the wishes are that are merged right now. */
+  mergeDepth = 0;
+  /** Counts traversals of the action graph (Action.visit). */
+  visits = 0;
+  /** The status may come from a report with its secrets masked (simulations). */
+  sanitized = false;
+  /** Collect where every score came from. */
+  explain = false;
+  /** Without quorum, and without the status of those who are elsewhere. */
+  wary = false;
+  /** Promotable clone to the nodes on which the plan under way promotes it. */
+  promoting: ReadonlyMap<string, readonly string[]> = new Map();
+  /** At least one resource has `failback: after`. */
+  mayWait = false;
+  /** Ids of primitives and groups that wait before they go back to a better node (failback-waits.ts). */
+  waiting: ReadonlySet<string> = new Set();
+  /** What would go back to a better node, by resource. */
+  failbacks: ReadonlyMap<string, Failback> = new Map();
+
+  constructor(definition: PolicyDefinition, status: ClusterStatus, nowSeconds: number) {
+    this.definition = definition;
+    this.status = status;
+    this.nowSeconds = nowSeconds;
+    this.timeZone = status.timeZone ?? UTC;
+  }
+
+  /** Notes the earliest time at which the answer may change by itself. */
+  recheckBy(seconds: number): void {
+    if (seconds <= this.nowSeconds) return;
+    if (this.recheckAt === undefined || seconds < this.recheckAt) this.recheckAt = seconds;
+  }
+
+  notice(
+    level: PlanNotice["level"],
+    code: string,
+    message: string,
+    about: Omit<PlanNotice, "level" | "code" | "message"> = {},
+  ): void {
+    this.notices.push({ level, code, message, ...about });
+  }
+
+  /**
+   * Registers a resource of the tree under its id and base id. What is only known from histories
+   * does not take the id of something defined.
+   */
+  register(resource: Resource): void {
+    if (!this.resourceById.has(resource.id)) this.resourceById.set(resource.id, resource);
+    const same = this.byBaseId.get(resource.baseId);
+    if (same) same.push(resource);
+    else this.byBaseId.set(resource.baseId, [resource]);
+  }
+}

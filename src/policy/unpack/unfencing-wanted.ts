@@ -1,0 +1,20 @@
+import type { PolicyDefinition, ResourceDefinition } from "../../model/policy-definition.ts";
+import type { AttributeSet } from "../../model/rule.ts";
+
+/** Any mention of unfencing, in whichever block, makes it the default requirement. */
+export function wantsUnfencing(definition: PolicyDefinition): boolean {
+  if (definition.providesUnfencing === true) return true;
+  const mentions = (sets: readonly AttributeSet[]) =>
+    sets.some(
+      ({ values }) =>
+        values.get("requires") === "unfencing" || values.get("provides") === "unfencing",
+    );
+  if (mentions(definition.resourceDefaults)) return true;
+  const within = (resource: ResourceDefinition): boolean => {
+    if (mentions(resource.meta)) return true;
+    if (resource.kind === "group") return resource.members.some(within);
+    if (resource.kind === "primitive") return false;
+    return resource.child !== undefined && within(resource.child);
+  };
+  return definition.resources.some(within) || definition.templates.some(within);
+}
