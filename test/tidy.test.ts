@@ -122,12 +122,8 @@ test("folders import only what lies below them", () => {
   expect(wrong).toEqual([]);
 });
 
-/** Its methods by kind of resource call each other through the table of variants. */
-const CIRCULAR: readonly string[] = ["policy"];
-
 test("no file needs itself by a detour: values are not imported in a circle", () => {
-  const files = SOURCES.filter((file) => !CIRCULAR.includes(folderOf(file)));
-  const needs = new Map(files.map((file) => [file, new Set(valuesOf(file))]));
+  const needs = new Map(SOURCES.map((file) => [file, new Set(valuesOf(file))]));
   for (let size = 0; size !== needs.size; ) {
     size = needs.size;
     const needed = new Set([...needs.values()].flatMap((targets) => [...targets]));
