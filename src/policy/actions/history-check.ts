@@ -1,8 +1,8 @@
 import { ORDER } from "../state/action-flags.ts";
 import { resourceAction } from "../state/action-index.ts";
 import type { Node, Resource, ResourceTask } from "../state/entities.ts";
+import { allHistories, type HistoryEntry, type NodeHistory } from "../state/history-entries.ts";
 import { isAvailable } from "../state/nodes.ts";
-import { allHistories, type HistoryEntry, type NodeHistory } from "../state/operation-history.ts";
 import { addOrdering } from "../state/ordering.ts";
 import type { ResourceConfig } from "../state/resource-config.ts";
 import {

@@ -1,7 +1,7 @@
 import { ACT, ORDER } from "../state/action-flags.ts";
 import { actionsExactly, orderActions, resourceAction, retask } from "../state/action-index.ts";
 import type { Action, Node, Resource, ResourceTask } from "../state/entities.ts";
-import type { ConfiguredOperation } from "../state/operation-history.ts";
+import type { ConfiguredOperation } from "../state/history-entries.ts";
 import { addOrdering } from "../state/ordering.ts";
 import type { ResourceConfig } from "../state/resource-config.ts";
 import { topOf } from "../state/resource-state.ts";

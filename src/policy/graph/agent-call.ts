@@ -1,6 +1,6 @@
 import type { PlanAction } from "../../model/plan.ts";
 import type { Action, Node, Resource } from "../state/entities.ts";
-import type { OperationConfig } from "../state/operation-history.ts";
+import type { OperationConfig } from "../state/history-entries.ts";
 import type { ResourceConfig } from "../state/resource-config.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 

@@ -1,7 +1,7 @@
 import type { Score } from "../../model/score.ts";
 import { type Notification, slotOf } from "./action-flags.ts";
+import type { NodeHistory } from "./history-entries.ts";
 import { NodeSet } from "./node-set.ts";
-import type { NodeHistory } from "./operation-history.ts";
 import { CloneConfig, ResourceConfig, type TicketUse } from "./resource-config.ts";
 import { ROLE, type RoleRank } from "./roles.ts";
 import type { ScoreTable } from "./score-table.ts";

@@ -1,7 +1,7 @@
 import type { Millis } from "../../core/units.ts";
 import type { TicketStatus } from "../../model/cluster-status.ts";
 import type { AgentName, ResourceDefinition } from "../../model/policy-definition.ts";
-import type { ConfiguredOperation } from "./operation-history.ts";
+import type { ConfiguredOperation } from "./history-entries.ts";
 import type { RoleRank } from "./roles.ts";
 
 export type MultipleActive = "stop_start" | "stop_only" | "block" | "stop_unexpected";

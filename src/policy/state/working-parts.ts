@@ -1,7 +1,7 @@
 import type { OperationRecord } from "../../model/cluster-status.ts";
 import type { Score } from "../../model/score.ts";
 import type { Action, Node, Resource, ResourceTask } from "./entities.ts";
-import type { DigestVerdict, HistoryEntry, OperationConfig } from "./operation-history.ts";
+import type { DigestVerdict, HistoryEntry, OperationConfig } from "./history-entries.ts";
 import type { RoleRank } from "./roles.ts";
 
 /** A failcount to be cleared (expired, or made obsolete by a changed definition). */

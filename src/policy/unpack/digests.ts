@@ -4,7 +4,7 @@ import { digestText } from "../../model/parameter-digest.ts";
 import { compareVersions } from "../rules/compare-values.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
 import type { Node, Resource } from "../state/entities.ts";
-import type { DigestVerdict } from "../state/operation-history.ts";
+import type { DigestVerdict } from "../state/history-entries.ts";
 import { containerHost, followsContainer } from "../state/resource-state.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { findOperation, type OperationConfigs } from "./operation-config.ts";

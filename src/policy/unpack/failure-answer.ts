@@ -1,7 +1,7 @@
 import { INFINITY_SCORE } from "../../model/score.ts";
 import type { Node, Resource } from "../state/entities.ts";
+import type { OperationConfig } from "../state/history-entries.ts";
 import { addLocation } from "../state/nodes.ts";
-import type { OperationConfig } from "../state/operation-history.ts";
 import { isBundled } from "../state/resource-state.ts";
 import { ROLE } from "../state/roles.ts";
 import { failedBan } from "../state/score-table.ts";

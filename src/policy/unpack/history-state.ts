@@ -1,6 +1,6 @@
 import type { OperationRecord } from "../../model/cluster-status.ts";
 import type { Node, Resource } from "../state/entities.ts";
-import type { OperationConfig } from "../state/operation-history.ts";
+import type { OperationConfig } from "../state/history-entries.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import type { Digests } from "./digests.ts";
 import type { HistoryIndex } from "./history-index.ts";

@@ -3,7 +3,7 @@ import type { RuleInput } from "../rules/evaluate.ts";
 import { parseInterval } from "../rules/interval.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
 import type { Resource } from "../state/entities.ts";
-import type { ConfiguredOperation, OperationConfig } from "../state/operation-history.ts";
+import type { ConfiguredOperation, OperationConfig } from "../state/history-entries.ts";
 import type { ResourceConfig } from "../state/resource-config.ts";
 import { ROLE, type RoleRank } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";

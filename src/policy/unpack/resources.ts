@@ -8,7 +8,7 @@ import type {
 import { parseInterval } from "../rules/interval.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
 import { type Assignment, type Node, Resource } from "../state/entities.ts";
-import type { ConfiguredOperation } from "../state/operation-history.ts";
+import type { ConfiguredOperation } from "../state/history-entries.ts";
 import { subtree, topOf } from "../state/resource-state.ts";
 import { parseRole, ROLE } from "../state/roles.ts";
 import { ScoreTable } from "../state/score-table.ts";
