@@ -148,9 +148,11 @@ export class RealWorld implements World {
     this.load?.agentRuns(this.now());
     return new Promise((resolve) => {
       this.#runs.set(command.runId, (outcome) => {
+        this.#parts.guardian.follow("end", command);
         this.agentFiles?.ended(command, outcome);
         resolve(outcome);
       });
+      this.#parts.guardian.follow("begin", command);
       this.executor?.run(command);
     });
   }

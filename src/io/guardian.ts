@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Millis } from "../core/units.ts";
 import { type GuardianHold, NO_HOLD } from "../model/grace-period.ts";
 import { resourceIdOf } from "../model/instance-id.ts";
-import type { GuardEntry } from "../model/operation.ts";
+import type { AgentCommand, GuardEntry } from "../model/operation.ts";
 import { AGENT_PATHS, type AgentPaths, OWN_AGENT_DIR } from "./agent-lookup.ts";
 import { guardWords, parseGuardList } from "./guardian-lines.ts";
 import { GuardianTold } from "./guardian-told.ts";
@@ -34,6 +34,16 @@ const LOOK_UP_AGAIN_MS = 200;
 /** The list as a whole is written no more often: a node that starts hundreds of services changes it each time. */
 const SAVE_EVERY_MS = 100;
 
+/** Operations that may launch a service. */
+const LAUNCHING: ReadonlySet<string> = new Set([
+  "start",
+  "promote",
+  "demote",
+  "migrate_from",
+  "reload",
+  "reload-agent",
+]);
+
 /**
  * The daemon's hold on its guardian: a shell (agents/lib/guardian) that outlives the daemon and, when
  * the daemon dies and no other follows within the grace time, takes down the addresses and stops
@@ -59,6 +69,7 @@ export class Guardian {
   /** The words of entries that were handed in before: hundreds come again with every change. */
   readonly #words = new WeakMap<GuardEntry, string>();
   readonly #told = new GuardianTold();
+  readonly #unfinished = new Set<string>();
   #saving: NodeJS.Timeout | undefined;
   #savedAt = Number.NEGATIVE_INFINITY;
   #wanted: ReadonlyMap<string, string> = new Map();
@@ -138,6 +149,14 @@ export class Guardian {
     return words;
   }
 
+  /** To be called before an agent runs, and with `end` after it. */
+  follow(verb: "begin" | "end", { action, resource }: AgentCommand): void {
+    if (!LAUNCHING.has(action)) return;
+    if (verb === "begin") this.#unfinished.add(resource);
+    else this.#unfinished.delete(resource);
+    this.#script.send([`${verb} ${resource}`]);
+  }
+
   /** The detection time has changed. */
   setGrace(graceMs: Millis): void {
     this.#graceMs = graceMs;
@@ -182,6 +201,7 @@ export class Guardian {
     this.#told.forget();
     this.#sendChanges();
     this.#sendTimes();
+    this.#script.send([...this.#unfinished].map((resource) => `begin ${resource}`));
     this.#save(0);
   }
 

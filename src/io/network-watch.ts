@@ -1,6 +1,7 @@
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import type { NetworkState } from "../model/network-state.ts";
+import { helperWatch } from "./helper-watch.ts";
 import { InterfaceTable, type IpLine, readIpLine } from "./ip-lines.ts";
 import { readRoutes } from "./route-files.ts";
 
@@ -10,6 +11,8 @@ import { readRoutes } from "./route-files.ts";
  * The shell itself lets go of the output: the end of that is the end of `ip monitor`.
  */
 const WATCH = "ip -o monitor link address & exec >&- 2>&-; read -r _; kill $!";
+
+const NAME = "network monitor";
 
 const READ_ALL = "ip -o link show && ip -o address show";
 
@@ -36,6 +39,9 @@ const TOGETHER_MS = 5;
 /** Where `ip monitor` ended, or isn't to be had (busybox). The last pause is repeated. */
 const RETRY_MS = [1_000, 10_000, 60_000, 600_000] as const;
 
+/** A monitor that has run this long did not end for lack of support. */
+const WORKED_MS = 500;
+
 /** All of a very large host; more is not read. */
 const OUTPUT_MAX = 16 * 1024 * 1024;
 
@@ -53,6 +59,7 @@ export class NetworkWatch {
   #held: IpLine[] | undefined;
   #told = "";
   #failures = 0;
+  #startedAt = 0;
   readonly #timers = new Map<"tell" | "again" | "retry", NodeJS.Timeout>();
   #closed = false;
 
@@ -67,6 +74,7 @@ export class NetworkWatch {
   }
 
   close(): void {
+    helperWatch.release(NAME);
     this.#closed = true;
     for (const timer of this.#timers.values()) clearTimeout(timer);
     this.#monitor?.stdin?.end();
@@ -80,6 +88,8 @@ export class NetworkWatch {
       stdio: ["pipe", "pipe", "pipe"],
     });
     this.#monitor = monitor;
+    this.#startedAt = performance.now();
+    helperWatch.watch(NAME, monitor);
     this.#rest = "";
     monitor.on("error", () => this.#ended(monitor));
     monitor.stdin.on("error", () => undefined);
@@ -96,6 +106,7 @@ export class NetworkWatch {
     if (this.#closed || this.#monitor !== monitor) return;
     this.#monitor = undefined;
     monitor.stdin?.end();
+    if (performance.now() - this.#startedAt > WORKED_MS) this.#failures = 0;
     const pause = RETRY_MS[Math.min(this.#failures, RETRY_MS.length - 1)]!;
     this.#failures += 1;
     this.#after("retry", pause, () => this.#watch());

@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import { helperWatch } from "./helper-watch.ts";
 import { byLine } from "./kernel-tool.ts";
 
 /**
@@ -6,6 +7,8 @@ import { byLine } from "./kernel-tool.ts";
  * shell waits with it for the end of its standard input, which comes with that of the daemon.
  */
 const WATCH = "nft monitor destroy tables & exec >&- 2>&-; read -r _; kill $!";
+
+const NAME = "nftables monitor";
 
 const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -34,6 +37,7 @@ export class NftWatch {
       stdio: ["pipe", "pipe", "ignore"],
     });
     this.#monitor = monitor;
+    helperWatch.watch(NAME, monitor);
     monitor.on("error", () => this.#ended(monitor));
     monitor.stdin.on("error", () => undefined);
     monitor.stdout.on(
@@ -48,6 +52,7 @@ export class NftWatch {
   }
 
   stop(): void {
+    helperWatch.release(NAME);
     clearTimeout(this.#timer);
     this.#monitor?.stdin?.end();
     this.#monitor = undefined;

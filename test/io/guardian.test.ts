@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { createSocket, type Socket } from "node:dgram";
+import { once } from "node:events";
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -207,6 +208,23 @@ describe("the guardian", () => {
     child.stdin!.end(`${entries.map((each, slot) => line(slot, each)).join("")}order 0 1 2 3\n`);
     await ended(child);
     expect(done()).toBe("other\nother\nslow\ndisk\n");
+  });
+
+  test("kills the processes left by an unfinished start, and no others", async () => {
+    const leave = async (OCF_RESOURCE_INSTANCE: string, PACELINE_RUN_DIR: string) => {
+      const env = { OCF_RESOURCE_INSTANCE, PACELINE_RUN_DIR };
+      const left = spawn("/bin/sleep", ["600"], { env, detached: true, stdio: "ignore" });
+      children.push(left);
+      await until(() => readProc(left.pid!, "environ") !== "");
+      return left;
+    };
+    const left = [await leave("a", dir), await leave("a", `${dir}-2`), await leave("b", dir)];
+    const signals = left.map(async (each) => (await once(each, "exit"))[1]);
+    const child = startScript("0");
+    child.stdin!.end(`${line(1, entry("a"))}${line(2, entry("b"))}begin b\nbegin a\nend b\n`);
+    await ended(child);
+    for (const each of left) each.kill("SIGTERM");
+    expect(await Promise.all(signals)).toEqual(["SIGKILL", "SIGTERM", "SIGTERM"]);
   });
 
   test("survives nonsense on its input", async () => {

@@ -67,7 +67,7 @@ ${text}`;
     expect(await stopsAfterKill()).toEqual(["db stop 20000 new"]);
   });
 
-  test("the guardian runs the operations of a clean stop, even for resources that were only probed", async () => {
+  test("the guardian runs the operations of a clean stop", async () => {
     start(`resources:
   app: { agent: ocf:paceline:logger, operations: { start: { timeout: 40s, params: { mode: cold } } } }
   db:
@@ -84,7 +84,6 @@ constraints:
     await node.stop();
     expect(log().trim().split("\n").slice(-4)).toEqual(stops);
     writeFileSync(join(node.agentRunDir, "log"), "");
-    writeFileSync(join(node.agentRunDir, "disk"), "0");
     node.start();
     await logged("app start");
     expect(await stopsAfterKill()).toEqual(stops);
@@ -100,6 +99,8 @@ constraints:
       guardian: /lib\/guardian\0/,
       "hang watch": /bash\/hang-watch\0/,
       "software watchdog": /bash\/watchdog\0/,
+      "address helper": /perl\/address-keeper\0/,
+      "network monitor": /^ip\0-o\0monitor/,
     };
     const named = (event: string) =>
       node.logEntries().flatMap((each) => (each.event === event ? [each["helper"]] : []));

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { OWN_AGENT_DIR } from "../agent-lookup.ts";
+import { helperWatch } from "../helper-watch.ts";
 import { putFirst } from "../thread-priority.ts";
 
 /** An address on an interface. */
@@ -14,6 +15,8 @@ const ANSWER_MS = 2_000;
 /** Pause before the helper is started again; longer if it never worked, as without Perl. */
 const RETRY_MS = 1_000;
 const RETRY_USELESS_MS = 60_000;
+
+const NAME = "address helper";
 
 /**
  * The helper that changes addresses and talks to neighbours: agents/lib/perl/address-keeper, whose first lines
@@ -80,6 +83,7 @@ export class AddressKeeper {
   }
 
   close(): void {
+    helperWatch.release(NAME);
     this.#isClosed = true;
     clearTimeout(this.#patience);
     clearTimeout(this.#retry);
@@ -108,6 +112,7 @@ export class AddressKeeper {
       stdio: ["pipe", "pipe", "ignore"],
     });
     this.#child = child;
+    helperWatch.watch(NAME, child);
     if (child.pid !== undefined) putFirst(child.pid);
     child.on("error", () => this.#ended(child));
     child.on("exit", () => this.#ended(child));
@@ -139,7 +144,7 @@ export class AddressKeeper {
     this.#asked.clear();
     for (const resolve of asked) resolve(undefined);
     if (this.#isClosed) return;
-    const pause = this.#isUseful ? RETRY_MS : RETRY_USELESS_MS;
+    const pause = this.#isUseful || child.signalCode !== null ? RETRY_MS : RETRY_USELESS_MS;
     this.#isUseful = false;
     this.#retry = setTimeout(() => this.#start(), pause);
     this.#retry.unref();
