@@ -193,3 +193,13 @@ test("a node that leaves, or a resource that is removed, is told to stop; a rest
   node.step({ kind: "tick" }, exit("left the cluster"));
   expect(node.told).toEqual([vip("MASTER"), vip("STOP"), vip("BACKUP"), vip("STOP")]);
 });
+
+test("a holder reports FAULT while it has no link, even if it keeps the address", () => {
+  const node = new Notified();
+  node.run("vip", "start", 0);
+  node.attributes = { "interface-fault-vip": "no-carrier:eth0" };
+  node.step(PROBED);
+  node.attributes = {};
+  node.step(PROBED);
+  expect(node.told).toEqual((["MASTER", "FAULT", "MASTER"] as const).map(vip));
+});

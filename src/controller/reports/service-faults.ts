@@ -1,4 +1,4 @@
-import { serviceAttribute } from "../../model/service-definition.ts";
+import { type ServiceSettings, serviceAttribute } from "../../model/service-definition.ts";
 import { hasQuorum, type ServiceReport } from "../../model/service-report.ts";
 import type { Undone } from "../../model/timeline-fact.ts";
 import type { NodeFacts } from "../node-facts.ts";
@@ -29,24 +29,31 @@ export function noteServices(node: ThisNode, coordinator: Coordinator): Undone[]
 }
 
 /** The holder still reports enough servers. If they come back now no plan follows, and nothing would end an incident. */
-function isWithheld({ name, node, quorum }: ServiceReport, coordinator: Coordinator): boolean {
+function isWithheld(
+  { name, quorum }: ServiceSettings,
+  node: string | undefined,
+  coordinator: Coordinator,
+): boolean {
   const reported = coordinator.status?.get(node ?? "")?.attributes[serviceAttribute(name)];
   return Number(reported) >= quorum;
 }
 
 function downServices(node: NodeFacts, coordinator: Coordinator): ServiceReport[] {
   const placed = placementsByPrimitive(coordinator.plan);
+  const holderOf = (id: string) => placed.get(id)?.[0]?.current.nodes[0];
+  const services = (node.definition.services ?? []).filter(
+    (each) => !isWithheld(each, holderOf(each.resource), coordinator),
+  );
   const source = {
-    ...{ definition: node.definition, cib: node.cib, wall: node.wall() },
+    ...{ definition: { ...node.definition, services }, cib: node.cib, wall: node.wall() },
     ...{ members: node.members(), collected: coordinator.status },
   };
-  const reports = serviceReports(source, (id) => placed.get(id)?.[0]?.current.nodes[0]);
+  const reports = serviceReports(source, holderOf);
   return reports.filter(
     (report) =>
       report.node !== null &&
       report.seenBy === report.node &&
       !hasQuorum(report) &&
-      !isWithheld(report, coordinator) &&
       report.servers.every(({ state }) => state !== "unknown"),
   );
 }

@@ -3,6 +3,7 @@ import type { Tick } from "../../core/machine.ts";
 import { Timers } from "../../core/timers.ts";
 import type { Instant, WallTime } from "../../core/units.ts";
 import type { Cib, CibCommand, CibResult, Override } from "../../model/cib.ts";
+import { isServerOverride } from "../../model/cib.ts";
 import type {
   AttributeRequest,
   ControlFailure,
@@ -274,10 +275,13 @@ export class RequestHandler {
       respond(fail(problem.code, problem.message, problem.hint));
       return;
     }
-    this.#whatIf({ policy: ports.withOverride(override) }, respond, (plan) => {
+    const commit = (plan?: Plan): void => {
       const changes = plan?.summary ?? [];
       this.#commit({ kind: "set-override", override }, respond, () => ({ override, changes }));
-    });
+    };
+    // The override of a server is not part of the policy, so there is nothing to plan.
+    if (isServerOverride(override.kind)) commit();
+    else this.#whatIf({ policy: ports.withOverride(override) }, respond, commit);
   }
 
   /** That there is nothing to remove is said on a quorum's word only: our copy may be old. */
