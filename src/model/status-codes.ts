@@ -233,6 +233,7 @@ export interface WarningValues {
   readonly FENCE_DEVICE_UNSAFE: Readonly<Record<"device" | "reason" | "remedy", string>>;
   readonly FENCE_DEVICES_UNCHECKED: { readonly devices: readonly string[] };
   readonly WATCHDOG_UNPROVEN: { readonly nodes: readonly string[] };
+  readonly MAYBE_OFF: { readonly target: string };
   readonly LEFT_OFF: { readonly target: string; readonly detail: string };
   /** Fenced so often in a day; a window of `windowMs` would see the loop. */
   readonly FENCING_LOOP: {

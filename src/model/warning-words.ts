@@ -121,6 +121,10 @@ const WARNINGS: {
     message: `${nodes.join(", ")} cannot be fenced: there is no device, and no watchdog that resets the machine in time`,
     hint: "provide /dev/watchdog (modprobe softdog) or use pacelined --watchdog software-reboot, then restart the daemon",
   }),
+  MAYBE_OFF: ({ target }) => ({
+    message: `${target} is not switched on automatically while this side has no quorum`,
+    hint: `if a fencing has left it off: paceline fence on ${target}`,
+  }),
   LEFT_OFF: ({ target, detail }) => ({
     message: `${target} was fenced, but its power could not be switched on again: ${detail}`,
     hint: `repair the device, and it is retried automatically; to leave the node off: paceline fence off ${target}`,

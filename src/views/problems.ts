@@ -120,6 +120,19 @@ function isAboutDevice({ code, values }: StatusWarning, name: string): boolean {
   );
 }
 
+/** A DC of release 0.2 still reports a failed fencing when the node is back and no attempt is pending. */
+function isStaleFailure(
+  { code, values }: StatusWarning,
+  { nodes, fencing }: StatusReport,
+): boolean {
+  if (code !== "FENCING_FAILED") return false;
+  const target = (values as { target?: string } | undefined)?.target;
+  const isPending = fencing.history.some(
+    (each) => each.target === target && each.outcome === "pending",
+  );
+  return !isPending && nodes.some(({ name, state }) => name === target && state === "online");
+}
+
 function otherProblems(report: StatusReport): Problem[] {
   const found = report.checks
     .filter((check) => !check.ok)
@@ -146,7 +159,7 @@ function otherProblems(report: StatusReport): Problem[] {
   const isSaid = ({ code, resource }: StatusWarning) =>
     code === "NO_DC" || (code === "blocked" && said.has(resource ?? ""));
   const warned = report.warnings
-    .filter((each) => !isSaid(each))
+    .filter((each) => !isSaid(each) && !isStaleFailure(each, report))
     .map((each) => {
       const { message, hint } = warningText(each);
       return problem(each.severity, message, hint);

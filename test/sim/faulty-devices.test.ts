@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { ControlRequest, FenceReport } from "../../src/model/control.ts";
+import { warning } from "../../src/model/warning-words.ts";
 import { findProblems } from "../../src/views/problems.ts";
 import { graceCluster, holderOf, isolate } from "./grace-cluster.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
@@ -182,6 +183,22 @@ describe("a failed fencing is no longer reported", () => {
     expect(problems(cluster)).toBe("");
   });
 
+  test("after the node came back before its watchdog's time", () => {
+    const { cluster } = graceCluster({ nodes: 3, fencing: "watchdog" });
+    isolate(cluster, "node1");
+    cluster.runFor(8_000);
+    cluster.network.healAll();
+    cluster.runFor(10_000);
+    expect(statusOf(cluster).fencing.history).toMatchObject([{ outcome: "failed" }]);
+    expect(statusOf(cluster).warnings.map(({ code }) => code)).not.toContain("FENCING_FAILED");
+  });
+
+  test("if an earlier release still reports it for a node that is online", () => {
+    const values = { target: "node1", times: 1, detail: "refused", isSpared: false };
+    const warnings = [warning("FENCING_FAILED", "error", values)];
+    expect(findProblems({ ...statusOf(fencedCluster().cluster), warnings })).toEqual([]);
+  });
+
   test("if only an operator wanted it", () => {
     const { cluster } = fencedCluster();
     cluster.power.setMood(BMC, "fails");
@@ -246,6 +263,26 @@ describe("a node that a reboot has left off", () => {
     cluster.runFor(20_000);
     expect(problems(cluster)).toBe("");
     expect(statusOf(cluster).fencing.history[0]).not.toHaveProperty("isStillOff");
+  });
+
+  test("is switched on without quorum by the command that status names", () => {
+    const { cluster, node1 } = fencedCluster(2);
+    const survivor = cluster.hosts[1]!;
+    node1.pause(60_000);
+    cluster.runUntil(() => !node1.isOn, 30_000, 1);
+    survivor.powerOff();
+    survivor.powerOn(500);
+    cluster.runFor(30_000);
+    const replies: unknown[] = [];
+    survivor.request({ method: "status" }, (reply) => replies.push(reply));
+    cluster.runFor(1_000);
+    expect(JSON.stringify(replies)).toContain("paceline fence on node1");
+    survivor.request({ method: "fence", action: "on", target: "node1", author: "jo" }, (reply) =>
+      replies.push(reply),
+    );
+    cluster.runFor(20_000);
+    expect(replies[1]).toMatchObject({ result: { outcome: "succeeded" } });
+    expect(problems(cluster)).toBe("");
   });
 
   test("is switched on by the next DC", () => {

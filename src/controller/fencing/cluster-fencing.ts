@@ -248,6 +248,10 @@ function fenced(
   } else if (result.operation !== "on" && isBack(node, asked)) {
     closeRecord(node, result, asked, "succeeded");
     answer(false, `${result.target} has restarted since: the incarnation that was fenced is gone`);
+  } else if (result.operation === "on" && !asked.unfence && !isDc(node)) {
+    // Nothing depends on its record, and quorum may depend on this node.
+    fencing.failures.delete(failureKey(asked));
+    answer(true, result.detail);
   } else {
     succeeded(node, status, fencing, { result, wish: asked, answer });
   }

@@ -1,5 +1,6 @@
+import { openFencing } from "../../cib/away-nodes.ts";
 import type { Millis } from "../../core/units.ts";
-import { levelsFor, proofOf } from "../../fencing/device-use.ts";
+import { levelsFor, proofOf, switchesPower } from "../../fencing/device-use.ts";
 import { fenceLoopLimits } from "../../model/fence-loop.ts";
 import type { StatusReport, StatusWarning } from "../../model/status-report.ts";
 import { heldBackText } from "../../model/status-words.ts";
@@ -11,7 +12,7 @@ import { recentFencings } from "../fencing/fencing-records.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
 import { fencingHistory, unfinishedReboot } from "../fencing/unfinished-reboots.ts";
 import { watchdogReport } from "../fencing/watchdog-fencing.ts";
-import { isDc, type NodeFacts } from "../node-facts.ts";
+import { isDc, isQuorate, type NodeFacts } from "../node-facts.ts";
 
 type FencingReport = StatusReport["fencing"];
 
@@ -64,6 +65,7 @@ export function fencingWarnings(node: NodeFacts, fencing: FencingState): StatusW
     ...failed,
     ...deviceWarnings(node, fencing),
     ...unguarded(node),
+    ...maybeOff(node),
     ...leftOff(node, fencing),
     ...slowLoops(node, held),
   ];
@@ -110,6 +112,20 @@ function unguarded(node: NodeFacts): StatusWarning[] {
     return isKnown && !isCovered ? name : [];
   });
   return nodes.length === 0 ? [] : [warning("WATCHDOG_UNPROVEN", "warn", { nodes })];
+}
+
+/** Without quorum no reboot is finished: this side may not know of an operator's later `off`. */
+function maybeOff(node: NodeFacts): StatusWarning[] {
+  const { nodes, fencing, choices } = node.definition;
+  if (isQuorate(node) || !choices.fencingEnabled) return [];
+  return nodes.flatMap(({ name: target }) => {
+    if (node.members().has(target) || openFencing(node.cib.fencing, target)?.action === "off")
+      return [];
+    const hasPower = levelsFor(fencing, target)
+      .flat()
+      .some(({ device }) => switchesPower(device));
+    return hasPower ? warning("MAYBE_OFF", "warn", { target }) : [];
+  });
 }
 
 function leftOff(node: NodeFacts, { reboots }: FencingState): StatusWarning[] {
