@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Random } from "../../../src/core/random.ts";
 import { pidsIn } from "../../../src/tools/lab/lab-commands.ts";
+import { endAllIn } from "../../../src/tools/lab/power-cut.ts";
 import { nameOf, tryKill } from "../../../src/tools/lab/process-tree.ts";
 import { apart, type Cut, lossy } from "../../support/lab-switch.ts";
 import { drawGroups } from "../drill-faults.ts";
@@ -134,6 +135,7 @@ async function cutPower({ room, machine, ms }: FaultContext): Promise<void> {
 
 /** All machines lose power. The target boots last. */
 function blackout(context: FaultContext): Promise<unknown> {
+  for (const { node } of context.room.machines) endAllIn(node.namespace);
   const others = othersOf(context).map((machine) =>
     cutPower({ ...context, machine, ms: context.random.below(context.ms) }),
   );
