@@ -195,6 +195,7 @@ services:
       sni: www.example.org            # default: host
       status: [200, 301-399]          # default: 200-399
       body: all is well               # text that the answer must have in it
+      # credentials: "USER:PASSWORD"  # basic authentication; a check of a node has them in its URL
       interval: 2s
       retry: 500ms                    # so soon after a first failure; default: interval
       timeout: 2s
