@@ -110,12 +110,12 @@ export function startPreVote(core: RaftCore, awaitsGrants = false): void {
   const { lastIndex, lastTerm } = core.log;
   const term = core.term + 1;
   const digest = votersDigest(core.voters);
-  // The committed voter set may have to agree, so its lost disks must be known too.
-  const hasLosses = core.lost.peers().length > 0;
-  const former = core.log
-    .votersAt(core.commit)
-    .voters.filter(({ name, weight }) => hasLosses && weight > 0 && core.isAlive(name));
-  for (const name of new Set([...core.electorate(), ...former.map((voter) => voter.name)])) {
+  // After a loss of disks, nodes without a counting vote may hold the best log.
+  const asked =
+    core.lost.peers().length > 0
+      ? core.replicas().filter((name) => core.isAlive(name))
+      : core.electorate();
+  for (const name of asked) {
     if (name === core.self || core.granted.has(name)) continue;
     core.send(name, { kind: "pre-vote", term, digest, lastIndex, lastTerm });
   }

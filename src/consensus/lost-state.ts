@@ -4,7 +4,7 @@ import { FIRST_POSITION, type LogEnd } from "./raft-types.ts";
 import { findVoter, isQuorum, type VoterSet, votersOf, weightOf } from "./voters.ts";
 
 /** Puts a recovered cluster beyond any term that an absent node may have seen. */
-const RECOVERY_TERMS = 1_000;
+export const RECOVERY_TERMS = 1_000;
 
 /** Whether a log that ends at `a` is at least as up to date as one that ends at `b` (Raft §5.4.1). */
 export function reaches(a: LogEnd, b: LogEnd): boolean {
@@ -56,12 +56,17 @@ export class LostState {
     return this.#missing ?? (isNew ? FIRST_POSITION : undefined);
   }
 
+  /** The voter set names this node's present disk, or none yet. */
+  get isAdmitted(): boolean {
+    const { voters, self, disk } = this.#core;
+    return ["", disk].includes(findVoter(voters, self)?.disk ?? "");
+  }
+
   /** The position that this node reports to candidates. */
   position(): LogEnd {
-    const { log, voters, self, disk, commit } = this.#core;
+    const { log, commit } = this.#core;
     // No commit depends on the entries of a disk that has not been admitted.
-    const isAdmitted = ["", disk].includes(findVoter(voters, self)?.disk ?? "");
-    const lastIndex = isAdmitted ? log.lastIndex : commit;
+    const lastIndex = this.isAdmitted ? log.lastIndex : commit;
     return this.required ?? { lastIndex, lastTerm: log.termAt(lastIndex) ?? 0 };
   }
 
@@ -75,19 +80,24 @@ export class LostState {
     return [...core.seenDisks.keys()].filter((name) => core.hasLostDisk(name));
   }
 
-  /** Those of them that remember nothing beyond this node's log. */
+  /** The same peers if no living voter, counting or not, knows more than this node; otherwise none. */
   consentingPeers(): string[] {
-    return this.peers().filter((name) => {
+    const core = this.#core;
+    const hasBestLog = core.rules.nodes.every(({ name, votes }) => {
+      if (votes === 0 || !core.isAlive(name) || core.granted.has(name)) return true;
       const position = this.reported.get(name);
-      return position !== undefined && reaches(this.#core.log, position);
+      return position !== undefined && reaches(core.log, position);
     });
+    return hasBestLog ? this.peers() : [];
   }
 
   /** Rule 3. */
   areAllIntact(voters: VoterSet, counted: ReadonlySet<string>, lost: readonly string[]): boolean {
     if (lost.length === 0 || weightOf(voters, counted) === 0) return false;
-    const present = new Set([...counted, ...lost]);
     const core = this.#core;
+    // A voter of the committed set that the newest set excuses only reports its position.
+    const excused = core.voters.filter(({ name, weight }) => weight === 0 && core.isAlive(name));
+    const present = new Set([...counted, ...lost, ...excused.map(({ name }) => name)]);
     const absent = voters.filter(({ name, weight }) => weight > 0 && !present.has(name));
     if (absent.length === 0) return true;
     return (
@@ -109,7 +119,8 @@ export class LostState {
   /** Forgets the peers that have gone or restarted. */
   peersChanged(isSame: (name: string) => boolean): void {
     this.#isAccepted = false;
-    for (const known of [this.founded, this.conflicting, this.reported]) {
+    this.reported.clear();
+    for (const known of [this.founded, this.conflicting]) {
       for (const name of [...known.keys()]) if (!isSame(name)) known.delete(name);
     }
   }

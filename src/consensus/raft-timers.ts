@@ -1,6 +1,7 @@
 import { onElectionTimer, onLeaderLost } from "./election.ts";
 import { onHeartbeatTimer, onLeaseTimer, onPeersChanged, onTransferTimer } from "./leadership.ts";
 import { haveLeft } from "./leaving.ts";
+import { onSurveyTimer } from "./lost-voters.ts";
 import type { RaftCore } from "./raft-core.ts";
 import type { RaftTimer } from "./raft-types.ts";
 
@@ -9,6 +10,7 @@ export function onTimer(core: RaftCore, timer: RaftTimer): void {
   if (timer === "election") onElectionTimer(core);
   else if (timer === "heartbeat") onHeartbeatTimer(core);
   else if (timer === "lease") onLeaseTimer(core);
+  else if (timer === "survey") onSurveyTimer(core);
   else if (timer === "window") onPeersChanged(core);
   else if (timer === "transfer") onTransferTimer(core);
   else if (timer === "leave") haveLeft(core);

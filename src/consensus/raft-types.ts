@@ -285,6 +285,7 @@ export type RaftTimer =
   | "lease"
   | "silence"
   | "commit-flush"
+  | "survey"
   | "window"
   | "transfer"
   | "leave";

@@ -19,6 +19,7 @@ import {
   stepDown,
 } from "./leadership.ts";
 import { checkLeft, startLeaving } from "./leaving.ts";
+import { armSurvey } from "./lost-voters.ts";
 import { RaftCore } from "./raft-core.ts";
 import { onTimer } from "./raft-timers.ts";
 import type {
@@ -119,6 +120,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     this.#handle(input);
     checkReady(core);
     checkLeft(core);
+    armSurvey(core);
     return core.finish();
   }
 

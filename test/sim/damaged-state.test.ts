@@ -22,10 +22,13 @@ const WAIT = expect.objectContaining({
 
 let cluster: SimulatedCluster;
 
-function start(size: number, properties = "fencing-enabled: false") {
+function start(size: number, properties = "fencing-enabled: false", quorum = "") {
   const resources = "  r1: { agent: dummy, meta: { harmless-twice: true } }\n";
-  const built = smallCluster(3, profileOf("calm", size), (names) =>
-    smallDefinition(names, { properties, resources, fencing: "" }),
+  const built = smallCluster(
+    3,
+    profileOf("calm", size),
+    (names) =>
+      `quorum: { ${quorum} }\n${smallDefinition(names, { properties, resources, fencing: "" })}`,
   );
   cluster = built.cluster;
   cluster.startAll();
@@ -39,6 +42,10 @@ function stopAndDamage(damaged: readonly SimulatedHost[]): void {
   cluster.runFor(10_000);
   expect(asked(cluster, { method: "override-set", override: STOP })?.ok).toBe(true);
   cluster.runFor(1_000);
+  damage(damaged);
+}
+
+function damage(damaged: readonly SimulatedHost[]): void {
   for (const host of cluster.hosts) host.powerOff();
   for (const host of damaged) {
     host.loseDisk(new Map([...host.disk.contents()].filter(([key]) => key === LAST_CHANGE_KEY)));
@@ -143,6 +150,59 @@ describe("nodes with damaged state", () => {
     expect(errorsOn(damaged)).toContainEqual(WAIT);
     expect(ask(damaged, RECOVER)?.ok).toBe(true);
     expect(startsResource()).toBe(true);
+  });
+});
+
+describe.each([
+  [2, "arbiter: 10.9.9.9"],
+  [2, "disk: /dev/shared"],
+  [4, "arbiter: 10.9.9.9"],
+  [2, "two-node: true"],
+  [4, "last-man-standing: true, last-man-standing-window: 1s"],
+])("of %i nodes with %s, the half that continued alone loses its state", (size, quorum) => {
+  function shrink() {
+    const hosts = start(size, "no-quorum-policy: stop", quorum);
+    const excused = hosts.slice(0, size / 2);
+    for (const host of excused) {
+      host.deliver({ kind: "shutdown", mode: "leave" });
+      cluster.runFor(5_000);
+    }
+    return { excused, voters: hosts.slice(size / 2) };
+  }
+
+  test("all nodes name the wait if the other half is behind, and an operator ends it", () => {
+    const { voters } = shrink();
+    stopAndDamage(voters);
+    boot(...cluster.hosts);
+    for (const host of cluster.hosts) expect(errorsOn(host)).toContainEqual(WAIT);
+    cluster.foundAnew();
+    expect(ask(voters[0]!, RECOVER)?.ok).toBe(true);
+    expect(startsResource()).toBe(true);
+  });
+
+  test.each([0, -1])("it is restored if the power fails just as node %i has caught up", (at) => {
+    const { excused, voters } = shrink();
+    const first = excused.at(at)!;
+    const position = (host: SimulatedHost) => String(host.disk.contents().get(LAST_CHANGE_KEY));
+    expect(asked(cluster, { method: "override-set", override: STOP })?.ok).toBe(true);
+    cluster.runFor(1_000);
+    first.startDaemon();
+    expect(cluster.runUntil(() => position(first) === position(voters[0]!), 9_000, 0.2)).toBe(true);
+    damage(voters);
+    boot(...cluster.hosts);
+    expectRestored();
+  });
+
+  test.each(["damaged", "emptied"])("%s, it is restored from nodes that had caught up", (how) => {
+    const { excused, voters } = shrink();
+    // Votes are not restored while the tie-breaker is unreachable.
+    for (const { name } of cluster.hosts) cluster.tieBreakers.cutOff(name);
+    for (const host of excused) host.startDaemon();
+    stopAndDamage(voters);
+    if (how === "emptied") for (const host of voters) host.loseDisk();
+    cluster.tieBreakers.mendAll();
+    boot(...cluster.hosts);
+    expectRestored();
   });
 });
 
