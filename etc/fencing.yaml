@@ -1,5 +1,5 @@
-# Two nodes that share a disk, so that fencing decides: whoever survives powers the other one off
-# before it takes over. Every setting of devices is shown here once.
+# Two nodes that share a disk. The surviving node powers the other off before it takes over.
+# reference.yaml lists the remaining device options.
 
 cluster: store
 
@@ -14,13 +14,13 @@ quorum: { two-node: true, wait-for-all: true }
 properties:
   fencing-enabled: true
   fencing-timeout: 60s
-  # In a split the node with the more important resources shoots first (see priority below).
+  # In a split the node with the more important resources fences first (see priority below).
   priority-fencing-delay: 15s
 
 fencing:
   devices:
-    # A management controller per node, asked through ipmitool. The password is in a file of its own
-    # (mode 0600, on every node), so that it does not travel with the definition.
+    # One BMC per node, accessed with ipmitool. The password is in a separate file (mode 0600, on every
+    # node), so that it is not replicated with the definition.
     node1-bmc:
       agent: ipmi
       targets: [node1]
@@ -33,18 +33,18 @@ fencing:
         cipher-suite: 17
         privilege: operator
       options:
-        delay-base: 0s          # waits so long before it acts … (of a shared device: { node1: 0s, node2: 5s })
-        delay-max: 2s           # … and up to so much longer, by chance: nodes don't shoot each other
+        delay-base: 0s          # fixed delay before fencing (per node: { node1: 0s, node2: 5s })
+        delay-max: 2s           # random extra delay, so that the nodes do not fence each other
         timeout: 40s            # for one action, retries included
         retries: 2
-        action: "off"           # what is done when a node is to be fenced: off or reboot
-        check-interval: 1h      # how often the device is asked whether it still answers
+        action: "off"           # off or reboot
+        check-interval: 1h      # time between health checks of the device
     node2-bmc:
       agent: ipmi
       targets: [node2]
       params: { address: 10.79.0.2, username: fence, password-file: /etc/paceline/node2-bmc.pass }
-    # Power strips for the case that a controller is dead together with its node: an installed
-    # fence_* agent with its own parameters, and the plug of each node.
+    # Power strips, in case a BMC fails together with its node. Any installed fence_* agent works.
+    # `targets` maps each node to its outlet.
     strip-a:
       agent: fence_apc_snmp
       targets: { node1: 1, node2: 2 }
@@ -53,7 +53,7 @@ fencing:
       agent: fence_apc_snmp
       targets: { node1: 1, node2: 2 }
       params: { ip: 10.79.0.12, password-file: /etc/paceline/strip.pass }
-  # First the controller. If that fails, both power supplies: off on both strips before any is on.
+  # Try the BMC first. If it fails, switch off both outlets before switching either on again.
   topology:
     node1: [[node1-bmc], [strip-a, strip-b]]
     node2: [[node2-bmc], [strip-a, strip-b]]

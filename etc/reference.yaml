@@ -1,13 +1,13 @@
-# Every section of a definition with every setting that is paceline's own, and the defaults where
-# nothing is said. Not a cluster to copy: cluster.yaml, two-nodes.yaml and fencing.yaml are that.
+# All sections and settings of a definition. Cluster-wide options show their defaults; resources and
+# other entries are examples. To start a cluster, copy cluster.yaml, two-nodes.yaml or fencing.yaml instead.
 #
 # Durations: 100ms, 0.5s, 5min, 1h, 2d or ISO 8601 (PT10S); a bare number is seconds.
 # Scores: whole numbers, INFINITY and -INFINITY. Booleans: true and false, yes and no, on and off.
 # Values are taken as they are written: 0644 stays 0644. Unknown keys are errors.
-# Any block of `name: value` may also be a list of sets, of which each applies where its rule is met:
+# Any block of `name: value` may also be a list of sets, each of which applies where its rule matches:
 #   params: [ { rule: "#uname eq node1", score: 2, values: { nic: eth1 } }, { values: { nic: eth0 } } ]
 
-format: 1                             # of the definition; may be left out, and should be while nodes are upgraded
+format: 1                             # optional; omit it during a rolling upgrade
 cluster: reference
 
 nodes:
@@ -26,9 +26,9 @@ messaging:
   port: 7700
   advert-interval: 100ms              # 10ms to 60s; above 9 nodes the default is 12.5ms per peer
   key-file: /etc/paceline/key
-  max-datagram: 1400                  # bytes of UDP payload, 548 to 9216; where these do not pass, smaller ones are sent
+  max-datagram: 1400                  # bytes of UDP payload, 548 to 9216; reduced automatically if a path drops them
 
-quorum:                               # votequorum's options, and what decides even splits
+quorum:                               # votequorum's options, and tie-breakers
   # expected-votes: 3                 # default: the sum of the votes above
   two-node: false                     # default true for two voting nodes with fencing
   wait-for-all: false                 # default true with two-node
@@ -38,39 +38,38 @@ quorum:                               # votequorum's options, and what decides e
   last-man-standing-window: 10s
   ping-targets: []                    # a half that reaches none of these does not continue
   # disk: /dev/disk/by-id/shared      # a small shared device or file with a slot per node
-  # arbiter: 10.0.0.9:7799            # a `pacelined --arbiter` outside of the cluster
-  # arbiter-key-file: /etc/paceline/arbiter.key   # where the arbiter is not to have the cluster key
+  # arbiter: 10.0.0.9:7799            # a `pacelined --arbiter` outside the cluster
+  # arbiter-key-file: /etc/paceline/arbiter.key   # a separate key, to keep the cluster key off the arbiter
 
-# Pacemaker's cluster options by their names, with the meaning they have there. Two have defaults of
-# ours: no-quorum-policy is ignore for two nodes that hold addresses only and that nothing arbitrates
-# (else stop), and fencing-enabled is true as soon as there are devices.
+# Most properties are Pacemaker's cluster options. Two defaults differ: no-quorum-policy is ignore for
+# two nodes that hold only addresses and have no tie-breaker, and fencing-enabled is true if there are devices.
 properties:
   no-quorum-policy: stop              # stop, freeze, ignore, demote, suicide
   fencing-enabled: true
   fencing-action: reboot              # or off
   fencing-timeout: 60s
-  fencing-loop-limit: 5               # a node fenced so often by the cluster itself (0: no limit) …
-  fencing-loop-window: 15min          # … within so long is not fenced by itself again
-  # fencing-watchdog-timeout: 10s     # a node without quorum is certain to be down after so long
+  fencing-loop-limit: 5               # maximum automatic fencings of one node per window; 0: no limit
+  fencing-loop-window: 15min
+  # fencing-watchdog-timeout: 10s     # time after the grace period by which a lost node has reset itself
   startup-fencing: true
-  untrusted-node-policy: move         # warn, fence: a member whose disk refuses, or whose clock is far off
-  clock-offset-limit: 5min            # from what the majority of clocks says; 0: no matter
+  untrusted-node-policy: move         # warn, fence: for a node with an unwritable disk or a wrong clock
+  clock-offset-limit: 5min            # from the majority of the clocks; 0: no limit
   concurrent-fencing: true
   priority-fencing-delay: 0s
   symmetric-cluster: true
   maintenance-mode: false
   start-failure-is-fatal: true
-  grace-period: 4s                    # how long a node may be silent before it is fenced and its data moves
-  standing-orders: true               # without fencing: who takes over starts at once, not asked by the DC
+  grace-period: 4s                    # how long a node may be silent before fencing and recovery
+  standing-orders: true               # without fencing, start quick resources without waiting for the DC
   enable-startup-probes: true
   stop-all-resources: false
   stop-orphan-resources: true
   stop-orphan-actions: true
   placement-strategy: default         # utilization, minimal, balanced
-  batch-limit: 0                      # actions at once in the whole cluster; 0: as many as the DC can follow (512)
+  batch-limit: 0                      # concurrent actions in the cluster; 0: 512
   migration-limit: -1
-  node-action-limit: 0                # agents at work at once on a node; 0: 16
-  load-threshold: 80%                 # of its cores busy: a node is given less to do at once; 0%: no matter
+  node-action-limit: 0                # concurrent operations per node; 0: 16
+  load-threshold: 80%                 # above this CPU load, a node gets fewer concurrent operations; 0%: off
   node-health-strategy: none          # migrate-on-red, only-green, progressive, custom
   node-health-base: 0
   node-health-green: 0
@@ -79,16 +78,16 @@ properties:
 
 defaults:
   resource: { resource-stickiness: 1 }  # meta attributes of all resources, and failback
-  operation: { timeout: 20s }           # options of all; without, agents have the time they ask for
+  operation: { timeout: 20s }           # options of all operations; the default timeout comes from the agent
 
 templates:
   website: { agent: ocf:heartbeat:nginx, operations: { monitor: 20s } }
 
 # A resource is a primitive (agent or template), a group, a clone or a bundle. Agents:
-#   vip, service, dummy, stateful     those that come with paceline (ocf:paceline:vip …)
+#   vip, service, dummy, stateful     built-in agents (ocf:paceline:vip …)
 #   ocf:PROVIDER:TYPE                 resource-agents and the like; ocf:TYPE means provider heartbeat
 #   systemd:UNIT  lsb:SCRIPT  service:NAME  heartbeat:SCRIPT
-#   exec:COMMAND                      a plain command, started, watched and stopped
+#   exec:COMMAND                      a command that stays in the foreground
 resources:
   site:
     template: website
@@ -103,14 +102,14 @@ resources:
       requires: fencing               # nothing, quorum, fencing, unfencing
       migration-threshold: INFINITY
       failure-timeout: 0s
-      multiple-active: stop_start     # block, stop_only, stop_start, stop_unexpected
+      multiple-active: stop_start     # block, stop_only; default: stop_unexpected
       allow-migrate: false
       allow-unhealthy-nodes: false
       critical: true
-      harmless-twice: false           # true: two at once disturb, but damage nothing; no grace period
-      retry-failed: true              # false: what failed on every node waits for "cleanup"
-    # Without `operations` there is a monitor every 10 s (10 s and 11 s for the two roles of what can
-    # be promoted). `operations: []` means none.
+      harmless-twice: false           # true: a second instance does no damage, so skip the grace period
+      retry-failed: true              # false: after failing on every node, wait for "cleanup"
+    # Without `operations` there is a monitor every 10 s (10 s and 11 s for the two roles of a
+    # promotable resource). `operations: []` means none.
     operations:
       monitor: { interval: 10s, timeout: 20s, on-fail: restart }   # or just `monitor: 10s`
       start: { timeout: 60s, on-fail: restart, start-delay: 0s, enabled: true }
@@ -120,19 +119,19 @@ resources:
     agent: vip
     params:
       ip: [10.0.0.100/24, "fd00::100/64"]
-      nic: eth0                       # without: the one by which the addresses would be reached
-      routes: [default via 10.0.0.254 table 100]  # as after `ip route add`, and `ip rule add`
+      nic: eth0                       # default: the interface that routes to the addresses
+      routes: [default via 10.0.0.254 table 100]  # arguments of `ip route add` and `ip rule add`
       rules: [from 10.0.0.100 table 100]
       label: pcl                      # eth0:pcl; empty: none
-      duplicate_check: after          # is there another holder? before: the start waits for it; off
+      duplicate_check: after          # look for another holder after or before the start, or off
       announce_count: 5
       announce_interval: 10s          # between periodic announcements; 0: none
       link_check: true                # move when the interface has no carrier
   front:
     group: [site-ip, site]
-    prefer: [node1, node2]            # the best first; also of primitives and clones
+    prefer: [node1, node2]            # best node first; also for primitives and clones
     failback: after 5min              # always, never; not given: resource-stickiness decides
-    requires: [app, base]             # runs only where these checks pass; { app: 20 }: rather there
+    requires: [app, base]             # runs only where these checks pass; { app: 20 }: prefers such nodes
     notify: { master: /etc/up.sh, backup: /etc/down.sh, fault: /etc/fault.sh, stop: /etc/stop.sh, any: /etc/notify.sh, timeout: 30s }
   db: { agent: stateful, operations: { monitor: [ { interval: 10s, role: Promoted }, { interval: 11s, role: Unpromoted } ] } }
   db-set:
@@ -180,34 +179,34 @@ checks:
   base: { tcp: ["10.0.0.20:5432"] }
   disk: { command: test -w /srv, weight: 100 }
 
-# Connections to one address and port, spread over several servers. The address is that of a `vip` above, or a
-# resource is made for it: NAME-ip.
+# A service balances connections to one address and port over several servers. If no `vip` above has the
+# address, the cluster creates the resource NAME-ip.
 services:
   www:
     listen: 10.0.0.101:80             # [fd00::101]:80; 10.0.0.101:53/udp, or protocol: udp
     protocol: tcp
     servers:                          # or a list of addresses
-      www1: 10.0.0.11:80              # without a port: that of the service
+      www1: 10.0.0.11:80              # the port defaults to the service's
       www2: { address: 10.0.0.12, weight: 3, check: { http: /health, port: 8080 } }   # weight 0: no new connections
-    check:                            # of all servers that have none of their own; default: is the port open?
+    check:                            # for servers without their own check; default: connect to the port
       https: /health                  # or http, tcp, dns, smtp, command, ping; check: tcp; check: none
       host: www.example.org           # these four for http and https only
       sni: www.example.org            # default: host
       status: [200, 301-399]          # default: 200-399
-      body: all is well               # text that the answer must have in it
-      # credentials: "USER:PASSWORD"  # basic authentication; a check of a node has them in its URL
+      body: all is well               # text that the response must contain
+      # credentials: "USER:PASSWORD"  # basic authentication; under `checks`, put them in the URL
       interval: 2s
-      retry: 500ms                    # so soon after a first failure; default: interval
+      retry: 500ms                    # interval after a failed check; default: interval
       timeout: 2s
-      rise: 2                         # successes in a row that bring a server back
-      fall: 3                         # failures in a row that take it out
+      rise: 2                         # consecutive successes until a server is up
+      fall: 3                         # consecutive failures until it is down
     mode: masquerade                  # nat, direct, tunnel
     scheduler: random                 # round-robin, source-hash, least-connections
-    persistence: 5min                 # so long a client stays with its server; default: not at all
-    slow-start: 30s                   # so long a server that is back gets less than its share; default: 0s
-    quorum: 1                         # with fewer servers … ({ weight: 5, hysteresis: 1 }: with less weight)
-    below-quorum: move                # … the address moves to a node that reaches more, or withdraw: goes
-    sorry: 10.0.0.19:80               # serves while the others are fewer than the quorum; 127.0.0.1:80: the node itself
+    persistence: 5min                 # how long a client stays with its server; default: off
+    slow-start: 30s                   # ramp-up time of a recovered server; default: 0s
+    quorum: 1                         # minimum number of working servers, or { weight: 5, hysteresis: 1 }
+    below-quorum: move                # move the address to a node that reaches enough; withdraw: remove it if none does
+    sorry: 10.0.0.19:80               # fallback server while below quorum; 127.0.0.1:80: the node itself
   names: { listen: 10.0.0.101:53/udp, servers: [10.0.0.53, 10.0.0.54], check: { dns: www.example.org, type: A } }
   mail: { listen: 10.0.0.101:25, servers: [10.0.0.25], check: { smtp: lb.example.org } }
   files: { listen: 10.0.0.101:873, servers: [10.0.0.73], check: { command: 'rsync "rsync://$SERVER_ADDRESS/"' } }
@@ -216,7 +215,7 @@ fencing:
   devices:
     bmc1: { agent: ipmi, targets: [node1], params: { address: 10.9.0.1, port: 623, username: u, password-file: /etc/paceline/bmc.pass, interface: lanplus, cipher-suite: 17, privilege: operator } }
     strip: { agent: fence_apc_snmp, targets: { node1: 1, node2: 2 }, params: { ip: 10.9.0.9 }, options: { host-argument: port, host-check: static-list, off-action: "off", on-action: "on", status-action: status, list-action: list } }
-    # host-map, which `targets: { NODE: PLUG }` makes, can also be written out: "node1:1;node2:2"
+    # `targets: { NODE: PLUG }` is equivalent to the option host-map, such as "node1:1;node2:2"
     script: { agent: exec, targets: [node2], params: { off: /usr/local/sbin/cut node2, on: /usr/local/sbin/feed node2, status: /usr/local/sbin/look node2 }, options: { delay-base: 0s, delay-max: 0s, timeout: 60s, on-timeout: 60s, off-timeout: 60s, reboot-timeout: 60s, status-timeout: 20s, list-timeout: 20s, verify-timeout: 20s, retries: 2, action: "off", action-limit: 1, check-interval: 1h, provides: nothing, on-target: false } }
   topology:
     node1: [[bmc1], [strip]]          # a target may also be /PATTERN/ or ATTRIBUTE=VALUE
@@ -228,8 +227,8 @@ alerts:
   page: { command: /usr/local/bin/page, on: incidents }   # one message when an incident begins, one when it is over
 
 drills:
-  monthly-web: { target: site, schedule: monthdays=1-7 weekdays=7 hours=3, probes: ["http://10.0.0.100/", "tcp:10.0.0.100:80"] }   # a failover on purpose: on the first Sunday of a month, after three; a schedule takes all date conditions of rules
+  monthly-web: { target: site, schedule: monthdays=1-7 weekdays=7 hours=3, probes: ["http://10.0.0.100/", "tcp:10.0.0.100:80"] }   # a test failover at 03:00 on the first Sunday of each month
 
-access: { admin-group: ops, read-group: monitoring }   # Unix groups beside root: the first may do all, the second look
+access: { admin-group: ops, read-group: monitoring }   # Unix groups with full and read-only access
 
-monitoring: { listen: "127.0.0.1:9770", open: false, hosts: [status.example.org], control: true, token-file: /etc/paceline/page-token }   # metrics and a page; a path: a Unix socket; open: true lets other hosts ask; control: true lets who knows the token change things
+monitoring: { listen: "127.0.0.1:9770", open: false, hosts: [status.example.org], control: true, token-file: /etc/paceline/page-token }   # listen may be a Unix socket; open allows remote clients; control allows changes with the token

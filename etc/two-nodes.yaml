@@ -1,6 +1,5 @@
-# A whole cluster: two nodes, one address that follows whichever node is alive.
-# Nothing decides a split here: if the nodes lose each other, both hold the address until they
-# meet again. `paceline config check` says how to close that.
+# A complete cluster: two nodes and one address. There is no tie-breaker, so during a network split
+# both nodes hold the address. `paceline help quorum` describes how to prevent that.
 cluster: edge
 nodes: { node1: 10.0.0.1, node2: 10.0.0.2 }
 resources:

@@ -1,5 +1,5 @@
-# Active/active: the web server runs on every node, and each node has an address of its own (all in DNS).
-# An address whose node fails, or whose web server does, goes to a neighbour until it is back.
+# Active/active: the web server runs on every node, and each node has its own address (list all in DNS).
+# If a node or its web server fails, its address moves to another node until it recovers.
 cluster: web
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
 
@@ -14,4 +14,4 @@ constraints:
   colocation: [ { resource: ip1, with: servers }, { resource: ip2, with: servers }, { resource: ip3, with: servers } ]
   order: [ { sets: [ { members: [servers] }, { members: [ip1, ip2, ip3], sequential: false } ], kind: Optional } ]
 
-properties: { fencing-enabled: false }   # with devices for fencing: remove this (etc/fencing.yaml)
+properties: { fencing-enabled: false }   # remove this when you add fence devices (see fencing.yaml)

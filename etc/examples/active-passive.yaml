@@ -1,5 +1,5 @@
-# Active/passive: an application, its file system and its address on one node; the other takes over all
-# three together. The disk is reachable from both (SAN, iSCSI), so fencing is a must: replace the BMCs.
+# Active/passive: an application, its file system and its address run on one node and fail over together.
+# Both nodes can reach the disk (SAN, iSCSI), so fencing is required. Enter your own BMCs below.
 cluster: app
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2 }
 

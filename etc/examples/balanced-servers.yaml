@@ -1,6 +1,6 @@
-# Web servers in a network of their own, behind a pair that spreads connections over them and is their way out.
-# On each server the default route goes to 10.78.0.254. Without that, leave `mode` out: it works anywhere, but the
-# servers see the address of the pair instead of the client's.
+# Two load balancers in front of web servers on a private network. Each server uses 10.78.0.254 as its
+# default gateway. If that is not possible, omit `mode`; the servers then see the balancer's address
+# instead of the client's.
 cluster: edge
 nodes: { lb1: [10.77.0.1, 10.78.0.1], lb2: [10.77.0.2, 10.78.0.2] }
 
@@ -18,4 +18,4 @@ services:
     slow-start: 30s
     sorry: 10.78.0.19:80
 
-properties: { no-quorum-policy: ignore }   # parted, both hold the addresses until they meet again
+properties: { no-quorum-policy: ignore }   # during a split, both nodes hold the addresses

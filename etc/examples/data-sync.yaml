@@ -1,12 +1,12 @@
-# A stack that synchronises data: ZooKeeper on three nodes, a manager behind an address, a database with
-# replicas, workers spread by what they need, nginx in front. Each starts after what it needs.
+# A stack with dependencies: ZooKeeper on three nodes, a manager with an address, a replicated database,
+# workers placed by memory use, and nginx in front. The data-loss warning in redis.yaml applies here too.
 cluster: sync
 nodes:
   node1: { addresses: [10.77.0.1], utilization: { memory: 16 } }
   node2: { addresses: [10.77.0.2], utilization: { memory: 16 } }
   node3: { addresses: [10.77.0.3], utilization: { memory: 8 } }
 
-properties: { placement-strategy: balanced, fencing-enabled: false }   # remove the latter with devices
+properties: { placement-strategy: balanced, fencing-enabled: false }   # remove fencing-enabled when you add devices
 defaults: { resource: { resource-stickiness: 100 } }
 templates: { worker: { agent: service, utilization: { memory: 4 } } }
 

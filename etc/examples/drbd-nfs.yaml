@@ -1,8 +1,11 @@
-# An NFS server on a disk that DRBD mirrors between two nodes: the file system, the server, its export and
-# its address follow the DRBD primary. The agent linbit:drbd comes with drbd-utils. Both copies must never
-# be primary: replace the BMCs, and in the DRBD resource `nfs` have `net { fencing resource-and-stonith; }` and
+# An NFS server on a disk that DRBD mirrors between two nodes. The file system, server, export and address
+# follow the DRBD primary. Install drbd-utils, which provides the agent, and create the directories data
+# and state on the file system.
+#
+# Fencing prevents two primaries. Enter your own BMCs below, and add this to the DRBD resource `nfs`:
+#   net { fencing resource-and-stonith; }
 #   handlers { fence-peer "paceline fence reboot $DRBD_PEERS --yes --unless-off && exit 7"; }
-# (7: the peer was fenced). The file system has the directories data and state.
+# Exit code 7 tells DRBD that the peer was fenced.
 cluster: files
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2 }
 

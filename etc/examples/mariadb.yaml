@@ -1,9 +1,10 @@
-# MariaDB 10 or later, replicating by GTID: one primary, replicas that have acknowledged what it tells
-# its clients, an address that follows it. On every node: the packages mariadb-server and bc, the
-# service of the distribution disabled, a copy of the data made by mariabackup with its gtid_slave_pos
-# set, log-bin and a server-id of its own in my.cnf. The first primary is chosen once all nodes are up.
+# MariaDB 10 or later with semi-synchronous GTID replication: one primary, replicas, and an address that
+# follows the primary. The first primary is chosen once all nodes are up.
+#
+# On every node, install mariadb-server and bc, and disable the distribution's service. Copy the data
+# with mariabackup and set gtid_slave_pos. In my.cnf, set log-bin and a unique server-id.
 cluster: data
-nodes:   # a replica connects to the address that its primary has here, named after the resource
+nodes:   # replicas connect to the primary's attribute RESOURCE_mysql_master_IP
   node1: { addresses: [10.77.0.1], attributes: { db_mysql_master_IP: 10.77.0.1 } }
   node2: { addresses: [10.77.0.2], attributes: { db_mysql_master_IP: 10.77.0.2 } }
   node3: { addresses: [10.77.0.3], attributes: { db_mysql_master_IP: 10.77.0.3 } }
@@ -12,10 +13,10 @@ resources:
   db:
     agent: ocf:heartbeat:mariadb
     params:
-      binary: /usr/sbin/mariadbd     # not mysqld_safe, which starts it anew on its own
+      binary: /usr/sbin/mariadbd     # not mysqld_safe, which would restart the server itself
       config: /etc/mysql/my.cnf
       node_list: node1 node2 node3
-      replication_user: repl         # with all privileges: the agent uses it as well
+      replication_user: repl         # needs all privileges, because the agent uses it too
       replication_passwd: secret
       test_user: repl
       test_passwd: secret
@@ -28,4 +29,4 @@ constraints:
   colocation: [ { resource: db-ip, with: "db-set:Promoted" } ]
   order: [ { first: "db-set:promote", then: "db-ip:start" } ]
 
-properties: { fencing-enabled: false }   # with devices for fencing: remove this (etc/fencing.yaml)
+properties: { fencing-enabled: false }   # remove this when you add fence devices (see fencing.yaml)

@@ -1,5 +1,5 @@
-# N-to-1 with failback: one spare node stands in for the others, and gives each service back as soon as
-# its own node is well again (at night only, if the rule below is put in).
+# N-to-1 with failback: a spare node runs a service until the service's own node recovers.
+# Uncomment `defaults` below to fail back only at night.
 cluster: shop
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, spare: 10.77.0.3 }
 
@@ -13,4 +13,4 @@ constraints:
     - { resource: mail, node: node2, score: -INFINITY }    # only its own node, or the spare
     - { resource: files, node: node1, score: -INFINITY }
 
-properties: { fencing-enabled: false }   # with devices for fencing: remove this (etc/fencing.yaml)
+properties: { fencing-enabled: false }   # remove this when you add fence devices (see fencing.yaml)

@@ -1,5 +1,5 @@
-# nginx behind an address, on one of two nodes. The agent asks for a page, so that a server that runs and
-# does not answer counts as failed as well.
+# nginx and its address on one of two nodes, with a witness. The agent requests a page, so it also
+# detects a server that is running but does not respond.
 cluster: web
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: { addresses: [10.77.0.3], role: witness } }
 
@@ -12,4 +12,4 @@ resources:
     meta: { harmless-twice: true }       # stateless: it moves without the grace period
   web: { group: [web-ip, web-server], meta: { resource-stickiness: 100 } }
 
-properties: { fencing-enabled: false }   # with devices for fencing: remove this (etc/fencing.yaml)
+properties: { fencing-enabled: false }   # remove this when you add fence devices (see fencing.yaml)

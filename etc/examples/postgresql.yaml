@@ -1,8 +1,11 @@
-# PostgreSQL 12 or later with streaming replication: one primary, replicas that follow its address. On
-# every node: the same postgresql.conf (listen_addresses = '*') and pg_hba.conf (replication allowed),
-# a copy of the data made by pg_basebackup, and the service of the distribution disabled. A primary that
-# died may have more than the others. Before it may return: `paceline node standby NODE`, make its data anew
-# by pg_basebackup, remove PGSQL.lock from tmpdir, `paceline resource cleanup db`, `paceline node online NODE`.
+# PostgreSQL 12 or later with streaming replication: one primary, replicas, and an address that follows
+# the primary. `paceline help database` describes the setup and its limits.
+#
+# On every node, disable the distribution's service, allow replication in pg_hba.conf, and set
+# listen_addresses = '*' and wal_keep_size (wal_keep_segments in version 12). Without retained WAL, a
+# replica may never catch up, and status does not report that. Copy the data with pg_basebackup.
+#
+# A former primary must be rebuilt by hand, even after a planned move.
 cluster: data
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
 
@@ -15,10 +18,10 @@ resources:
       config: /etc/postgresql/15/main/postgresql.conf
       socketdir: /var/run/postgresql
       tmpdir: /var/lib/postgresql/tmp
-      rep_mode: sync                 # or async: faster, and the last writes may be lost
+      rep_mode: sync                 # or async: faster, but the latest commits may be lost
       node_list: node1 node2 node3
       master_ip: 10.77.0.100
-      restore_command: "false"       # nothing is archived: replicas get all from the primary
+      restore_command: "false"       # no WAL archive: replicas only stream from the primary
     operations:
       monitor: [ { interval: 4s, role: Unpromoted }, { interval: 3s, role: Promoted } ]
   db-set: { clone: db, meta: { promotable: true, notify: true } }
@@ -28,6 +31,6 @@ constraints:
   colocation: [ { resource: db-ip, with: "db-set:Promoted" } ]
   order:
     - { first: "db-set:promote", then: "db-ip:start", symmetrical: false }
-    - { first: "db-set:demote", then: "db-ip:stop", symmetrical: false }   # replicas get the last of it
+    - { first: "db-set:demote", then: "db-ip:stop", symmetrical: false }   # so that replicas receive the final WAL
 
-properties: { fencing-enabled: false }   # with devices for fencing: remove this (etc/fencing.yaml)
+properties: { fencing-enabled: false }   # remove this when you add fence devices (see fencing.yaml)

@@ -1,6 +1,9 @@
-# An address that a provider's network sends to one of the machines, as told by its API. `/usr/local/sbin/route-here`
-# stands for the provider's own command. It is called on the machine that has started the address, and, when two
-# parted machines meet again, on the one that keeps it.
+# An address that a hosting provider routes to one machine through its API. Replace
+# /usr/local/sbin/route-here with the provider's command. It runs on the node that starts the address,
+# and after a split on the node that keeps it.
+#
+# The cluster neither waits for the command nor monitors the route. The address counts as started even
+# if the provider still routes it to the other node.
 cluster: cloud
 nodes: { node1: 10.0.0.1, node2: 10.0.0.2 }
 messaging: { transport: unicast }
@@ -15,4 +18,4 @@ alerts:
       if [ "$CRM_alert_rsc $CRM_alert_task $CRM_alert_rc" = "ip start 0" ];
       then exec /usr/local/sbin/route-here 203.0.113.10; fi
 
-properties: { no-quorum-policy: ignore }   # parted, both hold the address until they meet again
+properties: { no-quorum-policy: ignore }   # during a split, both nodes hold the address

@@ -1,7 +1,8 @@
-# ZooKeeper on three nodes. It elects its leader itself; the cluster starts it everywhere, asks each server
-# whether it is alive, and starts one anew that is not. On every node: the packages zookeeperd and
-# netcat-openbsd, the service of the distribution disabled, and in zoo.cfg the three servers and
-# `4lw.commands.whitelist=ruok`. (`echo ruok` sends a newline too many, and now and then gets no answer.)
+# ZooKeeper on three nodes. It elects its own leader; the cluster starts, checks and restarts the servers.
+#
+# On every node, install zookeeperd and netcat-openbsd, and disable the distribution's service. In zoo.cfg,
+# list the three servers and set `4lw.commands.whitelist=ruok`. The check uses printf because `echo ruok`
+# adds a newline, and then sometimes gets no reply.
 cluster: coordination
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
 
@@ -9,5 +10,5 @@ resources:
   keeper:
     agent: service
     params: { unit: zookeeper, check: "printf ruok | nc -w 2 127.0.0.1 2181 | grep -q imok" }
-    meta: { harmless-twice: true }       # ZooKeeper has a quorum of its own
+    meta: { harmless-twice: true }       # ZooKeeper has its own quorum
   keepers: { clone: keeper }

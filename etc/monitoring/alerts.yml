@@ -1,5 +1,5 @@
-# Alert rules for Prometheus: name this file under rule_files, and the scrape job "paceline".
-# Every node tells about the whole cluster, so most rules ask for the worst that any node tells.
+# Alert rules for Prometheus. List this file under rule_files, and name the scrape job "paceline".
+# Every node reports on the whole cluster, so most rules aggregate over the nodes.
 groups:
   - name: paceline
     rules:
@@ -15,28 +15,28 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.resource }} should run and does not."
+          summary: "{{ $labels.resource }} should be running but is not."
           runbook: "Run `paceline explain {{ $labels.resource }}`: it gives the reason for each node."
       - alert: PacelineResourceBlocked
         expr: max by (cluster, resource) (paceline_resource_blocked) == 1
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.resource }} is left as it is until someone acts."
+          summary: "{{ $labels.resource }} is blocked."
           runbook: "Run `paceline explain {{ $labels.resource }}`, repair the cause, then run `paceline resource cleanup {{ $labels.resource }}`."
       - alert: PacelineServiceDown
         expr: max by (cluster, service) (paceline_service_up) == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.service }} has fewer working servers than it needs, or nobody forwards it."
+          summary: "{{ $labels.service }} has fewer working servers than it needs, or no node forwards it."
           runbook: "Run `paceline explain {{ $labels.service }}`: it gives the reason for each server."
       - alert: PacelineServerDown
         expr: max by (cluster, service, server) (paceline_server_state{state="down"}) == 1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.server }} gets no connections of {{ $labels.service }}: its checks fail."
+          summary: "{{ $labels.server }} receives no connections for {{ $labels.service }}: its checks fail."
           runbook: "Run `paceline server list`: it says why they fail."
       - alert: PacelineNodeDown
         expr: max by (cluster, node) (paceline_node_state{state=~"offline|unclean|pending"}) == 1
@@ -44,7 +44,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.node }} is not in the cluster."
-          runbook: "Run `paceline status`: it says how {{ $labels.node }} went. On that host, run `systemctl status paceline`."
+          runbook: "Run `paceline status`: it says why {{ $labels.node }} is missing. On that host, run `systemctl status paceline`."
       - alert: PacelineNodeCutOff
         expr: paceline_healthy == 0
         for: 1m
@@ -70,14 +70,14 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.resource }} has failed on {{ $labels.node }}, and this is remembered against it."
+          summary: "{{ $labels.resource }} has failed on {{ $labels.node }}, and the failure has not been cleared."
           runbook: "Run `paceline explain {{ $labels.resource }}`; once the cause is repaired, run `paceline resource cleanup {{ $labels.resource }}`."
       - alert: PacelineFencingStuck
         expr: max by (cluster) (paceline_fencing_pending) > 0 or max by (cluster) (paceline_fencing_held) > 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "A fencing in {{ $labels.cluster }} does not end: what ran on that node starts nowhere else."
+          summary: "A fencing in {{ $labels.cluster }} has not completed, so the node's resources cannot start elsewhere."
           runbook: "Run `paceline fence history`. If the node is certain to be off: `paceline fence confirm NODE`."
       - alert: PacelineFencingDeviceDown
         expr: max by (cluster, device) (paceline_fencing_device_ok) == 0
@@ -98,7 +98,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} hears {{ $labels.peer }}, but not on link {{ $labels.link }}: a spare is gone."
+          summary: "{{ $labels.instance }} hears {{ $labels.peer }}, but not on link {{ $labels.link }}: redundancy is reduced."
           runbook: "Run `paceline node check {{ $labels.peer }}`, and look at the cable and the switch of that link."
       - alert: PacelinePeerLossy
         expr: paceline_peer_loss_ratio > 0.05
@@ -106,7 +106,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} misses advertisements of {{ $labels.peer }}."
-          runbook: "Run `paceline node check {{ $labels.peer }}`: it tries the network in both directions."
+          runbook: "Run `paceline node check {{ $labels.peer }}`: it tests the network in both directions."
       - alert: PacelineDcUnsteady
         expr: max by (cluster) (increase(paceline_elections_total[1h])) > 5
         labels: { severity: warning }
@@ -118,7 +118,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "What decides even splits of {{ $labels.cluster }} does not answer."
+          summary: "The tie-breaker of {{ $labels.cluster }} does not answer."
           runbook: "Run `paceline status`: it says what is wrong with the tie-breaker."
       - alert: PacelineCheckFails
         expr: min by (cluster, check, node) (paceline_check_ok) == 0
@@ -126,13 +126,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The check {{ $labels.check }} fails on {{ $labels.node }}."
-          runbook: "Run `paceline status`, then look at what the check looks at."
+          runbook: "Run `paceline status`, then inspect the check's target."
       - alert: PacelineDefinitionBehind
         expr: max by (cluster) (paceline_definition_nodes_behind) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "Nodes of {{ $labels.cluster }} do not run the definition in force."
+          summary: "Nodes of {{ $labels.cluster }} do not run the active definition."
           runbook: "Run `paceline status`: it names them."
       - alert: PacelineLeftByHand
         expr: max by (cluster, node) (paceline_node_state{state=~"standby|maintenance"}) == 1
@@ -140,4 +140,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.node }} was taken out of service a day ago."
-          runbook: "Run `paceline status`: it says who did it and why. To take it back: `paceline node online {{ $labels.node }}`."
+          runbook: "Run `paceline status`: it says who did it and why. To undo it: `paceline node online {{ $labels.node }}`."

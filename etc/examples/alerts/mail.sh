@@ -1,12 +1,12 @@
 #!/bin/sh
-# Mails what the cluster reports. It needs a sendmail command, as postfix, exim and msmtp-mta have one.
+# Sends alerts by mail. It needs a sendmail command, such as that of postfix, exim or msmtp-mta.
 #
-# Copy it to /usr/local/bin/paceline-mail on every node, and name it in the definition:
+# Copy it to /usr/local/bin/paceline-mail on every node, and add it to the definition:
 #
 #   alerts:
 #     mail: { command: /usr/local/bin/paceline-mail, on: incidents, recipients: [ops@example.org] }
 #
-# Try it on each node: paceline alert test mail
+# Test it on each node: paceline alert test mail
 set -eu
 PATH="$PATH:/usr/sbin"
 
