@@ -2,17 +2,19 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ROOT } from "../../src/tools/build/checkout.ts";
+import { Lab } from "../../src/tools/lab/lab.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { cibText } from "../interop/cib-parts.ts";
 import { COROSYNC, CRM, PCS } from "../interop/foreign-texts.ts";
 import { IpmiLab } from "../support/ipmi-lab.ts";
-import { commandLines } from "../support/manual-blocks.ts";
+import { commandLines, fenced } from "../support/manual-blocks.ts";
 import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
-/** Where nobody sits at the terminal, these want to hear that it is meant. */
-const ASKS = /^(config apply|drill|fence (off|confirm))\b/;
+/** Commands that need --yes without a terminal. */
+const ASKS = /^(config (apply|rollback)|drill|fence (off|confirm))\b/;
 
-/** What these print while all is well; everything else succeeds. */
+/** The expected output of commands that may fail in a healthy cluster. All others must succeed. */
 const FINDINGS: Readonly<Record<string, RegExp>> = {
   "alert test mail": /there is no alert mail/,
   "agent test --resource web": /web runs on node\d: a test would stop it/,
@@ -62,26 +64,68 @@ describe.skipIf(lacks(NAMESPACES, IPMI))(
       "fencing",
     ];
     test.each(pages)("%s", async (page) => {
-      const manual = readFileSync(join(ROOT, `src/manual/${page}.md`), "utf8");
-      const lines = commandLines(manual).filter((line) => line.startsWith("paceline "));
-      expect(lines.length).toBeGreaterThan(0);
-      for (const line of lines) {
-        const [command = ""] = line.replace("paceline ", "").split(" > ");
-        const words = command.match(/"[^"]*"|\S+/g)!.map((word) => word.replaceAll('"', ""));
-        // The second time, `haresources` is the file and not the command.
-        const args = words.map((word, index) =>
-          index > 1 && (/^cluster\.(yaml|tar\.gz)$/.test(word) || FILES[word] !== undefined)
-            ? join(node.directory, word)
-            : word,
-        );
-        const { code, stdout, stderr } = await node.paceline(
-          ...args,
-          ...(ASKS.test(command) ? ["--yes"] : []),
-        );
-        const finding = FINDINGS[command];
-        if (finding !== undefined) expect(stdout + stderr, line).toMatch(finding);
-        else expect({ line, code }, stderr).toEqual({ line, code: 0 });
-      }
+      await runCommands(node, page);
     });
   },
 );
+
+describe.skipIf(lacks(NAMESPACES)).each([
+  ["resources", ["resources", "database", "maintenance", "backup"]],
+  ["constraints", ["constraints"]],
+])("the example cluster of the page %s", { timeout: 120_000 }, (example, pages) => {
+  let lab: Lab;
+
+  beforeAll(async () => {
+    // Lab nodes have no systemd.
+    const text = fenced(readPage(example), "yaml")[0]!.replace(/systemd:\w+/g, "dummy");
+    lab = new Lab({
+      nodes: ["node1", "node2", "node3"],
+      definition: `${text}messaging: { key-file: KEYFILE, advert-interval: 500ms }\n`,
+    });
+    for (const node of lab.nodes) node.start();
+    await until("all nodes are online", async () => {
+      const report = await lab.node("node3").report();
+      return report?.nodes.every(({ state }) => state === "online");
+    });
+    await untilAllRun();
+  }, 120_000);
+  afterAll(() => lab.close());
+
+  function untilAllRun(): Promise<boolean> {
+    return until("all resources run", async () => {
+      return (await lab.node("node3").paceline("wait", "5s", "--check")).code === 0;
+    });
+  }
+
+  test.each(pages)("runs the commands of %s, which leave no override", async (page) => {
+    await runCommands(lab.node("node3"), page);
+    await untilAllRun();
+    expect((await lab.node("node3").report())?.overrides).toEqual([]);
+  });
+});
+
+function readPage(page: string): string {
+  return readFileSync(join(ROOT, `src/manual/${page}.md`), "utf8");
+}
+
+async function runCommands(node: LabNode, page: string): Promise<void> {
+  const lines = commandLines(readPage(page)).filter((line) => line.startsWith("paceline "));
+  expect(lines.length).toBeGreaterThan(0);
+  for (const line of lines) {
+    const [command = ""] = line.replace("paceline ", "").split(" > ");
+    const words = command.match(/"[^"]*"|\S+/g)!.map((word) => word.replaceAll('"', ""));
+    // The second time, `haresources` is the file and not the command.
+    const args = words.map((word, index) =>
+      index > 1 && (/^cluster\.(yaml|tar\.gz)$/.test(word) || FILES[word] !== undefined)
+        ? join(node.directory, word)
+        : word,
+    );
+    const { code, stdout, stderr } = await node.paceline(
+      ...args,
+      ...(ASKS.test(command) ? ["--yes"] : []),
+    );
+    const finding = FINDINGS[command];
+    if (finding !== undefined) expect(stdout + stderr, line).toMatch(finding);
+    else expect({ line, code }, stderr).toEqual({ line, code: 0 });
+  }
+}
