@@ -56,11 +56,6 @@ export class DeviceQueue {
     this.#startNext(now);
   }
 
-  /** The device and node of a running call. */
-  useOf(runId: number): DeviceUse | undefined {
-    return this.#running.get(runId)?.use;
-  }
-
   /** It was answered: its place is free. */
   done(now: Instant, runId: number): void {
     this.#running.delete(runId);

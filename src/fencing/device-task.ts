@@ -17,7 +17,7 @@ export interface DeviceCaller {
   call(now: Instant, use: DeviceUse, action: DeviceAction, latest: Instant): number;
   kill(runId: number): void;
   /** Whether to read the state before the order. */
-  looksFirst?(use: DeviceUse, goal: PowerState): boolean;
+  readonly looksFirst?: boolean;
 }
 
 export interface TaskResult {
@@ -40,8 +40,8 @@ const LOOKS_PER_ORDER = 20;
  * "on" is asked again until the deadline, for some are late by many seconds. An order that fails is
  * repeated `retries` times; one that succeeded and cannot be verified is a failure. A device that
  * does not know the node by the definition (`host-check`) is asked first whether it can switch it.
- * With `looksFirst`, the order is given only if the device reports the opposite state: a distrusted
- * device must say "on" before it may fence, and a node that has power is not switched on again.
+ * With `looksFirst`, the order is given only if the device reports the opposite state, so that
+ * a node that has power is not switched on again.
  */
 export class DeviceTask {
   #use: DeviceUse;
@@ -135,18 +135,13 @@ export class DeviceTask {
 
   #firstStep(): Step {
     const canLook = proofOf(this.#use.device) !== "none";
-    return canLook && this.#caller.looksFirst?.(this.#use, this.#goal) ? "first-look" : "order";
+    return canLook && this.#caller.looksFirst ? "first-look" : "order";
   }
 
   #lookedFirst(now: Instant, { ok, power, detail }: DeviceOutcome): void {
     if (!ok) this.#finish(false, detail);
     else if (power !== this.#goal) this.#run(now, "order");
-    else if (power === "on") this.#finish(true, "verified on");
-    else
-      this.#finish(
-        false,
-        `not trusted: it reported "${detail}" while ${this.#use.target} was running`,
-      );
+    else this.#finish(true, `verified ${power}`);
   }
 
   #run(now: Instant, what: Step): void {

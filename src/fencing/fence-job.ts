@@ -2,7 +2,14 @@ import { earliest } from "../core/timers.ts";
 import type { Instant, Millis } from "../core/units.ts";
 import { flawedDevice, flawText } from "../model/stock-fence-agents.ts";
 import { type DeviceCaller, DeviceTask } from "./device-task.ts";
-import { type DeviceUse, isHeuristic, staysOff, switchesPower, timeNeeded } from "./device-use.ts";
+import {
+  type DeviceUse,
+  isHeuristic,
+  proofOf,
+  staysOff,
+  switchesPower,
+  timeNeeded,
+} from "./device-use.ts";
 import type { DeviceOutcome, FenceOperation, PowerState } from "./fence-types.ts";
 
 /** A rebooted node has power again at the latest after so long, the result committed or not. */
@@ -30,6 +37,7 @@ export interface JobSettings {
 
 export interface JobPorts extends DeviceCaller {
   isMember(): boolean;
+  isDistrusted(use: DeviceUse): boolean;
 }
 
 /** What the fencer has to tell of a job. */
@@ -197,9 +205,9 @@ export class FenceJob {
       return [{ kind: "fenced", ok: false, detail: this.#problems.join("; ") }];
     }
     if (level.length === 0) return this.#nextLevel(now);
-    const flawed = operation === "on" ? undefined : flawedDevice(level.map(({ device }) => device));
-    if (flawed !== undefined) {
-      this.#problems.push(`${flawed.name}: ${flawText(flawed)}`);
+    const refusal = operation === "on" ? undefined : this.#refusal(level);
+    if (refusal !== undefined) {
+      this.#problems.push(refusal);
       return this.#nextLevel(now);
     }
     // What is left is shared out, so that a silent device does not eat the time of the others.
@@ -210,6 +218,18 @@ export class FenceJob {
     this.#begin(now, first, goal, now + share);
     this.#after = { level: rest, goal, until: now + share };
     return this.#judge(now);
+  }
+
+  /** Why a level cannot fence. None of its devices gets an order: it might hit another machine. */
+  #refusal(level: readonly DeviceUse[]): string | undefined {
+    const flawed = flawedDevice(level.map(({ device }) => device));
+    if (flawed !== undefined) return `${flawed.name}: ${flawText(flawed)}`;
+    const use = level.find(
+      (each) => proofOf(each.device) !== "none" && this.#io.isDistrusted(each),
+    );
+    return (
+      use && `${use.device.name}: not trusted until it reports "on" while ${use.target} is online`
+    );
   }
 
   /** The time of each level: an equal part, or what its devices need if that is more. */

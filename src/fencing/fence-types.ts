@@ -126,8 +126,6 @@ export type FencerOutput =
   | { readonly kind: "kill-device"; readonly runId: number }
   /** These power devices report a member as off: find out whether it still answers. */
   | { readonly kind: "challenge"; readonly target: string; readonly devices: readonly string[] }
-  /** A distrusted device has reported the node as on. */
-  | { readonly kind: "trusted"; readonly target: string; readonly device: string }
   /** The result of the second half of a reboot. */
   | {
       readonly kind: "powered";

@@ -333,10 +333,6 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
   }
 
   #deviceDone(now: Instant, runId: number, outcome: DeviceOutcome): void {
-    const use = this.#queue.useOf(runId);
-    if (use !== undefined && outcome.power === "on" && this.#options.isDistrusted?.(use)) {
-      this.#outputs.push({ kind: "trusted", target: use.target, device: use.device.name });
-    }
     this.#queue.done(now, runId);
     for (const job of this.#jobs.values()) {
       const events = job.done(now, runId, outcome);
@@ -356,7 +352,8 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
     return {
       ...this.#callerFor("fence"),
       isMember: () => isMember?.(target) === true,
-      looksFirst: (use, goal) => (goal === "on" ? isResumed : isDistrusted?.(use) === true),
+      isDistrusted: (use) => isDistrusted?.(use) === true,
+      looksFirst: isResumed,
     };
   }
 

@@ -106,8 +106,8 @@ const WARNINGS: {
       : `repair the device; or if you know that ${target} is off: paceline fence confirm ${target}`,
   }),
   FENCE_DEVICE_DISTRUSTED: ({ device, target }) => ({
-    message: `fencing device ${device} reported ${target} as off while it was running, and is not trusted until it reports "on"`,
-    hint: `it is broken, wired to another machine, or a redundant outlet that is off; correct that, then: paceline fence test ${target}`,
+    message: `fencing device ${device} reported ${target} as off while it was running, and is not trusted until it reports "on" while ${target} is online`,
+    hint: `it is broken, wired to another machine, or a redundant outlet that is off (\`fence on\` restores it); correct that, then: paceline fence test ${target}`,
   }),
   FENCE_DEVICE_UNSAFE: ({ device, reason, remedy }) => ({
     message: `fencing device ${device} is unsafe and is not used: ${reason}`,
@@ -118,7 +118,7 @@ const WARNINGS: {
     hint: "paceline fence status",
   }),
   WATCHDOG_UNPROVEN: ({ nodes }) => ({
-    message: `${nodes.join(", ")} cannot be fenced: there is no device, and no watchdog that resets the machine in time`,
+    message: `${nodes.join(", ")} cannot be fenced, so the cluster cannot fail over from there: there is no device, and no watchdog that resets the machine in time`,
     hint: "provide /dev/watchdog (modprobe softdog) or use pacelined --watchdog software-reboot, then restart the daemon",
   }),
   MAYBE_OFF: ({ target }) => ({

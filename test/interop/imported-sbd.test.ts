@@ -3,12 +3,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
+import { importCibCommand } from "../../src/cli/commands/import-cib.ts";
 import {
   importCrmCommand,
   importHaresourcesCommand,
   importPcsCommand,
 } from "../../src/cli/commands/import-text.ts";
 import { ADDRESSES, type Import, imported } from "./import-trial.ts";
+import { sbdCib, sbdPrimitive } from "./sbd-cib.ts";
 
 const CRM = "node 1: node1\nnode 2: node2\nprimitive data ocf:heartbeat:Dummy\n";
 const THREE = { address: [...ADDRESSES.address, "node3=10.0.0.3"] };
@@ -36,6 +38,19 @@ test.each<[string, Import, Record<string, string>]>([
 clone pills pill
 location here pills 10: node1
 property no-quorum-policy=ignore stonith-watchdog-timeout=0\n`,
+      "corosync.conf": COROSYNC,
+    },
+  ],
+  ["fence_sbd in a CIB", importCibCommand, { main: sbdCib(sbdPrimitive("/dev/a,/dev/b")) }],
+  [
+    "a cloned template of external/sbd in a CIB",
+    importCibCommand,
+    {
+      main: sbdCib(`
+<template id="sbd" class="stonith" type="external/sbd">
+  <instance_attributes id="params"><nvpair id="disks" name="sbd_device" value="/dev/a;/dev/b"/></instance_attributes>
+</template>
+<clone id="pills"><primitive id="pill" template="sbd"/></clone>`),
       "corosync.conf": COROSYNC,
     },
   ],

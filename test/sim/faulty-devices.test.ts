@@ -1,8 +1,10 @@
 import { describe, expect, test } from "vitest";
+import { parse, stringify } from "yaml";
 import type { ControlRequest, FenceReport } from "../../src/model/control.ts";
 import { warning } from "../../src/model/warning-words.ts";
 import { findProblems } from "../../src/views/problems.ts";
 import { graceCluster, holderOf, isolate } from "./grace-cluster.ts";
+import { outletsOf } from "./power-plant.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import {
   asked,
@@ -56,7 +58,7 @@ describe("a device that reports a running node as off", () => {
     expect(problems(cluster)).toMatch(/fencing of node1 failed.*no such file/);
   });
 
-  test("fails its test, and no later DC uses it until it reports on", () => {
+  test("fails its test, and no later DC uses it until it reports on for the live node", () => {
     const { cluster, acts, timeUntil } = fencedCluster(5);
     cluster.power.setMood(BMC, "lies-off");
     expect(fence(cluster, "test")?.outcome).toBe("failed");
@@ -66,8 +68,82 @@ describe("a device that reports a running node as off", () => {
     expect(acts.filter((act) => /^start|fence node1/.test(act))).toEqual([]);
     expect(problems(cluster)).toContain(`${BMC} reported node1 as off while it was running`);
     cluster.power.setMood(BMC, "works");
-    expect(timeUntil(/start r1/)).toBeLessThan(30_000);
-    expect(problems(cluster)).not.toContain("not trusted");
+    expect(fence(cluster, "test")?.outcome).toBe("failed");
+    cluster.runFor(60_000);
+    expect(calls(cluster, "off")).toBe(0);
+    expect(holderOf(cluster)).toBeUndefined();
+    cluster.network.healAll();
+    cluster.runFor(30_000);
+    expect(problems(cluster)).toBe("");
+    isolate(cluster, "node1");
+    expect(timeUntil(/fence node1/)).toBeLessThan(30_000);
+  });
+
+  test("is reported until the next DC would trust it too", () => {
+    const { cluster } = fencedCluster();
+    cluster.power.setMood(BMC, "lies-off");
+    fence(cluster, "test");
+    cluster.runFor(500);
+    cluster.power.mendAll();
+    for (const { disk } of cluster.hosts) disk.latencyMin = 500;
+    expect(fence(cluster, "test")?.outcome).toBe("succeeded");
+    expect(problems(cluster)).toContain("not trusted");
+    cluster.runFor(5_000);
+    expect(problems(cluster)).toBe("");
+  });
+
+  test("is not trusted for an on about a member that has just been cut off", () => {
+    const { cluster } = fencedCluster();
+    cluster.power.setMood(BMC, "lies-off");
+    fence(cluster, "test");
+    cluster.power.mendAll();
+    isolate(cluster, "node1");
+    expect(fence(cluster, "test")?.outcome).toBe("failed");
+    cluster.runFor(30_000);
+    expect(calls(cluster, "off")).toBe(0);
+  });
+
+  test.each([2, 3])("is trusted again after one of %i nodes has died and restarted", (nodes) => {
+    const { cluster, node1 } = fencedCluster(nodes);
+    cluster.power.setMood(BMC, "lies-off");
+    fence(cluster, "test");
+    cluster.runFor(500);
+    node1.powerOff();
+    cluster.power.mendAll();
+    cluster.runFor(20_000);
+    expect(holderOf(cluster)).toBeUndefined();
+    cluster.hosts[1]!.request(
+      { method: "fence", action: "confirm", target: "node1", author: "jo" },
+      () => {},
+    );
+    cluster.runFor(10_000);
+    expect(holderOf(cluster)).toBeDefined();
+    expect(fence(cluster, "on")?.outcome).toBe("succeeded");
+    cluster.runFor(30_000);
+    expect(problems(cluster)).toBe("");
+  });
+
+  test("is trusted again after fence on, if it is a redundant outlet that a failed fencing left off", () => {
+    const outlets = outletsOf("node1");
+    const { cluster } = smallCluster(1, profileOf("fencing", 3), (names) => {
+      const devices = outlets
+        .map((name) => powerControllers(["node1"]).replace(BMC, name))
+        .join("");
+      const topology = `  topology: { node1: [[${outlets.join()}]] }\n`;
+      return smallDefinition(names, {
+        fencing: `  devices:\n${devices}${powerControllers(names.slice(1))}${topology}`,
+      });
+    });
+    cluster.startAll();
+    cluster.runFor(15_000);
+    cluster.power.setMood(outlets[1], "fails");
+    fence(cluster, "reboot");
+    cluster.power.setMood(outlets[1], "works");
+    cluster.runFor(15_000);
+    expect(problems(cluster)).toContain(`${outlets[0]} reported node1 as off`);
+    expect(fence(cluster, "on")?.outcome).toBe("succeeded");
+    cluster.runFor(15_000);
+    expect(problems(cluster)).toBe("");
   });
 
   test("does not give one of two nodes quorum", () => {
@@ -182,6 +258,54 @@ describe("a failed fencing is no longer reported", () => {
     cluster.runFor(60_000);
     expect(problems(cluster)).toBe("");
   });
+
+  describe.each(["fails", "hangs"] as const)(
+    "for a node that never returns (the device %s)",
+    (mood) => {
+      function lost(nodes: number): SimulatedCluster {
+        const { cluster, node1 } = fencedCluster(nodes);
+        cluster.power.setMood(BMC, mood);
+        node1.powerOff();
+        cluster.runFor(90_000);
+        return cluster;
+      }
+
+      function remove(cluster: SimulatedCluster) {
+        const definition = parse(dcOf(cluster).definitionText!);
+        delete definition.nodes.node1;
+        delete definition.fencing.devices[BMC];
+        delete definition.resources.db.prefer;
+        return asked(cluster, {
+          method: "config-apply",
+          text: stringify(definition),
+          author: "jo",
+        });
+      }
+
+      test.each([2, 3])("after fence confirm and removal with %i nodes", (nodes) => {
+        const cluster = lost(nodes);
+        cluster.hosts[1]!.request(
+          { method: "fence", action: "confirm", target: "node1", author: "jo" },
+          () => {},
+        );
+        cluster.runFor(10_000);
+        expect(holderOf(cluster)).toBeDefined();
+        expect(problems(cluster)).not.toContain("fencing of");
+        expect(remove(cluster)).toMatchObject({ ok: true });
+        cluster.runFor(10_000);
+        expect(problems(cluster)).toBe("");
+      });
+
+      test("but its removal is refused before fence confirm", () => {
+        const cluster = lost(3);
+        expect(problems(cluster)).toContain("fencing of node1 failed");
+        expect(remove(cluster)).toMatchObject({
+          code: "NODE_PRESENT",
+          hint: expect.stringContaining("fence confirm"),
+        });
+      });
+    },
+  );
 
   test("after the node came back before its watchdog's time", () => {
     const { cluster } = graceCluster({ nodes: 3, fencing: "watchdog" });

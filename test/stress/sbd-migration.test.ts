@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { sbdCib, sbdPrimitive } from "../interop/sbd-cib.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const BEFORE = `cluster: field
@@ -16,6 +17,30 @@ fencing: { devices: { pill: { agent: fence_sbd, params: { devices: KEYFILE.disk 
 function says(node: LabNode, command: string, pattern: RegExp): Promise<unknown> {
   const matches = async () => pattern.test((await node.paceline(...command.split(" "))).stdout);
   return until(`${command} says ${pattern}`, matches, 60_000);
+}
+
+/** Imports the file that is named after its format, and applies the result. */
+async function applyImport(lab: Lab, format: string): Promise<void> {
+  const one = lab.node("node1");
+  const file = (name: string) => join(lab.directory, name);
+  const addresses = lab.nodes.flatMap(({ name, index }) => [
+    "--address",
+    `${name}=10.77.0.${index}`,
+  ]);
+  const { stdout } = await one.paceline(
+    "import",
+    format,
+    file(format),
+    "--cluster",
+    "field",
+    ...addresses,
+  );
+  writeFileSync(
+    file("new.yaml"),
+    `${stdout}messaging: { key-file: ${file("key")}, advert-interval: 500ms }\n`,
+  );
+  const applied = await one.paceline("config", "apply", file("new.yaml"), "--yes");
+  expect(applied.code, applied.stderr).toBe(0);
 }
 
 test.skipIf(lacks(NAMESPACES))(
@@ -41,24 +66,7 @@ test.skipIf(lacks(NAMESPACES))(
       file("crm"),
       `primitive pill stonith:fence_sbd params devices=${disk}\nprimitive data ocf:paceline:dummy\n`,
     );
-    const addresses = lab.nodes.flatMap(({ name, index }) => [
-      "--address",
-      `${name}=10.77.0.${index}`,
-    ]);
-    const { stdout } = await one.paceline(
-      "import",
-      "crm",
-      file("crm"),
-      "--cluster",
-      "field",
-      ...addresses,
-    );
-    writeFileSync(
-      file("new.yaml"),
-      `${stdout}messaging: { key-file: ${file("key")}, advert-interval: 500ms }\n`,
-    );
-    const applied = await one.paceline("config", "apply", file("new.yaml"), "--yes");
-    expect(applied.code, applied.stderr).toBe(0);
+    await applyImport(lab, "crm");
     await says(one, "status", /has an SBD header/);
     expect(readFileSync(disk, "utf8")).toBe(header);
     expect((await one.paceline("fence", "wipe-sbd", disk, "--yes")).code).toBe(0);
@@ -81,5 +89,40 @@ test.skipIf(lacks(NAMESPACES))(
     const loser = winner.node === one.name ? two : one;
     const wasReset = existsSync(join(loser.directory, "sysrq"));
     if (!wasReset) expect((await loser.report())?.resources[0]?.nodes).not.toContain(loser.name);
+  },
+);
+
+test.skipIf(lacks(NAMESPACES)).each(["software", "NODEDIR/missing/watchdog"])(
+  "an imported CIB with --watchdog %s is reported, and fails over only after fence confirm",
+  { timeout: 300_000 },
+  async (watchdog) => {
+    const daemonArgs = ["--watchdog", watchdog, "--sysrq", "NODEDIR/sysrq"];
+    const lab = new Lab({ nodes: ["node1", "node2"], definition: BEFORE, daemonArgs });
+    onTestFinished(() => lab.close());
+    const [one, two] = lab.nodes as [LabNode, LabNode];
+    const file = (name: string) => join(lab.directory, name);
+    writeFileSync(file("key.disk"), "SBD_SBD_\x02");
+    writeFileSync(file("cib"), sbdCib(sbdPrimitive(file("key.disk"))));
+    for (const node of lab.nodes) node.start();
+    await says(one, "status", /1 of 1 resource/);
+    await applyImport(lab, "cib");
+    expect((await one.paceline("fence", "wipe-sbd", file("key.disk"), "--yes")).code).toBe(0);
+    await says(
+      one,
+      "status",
+      /node1, node2 cannot be fenced.*cannot fail over[\s\S]*modprobe softdog/,
+    );
+    await says(one, "status", /^(?![\s\S]*SBD header)[\s\S]*1 of 1 resource/);
+    expect((await one.paceline("status", "--check")).code).toBe(1);
+
+    const owner = await until("it runs", async () => (await one.report())?.resources[0]?.nodes[0]);
+    const other = owner === one.name ? two : one;
+    const hasMoved = async () => (await other.report())?.resources[0]?.nodes.includes(other.name);
+    await lab.node(owner).crash();
+    await says(other, "status", /fencing of node. failed[\s\S]*fence confirm/);
+    expect(await hasMoved()).toBe(false);
+    expect((await other.paceline("fence", "confirm", owner, "--yes")).code).toBe(0);
+    await until("the resource has moved", hasMoved);
+    expect((await other.paceline("status")).stdout).not.toContain("fencing of");
   },
 );

@@ -190,7 +190,6 @@ export function fromFencer(
   for (const output of outputs) {
     if (output.kind === "fenced") fenced(node, status, fencing, output);
     else if (output.kind === "challenge") challengeFenced(node, fencing, output);
-    else if (output.kind === "trusted") fencing.trust.restore(node, output.device, output.target);
     else if (output.kind === "powered") fencing.reboots.powered(node, output);
     else if (output.kind === "probed") {
       const probes = fencing.probes.has(output.key) ? fencing.probes : fencing.routineProbes;

@@ -179,10 +179,7 @@ function usesToCheck(node: ThisNode, fencing: FencingState): DeviceUse[] {
   return settings.devices.flatMap((device) => {
     if (proofOf(device) !== "state" || checkInterval(device) === undefined) return [];
     const own = uses.filter((use) => use.device === device && isRunnable(device));
-    const wanted = own.filter(
-      ({ target }) =>
-        node.members().has(target) || fencing.trust.isDistrusted(node, device.name, target),
-    );
+    const wanted = own.filter(({ target }) => node.members().has(target));
     return wanted.length > 0 ? wanted : own.slice(0, 1);
   });
 }

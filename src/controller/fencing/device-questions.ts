@@ -12,7 +12,8 @@ type Question = Omit<Extract<FencerInput, { kind: "probe" }>, "kind">;
 
 /**
  * Asks devices for the power state of a node. If a power device says "off" and the node was heard before
- * and after the question, the device is distrusted. "Off" from a distrusted device is a failure.
+ * and after the question, the device is distrusted. Only "on" under the same condition restores trust:
+ * for a silent node it may describe another machine. Any other state from a distrusted device is a failure.
  */
 export function askDevices(
   node: ThisNode,
@@ -26,21 +27,26 @@ export function askDevices(
   const { devices } = withAgentFacts(node, fencing);
   const saysPowerOff = ({ device, power }: ProbeAnswer): boolean =>
     power === "off" && devices.some((each) => each.name === device && switchesPower(each));
+  const isDistrusted = ({ device }: ProbeAnswer): boolean =>
+    trust.isDistrusted(node, device, target);
   const judged = (answer: ProbeAnswer): ProbeAnswer => {
-    if (!saysPowerOff(answer) || !trust.isDistrusted(node, answer.device, target)) return answer;
-    const detail = `it reported "${answer.detail}" while ${target} was running`;
+    if (answer.power === undefined || !isDistrusted(answer)) return answer;
+    const detail = `it reports "${answer.detail}", but is not trusted until it reports "on" while ${target} is online`;
     return { device: answer.device, ok: false, detail };
   };
   const probes = question.devices === undefined ? fencing.probes : fencing.routineProbes;
   probes.set(key, ({ answers }) => {
     const off = answers.filter(saysPowerOff);
+    const on = answers.filter((answer) => answer.power === "on" && isDistrusted(answer));
     const finish = (isAlive: boolean): void => {
       for (const { device } of isAlive ? off : []) trust.distrust(node, device, target);
-      done(answers.map(judged));
+      for (const { device } of isAlive ? on : []) trust.restore(node, device, target);
+      done(answers.map((answer) => (isAlive && on.includes(answer) ? answer : judged(answer))));
     };
     const isMember = incarnation !== undefined && node.members().get(target) === incarnation;
     // During a fencing, one of two power supplies may be off while the node runs.
-    if (off.length === 0 || !isMember || fencing.fencer.switching().includes(target)) finish(false);
+    const isSwitching = fencing.fencer.switching().includes(target);
+    if (off.length + on.length === 0 || !isMember || isSwitching) finish(false);
     else fencing.liveness.challenge(node, target, 0, finish);
   });
   node.events.add("fencer", { kind: "probe", ...question });

@@ -13,22 +13,26 @@ interface Verdict {
 
 /**
  * The power devices that have reported a running node as off. Such a device does not fence that node
- * until it reports "on". The CIB keeps the verdict, since the DC may be the next node to be fenced.
+ * until it reports "on" while the node answers. The CIB keeps the verdict,
+ * since the DC may be the next node to be fenced.
  */
 export class DeviceTrust {
   readonly #writer = new RecordWriter();
   /** Verdicts that are not in the CIB yet. */
   readonly #unrecorded = new Map<string, Verdict>();
 
+  /** Distrust applies at once. Trust returns only with its commit, when it holds for the next DC too. */
   isDistrusted(node: NodeFacts, device: string, target: string): boolean {
     return (
-      this.#unrecorded.get(`${target} ${device}`)?.isDistrusted ?? isRecorded(node, device, target)
+      this.#unrecorded.get(`${target} ${device}`)?.isDistrusted === true ||
+      isRecorded(node, device, target)
     );
   }
 
   distrust(node: ThisNode, device: string, target: string): void {
-    if (this.isDistrusted(node, device, target)) return;
+    const wasDistrusted = this.isDistrusted(node, device, target);
     this.#unrecorded.set(`${target} ${device}`, { device, target, isDistrusted: true });
+    if (wasDistrusted) return;
     const { message, hint } = warning("FENCE_DEVICE_DISTRUSTED", "error", { device, target });
     node.out.push(note("error", "fencing-lie", message, { node: target, device, hint }));
   }

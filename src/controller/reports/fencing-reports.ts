@@ -111,7 +111,7 @@ function unguarded(node: NodeFacts): StatusWarning[] {
     const isCovered = counted.includes(name) || levelsFor(definition.fencing, name).length > 0;
     return isKnown && !isCovered ? name : [];
   });
-  return nodes.length === 0 ? [] : [warning("WATCHDOG_UNPROVEN", "warn", { nodes })];
+  return nodes.length === 0 ? [] : [warning("WATCHDOG_UNPROVEN", "error", { nodes })];
 }
 
 /** Without quorum no reboot is finished: this side may not know of an operator's later `off`. */

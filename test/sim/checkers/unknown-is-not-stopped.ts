@@ -11,7 +11,7 @@ const RC_NOT_INSTALLED = 5;
 /**
  * An exclusive resource is not started while it may still run elsewhere: after a start it may run
  * on that host until a stop there succeeded, a probe said that it doesn't run, the guardian of a dead
- * daemon stopped it, or the host has lost its power and a fencing of it is in a CIB since. Stricter
+ * daemon stopped it, or the host has lost its power and a fencing or confirmation is in a CIB since. Stricter
  * than what is really active: here a lucky guess counts as a fault.
  */
 export class UnknownIsNotStopped implements Checker {
@@ -34,7 +34,8 @@ export class UnknownIsNotStopped implements Checker {
     if (records === undefined || this.#lastSeen.get(host.name) === records) return;
     this.#lastSeen.set(host.name, records);
     for (const record of records) {
-      if (record.outcome !== "succeeded" || this.#records.has(record.id)) continue;
+      const isOff = record.outcome === "succeeded" || record.outcome === "confirmed-by-operator";
+      if (!isOff || this.#records.has(record.id)) continue;
       this.#records.add(record.id);
       this.#proved(record.target);
     }
