@@ -161,7 +161,12 @@ export function unfenceHere(
   message: Extract<NodeMessage, { t: "unfence" }>,
 ): void {
   const { by, key, device, timeoutMs } = message;
-  if (from !== coordinatorOf(node) || by.term < member.term) return;
+  if (from !== coordinatorOf(node) || by.term < member.term) {
+    // A node that has just joined may not know the DC yet. Without an answer, the DC waits until its timeout.
+    const detail = `${node.self} does not know ${from} as the DC`;
+    tellDone(node, { from, by, key }, { ok: false, detail });
+    return;
+  }
   const settings = withAgentFacts(node, fencing);
   const [level = []] = unfencingLevels(settings, node.self);
   const use = level.find((each) => each.device.name === device);
