@@ -14,9 +14,9 @@ resources: { data: { agent: dummy } }
 fencing: { devices: { pill: { agent: fence_sbd, params: { devices: KEYFILE.disk } } } }
 `;
 
-function says(node: LabNode, command: string, pattern: RegExp): Promise<unknown> {
-  const matches = async () => pattern.test((await node.paceline(...command.split(" "))).stdout);
-  return until(`${command} says ${pattern}`, matches, 60_000);
+async function says(node: LabNode, command: string, pattern: RegExp): Promise<void> {
+  const output = async () => (await node.paceline(...command.split(" "))).stdout;
+  await expect.poll(output, { timeout: 60_000 }).toMatch(pattern);
 }
 
 /** Imports the file that is named after its format, and applies the result. */
@@ -112,7 +112,7 @@ test.skipIf(lacks(NAMESPACES)).each(["software", "NODEDIR/missing/watchdog"])(
       "status",
       /node1, node2 cannot be fenced.*cannot fail over[\s\S]*modprobe softdog/,
     );
-    await says(one, "status", /^(?![\s\S]*SBD header)[\s\S]*1 of 1 resource/);
+    for (const node of lab.nodes) await says(node, "status", /1 of 1 resource[\s\S]*disk ok/);
     expect((await one.paceline("status", "--check")).code).toBe(1);
 
     const owner = await until("it runs", async () => (await one.report())?.resources[0]?.nodes[0]);
