@@ -72,5 +72,5 @@ function inlineText(token: Token | Tokens.TableCell): string {
 
 /** The page of the manual, or the file of all settings, that a link leads to. */
 export function linkedPage(href: string): string | undefined {
-  return /(?:^|\/)([a-z]+)\.(?:md|yaml)(?:#.*)?$/.exec(href)?.[1];
+  return /(?:^|\/)([a-z-]+)\.(?:md|yaml)(?:#.*)?$/.exec(href)?.[1];
 }

@@ -63,3 +63,10 @@ test("lists, wide tables and links are readable without marks", () => {
     "      no: b",
   ]);
 });
+
+test("a link to any page shows the command for that page", () => {
+  for (const topic of helpTopics()) {
+    const lines = manualText(`[text](${topic}.md)`, createPaint(false));
+    expect(lines).toEqual([`text (paceline help ${topic})`]);
+  }
+});

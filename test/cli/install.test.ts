@@ -48,6 +48,7 @@ test("everything is put in place, with the right modes", async () => {
   );
   expect(existsSync(at("usr/local/lib/paceline/node_modules/commander/package.json"))).toBe(true);
   expect(existsSync(at("usr/local/lib/paceline/node_modules/typescript"))).toBe(false);
+  expect(existsSync(at("usr/local/lib/paceline/etc/monitoring/alerts.yml"))).toBe(true);
   expect(out).toContain("systemctl enable --now paceline");
   expect(out).toMatch(/created +\/usr\/local\/lib\/paceline +the program: \d+ files/);
   expect(out).not.toContain("node_modules");

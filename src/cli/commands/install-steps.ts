@@ -179,8 +179,8 @@ function exampleSteps(source: string): InstallStep[] {
 
 /** Types, source maps, tests, manuals: two thirds of the files, and none is read at run time. */
 const FOR_DEVELOPERS = /\.(d\.[cm]?ts|[cm]?ts|map|flow|yml|zip|html)$|^\.|^(?!LICEN[CS]E).*\.md$/i;
-/** What `paceline help` shows. */
-const MANUAL = /\/dist\/manual\/[^/]+\.md$/;
+/** Exceptions: the pages of `paceline help`, and the alert rules for Prometheus. */
+const FOR_OPERATORS = /\/dist\/manual\/[^/]+\.md$|\/etc\/monitoring\/[^/]+\.yml$/;
 const FOLDERS_FOR_DEVELOPERS = /^(\.github|benchmarks?|browser|docs|tests?)$/;
 
 export function treeSteps(from: string, to: string): FileStep[] {
@@ -193,7 +193,7 @@ export function treeSteps(from: string, to: string): FileStep[] {
         if (FOLDERS_FOR_DEVELOPERS.test(entry.name)) return [];
         return treeSteps(source, `${to}/${entry.name}`);
       }
-      const isWanted = MANUAL.test(source) || !FOR_DEVELOPERS.test(entry.name);
+      const isWanted = FOR_OPERATORS.test(source) || !FOR_DEVELOPERS.test(entry.name);
       return entry.isFile() && isWanted ? [fileStep(source, `${to}/${entry.name}`)] : [];
     });
 }
