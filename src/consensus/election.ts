@@ -222,7 +222,7 @@ function refusePreVote(core: RaftCore, to: string): void {
 
 export function onPreVoteReply(core: RaftCore, from: string, m: PreVoteReply): void {
   core.learnDisk(from, m.disk);
-  core.lost.reported.set(from, m);
+  core.lost.learn(from, m);
   if (!m.granted) {
     const late = m.term > core.term;
     const wasAsking = core.role === "pre-candidate";

@@ -28,7 +28,7 @@ export class LostState {
   readonly founded = new Set<string>();
   /** Living peers whose committed log contradicts this node's. */
   readonly conflicting = new Set<string>();
-  /** The position that each living peer reported last. */
+  /** The positions that leaderless peers have reported since this node last heard from a leader. */
   readonly reported = new Map<string, LogEnd>();
   readonly #core: RaftCore;
   #stored: LogEnd | undefined;
@@ -114,6 +114,12 @@ export class LostState {
     this.#missing = undefined;
     this.#isAccepted = true;
     core.becomeFollower(core.term + RECOVERY_TERMS, undefined);
+  }
+
+  /** Records an answer to a pre-vote. A peer that has another leader does not consent to anything. */
+  learn(from: string, reply: LogEnd & { readonly leader: string }): void {
+    if (["", this.#core.self].includes(reply.leader)) this.reported.set(from, reply);
+    else this.reported.delete(from);
   }
 
   /** Forgets the peers that have gone or restarted. */

@@ -337,6 +337,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     const known = core.alive.get(from)?.incarnation;
     if (core.muted || from === core.self || core.dismissed.has(from)) return;
     if (known !== undefined && known !== incarnation) return;
+    if (m.kind === "append" || m.kind === "snapshot") core.lost.reported.clear();
     if (this.#isForeign(from, m)) return;
     if (m.founding !== "") core.lost.founded.add(from);
     if (m.kind === "pre-vote") onPreVote(core, from, m);

@@ -105,6 +105,7 @@ export function onAppendReply(core: RaftCore, from: string, m: AppendReply): voi
   core.learnDisk(from, m.disk);
   progress.ackAt = Math.max(progress.ackAt, m.echo);
   if (m.ok) {
+    core.lost.conflicting.delete(from);
     const match = Math.min(m.match, core.log.lastIndex);
     if (match > progress.match) progress.matchAt = core.now;
     progress.match = Math.max(progress.match, match);
