@@ -84,9 +84,7 @@ class SecretFinder {
   /** `path`: the keys that lead to the node. */
   visit(node: unknown, path: readonly string[], depth = 0): void {
     if (!isNode(node) || depth > DEPTH_MAX) return;
-    // An unquoted password that begins with `*` or `!` is read as an alias or a tag.
-    const misread = isAlias(node) && !this.#anchors.has(node.source) ? node.source : node.tag;
-    this.values.push(...secretsIn(nameOf(path), misread ?? ""));
+    this.values.push(...secretsIn(nameOf(path), this.#misread(node) ?? ""));
     if (isAlias(node)) {
       const target = this.#anchors.get(node.source);
       const use = `${target?.range?.[0]} ${isReceiver(path)} ${isMap(target) || nameOf(path)}`;
@@ -100,20 +98,32 @@ class SecretFinder {
       this.#hide(node, secretsIn(nameOf(path), String(node.value ?? ""), isReceiver(path)));
     } else if (isSeq(node)) for (const item of node.items) this.visit(item, path, depth + 1);
     else {
+      let previous = path;
       for (const { key, value } of node.items) {
-        this.visit(value, [...path, this.#visitKey(key, path)], depth + 1);
+        // Unquoted, the passwords `{abc}` and `a,bc` are read as keys without a value.
+        if (value === null) this.visit(key, previous, depth + 1);
+        const name = this.#visitKey(key, path, value !== null);
+        if (value !== null) previous = [...path, name];
+        this.visit(value, previous, depth + 1);
       }
     }
   }
 
-  #visitKey(written: unknown, path: readonly string[]): string {
+  /** An unquoted password that begins with `*`, `!`, `&` or `#` is read as YAML syntax. */
+  #misread(node: Node): string | undefined {
+    if (isAlias(node)) return this.#anchors.has(node.source) ? undefined : node.source;
+    if (!isScalar(node) || node.value) return undefined;
+    return node.tag ?? node.anchor ?? node.comment?.match(/^\S+/)?.[0];
+  }
+
+  #visitKey(written: unknown, path: readonly string[], hasValue: boolean): string {
     const key = isAlias(written) ? this.#anchors.get(written.source) : written;
     if (!isScalar(key)) return "";
     if (key.anchor !== undefined) this.#anchors.set(key.anchor, key);
     const text = String(key.value ?? "");
     const [, name = "", value] = JOINED.exec(text) ?? [];
-    if (value === undefined) this.publicWords.add(text);
-    else this.#hide(key, secretsIn(name, value, isReceiver(path)));
+    if (value !== undefined) this.#hide(key, secretsIn(name, value, isReceiver(path)));
+    else if (hasValue) this.publicWords.add(text);
     return text;
   }
 

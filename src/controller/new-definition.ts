@@ -104,6 +104,7 @@ function cibChanged(
   }
   // Bookkeeping aborts no transition. An idle DC plans nevertheless, to renew its standing orders.
   const isBookkeeping =
+    command?.kind === "nothing" ||
     (command?.kind === "set-attribute" && isGraceAttribute(command.name)) ||
     (command?.kind === "remove-overrides" && command.ids.length === 0);
   if (isBookkeeping && parts.planning.coordinator.runner.isWalking) return;

@@ -1,5 +1,7 @@
+import { createHash } from "node:crypto";
 import { isAbout } from "../model/alert-selection.ts";
 import type { AlertSettings } from "../model/definition.ts";
+import { maskValue } from "../model/secret-mask.ts";
 import { type Alert, type AlertMessage, alertMessages, deliver } from "./alert-delivery.ts";
 import { OrderedTasks } from "./ordered-tasks.ts";
 
@@ -17,15 +19,15 @@ const RETRY_FOR_MS = 5 * 60_000;
 const REPORT_FOR_MS = 60 * 60_000;
 
 /**
- * Runs alert commands and calls webhooks, for each of them one at a time and in order. Nothing
+ * Runs alert commands and calls webhooks, for each recipient one at a time and in order. Nothing
  * waits for them: one that hangs is ended at its timeout, and one that fails is retried and reported.
  */
 export class AlertSender {
   readonly #options: AlertSenderOptions;
   readonly #tasks: OrderedTasks;
   readonly #pending = new Map<AlertMessage, string>();
-  /** The alerts whose trouble is being reported. */
-  readonly #reported = new Map<string, NodeJS.Timeout>();
+  /** The failures that are being reported, by `receiverOf`. */
+  readonly #reported = new Map<string, { name: string; trouble: string; expiry: NodeJS.Timeout }>();
   #configured: readonly AlertSettings[] | undefined;
   #sequence = 0;
   /** Called when an alert fails, and with undefined when that is over. */
@@ -59,7 +61,7 @@ export class AlertSender {
         const until = performance.now() + RETRY_FOR_MS;
         this.#pending.set(message, each.name);
         this.#tasks.add(
-          `alert ${each.name}`,
+          receiverOf(each.name, message),
           () => this.#deliver(each, message, until),
           () => this.#giveUp(each.name, message, "too many messages were waiting"),
         );
@@ -78,12 +80,13 @@ export class AlertSender {
     const onRetry = (reason: string): void => {
       retries += 1;
       // A single failure is not worth a warning.
-      if (retries === 2) this.#report(name, `still retrying ${summary(message)}: ${reason}`);
+      if (retries === 2)
+        this.#report(name, message, `still retrying ${summary(message)}: ${reason}`);
     };
     try {
       await deliver(current, message, { withinMs: until - performance.now(), onRetry });
       this.#pending.delete(message);
-      this.#clear(name);
+      this.#clear(name, message);
     } catch (error) {
       this.#giveUp(name, message, error instanceof Error ? error.message : String(error));
     }
@@ -91,22 +94,33 @@ export class AlertSender {
 
   #giveUp(name: string, message: AlertMessage, reason: string): void {
     this.#pending.delete(message);
-    this.#report(name, `could not deliver ${summary(message)}: ${reason}`);
+    this.#report(name, message, `could not deliver ${summary(message)}: ${reason}`);
   }
 
-  #report(name: string, trouble: string): void {
+  #report(name: string, message: AlertMessage, trouble: string): void {
     this.#options.warn(`alert ${name}: ${trouble}`);
-    clearTimeout(this.#reported.get(name));
-    this.#reported.set(name, setTimeout(() => this.#clear(name), REPORT_FOR_MS).unref());
+    const receiver = receiverOf(name, message);
+    clearTimeout(this.#reported.get(receiver)?.expiry);
+    const expiry = setTimeout(() => this.#clear(name, message), REPORT_FOR_MS).unref();
+    this.#reported.set(receiver, { name, trouble, expiry });
     this.onTrouble(name, trouble);
   }
 
-  #clear(name: string): void {
-    clearTimeout(this.#reported.get(name));
-    if (this.#reported.delete(name)) this.onTrouble(name, undefined);
+  #clear(name: string, message: AlertMessage): void {
+    const receiver = receiverOf(name, message);
+    clearTimeout(this.#reported.get(receiver)?.expiry);
+    if (!this.#reported.delete(receiver)) return;
+    this.onTrouble(name, [...this.#reported.values()].find((each) => each.name === name)?.trouble);
   }
 }
 
-function summary({ kind, task, rsc, attribute_name, node, desc }: AlertMessage): string {
-  return `"${[kind, task, rsc, attribute_name, node, desc].filter(Boolean).join(" ")}"`;
+/** Names a queue in the log. A recipient may be a secret URL, so a digest stands for it. */
+function receiverOf(name: string, { recipient }: AlertMessage): string {
+  if (recipient === undefined) return `alert ${name}`;
+  return `alert ${name} (recipient ${createHash("sha256").update(recipient).digest("hex").slice(0, 8)})`;
+}
+
+function summary({ kind, task, rsc, attribute_name, node, desc, recipient }: AlertMessage): string {
+  const to = recipient === undefined ? "" : ` for ${maskValue("", recipient, true)}`;
+  return `"${[kind, task, rsc, attribute_name, node, desc].filter(Boolean).join(" ")}"${to}`;
 }

@@ -31,9 +31,9 @@ const FORMS: readonly RegExp[] = [
   // `{"password":"…"}`, also within a string.
   new RegExp(`(${WORD}\\\\?["']\\s?:\\s?\\\\?["'])([^"'\\\\\\n]+)`, "gi"),
   // `--password PASSWORD`, `curl --user name:PASSWORD`, `Authorization: Bearer TOKEN`.
-  new RegExp(`(\\s--?[\\w-]{0,20}${WORD}\\s+)(?!-)(${VALUE})`, "gi"),
-  /(\s(?:-u|--user)[\s=]["']?[^\s:"']{0,64}:)([^\s"']+)/g,
-  /(\b(?:Bearer|Basic)\s+)([\w+/=.~-]{8,})/g,
+  new RegExp(`((?:^|\\s)--?[\\w-]{0,20}${WORD}\\s+)(?!-)(${VALUE})`, "gi"),
+  /((?:^|\s)(?:-u|--user)[\s=]["']?[^\s:"']{0,64}:)([^\s"']+)/g,
+  /(\b(?:Bearer|Basic|Authorization:\s*\w+)\s+)([\w+/=.~-]{8,})/g,
   // `app:PASSWORD@tcp(db:3306)/x`, as programs in Go write it.
   /(\b[\w.-]{1,64}:)([^\s"':]{1,256})(?=@[a-z]{0,8}\()/gi,
   // Options without a word: mysql(1), sshpass(1), redis-cli(1), ipmitool(1).
@@ -60,12 +60,19 @@ export function maskLine(line: string): string {
 }
 
 /** Names that `isSecretName` lacks. That list is fixed, because stored digests depend on it. */
-const OTHER_SECRET_NAME = /(?:authorization|(?:routing|integration|service|license)[_-]?key|_kg)$/i;
+const OTHER_SECRET_NAME =
+  /(?:authorization|(?:routing|integration|service|license)[_-]?key|_kg|password[_-]?hash|secret[_-]?id)$/i;
 
 /** The user and the path of a webhook's URL: either may be its token. */
 const WEBHOOK = /:\/\/(?:([^\s/"']{1,512})@)?[^\s/?#@"']+[/?#]?([^\s"']*)/g;
 
-const SECRET_WORD = new RegExp(`${WORD}|authorization|key\\b(?!-)|_kg|url|://|\\\\`, "i");
+/** An HTTP header or a line of YAML inside a value. In messages, this form would match plain prose. */
+const EMBEDDED = new RegExp(
+  `((?:^|["'])[ \\t]{0,40}[\\w-]{0,40}(?:${NAMES}):[ \\t]*)(${VALUE})`,
+  "gim",
+);
+
+const SECRET_WORD = new RegExp(`${WORD}|authorization|key\\b(?!-)|_kg|\\B--?u|url|://|\\\\`, "i");
 
 /** A quick test: false if a definition certainly has no secret. */
 export function mayHaveSecrets(text: string): boolean {
@@ -77,7 +84,9 @@ export function secretsIn(name: string, value: string, isReceiver = false): stri
   const isKey = isReceiver && /key$/i.test(name);
   if (isSecretName(name) || OTHER_SECRET_NAME.test(name) || isKey)
     return value === "" ? [] : [value];
-  const found = FORMS.flatMap((form) => [...value.matchAll(form)].map(([, , secret]) => secret));
+  const found = [...FORMS, EMBEDDED].flatMap((form) =>
+    [...value.matchAll(form)].map(([, , secret]) => secret),
+  );
   if (isReceiver && name === "url" && !value.includes("://")) found.push(value);
   if (isReceiver || /hook/i.test(name)) {
     for (const [, user, path] of value.matchAll(WEBHOOK)) found.push(user, path);

@@ -58,3 +58,19 @@ test("a password that equals a word or a name is not searched for in messages", 
   const text = "resources: { db-1: { params: { password: db-1, token: online, secret: x7!kq } } }";
   expect(definitionSecrets(text).distinctive).toEqual(["x7!kq"]);
 });
+
+test.each([
+  "options: --password SECRET",
+  'options: "-u ann:SECRET"',
+  `check: "curl -H 'X-Api-Key: SECRET' localhost"`,
+  `check: "curl -H 'Authorization: Token SECRET' localhost"`,
+  "settings: |\n  user: ann\n  password: SECRET",
+  "{ password: ab,SECRET }",
+  "password: {SECRET}",
+  "password: &SECRET",
+  "password: #SECRET",
+])("the secret in %j is found", (form) => {
+  const { masked, values } = definitionSecrets(form.replace("SECRET", `${MARKER}1234`));
+  expect(values).toContain(`${MARKER}1234`);
+  expect(masked).not.toContain(MARKER);
+});

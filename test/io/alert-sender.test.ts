@@ -16,11 +16,13 @@ let servers: Server[];
 
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "paceline-alert-"));
-  warnings = [];
+  // A sender that outlives its test keeps its own list.
+  const own: string[] = [];
+  warnings = own;
   servers = [];
   sender = new AlertSender({
     version: "9.9",
-    warn: (message) => warnings.push(message),
+    warn: (message) => own.push(message),
     wall: () => Date.UTC(2026, 10, 21, 3, 12, 45, 678),
   });
 });
@@ -48,7 +50,9 @@ function script(text: string): string {
 }
 
 const lines = (): string[] =>
-  existsSync(join(dir, "out")) ? readFileSync(join(dir, "out"), "utf8").trimEnd().split("\n") : [];
+  existsSync(join(dir, "out"))
+    ? readFileSync(join(dir, "out"), "utf8").split("\n").slice(0, -1)
+    : [];
 
 async function told(count: number): Promise<string[]> {
   await vi.waitUntil(() => lines().length >= count, { timeout: 10_000 });
@@ -62,10 +66,11 @@ test("a command gets Pacemaker's variables, once for each recipient, in order", 
   const settings = alert({ command }, { recipients: "ann bob", "env.MORE": "more words" });
   sender.send([settings], LOST);
   sender.send([settings], { ...LOST, variables: { ...LOST.variables, desc: "member" } });
-  expect(await told(4)).toEqual([
+  const all = await told(4);
+  expect(["ann", "bob"].flatMap((name) => all.filter((line) => line.includes(name)))).toEqual([
     "node n2 lost ann 1 9.9 03:12:45.678000 more words",
-    "node n2 lost bob 1 9.9 03:12:45.678000 more words",
     "node n2 member ann 2 9.9 03:12:45.678000 more words",
+    "node n2 lost bob 1 9.9 03:12:45.678000 more words",
     "node n2 member bob 2 9.9 03:12:45.678000 more words",
   ]);
 });
@@ -246,4 +251,13 @@ test("a retry uses the corrected definition", async () => {
   sender.send([alert({ command: "exit 3" })], LOST);
   sender.configure([alert({ command: `echo corrected >>${dir}/out` })]);
   expect(await told(1)).toEqual(["corrected"]);
+});
+
+test("a failing recipient does not delay the others", async () => {
+  const command = `[ $CRM_alert_recipient = bob ] && echo $CRM_alert_node_sequence >>${dir}/out`;
+  const settings = alert({ command }, { recipients: "ann bob" });
+  sender.send([settings], LOST);
+  sender.send([settings], LOST);
+  expect(await told(2)).toEqual(["1", "2"]);
+  sender.configure([]);
 });

@@ -245,3 +245,18 @@ describe("an idle bystander that cannot write its state", () => {
     expect(codesOn(first)).toEqual(["STATE_NOT_WRITTEN"]);
   });
 });
+
+test("a DC that has just lost its peers does not confirm an unchanged attribute", () => {
+  start(3);
+  const dc = dcOf(cluster);
+  const set = {
+    method: "attribute",
+    action: "set",
+    scope: "cluster",
+    name: "a",
+    value: "1",
+  } as const;
+  expect([ask(dc, set)?.ok, ask(dc, set)?.ok]).toEqual([true, true]);
+  for (const host of cluster.hosts) if (host !== dc) host.powerOff();
+  expect(ask(dc, set)?.ok).toBe(false);
+});

@@ -139,15 +139,11 @@ function change(
     target === undefined ? { name } : { node: target, name };
   const value = request.action === "set" ? request.value : undefined;
   const current = node.cib.attributes?.find((each) => each.node === target && each.name === name);
-  if (current?.value === value) {
-    respond(answer(request, target, value));
-    return;
-  }
-  const command: CibCommand = {
-    kind: "set-attribute",
-    ...record,
-    ...(value === undefined ? {} : { value }),
-  };
+  // A DC that has just been cut off may have an outdated value, so a quorum must confirm it.
+  const command: CibCommand =
+    current?.value === value
+      ? { kind: "nothing" }
+      : { kind: "set-attribute", ...record, ...(value === undefined ? {} : { value }) };
   node.events.propose(command, (result) => {
     respond(result.ok ? answer(request, target, value) : fail(result.code, result.message));
   });
