@@ -22,6 +22,8 @@ export const crmMon: Helper = async (context, args) => {
   if (options.has("daemon") || options.has("html")) {
     throw new HelperError(HELPER_EXIT.unimplemented, "there is no page kept up to date: -1 only");
   }
+  // There is no daemon to ask, and pgsql repeats a failed call until its stop times out.
+  if (context.env["PACELINE_GUARDIAN"] !== undefined) return 0;
   const report = await context.ask({ method: "status" });
   if (options.has("xml") || options.get("as") === "xml") context.out(asXml(report));
   else context.out(asText(report));

@@ -233,7 +233,7 @@ export class Guardian {
   /** A guardian that takes too long is killed: it would go on to stop resources that this daemon has adopted. */
   async #waitWhileBusy(): Promise<void> {
     const deadline = performance.now() + BUSY_WAIT_MS;
-    for (;;) {
+    for (let polls = 0; ; polls++) {
       const pid = Number(this.#files.read("guardian.busy"));
       if (!readProc(pid, "cmdline").includes("/lib/guardian\0")) return;
       if (performance.now() > deadline || processStat(pid).state === "T") {
@@ -242,6 +242,8 @@ export class Guardian {
         for (const name of ["busy", "fire"]) removeFile(this.#files.path(`guardian.${name}`));
         return;
       }
+      if (polls === 0)
+        this.#options.warn?.("waiting for the previous guardian to finish its stops");
       await sleep(BUSY_POLL_MS);
     }
   }

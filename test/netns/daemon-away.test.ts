@@ -14,7 +14,7 @@ case $1 in
 monitor) exit $(cat $state || echo 7) ;;
 start | demote) crm_master -v 5 || exit 1; echo 0 >$state ;;
 promote) echo 8 >$state ;;
-stop) crm_master -D || exit 1; rm -f $state ;;
+stop) crm_master -D && crm_mon -1 || exit 1; rm -f $state ;;
 *) exit 3 ;;
 esac
 if [ $1 = "$OCF_RESKEY_hang" ]; then
