@@ -2,7 +2,7 @@ import { startOrder } from "./start-order.ts";
 import type { Resource } from "./state/entities.ts";
 import type { WorkingSet } from "./state/working-set.ts";
 
-/** Of the agents of these providers, only those in MAKERS can create an interface. Any other agent or unit may. */
+/** Among these providers' agents, only MAKERS create interfaces. Any other agent or unit may do so. */
 const KNOWN_PROVIDERS: readonly string[] = ["paceline", "heartbeat", "pacemaker", "linbit"];
 const MAKERS =
   /^(iface-.*|service|anything|Route|ipsec|docker.*|podman|lx[cd].*|VirtualDomain|Xen|openstack-.*)$/;

@@ -44,25 +44,26 @@ import { VARIANTS } from "./variants/variant-table.ts";
  */
 
 export interface PlanOptions {
-  /** Collect what every score is made of; costs time. */
+  /** Record the components of every score. This makes planning slower. */
   readonly explain?: boolean;
   /** The input may have its secrets masked, as reports do; for simulations only. */
   readonly sanitized?: boolean;
   /**
-   * Promotable clone to the nodes on which the plan under way promotes it. Where two instances deserve
-   * it equally, that decision stands: it is not turned over by a score that has just been set.
+   * Maps each promotable clone to the nodes on which the running transition promotes it. This
+   * breaks ties, so that a score that was just set does not reverse the decision.
    */
   readonly promoting?: ReadonlyMap<string, readonly string[]>;
   /**
-   * Those of a partition without quorum may know nothing of the rest. What only a failed probe says to
-   * be active here may run there: with `no-quorum-policy: freeze` it is stopped, and not recovered.
+   * The partition has no quorum and may know nothing about the other nodes. A resource that counts
+   * as active here only because its probe failed may be running elsewhere, so `no-quorum-policy:
+   * freeze` stops it instead of recovering it.
    */
   readonly wary?: boolean;
-  /** What the last plan had go back to a better node, now or later, by resource. */
+  /** The due and pending failbacks of the previous plan, by resource. */
   readonly failbacks?: ReadonlyMap<string, Failback> | undefined;
 }
 
-/** A plan together with the working set that it was read out of, for outcomes and explanations. */
+/** A plan and the working set that produced it, for outcomes and explanations. */
 export interface Schedule {
   readonly plan: Plan;
   readonly workingSet: WorkingSet;
@@ -77,7 +78,7 @@ function propagateRunning(resource: Resource): void {
   }
 }
 
-/** What is not in a bundle has no business on the nodes that its containers provide. */
+/** Removes bundle nodes from the score tables of all resources except the contained ones. */
 function hideBundleNodes(ws: WorkingSet, resource: Resource, nodes: readonly Node[]): void {
   if (resource.bundle?.childClone) {
     for (const child of resource.children) {
@@ -115,7 +116,7 @@ function* constrain(ws: WorkingSet): Work {
   yield* forEach(ws.resources, 2, (resource) => addInternalConstraints(ws, resource));
 }
 
-/** Actions that the histories ask for, whatever is decided about the resource. */
+/** Creates the actions that the history requires regardless of placement. */
 function* actOnHistory(ws: WorkingSet): Work {
   yield* noteRecurring(ws);
   for (const clear of ws.failcountClears) {
@@ -138,7 +139,7 @@ function* actOnHistory(ws: WorkingSet): Work {
   }
 }
 
-/** For what it takes to merge scores see `mergingUnits`. */
+/** Excludes score merging, which `mergingUnits` counts. */
 const UNITS_PER_ASSIGNMENT = 5;
 
 function* assignAll(ws: WorkingSet): Work {
@@ -168,7 +169,7 @@ function* act(ws: WorkingSet): Work {
   yield* applyOrderings(ws);
 }
 
-/** Up to the stage in which everything gets a node; `waiting`: what does not go back to a better one yet. */
+/** Runs the stages up to assignment. `waiting` lists the resources whose failback is not yet due. */
 function* assigned(
   definition: PolicyDefinition,
   status: ClusterStatus,
@@ -220,7 +221,7 @@ export function* scheduling(
   return { plan, workingSet: ws };
 }
 
-/** Schedules, and keeps the working set for who needs more than the plan. */
+/** Like `plan`, but also returns the working set. */
 export function schedule(
   definition: PolicyDefinition,
   status: ClusterStatus,
@@ -230,7 +231,7 @@ export function schedule(
   return finish(scheduling(definition, status, now, options));
 }
 
-/** As `plan`, in slices: between two of them something else may be done, but not to the input. */
+/** Like `plan`, in slices. The input must not change between slices. */
 export function* planning(
   definition: PolicyDefinition,
   status: ClusterStatus,

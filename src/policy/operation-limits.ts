@@ -8,28 +8,28 @@ import { unpack } from "./unpack/unpack.ts";
 /** How long one operation may take. */
 export interface OperationLimit {
   readonly timeoutMs: Millis;
-  /** Neither the operation nor a default sets it: what the agent suggests counts, if that is longer. */
+  /** No timeout is configured, so the agent's suggested timeout applies if it is longer. */
   readonly isDefault: boolean;
 }
 
-/** What the definition allows the operations of a primitive. */
+/** The time limits of a primitive's operations. */
 export interface PrimitiveLimits {
   readonly agent: AgentName | undefined;
   readonly start: OperationLimit;
   readonly stop: OperationLimit;
   readonly promote: OperationLimit;
-  /** The monitor that runs most often; undefined: none does. */
+  /** The most frequent monitor, if any. */
   readonly monitor: (OperationLimit & { readonly intervalMs: Millis }) | undefined;
   readonly isClone: boolean;
   readonly isPromotable: boolean;
-  /** It starts only after its lost node is off. */
+  /** After its node is lost, the resource starts only once that node is fenced. */
   readonly needsFencing: boolean;
 }
 
-/** A definition stays the same object as long as it is in force. */
+/** The cache relies on the active definition remaining the same object. */
 const known = new WeakMap<PolicyDefinition, ReadonlyMap<string, PrimitiveLimits>>();
 
-/** By the primitives' ids in the definition. */
+/** Returns the limits by primitive id. */
 export function operationLimits(policy: PolicyDefinition): ReadonlyMap<string, PrimitiveLimits> {
   const before = known.get(policy);
   if (before !== undefined) return before;

@@ -7,24 +7,24 @@ import type {
 type Links = ReadonlyMap<string, ReadonlySet<string>>;
 
 export interface StartOrder {
-  /** For each primitive those whose start it has to wait for directly. */
+  /** Maps each primitive to those that must start directly before it. */
   readonly before: Links;
-  /** The same the other way round: those that have to stop before it does. */
+  /** The inverse of `before`: the primitives that must stop first. */
   readonly after: Links;
 }
 
-/** Where a resource begins to start, and where it has started: of a group the first and the last. */
+/** The primitives that start first and last within a resource. */
 interface Ends {
   readonly first: readonly string[];
   readonly last: readonly string[];
 }
 
-/** A definition stays the same object as long as it is in force. */
+/** The cache relies on the active definition remaining the same object. */
 const known = new WeakMap<PolicyDefinition, StartOrder>();
 
 /**
- * What waits for what by groups and mandatory orders. Only for telling how long something may take:
- * the engine itself works with instances and actions.
+ * Returns the start dependencies from groups and mandatory orders. This is an approximation by
+ * primitive: the engine itself orders instances and actions.
  */
 export function startOrder(policy: PolicyDefinition): StartOrder {
   const found =
@@ -96,7 +96,7 @@ export function isMandatory({ orderKind, score }: OrderConstraint): boolean {
   return score === undefined || !/^([-+]?0+|-.*)$/.test(score.trim());
 }
 
-/** Sets follow each other, and so do the members of one, unless it says otherwise. */
+/** Orders consecutive sets, and consecutive members of a sequential set. */
 function pairsOf({ first, then, sets = [] }: OrderConstraint): [string, string][] {
   const pairs: [string, string][] =
     first === undefined || then === undefined ? [] : [[first, then]];

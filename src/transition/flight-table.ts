@@ -1,34 +1,34 @@
 import type { Instant } from "../core/units.ts";
+import { resourceIdOf } from "../model/instance-id.ts";
 import type { PlanAction } from "../model/plan.ts";
 import { isLight, LIGHT_PER_HEAVY, laneOf } from "./light-action.ts";
 import type { InFlightAction, TransitionLimits } from "./transition-events.ts";
 
-/** One action that was handed out: what the table keeps of it. */
+/** A dispatched action that is waiting for its result. */
 export interface Flight {
   readonly key: string;
   readonly action: PlanAction;
   readonly since: Instant;
   readonly deadline: Instant;
-  /** Id in the current graph; undefined once its transition was superseded and nobody took it over. */
+  /** The id in the current graph; undefined for a leftover of a superseded transition. */
   graphId: number | undefined;
   /** See InFlightAction. */
   readonly migrationTarget?: string | undefined;
 }
 
-/** Of so many light actions a node gets a batch at a time: to wake it for each costs more than the action. */
+/** More than MANY light actions are sent in batches: waking a node costs more than one such action. */
 const MANY = 128;
 const BATCH = 12;
 
-/** No bounds at all. */
 export const UNLIMITED: TransitionLimits = { batchLimit: 0, nodeLimit: 0, migrationLimit: 0 };
 
 /**
- * All that was handed out and is not answered, of this transition and of superseded ones: an
- * operation does not go away because the plan did.
+ * Tracks all actions in flight. This includes leftovers, the actions of superseded transitions,
+ * because an operation keeps running when its plan is replaced.
  */
 export class FlightTable {
   readonly #flights = new Map<string, Flight>();
-  /** But for fencing. */
+  /** Excludes fencing actions. */
   readonly #byLane = new Groups();
   readonly #bySubject = new Groups();
 
@@ -59,7 +59,7 @@ export class FlightTable {
     return this.#flights.size === 0;
   }
 
-  /** In the order in which they were handed out. */
+  /** Returns the flights in order of dispatch. */
   all(): readonly Flight[] {
     return [...this.#flights.values()];
   }
@@ -78,13 +78,13 @@ export class FlightTable {
     return earliest;
   }
 
-  /** Whether something of the current graph is out. */
+  /** Whether any action of the current graph is in flight. */
   hasOwn(): boolean {
     for (const flight of this.#flights.values()) if (flight.graphId !== undefined) return true;
     return false;
   }
 
-  /** A left-over that does just what this action wants, so that it need not be done twice. */
+  /** Finds a leftover that does the same work as the action, so that it need not run twice. */
   adoptable(action: PlanAction): Flight | undefined {
     for (const flight of this.#bySubject.of(subjectOf(action))) {
       if (flight.graphId === undefined && isSameWork(flight.action, action)) return flight;
@@ -93,9 +93,9 @@ export class FlightTable {
   }
 
   /**
-   * Whether a left-over must end first: one of the same instance, for while the LRM would queue
-   * behind it on its own node, another node doesn't know of it; and before a node is told that it may
-   * go, any on that node, for a node that leaves counts as one where nothing runs.
+   * Whether the action must wait for a leftover. It waits for one of the same instance, because the
+   * LRM serializes operations only on its own node. A shutdown waits for all leftovers on its node,
+   * because a node that has left is assumed to run nothing.
    */
   isHeld(action: PlanAction): boolean {
     const near =
@@ -103,11 +103,11 @@ export class FlightTable {
     return near.some(
       (flight) =>
         flight.graphId === undefined &&
-        (isSameInstance(flight.action, action) || isInTheWayOfLeaving(flight.action, action)),
+        (isSameInstance(flight.action, action) || blocksShutdown(flight.action, action)),
     );
   }
 
-  /** Fencing is never held back: what waits for it is what the cluster is here for. */
+  /** Whether the limits allow the action. Fencing is never limited, because recovery depends on it. */
   hasRoom(action: PlanAction, limits: TransitionLimits): boolean {
     if (action.kind === "fence") return true;
     if (this.#room(action, limits) <= 0) return false;
@@ -120,10 +120,10 @@ export class FlightTable {
   }
 
   /**
-   * Of the ready actions of a lane, the first ones that are enough to fill it, and those that might take over
-   * a left-over, which needs no room. `isFree`: nothing outside this table holds it back.
+   * Selects enough ready actions to fill a lane, plus those that might adopt a leftover and so need
+   * no capacity. `isFree` returns false for actions that are held back outside this table.
    */
-  worthTrying(
+  candidates(
     lane: readonly PlanAction[],
     limits: TransitionLimits,
     isFree: (action: PlanAction) => boolean,
@@ -131,8 +131,8 @@ export class FlightTable {
     const [first] = lane;
     if (first?.kind !== "resource") return lane;
     const flights = this.#byLane.of(laneOf(first));
-    const leftOvers = flights.filter(({ graphId }) => graphId === undefined);
-    const left = new Set(leftOvers.map(({ action }) => action.resource));
+    const leftovers = flights.filter(({ graphId }) => graphId === undefined);
+    const left = new Set(leftovers.map(({ action }) => action.resource));
     let room = this.#room(first, limits);
     const isBatched = lane.length > MANY && isLight(first) && left.size === 0;
     if (isBatched && room < Math.min(BATCH, 4 * flights.length)) return [];
@@ -145,7 +145,7 @@ export class FlightTable {
     return lane.filter(({ resource }, at) => at < end || left.has(resource));
   }
 
-  /** How many more of its lane the limits allow, that of the node and that of the cluster as a whole. */
+  /** Returns how many more actions of this lane the node limit and the cluster limit allow. */
   #room(wanted: PlanAction, limits: TransitionLimits): number {
     const nodeLimit = limits.nodeLimits?.get(wanted.node ?? "") ?? limits.nodeLimit;
     const ownLimit = isLight(wanted) ? nodeLimit * LIGHT_PER_HEAVY : nodeLimit;
@@ -158,10 +158,10 @@ export class FlightTable {
   }
 }
 
-/** Flights by what they have in common, in the order in which they were handed out. */
+/** Flights grouped by a key, in order of dispatch. */
 class Groups {
   readonly #groups = new Map<string, Flight[]>();
-  /** Of all groups together. */
+  /** The total number of flights. */
   size = 0;
 
   of(name: string): readonly Flight[] {
@@ -181,9 +181,9 @@ class Groups {
   }
 }
 
-/** Actions that are the same work, or of the same instance, have the same subject. */
+/** Returns a key shared by all actions that may be the same work or concern the same instance. */
 function subjectOf({ kind, resource = "" }: PlanAction): string {
-  return kind === "fence" ? "" : cloneOf(resource);
+  return kind === "fence" ? "" : resourceIdOf(resource);
 }
 
 function isFull(count: number, limit: number): boolean {
@@ -225,15 +225,11 @@ function isSameInstance(a: PlanAction, b: PlanAction): boolean {
   }
   if (a.resource === undefined || b.resource === undefined) return false;
   if (a.resource === b.resource) return true;
-  return a.node === b.node && cloneOf(a.resource) === cloneOf(b.resource);
+  // On one node, `web:0` and `web:1` may be the same instance under different numbers.
+  return a.node === b.node && resourceIdOf(a.resource) === resourceIdOf(b.resource);
 }
 
-function isInTheWayOfLeaving(leftOver: PlanAction, action: PlanAction): boolean {
-  if (action.operation !== "do_shutdown" || leftOver.kind === "fence") return false;
-  return leftOver.node === action.node;
-}
-
-/** `web:0` and `web:1` on one node may be the same thing under another number. */
-function cloneOf(resource: string): string {
-  return resource.replace(/:\d+$/, "");
+function blocksShutdown(leftover: PlanAction, action: PlanAction): boolean {
+  if (action.operation !== "do_shutdown" || leftover.kind === "fence") return false;
+  return leftover.node === action.node;
 }

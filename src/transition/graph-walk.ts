@@ -5,8 +5,8 @@ import { laneOf } from "./light-action.ts";
 type ActionState = "waiting" | "ready" | "running" | "done" | "failed";
 
 /**
- * How far one transition graph has been walked. Knows only the order: an action is ready once all
- * it waits for are done; what waits for a failed one never becomes ready.
+ * Tracks the progress through one transition graph. An action is ready once all its predecessors
+ * are done, so the successors of a failed action never become ready.
  */
 export class GraphWalk {
   readonly #actions = new Map<number, PlanAction>();
@@ -61,8 +61,8 @@ export class GraphWalk {
   }
 
   /**
-   * What may start now, as far as the order goes, most important first. A copy: safe to walk while actions change.
-   * `choose` picks from each lane: of tens of thousands of probes few have room at a time.
+   * Returns a copy of the ready actions, most urgent first. `choose` filters each lane, because
+   * only a few of possibly tens of thousands of probes can run at a time.
    */
   ready(choose = (lane: readonly PlanAction[]) => lane): readonly PlanAction[] {
     return [...this.#ready.values()].flatMap((lane) => choose(lane)).sort(byUrgency);
@@ -72,7 +72,10 @@ export class GraphWalk {
     return [...this.#ready.values()].some((lane) => lane.length > 0);
   }
 
-  /** Other actions wait for good from now on. Each call may only want fewer than the one before. */
+  /**
+   * Permanently holds back the actions that `isWanted` rejects. Each call must be at least as
+   * restrictive as the previous one.
+   */
   narrow(isWanted: (action: PlanAction) => boolean): void {
     this.#isWanted = isWanted;
     for (const [name, lane] of this.#ready) {
@@ -85,7 +88,7 @@ export class GraphWalk {
     return this.#actions.get(id);
   }
 
-  /** No action is left that was neither done nor failed. */
+  /** Whether every action has completed or failed. */
   get isDone(): boolean {
     return this.#open === 0;
   }
@@ -118,7 +121,7 @@ export class GraphWalk {
     if (before === "ready") this.#takeReady(id);
   }
 
-  /** All that waits for this action, through whatever lies between. */
+  /** Returns the direct and indirect successors of an action. */
   waitingFor(id: number): readonly PlanAction[] {
     const found = new Set<number>();
     const open = [id];

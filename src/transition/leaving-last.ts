@@ -1,12 +1,11 @@
 import type { PlanAction } from "../model/plan.ts";
 
 /**
- * The same actions, and none that tells a node that it may go before everything else that the plan
- * does on that node is done. The engine orders this after stops only; but with its history forgotten
- * a node is probed first, and what the probe finds must still be stopped. A node that leaves counts
- * as one where nothing runs.
+ * Orders each shutdown after all other resource actions on its node, because a node that has left
+ * is assumed to run nothing. The engine orders it only after stops, but a node without a history is
+ * probed first, and any resource found must still be stopped.
  */
-export function leavingLast(actions: readonly PlanAction[]): readonly PlanAction[] {
+export function orderShutdownsLast(actions: readonly PlanAction[]): readonly PlanAction[] {
   return actions.map((action) => {
     if (action.operation !== "do_shutdown") return action;
     const later = waitingFor(actions, action.id);

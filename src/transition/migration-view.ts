@@ -2,17 +2,17 @@ import type { ClusterStatus, NodeStatus, ResourceHistory } from "../model/cluste
 import { migrationEnd } from "./flight-table.ts";
 import type { InFlightAction } from "./transition-events.ts";
 
-/** What a plan is made on while live migrations are under way. */
+/** The input for planning while live migrations are in progress. */
 export interface MigrationView {
   readonly status: ClusterStatus;
   readonly inFlight: readonly InFlightAction[];
 }
 
 /**
- * Whatever of a live migration is in flight looks like its first half, migrate_to: the resource is at the
- * source, on its way. So a plan made meanwhile leaves alone what depends on it, and plans to migrate it
- * where another target is wanted. Half of a migration would be ended by stops at both ends, as in
- * Pacemaker (pcmk_sched_primitive.c, "no longer migrate").
+ * Presents every step of a live migration in flight as a pending migrate_to, with the resource
+ * still on the source. A plan made meanwhile then leaves its dependents alone, and migrates it
+ * again if the target has changed. A partial migration would instead be stopped on both nodes, as
+ * in Pacemaker (pcmk_sched_primitive.c, "no longer migrate").
  */
 export function viewMigrations(
   status: ClusterStatus,
@@ -53,7 +53,7 @@ function withoutMigration(entry: ResourceHistory): ResourceHistory {
   return { ...entry, operations: entry.operations.filter(isOther) };
 }
 
-/** What the target knew of the resource before it came. */
+/** Returns the target's history from before the migration. */
 function beforeMigration(entry: ResourceHistory, source: string): ResourceHistory {
   const arrival = entry.operations.find(
     ({ operation, migrateSource }) => operation === "migrate_from" && migrateSource === source,

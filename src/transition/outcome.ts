@@ -1,24 +1,20 @@
 import type { OperationRecord } from "../model/cluster-status.ts";
-import { describeExitCode, isActiveCode } from "../model/exit-code.ts";
+import { describeExitCode, EXECUTION, isActiveCode } from "../model/exit-code.ts";
 import type { PlanAction } from "../model/plan.ts";
 
-/** Values of OperationRecord.status that matter here (Pacemaker's pcmk_exec_status). */
-const STATUS_CANCELLED = 1;
-const STATUS_TIMEOUT = 2;
-
 /**
- * Whether the result is what the graph counted on. A probe that finds something else than expected
- * has failed in this sense: the plan was made on a wrong assumption. Notifications never fail: a
- * peer that can't be notified is no reason to stop (Pacemaker Explained, "Clone Notifications").
+ * Whether the result is the one that the graph expects. A probe with an unexpected result fails in
+ * this sense, because the plan rested on a wrong assumption. Notifications never fail a transition
+ * (Pacemaker Explained, "Clone Notifications").
  */
 export function isSuccess(action: PlanAction, record: OperationRecord): boolean {
   if (action.operation === "notify") return true;
-  if (action.operation === "cancel" && record.status === STATUS_CANCELLED) return true;
-  if (record.status === STATUS_TIMEOUT || record.status === STATUS_CANCELLED) return false;
+  if (action.operation === "cancel" && record.status === EXECUTION.cancelled) return true;
+  if (record.status === EXECUTION.timeout || record.status === EXECUTION.cancelled) return false;
   return record.rc === action.expectedRc;
 }
 
-/** Whether that is a probe that was to find nothing, and found the resource running. */
+/** Whether the action is a probe that found the resource running. */
 export function foundRunning(
   action: Pick<PlanAction, "operation" | "intervalMs">,
   rc: number | undefined,
@@ -37,7 +33,10 @@ export function describeAction(action: PlanAction): string {
   return `${operation}${of}${on}`;
 }
 
-/** What did not go by the plan, which must be made anew. A fencing may as well have been withdrawn. */
+/**
+ * Explains why a new plan is needed. Unsuccessful fencing may have been withdrawn rather than
+ * failed.
+ */
 export function whyAborted(
   action: PlanAction,
   rc: number | undefined,
@@ -50,10 +49,10 @@ export function whyAborted(
   return { reason: `${describeAction(action)} ${failed}`, isFinding: false };
 }
 
-/** Why the result is not what was wanted, for people. */
+/** Describes an unexpected result for the user. */
 export function describeOutcome(action: PlanAction, record: OperationRecord): string {
-  if (record.status === STATUS_TIMEOUT) return `timed out after ${action.timeoutMs} ms`;
-  if (record.status === STATUS_CANCELLED) return "was cancelled";
+  if (record.status === EXECUTION.timeout) return `timed out after ${action.timeoutMs} ms`;
+  if (record.status === EXECUTION.cancelled) return "was cancelled";
   const code = describeExitCode(record.rc);
   const wanted =
     action.expectedRc === 0 ? "" : ` instead of ${describeExitCode(action.expectedRc)}`;

@@ -11,8 +11,8 @@ import { viewMigrations } from "./migration-view.ts";
 import type { InFlightAction } from "./transition-events.ts";
 
 /**
- * The status with every action in flight shown as pending, so that a plan can be made while they
- * run. What a node reports of them itself stands.
+ * Adds a pending record for every action in flight, so that a plan can be made while they run.
+ * Records from the nodes themselves take precedence.
  */
 export function withPending(
   before: ClusterStatus,
@@ -40,7 +40,6 @@ function withPendingOn(node: NodeStatus, flights: readonly InFlightAction[]): No
   return history === node.history ? node : { ...node, history };
 }
 
-/** The record of an operation that has been asked for and not answered. */
 export function pendingRecord({ action, key }: InFlightAction): OperationRecord {
   const migrateSource = migrationEnd(action, "source");
   const migrateTarget = migrationEnd(action, "target");
@@ -62,7 +61,7 @@ export function pendingRecord({ action, key }: InFlightAction): OperationRecord 
   };
 }
 
-/** Adds the record, unless the history already has one that answers or shows the same request. */
+/** Adds the record unless the history already has one for the same request. */
 function addRecord(
   history: readonly ResourceHistory[],
   action: PlanAction,
@@ -72,7 +71,7 @@ function addRecord(
   const entry = history[index];
   if (entry === undefined) return [...history, newHistory(action, added)];
   if (entry.operations.some((known) => known.transitionKey === added.transitionKey)) return history;
-  // Later than all that is known there: a start in flight must not look older than the probe before it.
+  // Use the highest call id: a start in flight must not look older than the probe before it.
   const callId = 1 + Math.max(0, ...entry.operations.map((known) => known.callId));
   return history.with(index, { ...entry, operations: [...entry.operations, { ...added, callId }] });
 }
@@ -92,7 +91,7 @@ function recordedAs(action: PlanAction): string | undefined {
   return action.recordedAs ?? action.resource;
 }
 
-/** Keys of the fencings in flight that a newer plan does not want: one message if there are any. */
+/** Returns one message with the keys of the fencings in flight that the new plan omits, if any. */
 export function unwantedFencings(
   inFlight: readonly InFlightAction[],
   { actions }: Pick<Plan, "actions">,

@@ -3,7 +3,6 @@ import type { OperationRequest } from "../model/operation.ts";
 import type { PlanAction } from "../model/plan.ts";
 import type { NodeCommand } from "./transition-events.ts";
 
-/** What a request needs besides the action itself. */
 export interface RequestContext {
   readonly key: string;
   readonly term: number;
@@ -13,8 +12,8 @@ export interface RequestContext {
 const META_PREFIX = "CRM_meta_";
 
 /**
- * Names one action of one transition of one coordinator; opaque to everybody but the runner.
- * `ORIGIN/TERM.TRANSITION:ACTION`, or without the first part.
+ * Identifies an action as `ORIGIN/TERM.TRANSITION:ACTION`, where the origin is optional. The key is
+ * opaque outside the runner.
  */
 export function operationKey(
   origin: string,
@@ -26,7 +25,7 @@ export function operationKey(
   return origin === "" ? transition : `${origin}/${transition}`;
 }
 
-/** The order to the node that carries out the action; undefined if the action lacks something. */
+/** Builds the command for the executing node; returns undefined if the action is incomplete. */
 export function buildCommand(action: PlanAction, context: RequestContext): NodeCommand | undefined {
   const { key, term } = context;
   if (action.operation === "do_shutdown") return { kind: "shutdown", key, term };
@@ -37,7 +36,7 @@ export function buildCommand(action: PlanAction, context: RequestContext): NodeC
       return { kind: "cancel-recurring", key, term, resource, ...recurringTarget(action) };
     case "clear_failcount":
       return { kind: "clear-failcount", key, term, resource, ...failcountTarget(action) };
-    // Pacemaker's name for the same in graphs that clean up after a removed resource.
+    // Pacemaker uses this name in graphs that clean up after a removed resource.
     case "delete":
     case "lrm_delete":
       return { kind: "forget", key, term, resource };
@@ -98,7 +97,7 @@ export function agentMeta(action: PlanAction): Readonly<Record<string, string>> 
   return meta;
 }
 
-/** Options are spelled with dashes, environment variables can't be. */
+/** Option names contain dashes, which environment variables cannot. */
 function metaName(name: string): string {
   const bare = name.startsWith(META_PREFIX) ? name.slice(META_PREFIX.length) : name;
   return META_PREFIX + bare.replaceAll("-", "_");
@@ -133,12 +132,15 @@ function failcountTarget(action: PlanAction): { operation?: string; intervalMs?:
   };
 }
 
-/** The channel to a node is ordered, so what follows these on it comes after they took effect. */
-export function isAnswered(command: NodeCommand): boolean {
+/**
+ * Whether the node replies to the command. The others need no reply: the channel is ordered, so
+ * they take effect before any later command.
+ */
+export function expectsReply(command: NodeCommand): boolean {
   return command.kind !== "clear-failcount" && command.kind !== "shutdown";
 }
 
-/** What the plan wants fenced, and how; undefined where it does not say. */
+/** Builds the fencing request; returns undefined if the action lacks a target or a valid operation. */
 export function fenceOrder(action: PlanAction):
   | {
       readonly target: string;
@@ -148,7 +150,7 @@ export function fenceOrder(action: PlanAction):
       readonly delayMs?: Millis;
     }
   | undefined {
-  const { node: target, operation, timeoutMs, reason = "the plan wants it" } = action;
+  const { node: target, operation, timeoutMs, reason = "required by the plan" } = action;
   if (target === undefined || !isFenceOperation(operation)) return undefined;
   const seconds = Number(action.meta?.["priority-fencing-delay"] ?? 0);
   const delay = seconds > 0 ? { delayMs: seconds * 1_000 } : {};
@@ -159,10 +161,10 @@ function isFenceOperation(operation: string): operation is "off" | "on" | "reboo
   return operation === "off" || operation === "on" || operation === "reboot";
 }
 
-/** Where an action comes without a timeout: Pacemaker's default-action-timeout. */
+/** The timeout for actions without one (Pacemaker's default-action-timeout). */
 const DEFAULT_TIMEOUT_MS: Millis = 20_000;
 
 /** How long the node itself may take with the action. */
-export function longestAnswer(action: PlanAction): Millis {
+export function resultTimeout(action: PlanAction): Millis {
   return startDelay(action) + (action.timeoutMs > 0 ? action.timeoutMs : DEFAULT_TIMEOUT_MS);
 }

@@ -5,7 +5,7 @@ import type { OperationResult } from "../model/operation.ts";
 import type { PlanAction } from "../model/plan.ts";
 import { type Flight, FlightTable } from "./flight-table.ts";
 import { describeAction, describeOutcome, isSuccess, whyAborted } from "./outcome.ts";
-import { buildCommand, fenceOrder, isAnswered, longestAnswer, operationKey } from "./requests.ts";
+import { buildCommand, expectsReply, fenceOrder, operationKey, resultTimeout } from "./requests.ts";
 import { DEFAULT_OPTIONS, type RunnerOptions } from "./runner-options.ts";
 import { type SupersededAction, SupersededWork } from "./superseded-work.ts";
 import {
@@ -29,20 +29,19 @@ import type { InFlightAction, RunnerInput, RunnerOutput } from "./transition-eve
  *                        ▼                 nothing in flight any more
  *                     draining ──────────────────────► finished: failed | aborted
  *                        │ start (a new plan)
- *                        └────────► walking, with what was in flight carried along
+ *                        └────────► walking, with the actions in flight as leftovers
  *
- * 1. An action is handed out once all it waits for succeeded, and there is room for it.
- * 2. A failure makes everything that waits for it impossible, and aborts the transition: nothing
- *    of the failed action's priority or below is started any more (Pacemaker's abort_priority);
- *    what is in flight continues to its end.
- *    Peers are notified of it all the same, now or after a new plan has begun.
- * 3. The owner may wait for `finished`, or plan at `aborted` with the actions in flight shown as
- *    pending, and start the new plan at once. Then nothing new touches an instance that still has
- *    a left-over in flight, and a left-over that does what the new plan wants is taken over.
- * 4. Only an answer that carries the key of an action in flight counts. The key holds term and
- *    transition, so an answer to an earlier DC is never mistaken for one to this.
- * 5. A node's LRM keeps the action's timeout. The DC waits that long and a margin, then the action
- *    has failed and the owner learns that the node did not answer.
+ * 1. An action is dispatched once all its predecessors have succeeded and the limits allow it.
+ * 2. A failure blocks the action's successors and aborts the transition: no action of the same or
+ *    a lower priority starts any more (Pacemaker's abort_priority). Actions in flight complete,
+ *    and peers are still notified of them, even after a new plan has begun.
+ * 3. The owner may wait for `finished`. It may also plan at `aborted`, with the actions in flight
+ *    shown as pending, and start the new plan at once. New actions then wait for leftovers of the
+ *    same instance, and adopt a leftover that does the same work.
+ * 4. A result counts only if it carries the key of an action in flight. The key contains the term
+ *    and the transition, so a result meant for an earlier DC is never accepted.
+ * 5. The node's LRM enforces the action's timeout. The DC waits for that timeout plus a margin,
+ *    then fails the action and reports that the node did not answer.
  */
 
 /** Walks one transition graph at a time. Pure: see `Machine`. */
@@ -50,7 +49,7 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
   readonly #options: RunnerOptions;
   readonly #flights = new FlightTable();
   readonly #superseded = new SupersededWork();
-  /** What operations of superseded transitions led to: handed out before anything else. */
+  /** Follow-up actions of superseded transitions, which are dispatched first. */
   #owed: SupersededAction[] = [];
   #transition: Transition | undefined;
   readonly #outputs: RunnerOutput[] = [];
@@ -59,22 +58,22 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
     this.#options = { ...DEFAULT_OPTIONS, ...options };
   }
 
-  /** Neither a transition nor a left-over of one. */
+  /** Whether there is neither a transition nor a leftover. */
   get isIdle(): boolean {
     return this.#transition === undefined && this.#flights.isEmpty;
   }
 
-  /** A transition is under way, be it only to its end. What an earlier one left does not count. */
+  /** Whether a transition is running or draining. Leftovers do not count. */
   get isWalking(): boolean {
     return this.#transition !== undefined;
   }
 
-  /** What was handed out and is not answered yet, oldest first. */
+  /** Returns the actions in flight, oldest first. */
   inFlight(): readonly InFlightAction[] {
     return this.#flights.snapshot();
   }
 
-  /** Whether an answer to this key is waited for. */
+  /** Whether the action with this key is in flight. */
   awaits(key: string): boolean {
     return this.#flights.get(key) !== undefined;
   }
@@ -132,7 +131,7 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
     this.#transition = newTransition(input);
   }
 
-  // --- answers ---
+  // --- results ---
 
   #onResult(result: OperationResult): void {
     // A pending record only says that the LRM has begun.
@@ -159,19 +158,23 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
     const flight = this.#take(key, undefined);
     if (flight === undefined) return;
     if (ok) this.#succeed(flight);
-    // The node that does it learns the result.
+    // The node that executes the fencing reports the result.
     else this.#failFlight(flight, detail ?? "fencing failed", undefined, "debug");
   }
 
-  /** The flight that this key answers, taken out of the table. */
+  /** Removes and returns the flight with this key. */
   #take(key: string, node: string | undefined): Flight | undefined {
     const flight = this.#flights.get(key);
     if (flight === undefined) {
-      this.#note("debug", "stale-result", `an answer to ${key}, which nobody waits for`);
+      this.#note("debug", "stale-result", `an answer to ${key}, which is not in flight`);
       return undefined;
     }
     if (node !== undefined && flight.action.node !== node) {
-      this.#note("warn", "misplaced-result", `${node} answered ${key}, which it was not asked`);
+      this.#note(
+        "warn",
+        "misplaced-result",
+        `${node} answered ${key}, which was sent to another node`,
+      );
       return undefined;
     }
     this.#flights.remove(key);
@@ -179,8 +182,8 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
   }
 
   /**
-   * A left-over that ends has changed what the plan was made on. What waited for it may be wrong now
-   * (its instance runs elsewhere than the plan thinks), so a new plan is made.
+   * A completed leftover changes the status that the plan was based on. Its instance may now run on
+   * another node than the plan assumes, so the transition is aborted.
    */
   #succeed(flight: Flight): void {
     if (flight.graphId !== undefined) {
@@ -212,9 +215,9 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
   ): void {
     const transition = this.#transition;
     const { reason, isFinding } = whyAborted(action, code?.rc);
-    const told = { key, ...(action.node === undefined ? {} : { node: action.node }) };
-    if (isFinding) this.#note("info", "probe-found", `${reason}: a new plan is made`, told);
-    else this.#note(level, "action-failed", `${describeAction(action)} failed: ${detail}`, told);
+    const fields = { key, ...(action.node === undefined ? {} : { node: action.node }) };
+    if (isFinding) this.#note("info", "probe-found", `${reason}: a new plan is made`, fields);
+    else this.#note(level, "action-failed", `${describeAction(action)} failed: ${detail}`, fields);
     if (transition === undefined) return;
     if (graphId !== undefined) {
       transition.walk.fail(graphId);
@@ -232,14 +235,14 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
     this.#abort(reason, action.priority + 1, false);
   }
 
-  // --- what ends a transition early ---
+  // --- aborts ---
 
   #onNodeLost(node: string): void {
     const detail = `node ${node} was lost`;
     let touched = false;
     this.#superseded.nodeLost(node);
     for (const flight of this.#flights.all()) {
-      // Fencing a node doesn't need its help.
+      // Fencing does not depend on the target node.
       if (flight.action.kind === "fence" || flight.action.node !== node) continue;
       touched = true;
       this.#failFlight(flight, detail);
@@ -280,20 +283,20 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
     }
   }
 
-  // --- handing out ---
+  // --- dispatch ---
 
   #pump(now: Instant): void {
-    for (const owed of this.#owed.splice(0)) this.#handOutOwed(now, owed);
+    for (const owed of this.#owed.splice(0)) this.#dispatchOwed(now, owed);
     const transition = this.#transition;
     if (transition === undefined) return;
-    const isFree = (action: PlanAction) => !this.#superseded.isToWait(action);
+    const isFree = (action: PlanAction) => !this.#superseded.mustWait(action);
     const choose = (lane: readonly PlanAction[]) =>
-      this.#flights.worthTrying(lane, transition.limits, isFree);
+      this.#flights.candidates(lane, transition.limits, isFree);
     let progress = true;
     while (progress) {
       progress = false;
       for (const action of transition.walk.ready(choose)) {
-        // One before it may have failed at once.
+        // An earlier action in this loop may have failed immediately.
         if (!mayStart(transition, action)) continue;
         progress = this.#tryStart(now, transition, action) || progress;
       }
@@ -301,7 +304,7 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
     this.#finishIfDone(transition);
   }
 
-  /** Whether the graph got further at once (what is handed out gets further when it is answered). */
+  /** Returns true if the graph advanced immediately, without waiting for a result. */
   #tryStart(now: Instant, transition: Transition, action: PlanAction): boolean {
     const { walk } = transition;
     if (action.kind === "pseudo") {
@@ -316,26 +319,26 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
       this.#superseded.remove(adopted.key);
       return false;
     }
-    if (this.#flights.isHeld(action) || this.#superseded.isToWait(action)) return false;
+    if (this.#flights.isHeld(action) || this.#superseded.mustWait(action)) return false;
     if (!this.#flights.hasRoom(action, transition.limits)) return false;
     walk.start(action.id);
-    return this.#handOut(now, transition, action);
+    return this.#dispatch(now, transition, action);
   }
 
-  #handOutOwed(now: Instant, owed: SupersededAction): void {
+  #dispatchOwed(now: Instant, owed: SupersededAction): void {
     const { transition, action } = owed;
     const key = this.#key(transition, action);
-    this.#handOut(now, transition, action);
+    this.#dispatch(now, transition, action);
     const flight = this.#flights.get(key);
     if (flight === undefined) return;
     flight.graphId = undefined;
     this.#superseded.add(key, owed);
   }
 
-  #handOut(now: Instant, transition: Transition, planned: PlanAction): boolean {
+  #dispatch(now: Instant, transition: Transition, planned: PlanAction): boolean {
     const action = this.#options.timed(planned);
     const key = this.#key(transition, action);
-    if (action.kind === "fence") return this.#handOutFence(now, action, key);
+    if (action.kind === "fence") return this.#dispatchFence(now, action, key);
     const { term, startFailureIsFatal } = transition;
     const command = buildCommand(action, { key, term, startFailureIsFatal });
     if (command === undefined || action.node === undefined) {
@@ -346,11 +349,11 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
       return true;
     }
     this.#outputs.push({ kind: "dispatch", node: action.node, actionId: action.id, command });
-    if (!isAnswered(command)) {
+    if (!expectsReply(command)) {
       transition.walk.complete(action.id);
       return true;
     }
-    const deadline = now + longestAnswer(action) + this.#options.marginMs;
+    const deadline = now + resultTimeout(action) + this.#options.marginMs;
     const migrationTarget = transition.migrationStops.get(action.id);
     this.#flights.add({ key, action, since: now, deadline, graphId: action.id, migrationTarget });
     return false;
@@ -360,12 +363,12 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
     return operationKey(this.#options.origin, transition.term, transition.id, action.id);
   }
 
-  #handOutFence(now: Instant, action: PlanAction, key: string): boolean {
+  #dispatchFence(now: Instant, action: PlanAction, key: string): boolean {
     const order = fenceOrder(action);
     if (order === undefined) {
       this.#failAction(
         { action, graphId: action.id, key },
-        "the plan does not say whom to fence, or how",
+        "the plan gives no valid fencing target or operation",
       );
       return true;
     }
@@ -380,13 +383,13 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
     const { walk, abortPriority } = transition;
     if (walk.hasReady) return;
     if (!walk.isDone && abortPriority === undefined) {
-      this.#note("error", "graph-stalled", `transition ${transition.id} waits for itself`);
+      this.#note("error", "graph-stalled", `transition ${transition.id} has a dependency cycle`);
     }
     this.#transition = undefined;
     this.#outputs.push(finished(transition));
   }
 
-  #note(...told: Parameters<typeof note>): void {
-    this.#outputs.push(note(...told));
+  #note(...args: Parameters<typeof note>): void {
+    this.#outputs.push(note(...args));
   }
 }

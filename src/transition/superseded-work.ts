@@ -9,20 +9,20 @@ export interface SupersededAction {
 }
 
 /**
- * What superseded transitions still owe. An operation that a newer plan left in flight ends by its own
- * graph: after a promotion the other instances are notified, though the promotion itself was what made
- * the newer plan necessary.
+ * Tracks the remaining work of superseded transitions. An operation left in flight is completed
+ * according to its own graph: the other instances are notified of a promotion even if that
+ * promotion triggered the new plan.
  *
- * What waited for such an operation still waits for it: the newer plan sees a promotion in flight as one
- * that has happened, and would start at once what is to follow it.
+ * Its successors also keep waiting for it. The new plan treats a pending promotion as done, and
+ * would otherwise start the dependent resources at once.
  */
 export class SupersededWork {
-  /** By the key of the operation in flight. */
+  /** The leftovers, by operation key. */
   readonly #owners = new Map<string, SupersededAction>();
-  /** What waits for that operation, found when first asked for. */
+  /** Caches the successors of each leftover. */
   readonly #waiting = new Map<string, ReadonlySet<string>>();
 
-  /** A newer plan begins: all that is in flight of this one is left to it. */
+  /** Takes over the actions in flight when a new plan supersedes the transition. */
   leave(transition: Transition | undefined, flights: readonly Flight[]): void {
     transition?.walk.narrow((action) => outlivesAbort(transition, action));
     for (const flight of flights) {
@@ -37,7 +37,7 @@ export class SupersededWork {
     this.#owners.set(key, owner);
   }
 
-  /** A newer plan took the operation over, with all that follows. */
+  /** Forgets an operation that has ended or that a newer plan has adopted. */
   remove(key: string): void {
     this.#owners.delete(key);
     this.#waiting.delete(key);
@@ -48,12 +48,12 @@ export class SupersededWork {
     this.#waiting.clear();
   }
 
-  /** Whether that operation is one which was to follow what is still in flight. */
-  isToWait(action: PlanAction): boolean {
+  /** Whether a superseded graph orders the action after an operation that is still in flight. */
+  mustWait(action: PlanAction): boolean {
     if (action.kind !== "resource") return false;
     const work = workOf(action);
     for (const [key, owner] of this.#owners) {
-      // Where the newer plan does not wait for a fencing, the node is not to be fenced.
+      // If the newer plan does not wait for a fencing, that fencing is no longer needed.
       const { kind, operation } = owner.action;
       if (kind === "fence" || CHANGES_NOTHING.has(operation)) continue;
       if (this.#waitingFor(key, owner).has(work)) return true;
@@ -69,7 +69,7 @@ export class SupersededWork {
     return found;
   }
 
-  /** The operation succeeded: what is to be done now, already counted as started. */
+  /** Completes the operation and returns its follow-up actions, already marked as started. */
   succeeded(key: string): readonly SupersededAction[] {
     const owner = this.#owners.get(key);
     if (owner === undefined) return [];
@@ -79,7 +79,7 @@ export class SupersededWork {
     return followUps(transition);
   }
 
-  /** Nothing that follows a failure is done. */
+  /** The successors of a failed operation are never started. */
   failed(key: string): void {
     const owner = this.#owners.get(key);
     this.remove(key);

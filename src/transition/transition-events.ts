@@ -4,7 +4,7 @@ import type { Instant, Millis } from "../core/units.ts";
 import type { OperationRequest, OperationResult } from "../model/operation.ts";
 import type { Plan, PlanAction } from "../model/plan.ts";
 
-/** How much may run at once. Zero means no bound. */
+/** Concurrency limits. Zero means unlimited. */
 export interface TransitionLimits {
   /** Actions in flight in the whole cluster (Pacemaker's batch-limit). */
   readonly batchLimit: number;
@@ -12,14 +12,14 @@ export interface TransitionLimits {
   readonly nodeLimit: number;
   /** Live migrations in flight per node, counted at both ends (Pacemaker's migration-limit). */
   readonly migrationLimit: number;
-  /** Bounds of single nodes, where they differ: a loaded node is given less to do. */
+  /** Overrides `nodeLimit` for individual nodes, to throttle those under load. */
   readonly nodeLimits?: ReadonlyMap<string, number>;
 }
 
 export type RunnerInput =
   | Tick
   | {
-      /** Walk this graph. What an earlier transition still has in flight is carried along. */
+      /** Starts a transition. Actions still in flight from an earlier one become leftovers. */
       readonly kind: "start";
       readonly plan: Plan;
       /** Unique within the term. */
@@ -53,9 +53,9 @@ export type RunnerInput =
       /** Default: infinity, so that nothing more is started. */
       readonly priority?: number;
     }
-  /** How much may run at once has changed. */
+  /** The concurrency limits have changed. */
   | { readonly kind: "limits"; readonly limits: TransitionLimits }
-  /** This node is the DC no longer: forget everything, answer nothing. */
+  /** This node is no longer the DC: discards all state without output. */
   | { readonly kind: "reset" };
 
 export type RunnerOutput =
@@ -88,7 +88,7 @@ export type RunnerOutput =
       readonly kind: "aborted";
       readonly transitionId: number;
       readonly reason: string;
-      /** What is still awaited, in words. */
+      /** Descriptions of the actions still in flight. */
       readonly waitingFor: readonly string[];
     }
   | {
@@ -105,7 +105,7 @@ export type RunnerOutput =
 /** complete: all done; failed: an action failed; aborted: stopped from outside. */
 export type TransitionOutcome = "complete" | "failed" | "aborted";
 
-/** What the DC asks a node to do. All carry the term: a node refuses an older one. */
+/** A command from the DC to a node. Each carries the term, and a node refuses an outdated one. */
 export type NodeCommand =
   | { readonly kind: "execute"; readonly request: OperationRequest }
   | {
@@ -121,7 +121,7 @@ export type NodeCommand =
       readonly key: string;
       readonly term: number;
       readonly resource: string;
-      /** Only the failures of this operation; all where absent. */
+      /** Clears only the failures of this operation, if set. */
       readonly operation?: string;
       readonly intervalMs?: Millis;
     }
@@ -148,7 +148,7 @@ export interface FailedAction {
   readonly detail: string;
 }
 
-/** An action that was handed out and has not been answered. */
+/** A dispatched action that has no result yet. */
 export interface InFlightAction {
   readonly key: string;
   readonly action: PlanAction;
@@ -156,6 +156,6 @@ export interface InFlightAction {
   readonly deadline: Instant;
   /** Left over from a superseded transition. */
   readonly carried: boolean;
-  /** A stop at the source of a live migration: where the resource runs instead. */
+  /** For the stop on the source of a live migration: the target node. */
   readonly migrationTarget?: string | undefined;
 }

@@ -2,7 +2,7 @@ import type { PlanAction } from "../model/plan.ts";
 import { INFINITY_SCORE } from "../model/score.ts";
 import { migrationEnd, UNLIMITED } from "./flight-table.ts";
 import { GraphWalk } from "./graph-walk.ts";
-import { leavingLast } from "./leaving-last.ts";
+import { orderShutdownsLast } from "./leaving-last.ts";
 import type {
   FailedAction,
   RunnerInput,
@@ -10,7 +10,7 @@ import type {
   TransitionLimits,
 } from "./transition-events.ts";
 
-/** A left-over that only asked or told leaves the plan as right as it was. */
+/** Operations that do not invalidate the plan when they complete as leftovers. */
 export const CHANGES_NOTHING: ReadonlySet<string> = new Set(["monitor", "notify"]);
 
 /** One plan being carried out. */
@@ -25,7 +25,7 @@ export interface Transition {
   abortPriority: number | undefined;
   abortReason: string | undefined;
   abortedFromOutside: boolean;
-  /** The stops at the sources of live migrations, each with the target. */
+  /** Maps the id of each stop on a migration source to the target node. */
   readonly migrationStops: ReadonlyMap<number, string>;
 }
 
@@ -33,7 +33,7 @@ export function newTransition(input: Extract<RunnerInput, { kind: "start" }>): T
   return {
     id: input.transitionId,
     term: input.term,
-    walk: new GraphWalk(leavingLast(input.plan.actions)),
+    walk: new GraphWalk(orderShutdownsLast(input.plan.actions)),
     limits: input.limits ?? UNLIMITED,
     startFailureIsFatal: input.startFailureIsFatal ?? true,
     failed: [],
@@ -60,11 +60,10 @@ function migrationStops(actions: readonly PlanAction[]): ReadonlyMap<number, str
 }
 
 /**
- * Whether an action is carried out though its transition was aborted. As in Pacemaker, marks in the
- * graph are, and so is what has the priority INFINITY: peers learn what has happened
- * (pcmk_graph_consumer.c, `should_fire_synapse`). Beyond Pacemaker, a live migration is brought to its
- * end, the stop at its source included: what is left half-way can't migrate to another node, and would
- * end in a stop and a start.
+ * Whether an action runs even after its transition is aborted. As in Pacemaker, pseudo-actions and
+ * actions with priority INFINITY do, so that peers are notified (pcmk_graph_consumer.c,
+ * `should_fire_synapse`). Unlike in Pacemaker, a live migration also completes, including the stop
+ * on the source: a partial migration cannot change its target and would end in a restart.
  */
 export function outlivesAbort({ migrationStops }: Transition, action: PlanAction): boolean {
   if (action.kind === "pseudo" || action.operation === "migrate_from") return true;
@@ -77,7 +76,7 @@ export function mayStart(transition: Transition, action: PlanAction): boolean {
   return outlivesAbort(transition, action);
 }
 
-/** What the owner gets about a transition that is over. */
+/** Builds the output that reports the end of a transition. */
 export function finished(transition: Transition): Extract<RunnerOutput, { kind: "finished" }> {
   const { id, walk, failed, abortReason, abortedFromOutside } = transition;
   const isComplete = walk.isDone && failed.length === 0;

@@ -43,16 +43,16 @@ test("a wish that comes through a chain of colocations names whose it is and the
     {
       source: "colocation colocation-1",
       score: 50,
-      detail: "where a would rather be, by way of b",
+      detail: "preferred by a, through b",
     },
   ]);
   const both = ["location a two 50", "location b two 7"];
   expect(partsOf([...chain, ...both], "c", "two")).toEqual([
-    { source: "colocation colocation-1", score: 7, detail: "where b would rather be" },
+    { source: "colocation colocation-1", score: 7, detail: "preferred by b" },
     {
       source: "colocation colocation-1",
       score: 50,
-      detail: "where a would rather be, by way of b",
+      detail: "preferred by a, through b",
     },
   ]);
 });
@@ -67,7 +67,7 @@ test("a group speaks with one voice, and a wish that leaves no node is not told 
   ];
   const wishes = ["location web two 9", "colocation g with db"];
   expect(partsOf([...group, ...wishes], "db", "two")).toMatchObject([
-    { score: 9, detail: "where g would rather be" },
+    { score: 9, detail: "preferred by g" },
   ]);
   const nowhere = ["location a one -INFINITY", "location a two -INFINITY"];
   const lines = [...CHAIN, "colocation b with c", "colocation a with b", ...nowhere];

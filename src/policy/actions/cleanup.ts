@@ -4,7 +4,7 @@ import type { Action, Node, Resource } from "../state/entities.ts";
 import { addOrdering } from "../state/ordering.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
-/** Forgetting: operation histories and failcounts that no longer mean anything. */
+/** Actions that delete obsolete operation histories and failcounts. */
 
 /** Deletes a resource's history on a node after it has stopped there and before it starts again. */
 export function scheduleCleanup(
@@ -21,12 +21,11 @@ export function scheduleCleanup(
   return action;
 }
 
-/** Deletes a resource's history on a node; the DC can do that for a node that is away. */
+/** Deletes a resource's history on a node. The DC can do this even if the node is offline. */
 export function clearHistory(ws: WorkingSet, resource: Resource, node: Node): Action {
   return resourceAction(ws, resource.task("lrm_delete"), node, false);
 }
 
-/** Sets a failcount back to zero. */
 export function clearFailcount(
   ws: WorkingSet,
   resource: Resource,
@@ -38,7 +37,7 @@ export function clearFailcount(
   return action;
 }
 
-/** An orphan's failcounts go with it. */
+/** Clears the failcounts of an orphan before it is stopped. */
 export function clearOrphanFailcounts(ws: WorkingSet, resource: Resource): void {
   if (!resource.found.orphan) return;
   for (const node of ws.nodes) {

@@ -5,7 +5,7 @@ import { canFence } from "../state/fencing-need.ts";
 import { primitivesOf } from "../state/resource-state.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
-/** Attribute of a member: the devices that are not what they were when it was let in. */
+/** The node attribute that lists the devices changed since a member was unfenced. */
 const DEVICES_CHANGED = "#devices-changed";
 
 /** Delay in favour of the node with the more important resources, in an even split. */
@@ -21,7 +21,7 @@ function priorityDelayMs(ws: WorkingSet, node: Node): number {
   return delay;
 }
 
-/** The one fencing action of a node for an operation (the cluster's own choice by default). */
+/** Finds or creates a node's fencing action. The operation defaults to `fencing-action`. */
 export function fenceAction(
   ws: WorkingSet,
   node: Node,
@@ -45,8 +45,8 @@ export function fenceAction(
 }
 
 /**
- * A node must be let in again when one of the devices for that has changed: a remote node remembers
- * their digests; for a member the collected status has them.
+ * Requires unfencing again if an unfencing device has changed. A remote node stores the digests
+ * itself; for a member, the collected status lists the changed devices.
  */
 function noteDevices(ws: WorkingSet, action: Action, node: Node): void {
   if (node.kind === "member") {
@@ -64,13 +64,13 @@ function noteDevices(ws: WorkingSet, action: Action, node: Node): void {
 }
 
 /**
- * Remote nodes have no history of the fence devices that let them in, so they remember digests of
- * their definitions as attributes: `device:agent:digest,` one after the other.
+ * Remote nodes have no history of the devices that unfenced them, so they store digests of the
+ * device definitions in attributes, as a sequence of `device:agent:digest,` entries.
  */
 interface DeviceDigests {
   readonly all: string;
   readonly secure: string;
-  /** A device that is not what it was when the node was let in. */
+  /** A device whose definition has changed since the node was unfenced. */
   readonly changed: Resource | undefined;
 }
 

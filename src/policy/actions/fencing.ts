@@ -14,7 +14,7 @@ import type { WorkingSet } from "../state/working-set.ts";
 import { fenceAction } from "./fence-action.ts";
 import { orderNotificationsAfterFencing } from "./notify.ts";
 
-/** Fencing and shutdown of nodes, and what of the resources' actions waits for them. */
+/** Schedules fencing and shutdown of nodes, and orders resource actions relative to them. */
 
 function isKnownOn(resource: Resource, node: Node): boolean {
   if (resource.found.knownOn.has(node)) return true;
@@ -32,14 +32,14 @@ function orderStarts(resource: Resource, fencing: Action): void {
     if (requirement === "fencing") {
       orderActions(fencing, action, ORDER.ordered);
     } else if (requirement === "quorum" && action.task === "start") {
-      // Unknown there means possibly active there.
+      // A resource whose state on the target is unknown may be active there.
       if (!resource.assignment.allowed.has(target.index) || isKnownOn(resource, target)) continue;
       orderActions(fencing, action, ORDER.ordered | ORDER.unrunnableFirstBlocks);
     }
   }
 }
 
-/** What was on the node is stopped and demoted by the fencing itself. */
+/** Fencing implies the stop and demotion of the resources on the node. */
 function implyStops(ws: WorkingSet, resource: Resource, fencing: Action): void {
   const target = fencing.node!;
   const bundled = isBundled(resource);

@@ -19,12 +19,12 @@ import { reschedule, scheduleCancel } from "./recurring.ts";
 import { triggerUnfencing } from "./unfencing.ts";
 
 /**
- * What the recorded operations say beyond the resource's state: which recurring operations are
- * running, and whether anything ran with a definition that is no longer the present one.
+ * Checks the operation history for active recurring operations, and for operations whose definition
+ * has changed since they ran.
  */
 
 interface Bounds {
-  /** Index of the last start (or what implies one), and of the last stop; -1: none. */
+  /** Indexes of the last start (actual or implied) and of the last stop; -1 if there is none. */
   readonly start: number;
   readonly stop: number;
 }
@@ -80,7 +80,7 @@ function agentChanged(config: ResourceConfig, history: NodeHistory): boolean {
   );
 }
 
-/** `holder`: the instance that is active there; those of an anonymous clone share their history. */
+/** `holder` is the instance active on the node. Instances of an anonymous clone share a history. */
 function checkAgent(
   ws: WorkingSet,
   resource: Resource,
@@ -95,11 +95,12 @@ function checkAgent(
   const stop = resourceAction(ws, holder.task("stop"), node, false);
   holder.found.startPending = true;
   holder.found.isOutdated = true;
-  // Pacemaker forgets it all the same, and with it how it is to be stopped. The node would find it again.
+  // Pacemaker deletes the history even if the stop cannot run. That loses the agent needed for the
+  // stop, and the node would find the resource again.
   if (cleanup !== undefined) addOrdering(ws, stop, cleanup, ORDER.unrunnableFirstBlocks);
 }
 
-/** An operation whose result has to be compared with the parameters of the start. */
+/** Returns "start" for operations whose parameters are compared with those of the start. */
 function comparedTask(task: string, intervalMs: number): string {
   const likeStart = ["monitor", "migrate_from", "promote"].includes(task);
   return intervalMs === 0 && likeStart ? "start" : task;
@@ -217,7 +218,10 @@ function checkActive(
   }
 }
 
-/** Compares what had to wait until the assignment: connections that go to where the container is. */
+/**
+ * Runs the checks deferred until after assignment, for connections whose address is the container's
+ * host.
+ */
 export function checkLate(ws: WorkingSet): void {
   for (const { resource, node, entry, before, isLastFailure } of ws.lateChecks) {
     if (!isLastFailure) {
@@ -231,9 +235,9 @@ export function checkLate(ws: WorkingSet): void {
 }
 
 /**
- * Every primitive that may share its records with another, by the ids under which it may have been
- * recorded. Of a bundle that has fewer replicas than before, what ran in a surplus one is recorded
- * like what runs in the others.
+ * Indexes the primitives that may share a history by the ids under which they may be recorded.
+ * After a bundle has shrunk, the instance in a surplus replica has the same recorded id as the
+ * others.
  */
 function byRecordedId(ws: WorkingSet): Map<string, Resource[]> {
   const index = new Map<string, Resource[]>();

@@ -6,9 +6,9 @@ import type { WorkingSet } from "../state/working-set.ts";
 import { scheduleCleanup } from "./cleanup.ts";
 
 /**
- * Live migration: migrate_to on the source, migrate_from on the target, then the stop on the
- * source; the start on the target is only a mark. If anything on the way cannot be migrated, the
- * flags fall and a plain move is left (Pacemaker Explained, "Migrating Resources").
+ * Live migration: migrate_to on the source, migrate_from on the target, then stop on the source.
+ * The start on the target is a pseudo-action. If an ordering prevents migration, the migratable
+ * flags are cleared and an ordinary move remains (Pacemaker Explained, "Migrating Resources").
  */
 
 export function canMigrate(resource: Resource, current: Node | undefined): boolean {

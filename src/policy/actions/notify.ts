@@ -8,11 +8,10 @@ import type { Notifications, NotifiedTask } from "../state/working-parts.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
 /**
- * Clone notifications: before and after anything happens to an instance, all that are active are
- * told (OCF action `notify`). Per operation of a clone:
+ * Clone notifications (OCF action `notify`): all active instances are notified before and after an
+ * operation on any instance. The sequence for each operation of a clone is:
  *
- *     pre mark -> pre-notify each -> pre done -> operation ... complete
- *              -> post mark -> post-notify each -> post done
+ *   pre -> notify each -> preDone -> operation -> complete -> post -> notify each -> postDone
  */
 
 interface Entry {
@@ -20,13 +19,13 @@ interface Entry {
   readonly node: Node | undefined;
 }
 
-/** Who is what and who will do what, for the agents' environment. */
+/** The instances grouped by role and by planned action, for the agents' environment. */
 interface NotifyData {
   readonly lists: Map<string, Entry[]>;
   readonly environment: Record<string, string>;
 }
 
-/** One operation of a clone as its instances are told of it. */
+/** The notifications for one operation of a clone. */
 interface Announcement {
   readonly marks: Notifications;
   readonly data: NotifyData;
@@ -51,8 +50,8 @@ function setRunnable(action: Action, runnable: boolean): void {
   else action.clear(ACT.runnable);
 }
 
-/** Creates the marks around an operation of a clone that has `notify: true`. */
-function createMarks(
+/** Creates the pseudo-actions around an operation of a clone that has `notify: true`. */
+function createPseudoActions(
   ws: WorkingSet,
   clone: Resource,
   task: NotifiedTask,
@@ -92,7 +91,7 @@ function notificationsOf(ws: WorkingSet, clone: Resource): Map<NotifiedTask, Not
   return all;
 }
 
-/** The marks around a clone's start and stop. */
+/** Creates the notification pseudo-actions for a clone's start and stop. */
 export function createCloneNotifications(
   ws: WorkingSet,
   clone: Resource,
@@ -105,13 +104,13 @@ export function createCloneNotifications(
 ): void {
   if (!clone.config.notify) return;
   const all = notificationsOf(ws, clone);
-  if (!all.has("start")) all.set("start", createMarks(ws, clone, "start", start, started)!);
+  if (!all.has("start")) all.set("start", createPseudoActions(ws, clone, "start", start, started)!);
   if (all.has("stop")) return;
-  all.set("stop", createMarks(ws, clone, "stop", stop, stopped)!);
+  all.set("stop", createPseudoActions(ws, clone, "stop", stop, stopped)!);
   orderActions(all.get("stop")?.postDone, all.get("start")?.pre, ORDER.ordered);
 }
 
-/** The marks around a promotable clone's promotion and demotion. */
+/** Creates the notification pseudo-actions for a clone's promotion and demotion. */
 export function createPromotionNotifications(
   ws: WorkingSet,
   clone: Resource,
@@ -125,9 +124,9 @@ export function createPromotionNotifications(
   if (!clone.config.notify) return;
   const all = notificationsOf(ws, clone);
   if (!all.has("promote"))
-    all.set("promote", createMarks(ws, clone, "promote", promote, promoted)!);
+    all.set("promote", createPseudoActions(ws, clone, "promote", promote, promoted)!);
   if (all.has("demote")) return;
-  all.set("demote", createMarks(ws, clone, "demote", demote, demoted)!);
+  all.set("demote", createPseudoActions(ws, clone, "demote", demote, demoted)!);
   const order: readonly [NotifiedTask, NotifiedTask][] = [
     ["stop", "promote"],
     ["start", "promote"],
@@ -208,7 +207,7 @@ const ALIASES: Readonly<Record<string, readonly string[]>> = {
   unpromoted: ["unpromoted", "slave"],
 };
 
-/** One instance's notify action between the two marks before (pre) or after (post) the task. */
+/** Creates one instance's notify action between the two `pre` or the two `post` pseudo-actions. */
 function notifyInstance(
   ws: WorkingSet,
   resource: Resource,
@@ -294,7 +293,7 @@ function createFor(ws: WorkingSet, resource: Resource, announcement: Announcemen
   }
 }
 
-/** Creates the notify actions of all clones, once it is known what will really happen. */
+/** Creates a clone's notify actions. Must run after the orderings have been applied. */
 export function expandNotifications(ws: WorkingSet, clone: Resource): void {
   const all = ws.notifications.get(clone);
   if (!all) return;
@@ -320,7 +319,7 @@ export function orderNotificationsAfterFencing(
   resource: Resource,
   fencing: Action,
 ): void {
-  const marks = createMarks(ws, resource, "stop", undefined, fencing);
+  const marks = createPseudoActions(ws, resource, "stop", undefined, fencing);
   if (!marks) return;
   const data: NotifyData = { lists: new Map(), environment: {} };
   collect(resource, false, data);

@@ -24,8 +24,8 @@ import { isFailedRemote } from "./remote.ts";
 import { orderAfterUnfencing } from "./unfencing.ts";
 
 /**
- * Probes: before anything is started, every node is asked what runs there already. A resource is
- * probed on each node where nothing is known of it (Pacemaker Explained, "Resource Discovery").
+ * Probes detect running resources before anything is started. A resource is probed on each node
+ * where its state is unknown (Pacemaker Explained, "Resource Discovery").
  */
 
 function isFenceAgent(config: ResourceConfig): boolean {
@@ -54,8 +54,8 @@ function guestWillStop(node: Node, guest: Resource): boolean {
   );
 }
 
-/** Is this node out of bounds for a probe of a resource, by what either of them is? */
-function isNoPlace(resource: Resource, node: Node): boolean {
+/** Whether this kind of resource can never run on this kind of node. */
+function cannotRunOn(resource: Resource, node: Node): boolean {
   if (node.kind !== "remote" && node.kind !== "guest") return false;
   if (isFenceAgent(resource.config) || resource.config.isRemoteConnection) return true;
   return node.kind === "guest" && containsGuest(resource);
@@ -63,7 +63,7 @@ function isNoPlace(resource: Resource, node: Node): boolean {
 
 function isDiscoverable(resource: Resource, assignment: Assignment, node: Node): boolean {
   const mode = discoveryMode(resource.assignment, node);
-  // A bundle's node runs only what is in the bundle, which has a location of its own.
+  // A bundle node runs only the contained resource, which uses exclusive discovery.
   const inside = node.connection !== undefined && isBundled(node.connection);
   if (inside && mode !== DISCOVERY.exclusive) return false;
   if (resource.assignment.exclusiveDiscovery || assignment.exclusiveDiscovery) {
@@ -72,8 +72,8 @@ function isDiscoverable(resource: Resource, assignment: Assignment, node: Node):
   return mode !== DISCOVERY.never;
 }
 
-/** On a guest that is down or going down nothing runs; starts wait for its recovery instead. */
-function guestDecides(ws: WorkingSet, top: Resource, node: Node): boolean {
+/** A stopped or stopping guest is not probed. Orders the start after its recovery and returns true. */
+function waitsForGuest(ws: WorkingSet, top: Resource, node: Node): boolean {
   const guest = node.kind === "guest" ? node.connection?.container : undefined;
   if (!guest) return false;
   if (guest.found.role === ROLE.stopped) {
@@ -85,10 +85,10 @@ function guestDecides(ws: WorkingSet, top: Resource, node: Node): boolean {
   return true;
 }
 
-/** Before all that has a priority by itself, and yet nothing that an abort leaves alone (INFINITY). */
+/** The highest priority that an abort still cancels: actions with INFINITY outlive it. */
 const FIRST = INFINITY_SCORE - 1;
 
-/** A machine that has just booted may run a second copy of it: that is found first. */
+/** A node that has just booted may run a second copy of such a resource, so it is probed first. */
 function isStartedAtBoot({ baseId }: Resource, { attributes }: Node): boolean {
   const text = attributes.get(STARTED_AT_BOOT);
   if (text === undefined) return false;
@@ -110,10 +110,10 @@ function probePrimitive(ws: WorkingSet, resource: Resource, node: Node): void {
   if (resource.found.orphan || resource.found.knownOn.has(node)) return;
   let top = topOf(resource);
   if (!isDiscoverable(resource, top.assignment, node)) return;
-  if (guestDecides(ws, top, node)) return;
+  if (waitsForGuest(ws, top, node)) return;
   const probe = createProbe(ws, resource, node);
   if (!isClone(top)) top = resource;
-  // What cannot be probed is not started, but what runs already is not stopped for that.
+  // An unrunnable probe blocks the start, but does not stop a resource that is already running.
   const active = top.found.runningOn.length > 0;
   const blocks = !probe.is(ACT.runnable) && !active ? ORDER.unrunnableFirstBlocks : 0;
   addOrdering(ws, probe, startOf(top), ORDER.ordered | blocks);
@@ -122,7 +122,7 @@ function probePrimitive(ws: WorkingSet, resource: Resource, node: Node): void {
   }
 }
 
-/** What all probes of a resource are ordered before. */
+/** Returns the start task that all probes of a resource share. */
 function startOf(resource: Resource): ResourceTask {
   resource.actions.startTask ??= resource.task("start");
   return resource.actions.startTask;
@@ -132,7 +132,7 @@ function isKnownOn(resource: Resource, node: Node): boolean {
   return primitivesOf(resource).some((primitive) => primitive.found.knownOn.has(node));
 }
 
-/** One probe per node tells all about an anonymous clone. */
+/** An anonymous clone needs only one probe per node. */
 function probeClone(ws: WorkingSet, clone: Resource, node: Node): void {
   const { assignment } = clone;
   if (assignment.exclusiveDiscovery && assignment.allowed.has(node.index)) {
@@ -152,9 +152,9 @@ function probeClone(ws: WorkingSet, clone: Resource, node: Node): void {
   if (instance) probeOnNode(ws, instance, node);
 }
 
-/** Probes a resource, or all in it, on a node, as far as needed. */
+/** Schedules the necessary probes of a resource and its descendants on a node. */
 function probeOnNode(ws: WorkingSet, resource: Resource, node: Node): void {
-  if (isNoPlace(resource, node)) return;
+  if (cannotRunOn(resource, node)) return;
   if (resource.bundle) {
     probeBundle(ws, resource, node);
   } else if (resource.variant === "clone") {
@@ -171,10 +171,9 @@ function sortClones(resource: Resource): void {
   for (const child of resource.children) sortClones(child);
 }
 
-/** A yield for each would cost as much as most do. */
+/** Yielding after every probe would cost as much as the work itself. */
 const PROBES_PER_SLICE = 50;
 
-/** Schedules every probe that is needed anywhere. */
 export function* scheduleProbes(ws: WorkingSet): Work {
   for (const resource of ws.resources) sortClones(resource);
   let done = 0;
@@ -196,12 +195,11 @@ export function* scheduleProbes(ws: WorkingSet): Work {
   }
 }
 
-/** For probes: 0 always, 1 never, 2 exclusive. */
+/** Returns a value of DISCOVERY. */
 function discoveryMode(assignment: Assignment, node: Node): number {
   return assignment.discovery?.[node.index] ?? 0;
 }
 
-/** Probes all that a bundle is made of. */
 function probeBundle(ws: WorkingSet, bundle: Resource, node: Node): void {
   for (const replica of bundle.bundle?.replicas ?? []) probeReplica(ws, bundle, replica, node);
 }
@@ -214,7 +212,7 @@ function probeReplica(ws: WorkingSet, bundle: Resource, replica: BundleReplica, 
   if (child && node === replica.node) probeOnNode(ws, child, node);
   probeOnNode(ws, container, node);
   if (findByTask(container.actions, "monitor", node) && state.replicasPerHost === 1) {
-    // With one replica per host, no other starts there before it is known that none runs.
+    // With one replica per host, other replicas must wait for this probe before they start there.
     for (const other of state.replicas) {
       if (other === replica) continue;
       const flags = ORDER.ordered | ORDER.ifOnSameNode;

@@ -22,7 +22,7 @@ const NEVER_RECURRING = new Set([
   "migrate_from",
 ]);
 
-/** A configured operation that does recur: enabled, suitable, and the only one of its kind. */
+/** Whether an operation is recurring, enabled, and unique by name and interval. */
 function recurs(config: ResourceConfig, op: ConfiguredOperation): boolean {
   if (op.intervalMs <= 0 || NEVER_RECURRING.has(op.name)) return false;
   const same = config.operations.filter(
@@ -40,7 +40,7 @@ function cancelAction(ws: WorkingSet, what: ResourceTask, node: Node): Action {
   return action;
 }
 
-/** Cancels a recorded recurring operation that the definition no longer knows. */
+/** Cancels a recurring operation found in the history. */
 export function scheduleCancel(
   ws: WorkingSet,
   what: ResourceTask,
@@ -52,7 +52,7 @@ export function scheduleCancel(
   addOrdering(ws, what.resource.task("stop"), action, ORDER.ordered);
 }
 
-/** Runs a recurring operation anew, with its new parameters. */
+/** Restarts a recurring operation with its new parameters. */
 export function reschedule(ws: WorkingSet, what: ResourceTask, node: Node): void {
   triggerUnfencing(ws, what.resource, node, "Device parameters changed (reschedule)");
   resourceAction(ws, what, node, true).set(ACT.reschedule);

@@ -7,9 +7,9 @@ import { ROLE } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
 /**
- * Remote and guest nodes: everything on them goes through a connection that is itself a resource.
- * It must be up before anything is done there and must stay up until all is stopped; where it is
- * lost for good, the node must be fenced.
+ * Remote and guest nodes are reached through a connection, which is itself a resource. It must
+ * start before any action on the node and stay up until all resources there have stopped. If it
+ * cannot be recovered, the node must be fenced.
  */
 
 type ConnectionState = "unknown" | "alive" | "resting" | "failed" | "stopped";
@@ -31,7 +31,7 @@ function stateOf(node: Node, connection: Resource): ConnectionState {
   return migrating && found.runningOn.length > 1 ? "resting" : "alive";
 }
 
-/** A remote node whose connection has failed for good. */
+/** Whether this is a remote node whose connection cannot be recovered. */
 export function isFailedRemote(node: Node): boolean {
   if (node.kind !== "remote" || !node.connection) return false;
   return stateOf(node, node.connection) === "failed";
@@ -47,12 +47,12 @@ function thenStop(ws: WorkingSet, action: Action, connection: Resource, extra: n
   addOrdering(ws, action, next, ORDER.guestAllowed | extra);
 }
 
-/** Migrations are like stops: they need the connection as it is. */
+/** Migrations are ordered like stops, because they need the existing connection. */
 function taskOf(action: Action): string {
   return action.task === "migrate_to" || action.task === "migrate_from" ? "stop" : action.task;
 }
 
-/** Cancellations count too: they concern something recurring. */
+/** Includes cancellations of recurring operations. */
 function isRecurring(action: Action): boolean {
   return action.intervalMs > 0;
 }
@@ -106,7 +106,7 @@ function orderOnRemote(ws: WorkingSet, action: Action, node: Node, connection: R
   }
 }
 
-/** A guest lives and dies with its container. */
+/** Orders an action in a guest relative to the guest's container and connection. */
 function orderInGuest(
   ws: WorkingSet,
   action: Action,
@@ -123,7 +123,7 @@ function orderInGuest(
       return;
     case "stop":
     case "demote":
-      // A failed container's stop implies those of all inside.
+      // Stopping a failed container implies stopping the resources in it.
       if (!container.found.failed) thenStop(ws, action, connection, ORDER.none);
       return;
     case "cancel":
@@ -133,7 +133,7 @@ function orderInGuest(
   }
 }
 
-/** Something that moves to a remote node stays where it is if the connection does not come up. */
+/** A resource that moves to a remote node is stopped only after the connection has started. */
 function orderStopsElsewhere(ws: WorkingSet, action: Action, connection: Resource): void {
   for (const stop of action.resource?.actions.tasks.get("stop") ?? []) {
     if (stop.node === action.node) continue;

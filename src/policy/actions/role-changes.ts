@@ -11,11 +11,10 @@ import { createRecurringActions } from "./recurring.ts";
 import { isUnfenced, orderAfterUnfencing, unfenceAction } from "./unfencing.ts";
 
 /**
- * From the role and place that a primitive has to those it is to have: a walk through the roles,
- * one action per step.
+ * Takes a primitive from its current role and node to the planned ones, with one action per step:
  *
- *     Stopped --start--> Started/Unpromoted --promote--> Promoted
- *     Promoted --demote--> Unpromoted/Started --stop--> Stopped
+ *   Stopped --start--> Started/Unpromoted --promote--> Promoted
+ *   Promoted --demote--> Unpromoted/Started --stop--> Stopped
  */
 
 type Step = (ws: WorkingSet, resource: Resource, node: Node | undefined, optional: boolean) => void;
@@ -49,7 +48,7 @@ function stepBetween(from: RoleRank, to: RoleRank): Step | undefined {
   return stop;
 }
 
-/** Multiply active with `stop_unexpected`: the place where it may keep running. */
+/** Whether a multiply active resource may keep running on this node under `stop_unexpected`. */
 function isExpectedNode(resource: Resource, node: Node): boolean {
   return (
     resource.actions.stopUnexpected &&
@@ -59,7 +58,7 @@ function isExpectedNode(resource: Resource, node: Node): boolean {
   );
 }
 
-/** It is required on that node already, as after a failure there. */
+/** Whether the task is already required on the node, for example after a failure. */
 function isRequired(resource: Resource, task: "stop" | "demote", node: Node): boolean {
   return actionsExactly(resource.actions, `${task}_0`, node).some(
     (action) => !action.is(ACT.optional),
@@ -144,7 +143,7 @@ function demote(
   }
 }
 
-/** Down to Stopped where it is, and up again to its present role where it is to be. */
+/** Stops the resource on its current node and restores its current role on the assigned node. */
 function scheduleRestart(
   ws: WorkingSet,
   resource: Resource,
@@ -190,14 +189,14 @@ function setDefaultNextRole(assignment: Assignment): void {
   assignment.nextRole = assignment.node ? ROLE.started : ROLE.stopped;
 }
 
-/** What the present situation asks for beyond the change of role. */
+/** The actions needed in addition to the change of role. */
 interface Needs {
   stop: boolean;
   promote: boolean;
   migrate: boolean;
 }
 
-/** Is it on more nodes than it should be, and is it half-way through a migration? */
+/** Handles a resource that is active on several nodes or partially migrated. */
 function checkMultiplyActive(
   ws: WorkingSet,
   resource: Resource,
@@ -225,7 +224,7 @@ function checkMultiplyActive(
     found.partialMigrationSource = undefined;
     found.partialMigrationTarget = undefined;
   } else {
-    // What needs no fencing is not thought to be active on unclean nodes.
+    // A resource that needs no fencing is not considered active on unclean nodes.
     multiply = (config.needsFencing ? all : clean) > 1;
   }
   if (!multiply) {

@@ -41,7 +41,7 @@ function lockTree(ws: WorkingSet, resource: Resource): void {
   for (const member of resource.children) lock(ws, member);
 }
 
-/** Locks what was running on nodes that are shutting down; clones are never locked. */
+/** Locks resources to their nodes if those are shutting down. Clones are never locked. */
 export function applyShutdownLocks(ws: WorkingSet): void {
   for (const resource of ws.resources) lockTree(ws, resource);
 }

@@ -6,8 +6,8 @@ import type { WorkingSet } from "../state/working-set.ts";
 import { fenceAction } from "./fence-action.ts";
 
 /**
- * Unfencing: fence devices that cut a node off from shared storage must let it in again (the
- * operation `on`) before anything that needs it can be probed or started there.
+ * Unfencing: a device that cuts a node off from shared storage must restore its access (operation
+ * `on`) before dependent resources are probed or started there.
  */
 
 export function isUnfenced(node: Node): boolean {
@@ -49,7 +49,7 @@ export function triggerUnfencing(
   }
 }
 
-/** Probes and starts of what needs unfencing, and of fence devices, come after it. */
+/** Orders a probe or start after unfencing, for fence devices and resources that require it. */
 export function orderAfterUnfencing(
   ws: WorkingSet,
   resource: Resource,
@@ -66,7 +66,7 @@ export function orderAfterUnfencing(
   }
 }
 
-/** A resource that is on a node to be unfenced again stops before and starts after. */
+/** When a node is unfenced again, the resource stops before the unfencing and starts after it. */
 export function orderRestartAfterUnfencing(ws: WorkingSet, node: Node, resource: Resource): void {
   const unfence = unfenceAction(ws, node, true, undefined);
   const stop = resource.task("stop");

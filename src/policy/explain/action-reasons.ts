@@ -3,42 +3,42 @@ import type { Action, Resource } from "../state/entities.ts";
 import { ROLE } from "../state/roles.ts";
 import { causeWords, nodeProblem } from "./reason-text.ts";
 
-/** Reasons for what nothing out of the ordinary asks for, and for what cannot be done. */
+/** Default reasons for routine actions, and reasons why actions are unrunnable. */
 
-/** Why an action is in the plan: what was noted while planning, else what it is for. */
+/** Returns the reason recorded during planning, or else the default for the action's task. */
 export function reasonOf(action: Action): string {
   if (action.reason !== undefined) return action.reason;
   const { resource } = action;
   if (resource === undefined) return CLUSTER[action.task] ?? "the cluster needs it";
-  return PURPOSE[action.task]?.(action, resource) ?? "its state asks for it";
+  return PURPOSE[action.task]?.(action, resource) ?? "its state requires it";
 }
 
 const CLUSTER: Readonly<Record<string, string>> = {
-  do_shutdown: "the node asks to leave",
-  stonith: "what it runs is unknown",
+  do_shutdown: "the node is shutting down",
+  stonith: "the state of its resources is unknown",
 };
 
 const PURPOSE: Readonly<Record<string, (action: Action, resource: Resource) => string>> = {
   start: ({ node }, { found: { runningOn } }) => {
-    if (runningOn.length === 0) return "it is to run there";
+    if (runningOn.length === 0) return "it should run there";
     if (node !== undefined && runningOn.includes(node)) return "it is restarted";
-    return `it comes from ${runningOn.map(({ name }) => name).join(" and ")}`;
+    return `it moves from ${runningOn.map(({ name }) => name).join(" and ")}`;
   },
   stop: ({ node }, { assignment, found }) => {
-    if (assignment.node === undefined) return "it is not to run anywhere";
-    if (assignment.node !== node) return `it goes to ${assignment.node.name}`;
+    if (assignment.node === undefined) return "it should not run anywhere";
+    if (assignment.node !== node) return `it moves to ${assignment.node.name}`;
     return found.failed ? "it failed" : "it is restarted";
   },
-  promote: () => "it is to be promoted there",
+  promote: () => "it should be promoted there",
   demote: ({ node }, { assignment }) => {
     if (assignment.node !== node) return "it is stopped there";
     return assignment.nextRole === ROLE.promoted
       ? "it is demoted and promoted again"
-      : "another is to be promoted, or none";
+      : "it should no longer be promoted";
   },
   monitor: ({ intervalMs, expectedRc }) => {
-    if (intervalMs === 0) return "whether it runs there is not known";
-    return expectedRc === 7 ? "it must not run there" : "it is to be watched there";
+    if (intervalMs === 0) return "its state there is unknown";
+    return expectedRc === 7 ? "it must not run there" : "it should be monitored there";
   },
   notify: ({ notification }) => {
     const what = notification ? `${notification.type}-${notification.operation}` : "notify";
@@ -51,11 +51,11 @@ const PURPOSE: Readonly<Record<string, (action: Action, resource: Resource) => s
     `it migrates from ${found.runningOn[0]?.name ?? "another node"}`,
   reload: () => "its parameters have changed",
   "reload-agent": () => "its parameters have changed",
-  clear_failcount: () => "its failures are over",
-  lrm_delete: () => "what is recorded there is out of date",
+  clear_failcount: () => "its failures no longer apply",
+  lrm_delete: () => "its history there is out of date",
 };
 
-/** Why an action that is wanted cannot be done. */
+/** Explains why a required action is unrunnable. */
 export function obstacleOf(action: Action, seen: ReadonlySet<Action> = new Set()): string {
   const { reason, resource, node } = action;
   if (resource !== undefined && !resource.managed) {
@@ -66,15 +66,15 @@ export function obstacleOf(action: Action, seen: ReadonlySet<Action> = new Set()
   const problem = nodeProblem(node);
   if (problem !== undefined) return problem;
   const first = blockingInput(action, seen);
-  if (first === undefined) return "what comes before it cannot be done";
+  if (first === undefined) return "an action that it depends on cannot run";
   if (first.resource !== resource) return causeWords(first).impossible;
   return obstacleOf(first, new Set([...seen, action]));
 }
 
-/** What must be done before and cannot be: of the resource itself, else of any other. */
+/** Finds an unrunnable predecessor, preferring one of the same resource. */
 function blockingInput(action: Action, seen: ReadonlySet<Action>): Action | undefined {
   let found: Action | undefined;
-  for (let link = action.firstBefore; link; link = link.youngerBefore) {
+  for (let link = action.firstBefore; link; link = link.newerBefore) {
     const { first, flags } = link;
     if (first.is(ACT.runnable) || first.is(ACT.optional) || seen.has(first)) continue;
     if (!(flags & BLOCKING)) continue;

@@ -2,24 +2,24 @@ import type { Colocation, Node, Resource } from "../state/entities.ts";
 import type { ScoreTable } from "../state/score-table.ts";
 import { colocationSource } from "./reason-text.ts";
 
-/** What one resource of a chain of colocations has changed about a node. */
+/** The change that one resource in a colocation chain made to a node's score. */
 interface Step {
   readonly index: number;
-  /** From the direct dependent to the resource whose wish it is. */
+  /** The chain from the direct dependent to the resource that has the preference. */
   readonly path: readonly string[];
   readonly change: number;
 }
 
-/** Whose wishes come into a score through colocations, and by way of whom. Only while explaining. */
+/** Records which resources contribute to a score through colocations. Used only while explaining. */
 export class MergeTrace {
   #path: readonly string[] = [];
   #steps: Step[] = [];
 
-  /** Follows the chain to a resource; answers how to come back. */
+  /** Appends a resource to the path and returns a function that restores the path. */
   enter(resource: Resource): () => void {
     const before = this.#path;
     const group = resource.parent?.variant === "group" ? resource.parent.id : undefined;
-    // A group speaks through one of its members.
+    // A group and the member that represents it count as one step.
     if (group === undefined || before.at(-1) !== group) this.#path = [...before, resource.id];
     return () => {
       this.#path = before;
@@ -34,12 +34,12 @@ export class MergeTrace {
     return this.#steps.length;
   }
 
-  /** Forgets what a merge had done that is rolled back. */
+  /** Discards the steps of a merge that was rolled back. */
   undo(length: number): void {
     this.#steps.length = length;
   }
 
-  /** Says in the score table what has changed since `before`, and through which chain. */
+  /** Annotates `after` with each change since `before` and the chain that caused it. */
   explain(
     nodes: readonly Node[],
     before: ScoreTable,
@@ -52,12 +52,12 @@ export class MergeTrace {
       const change = after.get(index) - before.get(index);
       if (change === 0) continue;
       for (const step of this.#stepsOn(index, change, colocation)) {
-        after.explain(index, source, step.change, wish(step));
+        after.explain(index, source, step.change, describePreference(step));
       }
     }
   }
 
-  /** Where infinities or limits hide what each has done, the direct dependent has done it all. */
+  /** If saturation hides the individual steps, attributes the whole change to the direct dependent. */
   #stepsOn(index: number, change: number, { dependent }: Colocation): Step[] {
     const steps = this.#steps.filter((step) => step.index === index);
     const sum = steps.reduce((total, step) => total + step.change, 0);
@@ -65,8 +65,8 @@ export class MergeTrace {
   }
 }
 
-function wish({ path, change }: Step): string {
-  const [whose, ...way] = path.toReversed();
-  const through = way.length === 0 ? "" : `, by way of ${way.join(" and ")}`;
-  return `where ${whose} would ${change > 0 ? "rather" : "not"} be${through}`;
+function describePreference({ path, change }: Step): string {
+  const [origin, ...way] = path.toReversed();
+  const through = way.length === 0 ? "" : `, through ${way.join(" and ")}`;
+  return `${change > 0 ? "preferred" : "avoided"} by ${origin}${through}`;
 }

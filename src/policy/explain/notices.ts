@@ -4,7 +4,7 @@ import type { Resource } from "../state/entities.ts";
 import { primitivesOf } from "../state/resource-state.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
-/** Tells of every resource that waits for people: no plan will touch it before. */
+/** Adds a notice for every blocked resource. No plan acts on it until an operator intervenes. */
 export function noteBlocked(ws: WorkingSet): void {
   for (const top of ws.resources) {
     for (const resource of primitivesOf(top)) {

@@ -5,7 +5,7 @@ import { outermost } from "../state/resource-state.ts";
 import { ROLE, roleName } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
-/** Where everything is and is to be, with the scores that decided it. */
+/** The current and planned location of each resource, with the scores behind the decision. */
 
 function scoresOf(ws: WorkingSet, assignment: Assignment): NodeScore[] {
   if (!ws.explain) return [];

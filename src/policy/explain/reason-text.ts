@@ -2,9 +2,9 @@ import type { Action, Colocation, Node, Resource } from "../state/entities.ts";
 import { ROLE } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
-/** Reasons in an administrator's words. */
+/** The text of the reasons shown to administrators. */
 
-/** What keeps a node from running anything; undefined: it may. */
+/** Explains why a node cannot run resources; returns undefined if it can. */
 export function nodeProblem(node: Node): string | undefined {
   if (node.unclean) return `${node.name} is unclean`;
   if (node.standbyOnFail) return `${node.name} is in standby after a failure`;
@@ -15,7 +15,7 @@ export function nodeProblem(node: Node): string | undefined {
   return node.maintenance ? `${node.name} is in maintenance` : undefined;
 }
 
-/** Why something that runs on a node gets no node in this plan. */
+/** Explains why a running resource was not assigned a node. */
 export function whyStopped(ws: WorkingSet, resource: Resource, node: Node): string {
   if (ws.options.stopAllResources) return "stop-all-resources is set";
   if (resource.config.targetRole === ROLE.stopped) return "target-role is Stopped";
@@ -44,30 +44,36 @@ const DONE: Readonly<Record<string, string>> = {
   monitor: "probed",
 };
 
-/** What an action means for one that is ordered with it: that it must be, or that it cannot be. */
-export function causeWords({ resource, node, task, slot, askedBy }: Action): {
+/** Describes an action as the reason why another one is required or unrunnable. */
+export function causeWords({ resource, node, task, slot, constraintId }: Action): {
   readonly necessary: string;
   readonly impossible: string;
 } {
   const owner = resource?.id ?? node?.name;
   const done = DONE[task];
-  if (askedBy !== undefined) {
-    return { necessary: `${askedBy} asks for it`, impossible: `${askedBy}: too few can run` };
+  if (constraintId !== undefined) {
+    return {
+      necessary: `${constraintId} requires it`,
+      impossible: `${constraintId}: too few can run`,
+    };
   }
   if (owner === undefined || done === undefined) {
-    return { necessary: `${slot} is to be done`, impossible: `${slot} cannot be done` };
+    return { necessary: `${slot} is required`, impossible: `${slot} cannot be done` };
   }
   return { necessary: `${owner} is to be ${done}`, impossible: `${owner} cannot be ${done}` };
 }
 
-/** Where the score of a colocation comes from: a group's chain is the group's own doing. */
+/**
+ * Names the source of a colocation score. A group's internal colocations are attributed to the
+ * group.
+ */
 export function colocationSource({ id, dependent, explicit }: Colocation): string {
   const group = dependent.parent;
   const inside = !explicit && group?.variant === "group";
   return inside ? `group ${group.id} stays together` : `colocation ${id}`;
 }
 
-/** What has no node to be on is named so, with the role that is asked for. */
+/** Explains a ban from a node that has no instance of the primary in the required role. */
 export function noInstanceOf({ primary, primaryRole }: Colocation): string {
   const role = primaryRole === ROLE.promoted ? "promoted " : "";
   return `no ${role}instance of ${primary.id} there`;

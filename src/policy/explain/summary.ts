@@ -7,7 +7,7 @@ import { ROLE, type RoleRank, roleName } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { obstacleOf } from "./action-reasons.ts";
 
-/** The plan in a row per resource that changes, as a person would tell it. */
+/** Summarizes a plan for display, with one row per resource that changes. */
 
 /** The newest action in a slot, on a node or on none yet. */
 function actionOn(
@@ -97,7 +97,7 @@ function otherRole(facts: Facts): SummaryRow[] {
   const { resource, role, current, next, start, stop, promote, demote, moving } = facts;
   if (stop && (resource.assignment.nextRole === ROLE.stopped || unrunnable(start)))
     return stops(facts);
-  // A container that looks stopped may be restarted for what failed inside it.
+  // A container that appears stopped may be restarted because of a failure inside it.
   const known = current ? facts : { ...facts, role: resource.assignment.nextRole, current: next };
   if (stop && resource.found.failed && resource.found.stopIfFailed) {
     return [row(known, "recover", stop, start)];

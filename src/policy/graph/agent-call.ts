@@ -4,10 +4,10 @@ import type { OperationConfig } from "../state/history-entries.ts";
 import type { ResourceConfig } from "../state/resource-config.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
-/** What can be filled in piece by piece. */
+/** A mutable version of a type, for building a value field by field. */
 export type Draft<T> = { -readonly [K in keyof T]: T[K] };
 
-/** What is configured for an operation, and its meta attributes as they are handed out. */
+/** The configuration of an operation and the meta attributes passed to its agent. */
 interface Operation {
   readonly resource: Resource;
   readonly task: string;
@@ -17,8 +17,8 @@ interface Operation {
 }
 
 /**
- * What an agent needs for an action: its name, parameters and meta attributes. Thousands of
- * probes share them, so the objects are made once per source and shared.
+ * Supplies the agent name, parameters and meta attributes of actions. Thousands of probes have the
+ * same values, so each object is created once and shared.
  */
 export class AgentCalls {
   readonly #ws: WorkingSet;
@@ -62,7 +62,7 @@ export class AgentCalls {
     planned.onFail = config.onFail;
   }
 
-  /** Probes of one resource come one after the other: what was just asked is asked again. */
+  /** Caches the last result, because the probes of one resource are consecutive. */
   #operation(resource: Resource, task: string, intervalMs: number): Operation {
     const last = this.#last;
     if (last?.resource === resource && last.task === task && last.intervalMs === intervalMs) {
@@ -76,46 +76,46 @@ export class AgentCalls {
 }
 
 /**
- * What an agent gets to know about the place of its resource in the cluster, by the names of the
- * environment without `CRM_meta_` (pcmk_graph_producer.c, `add_action_attributes`).
+ * Meta attributes that describe a resource's position in the cluster to its agent, named without
+ * the prefix `CRM_meta_` (pcmk_graph_producer.c, `add_action_attributes`).
  */
 
 type Values = Record<string, string>;
 
-/** The same for every operation of a resource (`add_graph_meta` of primitives and clones). */
+/** Returns the attributes common to all operations of a resource (Pacemaker's `add_graph_meta`). */
 function instanceMeta(resource: Resource): Readonly<Values> {
-  const told: Values = {};
-  if (resource.instance !== undefined) told["clone"] = String(resource.instance);
+  const values: Values = {};
+  if (resource.instance !== undefined) values["clone"] = String(resource.instance);
   const remoteNode = resource.config.meta.get("remote-node");
-  if (remoteNode !== undefined) told["remote_node"] = remoteNode;
+  if (remoteNode !== undefined) values["remote_node"] = remoteNode;
   for (let each: Resource | undefined = resource; each !== undefined; each = each.parent) {
-    if (each.container !== undefined) told["container"] = each.container.id;
-    if (each.variant === "clone") Object.assign(told, cloneMeta(each));
+    if (each.container !== undefined) values["container"] = each.container.id;
+    if (each.variant === "clone") Object.assign(values, cloneMeta(each));
   }
-  return told;
+  return values;
 }
 
 function cloneMeta(clone: Resource): Values {
   const { cloneConfig } = clone;
-  const told: Values = {
+  const values: Values = {
     globally_unique: String(cloneConfig.isUnique),
     notify: String(clone.config.notify),
     clone_max: String(cloneConfig.max),
     clone_node_max: String(cloneConfig.maxPerNode),
   };
-  if (!cloneConfig.isPromotable) return told;
+  if (!cloneConfig.isPromotable) return values;
   // Agents from before OCF 1.1 know the old names only.
   for (const role of ["promoted", "master"]) {
-    told[`${role}_max`] = String(cloneConfig.promotedMax);
-    told[`${role}_node_max`] = String(cloneConfig.promotedMaxPerNode);
+    values[`${role}_max`] = String(cloneConfig.promotedMax);
+    values[`${role}_node_max`] = String(cloneConfig.promotedMaxPerNode);
   }
-  return told;
+  return values;
 }
 
 const DOWN: ReadonlySet<string> = new Set(["stop", "demote"]);
 const UP: ReadonlySet<string> = new Set(["start", "monitor", "promote"]);
 
-/** For an operation in a guest or bundle: on which host that is (`pcmk__add_guest_meta_to_xml`). */
+/** Names the physical host of an operation in a guest or bundle (`pcmk__add_guest_meta_to_xml`). */
 function guestMeta(action: Action, config: ResourceConfig): Readonly<Values> | undefined {
   const container = action.node?.connection?.container;
   if (container === undefined) return undefined;

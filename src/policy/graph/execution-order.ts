@@ -1,19 +1,18 @@
-/** A wait of one action for another, both by index. */
+/** A dependency of the action `next` on the action `first`, both given by index. */
 export interface Wait {
   readonly next: number;
   readonly first: number;
 }
 
-/** Who waits for whom, in one array: those for `first` from `starts[first]` on, in ascending order. */
+/** All successor lists in one array. The list of `first` begins at `starts[first]` and is sorted. */
 interface Successors {
   readonly starts: Int32Array;
   readonly nexts: Int32Array;
 }
 
 /**
- * An order in which every action comes after all that it waits for; where several can come next,
- * the lowest index first. A plan with a loop would never end: `weakest` says which wait of a loop
- * is to be given up, and `before` has a list without it then.
+ * Sorts actions topologically, breaking ties by the lowest index. A plan with a cycle would never
+ * finish, so `weakest` selects one dependency of each cycle, which is then removed from `before`.
  */
 export function executionOrder(
   before: (readonly number[])[],
@@ -35,7 +34,7 @@ export function executionOrder(
         order[ordered++] = i;
         for (let at = starts[i]!; at < starts[i + 1]!; at++) {
           const later = nexts[at]!;
-          if (later === GIVEN_UP) continue;
+          if (later === DROPPED) continue;
           waiting[later]! -= 1;
           if (waiting[later] === 0) next.push(later);
         }
@@ -45,13 +44,13 @@ export function executionOrder(
     if (ordered === count) return order;
     const { next, first } = weakest(findLoop(before, done));
     before[next] = without(before[next]!, first);
-    nexts[nexts.indexOf(next, starts[first]!)] = GIVEN_UP;
+    nexts[nexts.indexOf(next, starts[first]!)] = DROPPED;
     waiting[next]! -= 1;
     if (waiting[next] === 0) ready.push(next);
   }
 }
 
-const GIVEN_UP = -1;
+const DROPPED = -1;
 
 function successorsIn(before: readonly (readonly number[])[]): Successors {
   const starts = new Int32Array(before.length + 1);
@@ -70,7 +69,7 @@ function without(list: readonly number[], entry: number): number[] {
   return list.toSpliced(list.indexOf(entry), 1);
 }
 
-/** An action that is not done waits for another that is not done: following these leads round the loop. */
+/** Every remaining action waits for another remaining one, so following them leads to a cycle. */
 function findLoop(before: readonly (readonly number[])[], done: Uint8Array): Wait[] {
   const position = new Map<number, number>();
   const path: Wait[] = [];

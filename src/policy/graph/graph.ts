@@ -12,7 +12,7 @@ import type { WorkingSet } from "../state/working-set.ts";
 import { AgentCalls, type Draft } from "./agent-call.ts";
 import { executionOrder, type Wait } from "./execution-order.ts";
 
-/** Reads the transition graph out of the working set. */
+/** Builds the transition graph from the working set. */
 
 function expand(ws: WorkingSet, resource: Resource): void {
   if (resource.variant === "clone") {
@@ -22,10 +22,10 @@ function expand(ws: WorkingSet, resource: Resource): void {
   for (const child of resource.children) expand(ws, child);
 }
 
-/** The flags of all links from one action to another count together. */
+/** Maps each predecessor to the combined flags of its links to the action. */
 function inputsOf(action: Action): Map<Action, number> {
   const inputs = new Map<Action, number>();
-  for (let link = action.firstBefore; link; link = link.youngerBefore) {
+  for (let link = action.firstBefore; link; link = link.newerBefore) {
     inputs.set(link.first, (inputs.get(link.first) ?? 0) | link.flags);
   }
   return inputs;
@@ -35,7 +35,7 @@ function compareTexts(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** The order of the actions of one resource, or of those of none. */
+/** Compares two actions of the same resource, or two cluster actions. */
 function compareActions(a: Action, b: Action): number {
   return (
     compareTexts(a.slot, b.slot) ||
@@ -66,11 +66,11 @@ function rankActions(actions: readonly Action[]): Action[] {
 /** Most actions are probes, which wait for nothing. */
 const NO_INPUTS: readonly number[] = [];
 
-/** The ranks of all that an action really has to wait for. */
+/** Returns the ranks of the actions that this action must wait for. */
 function inputRanks(action: Action): readonly number[] {
   const only = action.firstBefore;
   if (!only) return NO_INPUTS;
-  if (!only.youngerBefore) {
+  if (!only.newerBefore) {
     const { first, flags } = only;
     return first.rank >= 0 && inputCounts(action, first, flags) ? [first.rank] : NO_INPUTS;
   }
@@ -81,23 +81,27 @@ function inputRanks(action: Action): readonly number[] {
   return inputs;
 }
 
-/** How much a wait matters, if one of a loop has to be given up. */
+/** Rates a dependency. The weakest one in a cycle is dropped. */
 function strengthOf(first: Action, next: Action): number {
   const flags = inputsOf(next).get(first) ?? 0;
   if (flags & ORDER.load) return 0;
-  // What migrates runs already, whatever it should have waited for.
+  // A migrating resource is already running, so its start dependencies matter less.
   if (next.task === "migrate_to" && first.resource !== next.resource) return 1;
   if (flags & ORDER.antiColocation) return 3;
   return flags & (ORDER.firstImpliesNext | ORDER.unrunnableFirstBlocks) ? 4 : 2;
 }
 
-/** Says which wait of a loop is given up, to people as well. */
+/** Returns a function that selects the dependency to drop from a cycle and reports it in a notice. */
 function weakestOf(ws: WorkingSet, actions: readonly Action[]): (loop: readonly Wait[]) => Wait {
   return (loop) => {
     const strengths = loop.map(({ next, first }) => strengthOf(actions[first]!, actions[next]!));
     const weakest = loop[strengths.indexOf(Math.min(...strengths))]!;
     const [next, first] = [actions[weakest.next]!.key, actions[weakest.first]!.key];
-    ws.notice("warn", "order-loop", `${next} does not wait for ${first}: that would never end`);
+    ws.notice(
+      "warn",
+      "order-loop",
+      `${next} does not wait for ${first}: the orderings form a cycle`,
+    );
     return weakest;
   };
 }
@@ -155,7 +159,7 @@ function toPlanAction(
   return planned;
 }
 
-/** What the node has recorded it under before, else the id without number unless it is unique. */
+/** Returns the id in the node's history. New records of anonymous instances omit the number. */
 function recordedId({ resource, node }: Action): string | undefined {
   if (resource === undefined || node === undefined) return undefined;
   const known = resource.found.histories[node.index]?.recordedId;
@@ -197,5 +201,5 @@ export function* createGraph(ws: WorkingSet): Work<PlanAction[]> {
   return planned;
 }
 
-/** A yield for each would cost as much as most do. */
+/** Yielding after every action would cost as much as the work itself. */
 const ACTIONS_PER_SLICE = 100;

@@ -12,7 +12,7 @@ import { breakInvalidOrderings } from "./graph-inputs.ts";
 import { updateAllActions } from "./ordering-update.ts";
 import { orderProbes } from "./probe-ordering.ts";
 
-/** Turns the collected orderings into links, and lets them have their effect on the actions. */
+/** Turns the recorded orderings into links and propagates their effects. */
 export function* applyOrderings(ws: WorkingSet): Work {
   orderAcrossReleasedAddresses(ws);
   yield* linkOrderings(ws);
@@ -24,7 +24,7 @@ export function* applyOrderings(ws: WorkingSet): Work {
   yield ws.actions.length / 50;
 }
 
-/** A yield for each would cost as much as most do. */
+/** Yielding after every ordering would cost as much as the work itself. */
 const ORDERINGS_PER_SLICE = 100;
 
 function* linkOrderings(ws: WorkingSet): Work {
@@ -38,7 +38,7 @@ function* linkOrderings(ws: WorkingSet): Work {
   }
 }
 
-/** The firsts of an ordering from a task. One that should exist but doesn't is made, and cannot run. */
+/** Returns the actions for an ordering's first task. A missing action is created as unrunnable. */
 function firstActions(
   ws: WorkingSet,
   first: ResourceTask,

@@ -3,7 +3,10 @@ import { findByTask } from "../state/action-index.ts";
 import type { Action, Node, Resource } from "../state/entities.ts";
 import { instancesOf } from "../state/resource-state.ts";
 
-/** An action's flags; for a collective's mark, computed from its members (on one node, if given). */
+/**
+ * Returns an action's flags. For a group, clone or bundle they are computed from the members (on
+ * `node`, if given), and the action is updated to match.
+ */
 export function actionFlags(action: Action, node: Node | undefined): number {
   const resource = action.resource;
   if (!resource) return action.flags;
@@ -19,7 +22,7 @@ export function actionFlags(action: Action, node: Node | undefined): number {
   }
 }
 
-/** A group's mark is required if any member's action is, and unrunnable unless all can run. */
+/** A group's pseudo-action is required if any member's action is, and runnable only if all are. */
 function groupActionFlags(action: Action, node: Node | undefined): number {
   let flags = ACT.optional | ACT.runnable | ACT.pseudo;
   for (const member of action.resource!.children) {
@@ -42,7 +45,7 @@ function groupActionFlags(action: Action, node: Node | undefined): number {
   return flags;
 }
 
-/** The flags of a collective's mark: required if any instance's action is, runnable if any can run. */
+/** A collective's pseudo-action is required if any instance's action is, and runnable if any is. */
 function collectiveActionFlags(
   action: Action,
   instances: readonly Resource[],
@@ -71,7 +74,10 @@ function collectiveActionFlags(
 
 const INSIDE = new Set(["notify", "notified", "promote", "promoted", "demote", "demoted"]);
 
-/** Promotion and notification are the contents' business, the rest the containers'. */
+/**
+ * Promotions and notifications take their flags from the contained resource, other actions from the
+ * containers.
+ */
 function bundleActionFlags(action: Action, node: Node | undefined): number {
   const bundle = action.resource!;
   const inner = bundle.bundle?.childClone;
@@ -87,14 +93,14 @@ const ATOMIC: Readonly<Record<string, string>> = {
   demoted: "demote",
 };
 
-/** What the instances do for an action of the whole: `running` is the sum of `start`s. */
+/** Returns the instances' task for an action of their collective. */
 export function instanceTask(action: Action): string {
   const task = action.notification?.operation ?? action.task;
   const instance = action.resource ? instancesOf(action.resource)[0] : undefined;
   return instance ? instanceTaskOf(instance, task) : task;
 }
 
-/** The task of a member for a task of the whole: a primitive's part of `running` is `start`. */
+/** Maps a parent's task to the member's. For a primitive, `running` becomes `start`. */
 function instanceTaskOf(member: Resource, task: string): string {
   return member.variant === "primitive" ? (ATOMIC[task] ?? task) : task;
 }

@@ -7,11 +7,9 @@ import { outermost } from "../state/resource-state.ts";
 import { ROLE } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
-/**
- * A resource that cannot start (or be promoted) takes with it what must run where it runs.
- */
+/** A resource that cannot be started or promoted blocks its mandatory colocation dependents. */
 
-/** Called for every action that was made unrunnable, so that its own successors are looked at again. */
+/** Called for every action that becomes unrunnable, so that its successors are updated. */
 type Blocked = (action: Action) => void;
 
 function block(
@@ -32,10 +30,10 @@ function block(
 }
 
 /**
- * Made for the sake of an ordering only: what is blocked has no actions of its own. It may well run,
- * and so may those that must be where it is.
+ * Whether the action was created only to complete an ordering, because a blocked resource has no
+ * actions of its own. Such a resource may well be running, so its dependents are not blocked.
  */
-function isMadeUp(action: Action): boolean {
+function isPlaceholder(action: Action): boolean {
   return action.resource?.variant === "primitive" && action.is(ACT.optional) && !action.node;
 }
 
@@ -44,7 +42,7 @@ export function blockColocationDependents(ws: WorkingSet, action: Action, blocke
   if (action.is(ACT.runnable)) return;
   const starting = action.task === "start";
   if (!starting && action.task !== "promote") return;
-  if (!action.resource || isMadeUp(action)) return;
+  if (!action.resource || isPlaceholder(action)) return;
   const resource = outermost(action.resource);
   for (const child of resource.children) {
     const same = findByTask(child.actions, action.task);

@@ -21,10 +21,10 @@ export function belongsInGraph(action: Action): boolean {
   return node.online && !node.unclean;
 }
 
-/** Orderings of these kinds only say when, not whether. */
+/** These flags affect when an action runs, but not whether it runs. */
 const ONLY_ORDER = ORDER.nextGraphsFirst | ORDER.firstGraphsNext | ORDER.ordered;
 
-/** Does the action really have to wait for the first of this link? `flags`: of all links between them. */
+/** Whether `action` must wait for `first`. `flags` combines all links between them. */
 export function inputCounts(action: Action, first: Action, flags: number): boolean {
   if (flags === ORDER.none) return false;
   const runnable = first.is(ACT.runnable);
@@ -53,7 +53,7 @@ function loadCounts(action: Action, first: Action): boolean {
   return first.node === action.node && !first.is(ACT.optional);
 }
 
-/** Can the graph be walked backwards from a link to where it started? */
+/** Whether the link is part of a cycle. */
 function loopsBack(ws: WorkingSet, link: Link): boolean {
   ws.visits++;
   const start = link.next;
@@ -64,13 +64,13 @@ function loopsBack(ws: WorkingSet, link: Link): boolean {
     if (first === start) return true;
     if (first.visit === ws.visits) continue;
     first.visit = ws.visits;
-    for (let before = first.firstBefore; before; before = before.youngerBefore) stack.push(before);
+    for (let before = first.firstBefore; before; before = before.newerBefore) stack.push(before);
   }
   return false;
 }
 
-/** Could this wait be one that cannot be? */
-function isDoubtful({ first, next, flags }: Link): boolean {
+/** Whether the link is of a kind that `breakIfInvalid` may have to remove. */
+function mayBeInvalid({ first, next, flags }: Link): boolean {
   if (first.node?.kind === "guest") return true;
   return flags === ORDER.load && next.task === "migrate_to";
 }
@@ -79,7 +79,7 @@ function breakIfInvalid(ws: WorkingSet, link: Link): void {
   const { first, next } = link;
   const guest = first.node?.kind === "guest" ? first.node : undefined;
   if (guest && first.resource && !(link.flags & ORDER.guestAllowed)) {
-    // What runs in a guest cannot be ordered against the guest's own resource.
+    // A resource in a guest cannot be ordered against the guest's own container.
     const container = next.resource;
     const own = guest.connection?.container;
     if (container && (container === own || container.fillers.includes(guest.connection!))) {
@@ -91,12 +91,15 @@ function breakIfInvalid(ws: WorkingSet, link: Link): void {
   }
 }
 
-/** Two resources that swap nodes by migration cannot each wait for the other's room. */
+/**
+ * Removes impossible orderings. For example, two resources that swap nodes by migration cannot each
+ * wait for the other to free its capacity.
+ */
 export function breakInvalidOrderings(ws: WorkingSet): void {
   for (let i = ws.actions.length - 1; i >= 0; i--) {
     const doubtful: Link[] = [];
-    for (let link = ws.actions[i]!.firstBefore; link; link = link.youngerBefore) {
-      if (isDoubtful(link)) doubtful.push(link);
+    for (let link = ws.actions[i]!.firstBefore; link; link = link.newerBefore) {
+      if (mayBeInvalid(link)) doubtful.push(link);
     }
     for (const link of doubtful.reverse()) breakIfInvalid(ws, link);
   }

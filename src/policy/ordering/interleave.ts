@@ -9,7 +9,7 @@ import { actionFlags, instanceTask } from "./collective-flags.ts";
 import { type Effect, FIRST_CHANGED, NEXT_CHANGED } from "./ordering-effects.ts";
 
 /**
- * Orderings towards the instances of a clone or bundle: all against all, or, with `interleave`,
+ * Applies orderings to the instances of a clone or bundle: to all of them or, with `interleave`,
  * only between instances that share a node.
  */
 
@@ -23,7 +23,10 @@ interface Updater {
 
 const ON_CONTENT = new Set(["promote", "promoted", "demote", "demoted"]);
 
-/** An instance's action; in a bundle sometimes the container's, sometimes that of what is inside. */
+/**
+ * Finds an instance's action. In a bundle, the task selects the container or the contained
+ * resource.
+ */
 function instanceAction(
   action: Action,
   instance: Resource,
@@ -46,7 +49,7 @@ function canInterleave(first: Action, next: Action): boolean {
   return down ? a.cloneConfig.interleave : b.cloneConfig.interleave;
 }
 
-/** Nothing to interleave with: a mandatory ordering then keeps the instance from running. */
+/** A mandatory ordering keeps an instance from running if it has no partner to interleave with. */
 function unassignIfMandatory(
   ws: WorkingSet,
   instance: Resource,
@@ -78,7 +81,7 @@ function updateInterleaved(updater: Updater, first: Action, next: Action, effect
   return changed;
 }
 
-/** Applies an ordering to a clone's or bundle's mark and to its instances. */
+/** Applies an ordering to the pseudo-action of a clone or bundle and to its instances. */
 export function updateInstances(
   updater: Updater,
   first: Action,

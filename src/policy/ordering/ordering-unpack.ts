@@ -2,7 +2,7 @@ import { isTrue, parseBoolean } from "../../core/written-boolean.ts";
 import type { OrderConstraint, ResourceSet } from "../../model/policy-definition.ts";
 import { parseLooseScore } from "../../model/score.ts";
 import { ACT, ORDER } from "../state/action-flags.ts";
-import { clusterMark } from "../state/action-index.ts";
+import { clusterPseudoAction } from "../state/action-index.ts";
 import {
   constraintEnd,
   expandSet,
@@ -14,10 +14,10 @@ import type { Action, Resource, ResourceTask } from "../state/entities.ts";
 import { addOrdering } from "../state/ordering.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
-/** Order constraints as written, into orderings of actions (Pacemaker Explained, "Ordering"). */
+/** Expands order constraints into orderings of actions (Pacemaker Explained, "Ordering"). */
 
 type Kind = "optional" | "mandatory" | "serialize";
-/** A symmetrical constraint also works backwards: that is its inverse. */
+/** "inverse" is the reverse direction of a symmetrical constraint. */
 type Symmetry = "asymmetric" | "symmetric" | "inverse";
 
 interface Binding {
@@ -82,7 +82,7 @@ function flagsFor(kind: Kind, first: string, symmetry: Symmetry): number {
   }
 }
 
-/** How many instances of the first must run before the next may; 0: the question does not arise. */
+/** Returns how many instances must be runnable before the dependent action; 0 means no minimum. */
 function minimumFirst(resource: Resource, constraint: OrderConstraint): number {
   if (resource.variant !== "clone") return 0;
   const text = resource.config.meta.get("clone-min");
@@ -90,7 +90,7 @@ function minimumFirst(resource: Resource, constraint: OrderConstraint): number {
   return constraint.requireAll !== undefined && !isTrue(constraint.requireAll) ? 1 : 0;
 }
 
-/** Orders the nexts after a mark that can run once enough of the firsts can. */
+/** Orders `nexts` after a pseudo-action that is runnable once enough of `firsts` are. */
 function orderAfterSome(
   ws: WorkingSet,
   mark: Action,
@@ -117,8 +117,8 @@ function unpackSimple(ws: WorkingSet, constraint: OrderConstraint): void {
   const flags = flagsFor(kind, firstTask, symmetry) | (restart ? ORDER.firstImpliesNext : 0);
   const minimum = minimumFirst(first, constraint);
   if (minimum > 0) {
-    const mark = clusterMark(ws, `clone-one-or-more:${constraint.id}`);
-    mark.askedBy = constraint.id;
+    const mark = clusterPseudoAction(ws, `clone-one-or-more:${constraint.id}`);
+    mark.constraintId = constraint.id;
     mark.requiredBefore = minimum;
     const firsts = first.children.map((instance) => instance.task(firstTask));
     orderAfterSome(ws, mark, firsts, [next.task(nextTask)], flags);
@@ -132,7 +132,7 @@ function unpackSimple(ws: WorkingSet, constraint: OrderConstraint): void {
     ws.notice(
       "warn",
       "order-inverse",
-      `constraint ${constraint.id} cannot be inverted; say it in full`,
+      `constraint ${constraint.id} cannot be inverted; define the reverse order explicitly`,
     );
     return;
   }
@@ -190,8 +190,8 @@ function orderSets(
   const nexts = setResources(ws, constraint.id, nextSet);
   const down = firstTask === "stop" || firstTask === "demote";
   if (set.requireAll !== undefined && !isTrue(set.requireAll) && !down) {
-    const mark = clusterMark(ws, `one-or-more:${set.id}`);
-    mark.askedBy = set.id;
+    const mark = clusterPseudoAction(ws, `one-or-more:${set.id}`);
+    mark.constraintId = set.id;
     const some = firsts.map((first) => first.task(firstTask));
     orderAfterSome(
       ws,
@@ -202,7 +202,7 @@ function orderSets(
     );
     return;
   }
-  // Only what a set says to be sequential can be represented by its first or last member.
+  // Only an explicitly sequential set can be represented by its first or last member.
   const one = (all: Resource[], last: boolean, options: ResourceSet): Resource[] =>
     isTrue(options.sequential) ? (last ? all.slice(-1) : all.slice(0, 1)) : all;
   for (const first of one(firsts, !inverse, set)) {
@@ -223,7 +223,6 @@ function setsOf(ws: WorkingSet, constraint: OrderConstraint): ResourceSet[] | un
   return [setOf(ws, first, firstAction), setOf(ws, next, thenAction)];
 }
 
-/** Reads one order constraint into the working set. */
 export function unpackOrder(ws: WorkingSet, constraint: OrderConstraint): void {
   const sets = setsOf(ws, constraint);
   if (!sets) {

@@ -23,18 +23,18 @@ import {
 } from "./ordering-effects.ts";
 
 /**
- * Lets every ordering have its effect: a necessary action makes others necessary, one that cannot
- * run blocks others. Effects spread, so what one has touched is updated after it.
+ * Propagates the effects of orderings: a required action makes others required, and an unrunnable
+ * action blocks others. Every action affected by an update is updated in turn.
  */
 
-/** A yield for each would cost as much as most do. */
+/** Yielding after every link would cost as much as the work itself. */
 const LINKS_PER_SLICE = 100;
 
 class OrderingUpdater {
   readonly ws: WorkingSet;
-  /** Those to be updated, the next one last. */
+  /** The actions waiting for an update. */
   readonly #stack: Action[] = [];
-  /** What the action being updated has changed, in the order of its changes. */
+  /** The actions affected by the current update, in order. */
   readonly #touched: Action[] = [];
   readonly #blocked = (action: Action): void => {
     this.enqueue(action);
@@ -50,13 +50,13 @@ class OrderingUpdater {
   }
 
   enqueueAfter(action: Action): void {
-    for (let link = action.firstAfter; link; link = link.youngerAfter) this.enqueue(link.next);
+    for (let link = action.firstAfter; link; link = link.newerAfter) this.enqueue(link.next);
   }
 
   /**
-   * Updates every action, newest first, each together with all that it touches before the next: what
-   * a mark takes over from its parts then still reaches the older ones, and comes too late for the
-   * newer. The bound only guards against a rule that undoes another forever.
+   * Updates the actions from newest to oldest, propagating each one's effects before moving on. The
+   * order matters: flags that a pseudo-action takes from its members reach older actions, but not
+   * newer ones. The step limit only guards against rules that undo each other forever.
    */
   *run(): Work {
     const { actions } = this.ws;
@@ -69,7 +69,7 @@ class OrderingUpdater {
         action.queued = false;
         steps++;
         done += 1 + this.#update(action);
-        this.#takeUp();
+        this.#queueTouched();
         if (done < LINKS_PER_SLICE) continue;
         yield LINKS_PER_SLICE / 10;
         done = 0;
@@ -77,8 +77,8 @@ class OrderingUpdater {
     }
   }
 
-  /** What was touched first is updated first; what waits already does not wait twice. */
-  #takeUp(): void {
+  /** Pushes the affected actions so that the earliest is updated first, skipping queued ones. */
+  #queueTouched(): void {
     for (let i = this.#touched.length - 1; i >= 0; i--) {
       const action = this.#touched[i]!;
       if (action.queued) continue;
@@ -88,7 +88,7 @@ class OrderingUpdater {
     this.#touched.length = 0;
   }
 
-  /** Says how many links it has looked at. */
+  /** Returns the number of links examined. */
   #update(next: Action): number {
     const before = next.flags;
     let changed = 0;
@@ -98,7 +98,7 @@ class OrderingUpdater {
       if (next.requiredBefore === 0) next.requiredBefore = 1;
       next.clear(ACT.runnable);
     }
-    for (let link = next.firstBefore; link; link = link.youngerBefore) {
+    for (let link = next.firstBefore; link; link = link.newerBefore) {
       links++;
       changed &= ~FIRST_CHANGED;
       changed |= this.#updateLink(link, next);
@@ -121,7 +121,7 @@ class OrderingUpdater {
     return links;
   }
 
-  /** For another resource, "start CLONE" means once all of it has started. */
+  /** For an unrelated resource, "after the clone's start" means after all instances have started. */
   #remapped(link: Link, next: Action): Action {
     const first = link.first;
     const resource = first.resource;
@@ -164,7 +164,7 @@ class OrderingUpdater {
       link.flags = (link.flags & ~ORDER.firstImpliesNextOnNode) | ORDER.firstImpliesNext;
       node = first.node;
     }
-    // What the effects change of the link counts from its next update on.
+    // Changes to the link's flags take effect at its next update.
     const seen: SeenLink = { link, flags: link.flags, firstFlags, node };
     let changed = this.#applyNecessity(seen);
     changed |= next.resource
@@ -177,7 +177,7 @@ class OrderingUpdater {
     return changed | blockedByUnmanagedStop(seen.flags, first, next);
   }
 
-  /** Which of the two makes the other necessary. */
+  /** Applies the flags by which one action makes the other required. */
   #applyNecessity(seen: SeenLink): number {
     const { first, next } = seen.link;
     const isNeeded = !(seen.firstFlags & ACT.optional);
@@ -191,7 +191,7 @@ class OrderingUpdater {
     }
     if (!(seen.flags & ORDER.nextImpliesFirst)) return changed;
     if (first.resource) {
-      // This one goes by the first's resource.
+      // This effect is dispatched on the resource of `first`.
       const effect = effectOf(seen, ORDER.nextImpliesFirst, ACT.optional);
       changed |= this.#dispatch(first.resource, first, next, effect);
     } else if (isNeeded && first.is(ACT.runnable)) {
@@ -229,7 +229,7 @@ class OrderingUpdater {
     return this.update(seen.link.first, seen.link.next, effectOf(seen, type, about));
   }
 
-  /** Applies one kind of ordering to two actions, and to what is inside the next's resource. */
+  /** Applies one kind of ordering to two actions, and to the members of the resource of `next`. */
   update(first: Action, next: Action, effect: Effect): number {
     return this.#dispatch(next.resource!, first, next, effect);
   }
@@ -259,7 +259,8 @@ class OrderingUpdater {
     if (next.flags !== nextBefore) {
       changed |= NEXT_CHANGED;
       if (next.resource?.parent) {
-        // Changed through the mark of its whole: nobody else tells those that wait for it.
+        // The change came through the parent's pseudo-action, so nothing else queues the
+        // successors.
         this.enqueue(next);
         this.enqueueAfter(next);
       }
@@ -273,7 +274,7 @@ class OrderingUpdater {
 interface SeenLink {
   readonly link: Link;
   readonly flags: number;
-  /** The first's flags, for a clone those of its instances on the next's node. */
+  /** The flags of `first`; for a clone, those of its instances on the node of `next`. */
   readonly firstFlags: number;
   readonly node: Node | undefined;
 }
@@ -282,7 +283,7 @@ function effectOf({ firstFlags, node }: SeenLink, type: number, about: number): 
   return { type, about, firstFlags, node };
 }
 
-/** A group's start has no node of its own; it is where the group will be. */
+/** A group's start has no node of its own, so the group's assigned node is used. */
 function placeOf(action: Action): Node | undefined {
   if (action.resource?.variant === "group" && action.task === "start") {
     return locationOf(action.resource, false) ?? action.node;
@@ -290,14 +291,13 @@ function placeOf(action: Action): Node | undefined {
   return action.node;
 }
 
-/** For clones: optional as on that node, but runnable as anywhere. */
+/** For a clone, `optional` is evaluated on the given node and `runnable` on all nodes. */
 function flagsForOrdering(action: Action, node: Node | undefined): number {
   const flags = actionFlags(action, undefined);
   if (!node || !isClone(action.resource)) return flags;
   return actionFlags(action, node) | (flags & ACT.runnable);
 }
 
-/** Updates every action, and whatever that touches. */
 export function* updateAllActions(ws: WorkingSet): Work {
   yield* new OrderingUpdater(ws).run();
 }
@@ -310,12 +310,12 @@ const SUCCESS_OF: Readonly<Record<string, string>> = {
 };
 const SUCCESSES = new Set(Object.values(SUCCESS_OF));
 
-/** The mark that says "all of it has started" (or, with notifications, "and everybody knows"). */
+/** Returns the pseudo-action that marks the completion of a task, including its notifications. */
 function successAction(first: Action, resource: Resource): Action | undefined {
   if (first.intervalMs > 0 || first.notification !== undefined) return undefined;
   const done = SUCCESS_OF[first.task] ?? (SUCCESSES.has(first.task) ? first.task : undefined);
   if (!done) return undefined;
-  // A bundle's contents may have notifications, but the bundle has no mark for them.
+  // The contained resource may have notifications, but the bundle has no pseudo-action for them.
   if (resource.bundle) {
     if (resource.config.notify || resource.bundle.childClone?.config.notify) return undefined;
   }

@@ -8,8 +8,8 @@ import type { Work } from "../state/work.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
 /**
- * What waits for probes besides the start of the probed resource: whatever would follow its stop
- * (it may turn out to be running), and restarts of what depends on it.
+ * Orders further actions after probes: those that would follow a stop of the probed resource, which
+ * may turn out to be running, and restarts of its dependents.
  */
 
 /** An inactive instance must not start before its clone is probed everywhere. */
@@ -19,7 +19,7 @@ function orderInstanceStarts(probe: Action, link: Link): void {
   if (!clone || !isCollective(clone) || probe.is(ACT.runnable)) return;
   if (link.flags & ORDER.unrunnableFirstBlocks || next.task !== "start") return;
   if (topOf(probe.resource!) !== clone) return;
-  for (let after = next.firstAfter; after; after = after.youngerAfter) {
+  for (let after = next.firstAfter; after; after = after.newerAfter) {
     const instance = after.next.resource;
     if (!instance || instance.found.runningOn.length > 0 || after.next.task !== "start") continue;
     if (topOf(instance) !== clone) continue;
@@ -27,7 +27,7 @@ function orderInstanceStarts(probe: Action, link: Link): void {
   }
 }
 
-/** The stops (or demotes) that a start (or promote) would be the second half of. */
+/** Returns the stops (or demotes) that would precede this start (or promote) in a restart. */
 function downCounterparts(action: Action): readonly Action[] {
   const resource = action.resource;
   if (resource?.variant !== "primitive") return [];
@@ -37,8 +37,8 @@ function downCounterparts(action: Action): readonly Action[] {
 }
 
 /**
- * All from which a chain of orderings leads to a start that is the second half of a restart: with a
- * chain of clones a search from each instance's probe would go through every other instance.
+ * Finds the actions from which orderings lead to a restart. This prunes the search: in a chain of
+ * clones, the search from each instance's probe would otherwise visit every other instance.
  */
 function leadingToRestarts(ws: WorkingSet): ReadonlySet<Action> {
   const leading = new Set<Action>();
@@ -47,12 +47,12 @@ function leadingToRestarts(ws: WorkingSet): ReadonlySet<Action> {
     const action = stack.pop()!;
     if (leading.has(action)) continue;
     leading.add(action);
-    for (let link = action.firstBefore; link; link = link.youngerBefore) stack.push(link.first);
+    for (let link = action.firstBefore; link; link = link.newerBefore) stack.push(link.first);
   }
   return leading;
 }
 
-/** Collects, along the chain that a start sets off, every stop that is part of a restart. */
+/** Follows the orderings from a start and collects every stop that is part of a restart. */
 class RestartFinder {
   readonly #ws: WorkingSet;
   readonly #probed: Resource;
@@ -89,7 +89,7 @@ class RestartFinder {
       ? compatibleInstance(this.#ws, this.#probed, resource, { current: false })
       : undefined;
     const found: Action[] = [];
-    for (let link = after.firstAfter; link; link = link.youngerAfter) {
+    for (let link = after.firstAfter; link; link = link.newerAfter) {
       const next = link.next.resource;
       if (!(link.flags & ORDER.firstImpliesNext)) {
         if (!resource || resource.variant === "primitive" || this.#probed.parent === resource)
@@ -108,8 +108,8 @@ function* orderRestarts(ws: WorkingSet, primitive: Resource, leading: ReadonlySe
   const cache = new Map<Action, ReadonlySet<Action>>();
   for (const probe of probes) {
     const last = probe.lastAfter;
-    // What is ordered after the probe from here on is not looked at again.
-    for (let link = probe.firstAfter; link; link = link === last ? undefined : link.youngerAfter) {
+    // Links that this loop adds are not visited.
+    for (let link = probe.firstAfter; link; link = link === last ? undefined : link.newerAfter) {
       orderInstanceStarts(probe, link);
       if (!leading.has(link.next)) continue;
       let stops = cache.get(link.next);
@@ -131,7 +131,7 @@ function isNeededBefore(probe: Action, next: Action): boolean {
   return !(next.task === "do_shutdown" && probe.node && next.node && !sameNode);
 }
 
-/** "Stop A, then X" also means "probe A, then X", for A may be found running. */
+/** "Stop A, then X" implies "probe A, then X", because A may be found running. */
 function orderLikeStops(ws: WorkingSet): void {
   for (const o of ws.orderings) {
     const first = o.first.resource;

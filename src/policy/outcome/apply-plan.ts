@@ -13,8 +13,8 @@ import { executionOrder } from "./graph-order.ts";
 import { StatusEditor } from "./status-editor.ts";
 
 /**
- * The status after a plan, if every action of it succeeds: what `simulate` shows as the outcome.
- * Planning on it must find nothing left to do.
+ * Returns the status after all actions of a plan have succeeded, as shown by `simulate`. A plan for
+ * that status must be empty.
  */
 export function applyPlan(
   definition: PolicyDefinition,
@@ -30,7 +30,7 @@ export function applyPlan(
   return editor.finish();
 }
 
-/** Results of the plan are newer than all that is recorded, also where clocks disagree. */
+/** Returns a time no earlier than any recorded result, even if clocks disagree. */
 function afterEverything(status: ClusterStatus, nowSeconds: number): number {
   let latest = Math.floor(nowSeconds);
   for (const node of status.nodes) {
@@ -124,8 +124,8 @@ function recordResult(
     expectedRc,
     status: 0,
     onNode: node,
-    // Of no real transition: as later than any that is still pending.
-    transitionMagic: `0:${expectedRc};${action.id}:-1:${expectedRc}:${NO_COORDINATOR}`,
+    // Transition number -1 sorts after any transition that is still pending.
+    transitionMagic: `0:${expectedRc};${action.id}:-1:${expectedRc}:${NO_DC}`,
     lastRcChange: when,
     lastRun: when,
     ...digests(action),
@@ -134,13 +134,13 @@ function recordResult(
   editor.record(node, history, result);
 }
 
-/** As the executor records them: a migration's halves replace those of an earlier one. */
+/** Whether the executor keeps a separate record for the operation. */
 function isKeptApart(task: string, intervalMs: number): boolean {
   return intervalMs > 0 || task === "migrate_to" || task === "migrate_from";
 }
 
-/** Stands for the coordinator where there is none (as in Pacemaker's own simulations). */
-const NO_COORDINATOR = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
+/** A placeholder for the DC's UUID, as in Pacemaker's simulations. */
+const NO_DC = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
 
 function digests(action: PlanAction): Partial<OperationRecord> {
   const { digest, restartDigest, forceRestart } = action;

@@ -1,8 +1,8 @@
 import type { PlanAction } from "../../model/plan.ts";
 
 /**
- * The actions in an order in which they may be carried out: each after all it waits for, the
- * lowest id first among those that can go. Whatever waits in a circle is left out.
+ * Sorts the actions topologically, breaking ties by the lowest id. Actions that wait on a cycle are
+ * omitted.
  */
 export function executionOrder(actions: readonly PlanAction[]): PlanAction[] {
   const byId = new Map(actions.map((action) => [action.id, action]));

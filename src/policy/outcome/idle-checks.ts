@@ -7,26 +7,26 @@ import type { Score } from "../../model/score.ts";
 import { plan } from "../make-plan.ts";
 import { applyPlan } from "./apply-plan.ts";
 
-/** A check that moves nothing when it fails, and what it was to move. */
+/** A check whose failure moves no resource. */
 export interface IdleCheck {
   readonly attribute: string;
-  /** Absent where no score depends on it. */
+  /** A resource that should have moved; absent if no score depends on the check. */
   readonly stays?: {
     readonly resource: string;
     readonly node: string;
-    /** There, although the check fails. */
+    /** The score on `node` while the check fails. */
     readonly score: Score;
-    /** The best of the others. */
+    /** The best other node. */
     readonly other?: NodeScore;
   };
 }
 
-/** Resources in all plans together, one for each node and check: what takes longer than a second is not tried. */
+/** Limits the resources in all simulated plans (one per node and check) to about a second of work. */
 const PLANNED_MAX = 2_000;
 
 /**
- * Checks that rules ask for and that still can't cause a failover: all runs where it is best, then each check fails
- * on one node after the other, and nothing is moved or stopped.
+ * Finds checks that rules refer to but that cannot cause a failover. Starting from a healthy
+ * cluster, fails each check on each node in turn and tests whether anything moves or stops.
  */
 export function idleChecks(definition: PolicyDefinition, now: WallTime): IdleCheck[] {
   const { passedChecks = new Map<string, string>() } = definition;
@@ -35,12 +35,12 @@ export function idleChecks(definition: PolicyDefinition, now: WallTime): IdleChe
   const least = attributes.length * definition.resources.length;
   if (attributes.length === 0 || least > PLANNED_MAX) return [];
   const start = allWell(definition, passedChecks);
-  // There is nowhere to go.
+  // A single node cannot fail over.
   if (start.nodes.length < 2) return [];
   const first = plan(definition, start, now);
   const steady = applyPlan(definition, start, first, Math.floor(now / 1000));
   const busy = [...new Set(first.placements.flatMap(({ next }) => next.nodes))].sort();
-  // A cluster in which nothing runs tells nothing.
+  // The test is inconclusive if no resource runs.
   if (busy.length === 0 || least * busy.length > PLANNED_MAX) return [];
   const before = plan(definition, steady, now, { explain: true });
   return attributes.flatMap((attribute) => {
@@ -105,7 +105,7 @@ function failing(status: ClusterStatus, node: string, attribute: string): Cluste
   return { ...status, nodes };
 }
 
-/** The node attributes that rules of location constraints ask for. */
+/** Returns the node attributes that location rules refer to. */
 function attributesIn({ constraints }: PolicyDefinition): ReadonlySet<string> {
   const found = new Set<string>();
   const add = (condition: Rule | Expression): void => {

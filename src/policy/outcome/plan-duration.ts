@@ -2,7 +2,7 @@ import type { Millis } from "../../core/units.ts";
 import type { PlanAction } from "../../model/plan.ts";
 import { executionOrder } from "./graph-order.ts";
 
-/** How long a plan takes, given how long each action does: its longest chain of actions. */
+/** Returns the duration of a plan's critical path. */
 export function planDuration(
   actions: readonly PlanAction[],
   tookMs: (action: PlanAction) => Millis,

@@ -4,7 +4,7 @@ import { topOf } from "../state/resource-state.ts";
 import { ROLE, roleName } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
-/** The state of a cluster as people and tests read it: nodes, and every instance with its place. */
+/** The state of all nodes and resource instances, for display and tests. */
 export interface ClusterReport {
   readonly nodes: readonly NodeReport[];
   readonly resources: readonly ResourceReport[];
@@ -23,7 +23,7 @@ export interface NodeReport {
 export interface ResourceReport {
   readonly id: string;
   readonly clone: string | null;
-  /** False: instances of this clone are all alike, their numbers mean nothing. */
+  /** False for an anonymous clone, whose instance numbers are arbitrary. */
   readonly unique: boolean;
   readonly bundle?: string;
   readonly group?: string;
@@ -89,7 +89,7 @@ function reportPrimitive(resource: Resource): ResourceReport {
 
 type Replica = NonNullable<Resource["bundle"]>["replicas"][number];
 
-/** A replica shows the role of what it contains, at the place of its container. */
+/** A replica is shown with the role of its contained resource and the node of its container. */
 function reportReplica(replica: Replica, bundle: Resource): ResourceReport {
   const { container, child } = replica;
   const report = reportPrimitive(child ?? container);

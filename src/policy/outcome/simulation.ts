@@ -8,12 +8,12 @@ import { unpack } from "../unpack/unpack.ts";
 import { applyPlan } from "./apply-plan.ts";
 import { type ClusterReport, type NodeReport, reportStatus } from "./report.ts";
 
-/** One run of the engine on a given cluster: as it is, what would be done, what comes of it. */
+/** One run of the engine: the initial state, the plan and the resulting state. */
 export interface Simulation {
   readonly before: ClusterReport;
   readonly plan: Plan;
   readonly after: ClusterReport;
-  /** The status after the plan, to plan on. */
+  /** The status after the plan, usable as the input of another run. */
   readonly outcome: ClusterStatus;
 }
 
@@ -24,7 +24,7 @@ export type Planner = (
   options?: { readonly explain?: boolean; readonly sanitized?: boolean },
 ) => Plan;
 
-/** Plans and carries the plan out on paper. */
+/** Computes a plan and simulates its execution. */
 export function simulate(
   planner: Planner,
   definition: PolicyDefinition,
@@ -40,14 +40,13 @@ export function simulate(
   return { before, plan, after: { ...after, nodes: withLost(before.nodes, after.nodes) }, outcome };
 }
 
-/** A node that nothing mentions any more is gone: it is shown once more, as offline. */
+/** Keeps nodes that disappear during the plan in the report, as offline. */
 function withLost(before: readonly NodeReport[], after: readonly NodeReport[]): NodeReport[] {
   const names = new Set(after.map((node) => node.name));
   const lost = before.filter((node) => !names.has(node.name));
   return [...after, ...lost.map((node) => ({ ...node, online: false, pending: false }))];
 }
 
-/** How the cluster stands by a status. */
 export function reportOf(
   definition: PolicyDefinition,
   status: ClusterStatus,

@@ -17,13 +17,13 @@ interface EditedNode extends Mutable<NodeStatus> {
   history: EditedHistory[];
 }
 
-/** What is looked up again and again while thousands of results are recorded. */
+/** An index that speeds up recording thousands of results. */
 interface NodeIndex {
   readonly byResource: Map<string, EditedHistory>;
   nextCallId: number;
 }
 
-/** A cluster status that can be changed: copies what it touches, leaves the original as it is. */
+/** A copy-on-write editor for a cluster status. */
 export class StatusEditor {
   readonly #status: ClusterStatus;
   readonly #nodes: (NodeStatus | EditedNode)[];
@@ -39,7 +39,7 @@ export class StatusEditor {
     return { ...this.#status, nodes: this.#nodes };
   }
 
-  /** The node's status to be changed; a node never heard of gets one as a member. */
+  /** Returns a node's mutable status. An unknown node is added as a member. */
   node(name: string): EditedNode {
     const known = this.#edited.get(name);
     if (known !== undefined) return known;
@@ -51,7 +51,7 @@ export class StatusEditor {
     return copy;
   }
 
-  /** Notes a result as the executor would: it replaces the one of the same id. */
+  /** Records a result as the executor would, replacing the record with the same id. */
   record(
     nodeName: string,
     resource: Omit<ResourceHistory, "operations">,
@@ -71,8 +71,8 @@ export class StatusEditor {
   }
 
   /**
-   * Forgets a recurring operation that was cancelled, unless nothing else tells that the resource
-   * is active: what a monitor saw does not stop with the monitor.
+   * Removes the record of a cancelled recurring operation, unless it is the only evidence that the
+   * resource is active.
    */
   cancel(nodeName: string, resource: string, intervalMs: number): void {
     for (const history of this.node(nodeName).history) {
@@ -82,19 +82,18 @@ export class StatusEditor {
     }
   }
 
-  /** Forgets all that a node knows of a resource. */
+  /** Deletes a resource's history on a node. */
   forget(nodeName: string, resource: string): void {
     const node = this.node(nodeName);
     node.history = node.history.filter((each) => each.resource !== resource);
     this.#indices.delete(node);
   }
 
-  /** The history that a node has of a resource, if any. */
   hasHistory(nodeName: string, resource: string): boolean {
     return this.#index(this.node(nodeName)).byResource.has(resource);
   }
 
-  /** Fenced: down for certain, its history and transient attributes are void. */
+  /** Marks a node as fenced, and clears its history and transient attributes. */
   fence(nodeName: string): void {
     const node = this.node(nodeName);
     Object.assign(node, { member: false, daemonOnline: false, join: "down", expected: "down" });
@@ -117,7 +116,7 @@ export class StatusEditor {
   }
 }
 
-/** A result that shows the resource's state, other than that it does not run. */
+/** Whether the record is a completed operation other than a monitor that found nothing running. */
 function tellsState({ operation, rc, status }: OperationRecord): boolean {
   return status !== EXECUTION.pending && (operation !== "monitor" || rc !== OCF.notRunning);
 }

@@ -3,7 +3,7 @@ import { lastFailureId } from "../../model/last-failure.ts";
 import type { AgentName } from "../../model/policy-definition.ts";
 import { StatusEditor } from "./status-editor.ts";
 
-/** One change to a status, made on paper to see what the engine would do. */
+/** A hypothetical change to the status, for simulations. */
 export type WhatIf =
   | { readonly kind: "node-fail"; readonly node: string }
   | { readonly kind: "node-up"; readonly node: string }
@@ -65,7 +65,7 @@ function applyWhatIf(status: ClusterStatus, change: WhatIf, nowSeconds: number):
 
 type OperationFailure = Extract<WhatIf, { kind: "op-fail" }>;
 
-/** The result as the executor reports it, and the failcount as the coordinator then counts it. */
+/** Records the result as the executor would, and updates the failcount as the DC would. */
 function failOperation(editor: StatusEditor, change: OperationFailure, nowSeconds: number): void {
   const { resource, operation, intervalMs, rc, agent } = change;
   const provider = agent.provider === undefined ? {} : { agentProvider: agent.provider };

@@ -5,12 +5,10 @@ import { ROLE } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { consumeCapacity, releaseCapacity } from "./utilization.ts";
 
-/** Giving a node to a resource, and taking it back. */
-
 /**
- * Assigns a resource, and all in it, to a node, or to none. Without `force` a node that cannot run
- * it counts as none. Without `stopIfFail` a failure leaves neither a role nor actions changed, so
- * that the try can be undone. True if the assignment is another than before.
+ * Assigns a resource and its descendants to a node, or to none, and returns true if the assignment
+ * changed. Without `force`, an unusable node counts as none. Without `stopIfFail`, a failed attempt
+ * changes neither roles nor actions, so that it can be undone.
  */
 export function assignResource(
   ws: WorkingSet,
@@ -45,7 +43,7 @@ export function assignResource(
   return changed;
 }
 
-/** A guest may be down still: its container will bring it up. */
+/** A guest is usable even while it is down, because its container will be started. */
 function usable(assignment: Assignment, node: Node): boolean {
   if (assignment.allowed.get(node.index) < 0) return false;
   return node.kind === "guest" || isAllowed(assignment.allowed, node);
@@ -62,7 +60,7 @@ function stopUnassigned(resource: Resource): void {
   }
 }
 
-/** Makes a resource, and all in it, unassigned again. */
+/** Undoes the assignment of a resource and its descendants. */
 export function unassignResource(resource: Resource): void {
   const { assignment } = resource;
   assignment.provisional = true;

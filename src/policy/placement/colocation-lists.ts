@@ -3,9 +3,9 @@ import type { Colocation, Resource } from "../state/entities.ts";
 import { isBundled, topOf } from "../state/resource-state.ts";
 
 /**
- * Which colocations count for a resource: its own, and those of the group, clone or bundle around
- * it as far as they reach it. A colocated group is represented towards the outside by its first
- * member (group with X) and its last (X with group); the chain inside does the rest.
+ * Lists the colocations that apply to a resource: its own and those inherited from its group, clone
+ * or bundle. A colocated group is represented by its first member as a dependent and by its last
+ * member as a primary. The group's internal colocations cover the other members.
  */
 
 const RANK = { primitive: 0, group: 1, clone: 2, bundle: 3 } as const;
@@ -20,7 +20,7 @@ function compare(a: Colocation, b: Colocation, ra: Resource, rb: Resource): numb
   return b.sequence - a.sequence;
 }
 
-/** Those where the resource is the dependent, most important primary first. */
+/** Returns the colocations in which the resource is the dependent, most important primary first. */
 export function thisWithColocations(resource: Resource): readonly Colocation[] {
   const { constraints } = resource;
   if (!constraints.thisWith || isBundled(resource)) {
@@ -31,7 +31,7 @@ export function thisWithColocations(resource: Resource): readonly Colocation[] {
   return constraints.thisWith;
 }
 
-/** Those where the resource is the primary, most important dependent first. */
+/** Returns the colocations in which the resource is the primary, most important dependent first. */
 export function withThisColocations(resource: Resource): readonly Colocation[] {
   const { constraints } = resource;
   if (!constraints.withThis || isBundled(resource)) {
@@ -61,15 +61,15 @@ function collectThisWith(resource: Resource, asker: Resource, found: Colocation[
       if (resource.parent) collectThisWith(resource.parent, asker, found);
       return;
     case "bundle":
-      if (isBundleFace(resource, asker)) found.push(...constraints.colocatedWith);
+      if (representsBundle(resource, asker)) found.push(...constraints.colocatedWith);
   }
 }
 
 /**
- * A bundle's colocations are its containers' business. They are that of a promotable resource
- * inside too, but only once roles are being chosen.
+ * A bundle's colocations apply to its containers. They also apply to a contained promotable
+ * resource, but only once roles are being chosen.
  */
-function isBundleFace(bundle: Resource, asker: Resource): boolean {
+function representsBundle(bundle: Resource, asker: Resource): boolean {
   if (bundle === asker || asker.replica) return true;
   const inner = bundle.bundle?.childClone;
   if (!inner?.cloneConfig.isPromotable || topOf(asker) !== inner) return false;
@@ -86,7 +86,8 @@ function collectGroupWith(group: Resource, asker: Resource, found: Colocation[])
       if (member !== asker) collectThisWith(member, asker, found);
     return;
   }
-  // The chain inside breaks at an unmanaged member; later ones then need the mandatory ones.
+  // An unmanaged member breaks the internal chain, so later members need the group's mandatory
+  // colocations themselves.
   for (const member of group.children) {
     if (member === asker) return;
     if (member.managed) continue;
@@ -124,6 +125,6 @@ function collectWithThis(resource: Resource, asker: Resource, found: Colocation[
       if (resource.parent) collectWithThis(resource.parent, asker, found);
       return;
     case "bundle":
-      if (isBundleFace(resource, asker)) found.push(...constraints.colocatedTo);
+      if (representsBundle(resource, asker)) found.push(...constraints.colocatedTo);
   }
 }

@@ -16,9 +16,9 @@ import type { ResourceConfig } from "../state/resource-config.ts";
 import { parseRole, ROLE, type RoleRank } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
-/** Colocation constraints as written, into pairs of resources. */
+/** Expands colocation constraints into pairs of resources. */
 
-/** A colocation in the making; roles default to any. */
+/** The arguments for a new colocation. An omitted role matches any role. */
 export interface NewColocation {
   readonly id: string;
   readonly dependent: Resource;
@@ -31,13 +31,13 @@ export interface NewColocation {
   readonly primaryRole?: string | undefined;
 }
 
-/** "Started" says nothing about where: a promoted instance is started too. */
+/** "Started" matches any role, because a promoted instance is also started. */
 function colocationRole(text: string | undefined): RoleRank {
   if (text === undefined || /^started$/i.test(text)) return ROLE.unknown;
   return parseRole(text) ?? ROLE.unknown;
 }
 
-/** What a mandatory anti-colocation orders: the one leaves before the other comes. */
+/** Orders a mandatory anti-colocation: `first` leaves its role before `next` enters its own. */
 function orderApart(
   ws: WorkingSet,
   first: Resource,
@@ -84,7 +84,7 @@ function isSequential(set: ResourceSet): boolean {
   return parseBoolean(set.sequential) ?? true;
 }
 
-/** The colocations inside one set: each with the one before it, or, negative, all apart. */
+/** Colocates each member of a set with its neighbour. A negative score separates all pairs. */
 function unpackSet(
   ws: WorkingSet,
   constraint: ColocationConstraint,
@@ -120,7 +120,10 @@ function unpackSet(
   }
 }
 
-/** Two sets: the first one's first (or all) with the second one's last (or all). */
+/**
+ * Colocates the first member of `set` with the last of `withSet`. All members of a non-sequential
+ * set take part.
+ */
 function colocateSets(
   ws: WorkingSet,
   constraint: ColocationConstraint,
@@ -149,7 +152,7 @@ function colocateSets(
   }
 }
 
-/** The sets of a constraint; tags and templates in a simple one make it one of sets. */
+/** Returns a constraint's resource sets. A tag or template in a simple constraint becomes a set. */
 function setsOf(ws: WorkingSet, constraint: ColocationConstraint): ResourceSet[] | undefined {
   if (constraint.sets) return constraint.sets.map((set) => expandSet(ws, set));
   const { resource, with: other } = constraint;
@@ -166,7 +169,6 @@ function setsOf(ws: WorkingSet, constraint: ColocationConstraint): ResourceSet[]
   return [setOf(ws, resource, role), setOf(ws, other, withRole)];
 }
 
-/** Reads one colocation constraint into the working set. */
 export function unpackColocation(ws: WorkingSet, constraint: ColocationConstraint): void {
   const score = constraint.score ?? 0;
   const sets = setsOf(ws, constraint);

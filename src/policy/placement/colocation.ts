@@ -7,16 +7,16 @@ import { ROLE } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
 /**
- * Colocation of two primitives (or instances): what an assigned primary means for a dependent
- * (Pacemaker Explained, "Colocation"). What the dependent means for the primary: score-merging.ts.
+ * Applies the placement of a primary to its dependent (Pacemaker Explained, "Colocation"). For the
+ * dependent's influence on the primary, see score-merging.ts.
  */
 
-/** The content of a bundle (not its container and the like). */
+/** Whether this is a bundle's contained resource, as opposed to an implicit one. */
 function isContent(resource: Resource): boolean {
   return isBundled(resource) && outermost(resource).bundle?.childClone === topOf(resource);
 }
 
-/** The node whose attributes count: for what is in a container that may be the container's host. */
+/** Returns the node whose attributes apply. For a resource in a container, this may be the host. */
 function attributeNode(node: Node, resource: Resource): Node | undefined {
   if (node.kind !== "guest") return node;
   const inBundle = node.connection !== undefined && isBundled(node.connection);
@@ -26,7 +26,7 @@ function attributeNode(node: Node, resource: Resource): Node | undefined {
   return host ? node.connection?.container?.assignment.node : node;
 }
 
-/** A node's value of a colocation attribute; for a guest's contents it may be the host's. */
+/** Returns a node's value of a colocation attribute. In a guest, the host's value may apply. */
 export function colocationValue(
   node: Node,
   attribute: string,
@@ -36,7 +36,7 @@ export function colocationValue(
   return attribute === "#uname" ? owner?.name : owner?.attributes.get(attribute);
 }
 
-/** Are these the same value of a colocation attribute? */
+/** Compares values of a colocation attribute, ignoring case. */
 export function sameValue(a: string | undefined, b: string | undefined): boolean {
   return a === b || (a !== undefined && b !== undefined && a.toLowerCase() === b.toLowerCase());
 }
@@ -45,17 +45,17 @@ function roleResource(resource: Resource): Resource {
   return resource.replica?.child ?? resource;
 }
 
-/** Does the dependent's wish count for the primary (the `influence` and `critical` options)? */
+/** Whether the dependent's preferences affect the primary (options `influence` and `critical`). */
 export function hasInfluence(colocation: Colocation, resource?: Resource): boolean {
   const primary = resource ?? colocation.primary;
-  // The connection into a bundle's replica is no reason to move a healthy container.
+  // A bundle's connection must not cause a healthy container to move.
   if (colocation.dependent.config.isRemoteConnection && isBundled(colocation.dependent)) {
     if (!primary.found.failed && primary.found.runningOn.length === 1) return false;
   }
   return colocation.influence || primary.found.runningOn.length === 0;
 }
 
-/** What a colocation affects at this point of the plan. */
+/** Determines whether a colocation affects the dependent's location or role at this stage. */
 export function colocationAffects(
   dependent: Resource,
   primary: Resource,
@@ -117,8 +117,8 @@ export function applyToScores(
 }
 
 /**
- * Applies a role-bound colocation to the promotion priority of an assigned instance. Answers what
- * it added: the group that the instance may be in gets as much.
+ * Applies a role-specific colocation to the promotion priority of an assigned instance. Returns the
+ * amount added, which also applies to the instance's group.
  */
 export function applyToPriority(
   dependent: Resource,
@@ -144,7 +144,7 @@ export function applyToPriority(
   return delta;
 }
 
-/** Applies a colocation between two primitives, to location or role as the plan stands. */
+/** Applies a colocation between two primitives to the dependent's location or role. */
 export function applyPrimitiveColocation(
   ws: WorkingSet,
   dependent: Resource,
@@ -157,7 +157,7 @@ export function applyPrimitiveColocation(
   return 0;
 }
 
-/** Forbids a dependent every node that is not in the list; may add the list's scores to the others. */
+/** Bans a dependent from all nodes except `nodes`, whose scores are added if `mergeScores` is set. */
 export function intersectNodes(
   ws: WorkingSet,
   assignment: Assignment,

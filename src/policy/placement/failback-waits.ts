@@ -7,11 +7,11 @@ import { outermost, primitivesOf } from "../state/resource-state.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
 /**
- * `failback`: whether a resource goes back when a better node is fit again.
- *
- * `always` means no stickiness, `never` more stickiness than any wish has. With `after`, nodes are first assigned
- * as if nothing had to wait. What would go back then, and may not yet, gets the stickiness of `never`,
- * and nodes are assigned anew: so what is colocated with it waits, too, and a ban moves it at once.
+ * `failback` controls whether a resource returns to a better node that becomes usable again.
+ * `always` means no stickiness, and `never` a stickiness above any preference. With `after`, nodes
+ * are first assigned without the delay. Resources that would return too early then get the
+ * stickiness of `never`, and the assignment is repeated. Colocated resources therefore wait too,
+ * and a ban still takes effect at once.
  */
 
 /** Where the stickiness of a resource comes from. */
@@ -21,8 +21,8 @@ export function stickinessSource({ config }: Resource): ScoreSource {
 }
 
 /**
- * What goes back by this assignment of nodes and was to wait before, by resource. `before`: the same of the last
- * plan, from which the waiting continues as long as the better node is the same one.
+ * Finds the resources with a failback delay that this assignment would move. `before` is the result
+ * for the previous plan: a delay keeps running as long as the better node stays the same.
  */
 export function findFailbacks(
   ws: WorkingSet,
@@ -40,14 +40,14 @@ export function findFailbacks(
     if (current === undefined || others.length > 0 || !isAvailable(current)) continue;
     if (next === undefined || next === current) continue;
     const known = before.get(resource.id);
-    // A clock that was set back must not make it wait for longer than was said.
+    // Setting the clock back must not extend the delay.
     const since = known?.node === next.name ? Math.min(known.since, now) : now;
     found.set(resource.id, { node: next.name, since, at: Math.ceil(since + failbackMs) });
   }
   return found;
 }
 
-/** While nothing is to move, a plan does not show what would go back: what was waiting keeps waiting. */
+/** While moves are suspended the assignment shows no failbacks, so running delays are carried over. */
 function stillFit(
   ws: WorkingSet,
   before: ReadonlyMap<string, Failback>,

@@ -5,17 +5,16 @@ import { ROLE, type RoleRank } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { colocationValue, sameValue } from "./colocation.ts";
 
-/** Which instance of a clone or bundle is wanted. */
+/** Criteria for selecting an instance of a clone or bundle. */
 export interface WantedInstance {
-  /** Where it is, and in which role: as found, not as planned. */
+  /** Match the current node and role instead of the planned ones. */
   readonly current: boolean;
-  /** Absent or unknown: any. */
+  /** An absent or unknown role matches any role. */
   readonly role?: RoleRank;
-  /** Any node will do that has the same value of this node attribute. */
+  /** Match any node that has the same value of this node attribute. */
   readonly attribute?: string | undefined;
 }
 
-/** Is this instance on that node, and as it is wanted? */
 export function instanceMatches(
   instance: Resource,
   node: Node,

@@ -7,7 +7,7 @@ import { hasInfluence } from "./colocation.ts";
 import { thisWithColocations, withThisColocations } from "./colocation-lists.ts";
 import { mergeScores } from "./score-merging.ts";
 
-/** Which of two instances is to be assigned first. */
+/** The order in which instances are assigned. */
 
 /** `web:3` → 3; a bundle's `web-docker-2` → 2. */
 export function instanceNumber(resource: Resource): number {
@@ -20,7 +20,7 @@ export function compareNumbers(a: Resource, b: Resource): number {
   return instanceNumber(a) - instanceNumber(b);
 }
 
-/** The instance's node, or undefined if it is active where it may no longer be. */
+/** Returns the node if the instance is still allowed there. */
 function allowedPlace(assignment: Assignment, node: Node | undefined): Node | undefined {
   if (!node) return undefined;
   const table = assignment.allowed;
@@ -31,7 +31,7 @@ function preferTrue(a: boolean, b: boolean): number {
   return a === b ? 0 : a ? -1 : 1;
 }
 
-/** An instance's score where it is, as the colocations with the others see it. */
+/** Returns the score that colocations give an instance on its current node. */
 function colocatedScore(ws: WorkingSet, instance: Resource, node: Node): number {
   let table: ScoreTable = ScoreTable.empty(ws.nodes.length, false);
   table.set(node.index, 0);
@@ -51,8 +51,9 @@ function hasColocations(instance: Resource): boolean {
 }
 
 /**
- * Fewer nodes than it should have, an allowed place, priority, being active, a usable node, fewer
- * instances there, not failed, better colocated, lower number: in that order.
+ * Sorts by these criteria, in order: active on fewer nodes, on an allowed node, higher priority,
+ * active, on an available node, fewer instances on that node, not failed, higher colocation score,
+ * lower number.
  */
 export function compareInstances(ws: WorkingSet, a: Resource, b: Resource): number {
   const activeA = activeNode(a);
@@ -66,7 +67,7 @@ export function compareInstances(ws: WorkingSet, a: Resource, b: Resource): numb
   if (okA !== okB) return preferTrue(okA, okB);
   if (a.assignment.priority !== b.assignment.priority)
     return b.assignment.priority - a.assignment.priority;
-  // Among the inactive the order stands: by number, or by an earlier comparison.
+  // Inactive instances keep their existing order.
   if (!nodeA && !nodeB) return 0;
   if (!nodeA || !nodeB) return nodeA ? -1 : 1;
   const usable = preferTrue(isAvailable(nodeA), isAvailable(nodeB));

@@ -11,15 +11,15 @@ import { topOf } from "../state/resource-state.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
 /**
- * Keeps addresses from nodes that can't serve them, by what the nodes tell of their interfaces.
- * Pacemaker has nothing of the kind: there the address stays on a dead link, unless its monitor fails.
+ * Keeps addresses off nodes that report a fault of the interface. Pacemaker has no equivalent: it
+ * leaves an address on a dead link until the monitor fails.
  *
  * 1. A node with a fault is banned if another node could take the address.
- * 2. If none could, the node that has the address keeps it, with all that goes along: when a switch
- *    restarts, nothing is stopped, and the address serves as soon as the link is back.
- * 3. A node whose link comes and goes counts only where no node with a steady one is left.
- * 4. If the address is nowhere and no node has a link, one that lacks only the carrier may start it.
- *    Without an interface that is up the start would fail: those wait.
+ * 2. Otherwise the holder keeps the address and its colocated resources. A switch restart therefore
+ *    stops nothing, and the address works as soon as the link returns.
+ * 3. A node with a flapping link is used only if no node has a steady one.
+ * 4. If the address is stopped and no node has a link, a node that lacks only the carrier may start
+ *    it. Nodes whose interface is missing or down wait, because the start would fail.
  */
 export function applyInterfaceFaults(ws: WorkingSet): void {
   const faults = new Map<string, Map<Node, InterfaceFault>>();
@@ -57,7 +57,7 @@ function banFrom(
   }
 }
 
-/** The resource, and all that must be where it is or where it must be. */
+/** Returns the resource and all resources that must share its node. */
 function companionsOf(ws: WorkingSet, resource: Resource): Resource[] {
   const found = new Set<Resource>();
   const waiting = [resource];
@@ -65,7 +65,7 @@ function companionsOf(ws: WorkingSet, resource: Resource): Resource[] {
     if (found.has(next)) continue;
     found.add(next);
     const top = topOf(next);
-    // The instances of a clone are on many nodes; which of them is where is decided later.
+    // Clone instances run on many nodes and are placed later.
     if (top.variant === "clone") continue;
     waiting.push(...top.children);
     const names = [next, top];

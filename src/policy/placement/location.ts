@@ -20,9 +20,9 @@ import { DISCOVERY, type Discovery, type LocationUse } from "../state/working-pa
 import type { WorkingSet } from "../state/working-set.ts";
 import { stickinessSource } from "./failback-waits.ts";
 
-/** Where resources may and would rather run: location constraints, stickiness, health, failures. */
+/** Node scores from location constraints, stickiness, node health and failures. */
 
-/** An instance starts before it is promoted, so only the promoted role can have places of its own. */
+/** An instance starts before it is promoted, so only the promoted role can have its own locations. */
 function locationRole(text: string | undefined): RoleRank | undefined {
   if (text === undefined) return ROLE.unknown;
   const role = parseRole(text);
@@ -44,7 +44,10 @@ function addUse(ws: WorkingSet, use: LocationUse): void {
   else ws.promotedLocations.set(use.resource, [use]);
 }
 
-/** Undefined: the node has no such score, and the rule says nothing of it (as Pacemaker since 3.0). */
+/**
+ * Returns undefined if the node lacks the score attribute. The rule then skips the node, as in
+ * Pacemaker 3.0 and later.
+ */
 function ruleScore(
   rule: Rule,
   node: Node,
@@ -59,15 +62,15 @@ function ruleScore(
   return parseLooseScore(node.attributes.get(name) ?? "");
 }
 
-/** What `value-source: meta` finds: the meta attributes, and what the resource is. */
+/** Returns the values for `value-source: meta`: the meta attributes, the id and the agent. */
 function metaForRules({ baseId, config }: Resource): ReadonlyMap<string, string> {
   const identity = Object.entries({ id: baseId, ...config.agent }).filter(([, value]) => value);
   return new Map([...config.meta, ...identity]);
 }
 
 /**
- * A check that has had no result on a node yet passes for what runs there: a check that was just added, or a daemon
- * that was just restarted, stops nothing. What does not run there waits for the result.
+ * A check without a result counts as passed for resources already running on the node, so adding a
+ * check or restarting a daemon stops nothing. Other resources wait for the result.
  */
 function attributesFor(
   { definition: { passedChecks } }: WorkingSet,
@@ -127,7 +130,7 @@ function isNotReady(
   return !runningOn.includes(node) && runningOn.some((holder) => holder.attributes.has(id));
 }
 
-/** What the set of a resource says of it, if it is in one. */
+/** The options that a resource inherits from its resource set. */
 interface SetOptions {
   readonly role?: string | undefined;
   readonly score?: string | undefined;
@@ -187,7 +190,6 @@ function hasExpired(ws: WorkingSet, constraint: LocationConstraint): boolean {
   return false;
 }
 
-/** Reads one location constraint into the working set. */
 export function unpackLocation(ws: WorkingSet, constraint: LocationConstraint): void {
   if (hasExpired(ws, constraint)) return;
   const targets: ({ readonly id: string } & SetOptions)[] = [];
@@ -228,12 +230,15 @@ function applyTo(
   }
 }
 
-/** Nothing that was said so far speaks against the node. */
+/** Whether the node's score so far is not negative. */
 function isFit({ allowed }: Assignment, { index }: Node): boolean {
   return allowed.has(index) && allowed.get(index) >= 0;
 }
 
-/** A bundle is where its containers are; only roles concern what is inside. */
+/**
+ * Applies a location to a bundle's containers. Only a location for the promoted role affects the
+ * contained resource.
+ */
 function applyToBundle(
   ws: WorkingSet,
   bundle: Resource,
@@ -267,7 +272,7 @@ function applyTree(
     for (const child of resource.children) applyTree(ws, child, use, withScores);
     return;
   }
-  // The first member's scores stand for all of a colocated group.
+  // In a colocated group, only the first member receives the scores.
   const once = isColocatedGroup(resource.config);
   resource.children.forEach((member, i) => {
     applyTree(ws, member, use, withScores && (!once || i === 0));
@@ -306,7 +311,7 @@ function applyStickiness(ws: WorkingSet, resource: Resource): void {
   resource.assignment.allowed.add(node.index, stickiness, stickinessSource(resource));
 }
 
-/** Has the resource failed too often on a node to be tried there again? */
+/** Whether the resource has reached its `migration-threshold` on the node. */
 export function thresholdReached(ws: WorkingSet, resource: Resource, node: Node): boolean {
   if (resource.config.migrationThreshold === 0 || resource.found.failureIgnored) return false;
   const { count } = ws.services.failcount(resource, node);
@@ -320,19 +325,12 @@ function banFailed(ws: WorkingSet, resource: Resource, node: Node): void {
   }
   if (resource.actions.tasks.get("clear_failcount")?.some((action) => action.node === node)) return;
   if (!thresholdReached(ws, resource, node)) return;
-  const banned =
-    resource.cloneConfig.isUnique || !resource.parent ? resource : topOfFailure(resource);
+  // A failure in an anonymous clone bans the whole clone from the node.
+  const banned = resource.cloneConfig.isUnique || !resource.parent ? resource : topOf(resource);
   const { count } = ws.services.failcount(resource, node);
   const isFatal = count >= INFINITY_SCORE;
   const reached = `migration-threshold ${resource.config.migrationThreshold} reached`;
   banTree(banned, node, isFatal ? "a fatal failure there" : reached);
-}
-
-/** A member of an anonymous clone takes the clone away with it; that of a group, the group. */
-function topOfFailure(resource: Resource): Resource {
-  let top = resource;
-  while (top.parent && top.parent.variant !== "bundle") top = top.parent;
-  return top;
 }
 
 function banTree(resource: Resource, node: Node, why: string): void {
@@ -355,7 +353,7 @@ export function applyNodeCriteria(ws: WorkingSet): void {
   for (const resource of ws.resources) applyStickiness(ws, resource);
   for (const use of ws.locations) if (use.isBonus) applyTree(ws, use.resource, use, true);
   const failing = new Set(ws.nodes.filter((node) => ws.services.anyFailcount(node)));
-  // What is in a bundle is meant for the bundle's own nodes.
+  // Bundled resources use exclusive discovery on their bundle's nodes.
   const exclusive =
     ws.bundleNodes.size > 0 || ws.locations.some(({ discovery }) => discovery === "exclusive");
   if (failing.size === 0 && !exclusive) return;

@@ -8,24 +8,24 @@ import type { ScoreTable } from "../state/score-table.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { colocationValue, hasInfluence, sameValue } from "./colocation.ts";
 
-/** One step of a chain of colocations: what a single resource's scores do to the table. */
+/** One step along a colocation chain: merges the scores of a single resource into a table. */
 
-/** What stays the same along a chain. */
+/** The settings shared by all steps of a chain. */
 export interface Chain {
   readonly ws: WorkingSet;
-  /** Whose table the scores are merged into. */
+  /** The resource whose table receives the scores. */
   readonly target: Resource;
   /** Follow "this with" (for ordering resources by utilization) instead of "with this". */
   readonly thisWith: boolean;
-  /** Ignore what would make a node's score negative. */
+  /** Ignore changes that would make a node's score negative. */
   readonly nonNegative: boolean;
-  /** Roll a merge back that leaves no node; after the first step always so. */
+  /** Roll back a merge that leaves no allowed node. Always set after the first step. */
   readonly active: boolean;
   /** Records the origin of each change; set only while explaining. */
   readonly trace?: MergeTrace | undefined;
 }
 
-/** A node whose merged score would turn negative: out of the reckoning, but not forbidden. */
+/** Marks a node whose merged score would turn negative. It is skipped, but not banned. */
 const UNUSABLE = -100 * INFINITY_SCORE;
 
 /** Adds the scores of one resource, multiplied by the factor, to the target's for nodes that match. */
@@ -49,8 +49,8 @@ export function mergeMatching(
       score = bestScoreMatching(ws, source, scores, attribute, value);
     }
     if (factor < 0 && score < 0) {
-      // An anti-colocated dependent's dislikes are no wish of the primary, except that a
-      // dependent with a single place left is worth making room for.
+      // The negative scores of an anti-colocated dependent do not attract the primary, unless the
+      // dependent has only one allowed node left.
       const sticky = colocation.primary.config.stickiness >= -score;
       if (sticky || !hasInfluence(colocation) || !allowedOnOne(ws, colocation.dependent.assignment))
         continue;
@@ -68,8 +68,8 @@ export function mergeMatching(
   }
 }
 
-/** What was put out of the reckoning may be had again, as a last choice. */
-export function usableAgain(work: ScoreTable): void {
+/** Makes skipped nodes eligible again, with the lowest positive score. */
+export function restoreUnusable(work: ScoreTable): void {
   const { scores } = work;
   for (let i = 0; i < scores.length; i++) if (scores[i] === UNUSABLE) scores[i] = 1;
 }

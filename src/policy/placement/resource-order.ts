@@ -8,8 +8,8 @@ import type { WorkingSet } from "../state/working-set.ts";
 import { mergingUnits, scoresWithPrimaries } from "./score-merging.ts";
 
 /**
- * With a placement strategy, resources are assigned in the order of priority, then of the score
- * where they are, then of the score on the best nodes.
+ * With a placement strategy, resources are assigned by priority, then by their score on the current
+ * node, then by their scores on the best nodes.
  */
 
 function nodeOrder(ws: WorkingSet): Node[] {

@@ -7,40 +7,40 @@ import type { Work } from "../state/work.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { hasInfluence } from "./colocation.ts";
 import { thisWithColocations, withThisColocations } from "./colocation-lists.ts";
-import { type Chain, mergeMatching, usableAgain } from "./merge-matching.ts";
+import { type Chain, mergeMatching, restoreUnusable } from "./merge-matching.ts";
 
 /**
- * How the wishes of those who are to be where a resource is, and of theirs, flow into its scores:
- * from one to the next along a chain of colocations, weaker with every step.
+ * Merges the node preferences of direct and indirect dependents into a resource's scores. Each step
+ * along a colocation chain scales them by the colocation's score.
  */
 
 /**
- * Where everything is colocated with everything, there are more chains than atoms in the world.
- * After so many steps of one plan (thirty times what the largest sensible cluster takes) wishes no
- * longer travel beyond the next resource; what must and must not be together is not touched.
+ * Limits the merge steps per plan, because dense colocations have exponentially many chains. The
+ * limit is thirty times the need of the largest realistic cluster. Beyond it only direct dependents
+ * contribute preferences; mandatory colocations are still enforced.
  */
 const MERGES_MAX = 1_000_000;
 
 /**
- * Nor do they after so many steps without a pause, which is five times as many as such a cluster takes
- * to assign a resource and all that it depends on. Sixteen milliseconds with 32 nodes.
+ * Limits the merge steps between two yields to five times the number that such a cluster needs to
+ * assign one resource and its dependencies. This takes 16 ms with 32 nodes.
  */
 const MERGES_AT_ONCE = 10_000;
 
-/** Nor farther than this, which is as far as the stack is certain to reach. */
+/** Limits the length of a chain, to avoid a stack overflow. */
 const CHAIN_MAX = 500;
 
-/** A step takes so much time for every node, in units of work. */
+/** The cost of one merge step per node, in units of work. */
 const UNITS_PER_SCORE = 1 / 200;
 
-/** The work done since the last pause, in units. The caller pauses next. */
+/** Returns the units of work since the last yield. The caller must yield next. */
 export function mergingUnits(ws: WorkingSet): number {
   const steps = ws.merges - ws.mergesBeforePause;
   ws.mergesBeforePause = ws.merges;
   return steps * ws.nodes.length * UNITS_PER_SCORE;
 }
 
-/** Takes the wishes of a dependent (and of its dependents) into the scores of the primary. */
+/** Adds the preferences of a dependent, and of its dependents, to the scores of the primary. */
 export function* addDependentScores(
   ws: WorkingSet,
   colocation: Colocation,
@@ -60,8 +60,8 @@ export function* addDependentScores(
 }
 
 /**
- * Merges the scores of a resource, and of those colocated with it, into a table. Answers the new
- * table, or the given one if the merge would leave no usable node.
+ * Merges the scores of a resource and its colocated resources into a table. Returns the new table,
+ * or the original if the merge would leave no usable node.
  */
 export function mergeScores(
   chain: Chain,
@@ -72,7 +72,7 @@ export function mergeScores(
   return mergeFrom(chain, source, colocation, weaker(1, colocation), table);
 }
 
-/** The scores of a resource with those of all that it is to be with; a group's are its last member's. */
+/** Returns a resource's scores merged with those of its primaries. A group uses its last member. */
 export function scoresWithPrimaries(ws: WorkingSet, resource: Resource): ScoreTable | undefined {
   const target = resource.variant === "group" ? resource.children.at(-1) : resource;
   if (target === undefined) return undefined;
@@ -97,17 +97,17 @@ function mergeFrom(
   table: ScoreTable,
 ): ScoreTable {
   chain.ws.merges++;
-  const speaker = source.variant === "group" ? source.children[0] : source;
-  if (speaker === undefined || speaker.assignment.mergingScores) return table;
+  const representative = source.variant === "group" ? source.children[0] : source;
+  if (representative === undefined || representative.assignment.mergingScores) return table;
   const leave = chain.trace?.enter(source);
-  speaker.assignment.mergingScores = true;
-  const merged = mergeSpeaker(chain, speaker, colocation, factor, table);
-  speaker.assignment.mergingScores = false;
+  representative.assignment.mergingScores = true;
+  const merged = mergeRepresentative(chain, representative, colocation, factor, table);
+  representative.assignment.mergingScores = false;
   leave?.();
   return merged;
 }
 
-function mergeSpeaker(
+function mergeRepresentative(
   chain: Chain,
   source: Resource,
   colocation: Colocation,
@@ -124,7 +124,7 @@ function mergeSpeaker(
     chain.trace?.undo(mark);
     return table;
   }
-  if (nonNegative) usableAgain(work);
+  if (nonNegative) restoreUnusable(work);
   return work;
 }
 

@@ -16,8 +16,8 @@ import { parseRole, ROLE } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
 /**
- * Tickets: what a site may run only while it holds the ticket (Pacemaker Explained, "Multi-Site
- * Clusters"), and what happens when it is lost.
+ * Tickets: a site may run certain resources only while it holds their ticket (Pacemaker Explained,
+ * "Multi-Site Clusters").
  */
 
 function ticketOf(ws: WorkingSet, id: string): Ticket {
@@ -63,7 +63,7 @@ function ticketBan({ id }: Ticket, why: string): ScoreSource {
   return { source: `ticket ${id} ${why}`, cause: { code: "TICKET", ticket: id } };
 }
 
-/** A ticket was lost (or never had): what that means for one primitive. */
+/** Applies the loss policy to a running primitive whose ticket is not granted. */
 function applyLoss(ws: WorkingSet, resource: Resource, use: TicketUse): void {
   const { found } = resource;
   const ban = (): void =>
@@ -138,7 +138,7 @@ export function unpackTicket(ws: WorkingSet, constraint: TicketConstraint): void
   }
 }
 
-/** Nobody is promoted where the promoted role needs a ticket that is not held. */
+/** Prevents promotion if the promoted role needs a ticket that is not held. */
 export function banPromotionWithoutTicket(ws: WorkingSet, clone: Resource): void {
   for (const use of clone.constraints.tickets) {
     if (use.role !== ROLE.promoted || (use.ticket.granted && !use.ticket.standby)) continue;

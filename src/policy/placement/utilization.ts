@@ -1,6 +1,6 @@
 import { INFINITY_SCORE } from "../../model/score.ts";
 import { ACT, ORDER } from "../state/action-flags.ts";
-import { clusterMark } from "../state/action-index.ts";
+import { clusterPseudoAction } from "../state/action-index.ts";
 import type { Action, Node, Resource } from "../state/entities.ts";
 import { addLocation, compareCapacity, isAllowed, sortedNodes } from "../state/nodes.ts";
 import { addOrdering } from "../state/ordering.ts";
@@ -10,7 +10,7 @@ import type { WorkingSet } from "../state/working-set.ts";
 import { colocationAffects } from "./colocation.ts";
 import { thisWithColocations, withThisColocations } from "./colocation-lists.ts";
 
-/** Free capacity of nodes and what resources take of it (Pacemaker Explained, "Utilization"). */
+/** Node capacity and its use by resources (Pacemaker Explained, "Utilization"). */
 
 type Amounts = Map<string, number>;
 
@@ -63,7 +63,7 @@ function colocatedResources(resource: Resource, asker: Resource, found: Set<Reso
   }
 }
 
-/** Adds what an unassigned resource will take together with what comes along with it. */
+/** Adds the utilization of an unassigned resource to `sum`. */
 function addUnassigned(resource: Resource, all: ReadonlySet<Resource>, sum: Amounts): void {
   if (!resource.assignment.provisional) return;
   switch (resource.variant) {
@@ -112,8 +112,8 @@ function neededTogether(colocated: ReadonlySet<Resource>): Amounts {
 }
 
 /**
- * Forbids the nodes that lack the room for a resource, preferably those that lack it for all that
- * must come along. If nowhere has room for all, answers the node with the most.
+ * Bans the nodes that lack the capacity for a resource and its colocated resources. If no node can
+ * hold them all, considers the resource alone and returns the node with the most free capacity.
  */
 export function banInsufficientCapacity(ws: WorkingSet, resource: Resource): Node | undefined {
   const { assignment } = resource;
@@ -139,9 +139,9 @@ export function banInsufficientCapacity(ws: WorkingSet, resource: Resource): Nod
   return anyFits ? undefined : mostFree;
 }
 
-/** The mark that everything that leaves a node has stopped there, so that its room is free. */
+/** Returns the pseudo-action that follows all stops on a node, when their capacity is free. */
 function loadStopped(ws: WorkingSet, node: Node): Action {
-  const mark = clusterMark(ws, `load_stopped_${node.name}`);
+  const mark = clusterPseudoAction(ws, `load_stopped_${node.name}`);
   if (!mark.node) {
     mark.node = node;
     mark.clear(ACT.optional);
@@ -149,7 +149,7 @@ function loadStopped(ws: WorkingSet, node: Node): Action {
   return mark;
 }
 
-/** With utilization, what stops on a node does so before anything starts there or migrates to it. */
+/** Orders the stops on a node before any start or migration to it, to respect its capacity. */
 export function orderByLoad(ws: WorkingSet, resource: Resource): void {
   for (const node of resource.found.runningOn) {
     addOrdering(ws, resource.task("stop"), loadStopped(ws, node), ORDER.load);

@@ -1,6 +1,6 @@
-/** How two attribute values compare, by the types that rules know. */
+/** Compares attribute values according to the type of a rule expression. */
 
-/** Negative, zero or positive. A value that is missing is less than any. */
+/** Returns a negative number, zero or a positive number. A missing value sorts first. */
 export function compareValues(
   actual: string | undefined,
   reference: string | undefined,
@@ -22,20 +22,20 @@ export function compareValues(
   }
 }
 
-/** Letters compare without regard to case. */
+/** Ignores case. */
 function compareText(a: string, b: string): number {
   const [lowerA, lowerB] = [a.toLowerCase(), b.toLowerCase()];
   return lowerA < lowerB ? -1 : lowerA > lowerB ? 1 : 0;
 }
 
-/** What each text begins with counts; texts that begin with no number compare as texts. */
+/** Compares the leading numbers, or the strings if either does not begin with a number. */
 function compareNumbers(a: string, b: string, form: RegExp): number {
   const [numberA, numberB] = [form.exec(a)?.[0], form.exec(b)?.[0]];
   if (numberA === undefined || numberB === undefined) return compareText(a, b);
   return Math.sign(Number(numberA) - Number(numberB));
 }
 
-/** Dotted versions: part by part as numbers; a longer one is greater than what it begins with. */
+/** Compares dotted versions numerically, part by part. A missing part counts as 0. */
 export function compareVersions(a: string, b: string): number {
   const partsA = a.split(".");
   const partsB = b.split(".");

@@ -7,7 +7,7 @@ import { momentIn, zoneOffset } from "./time-zone.ts";
  * epoch.
  */
 
-/** A moment in the parts that date specifications ask for. */
+/** A time split into the fields of a date specification. */
 export interface CalendarTime {
   readonly years: number;
   readonly months: number;
@@ -24,7 +24,6 @@ export interface CalendarTime {
 
 const DAY_MS = 86_400_000;
 
-/** The local calendar's view of a moment. */
 export function calendarTime(seconds: number, zone: string): CalendarTime {
   const date = clockIn(zone, seconds);
   const [year, month, day] = [date.getUTCFullYear(), date.getUTCMonth(), date.getUTCDate()];
@@ -41,7 +40,7 @@ export function calendarTime(seconds: number, zone: string): CalendarTime {
   };
 }
 
-/** What clocks in the zone show, as if they showed UTC. */
+/** Returns a Date whose UTC fields show the local time in the zone. */
 function clockIn(zone: string, seconds: number): Date {
   return new Date((seconds + zoneOffset(zone, seconds)) * 1000);
 }
@@ -70,7 +69,10 @@ export function parseDateTime(text: string, zone: string): number | undefined {
   return offset === undefined ? momentIn(zone, shown) : shown - offset;
 }
 
-/** Adds a duration, largest unit first. A day that its month lacks becomes the month's last. */
+/**
+ * Adds a duration, largest unit first. A day beyond the end of the month is clamped to its last
+ * day.
+ */
 export function addDuration(
   seconds: number,
   duration: Readonly<Record<string, string>>,

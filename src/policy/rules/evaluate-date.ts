@@ -2,8 +2,8 @@ import type { DateExpression } from "../../model/rule.ts";
 import { addDuration, type CalendarTime, calendarTime, parseDateTime } from "./date-time.ts";
 
 /**
- * Date expressions (Pacemaker Explained, "Date/Time Expressions"). Each tells whether it holds now
- * and, through `onChange`, when that may next be otherwise.
+ * Evaluates a date expression (Pacemaker Explained, "Date/Time Expressions"), and reports through
+ * `onChange` when the result may change next.
  */
 export function evaluateDate(
   expression: DateExpression,
@@ -74,7 +74,7 @@ const SPEC_FIELDS: readonly (keyof CalendarTime)[] = [
   "weekdays",
 ];
 
-/** Every given range must hold; one that is no range is passed over, as Pacemaker does. */
+/** Every range must match. As in Pacemaker, a malformed range is ignored. */
 function evaluateSpec(
   spec: Readonly<Record<string, string>>,
   now: number,
@@ -95,7 +95,7 @@ function inRange(range: string | undefined, value: number): boolean {
   return value >= low && (found[3] === undefined || value <= Number(found[3]));
 }
 
-/** The next moment at which the finest field that is asked for changes. */
+/** Returns the next time at which the smallest specified field changes. */
 function nextBoundary(
   spec: Readonly<Record<string, string>>,
   now: number,

@@ -11,10 +11,10 @@ import { evaluateDate } from "./evaluate-date.ts";
 import { parseInterval } from "./interval.ts";
 import { UTC } from "./time-zone.ts";
 
-/** What a rule is held against. What is absent makes the expressions that ask for it fail. */
+/** The context in which a rule is evaluated. Expressions that need an absent field do not match. */
 export interface RuleInput {
   readonly nowSeconds: number;
-  /** The zone (IANA name) that times without an offset are of; UTC where absent. */
+  /** The IANA time zone for times without an offset. Defaults to UTC. */
   readonly timeZone?: string;
   readonly nodeAttributes?: ReadonlyMap<string, string>;
   /** For `value-source: param`: a parameter of the resource, as it is on the node. */
@@ -23,9 +23,9 @@ export interface RuleInput {
   readonly meta?: ReadonlyMap<string, string>;
   readonly agent?: AgentName;
   readonly operation?: { readonly name: string; readonly intervalMs: number };
-  /** What a resource pattern matched: `%0` … `%9` in attribute names. */
+  /** The submatches of a resource pattern, for `%0` … `%9` in attribute names. */
   readonly submatches?: readonly (string | undefined)[];
-  /** Told at which times the answer may change by itself. */
+  /** Called with each time at which the result may change. */
   readonly onChange?: (seconds: number) => void;
 }
 
@@ -81,7 +81,7 @@ function attributeHolds(expression: AttributeExpression, input: RuleInput): bool
   }
 }
 
-/** An unknown submatch becomes nothing. */
+/** An unknown submatch expands to the empty string. */
 function expandSubmatches(name: string, submatches: RuleInput["submatches"]): string {
   if (submatches === undefined || !name.includes("%")) return name;
   return name.replace(/%(\d)/g, (_, digit) => submatches[Number(digit)] ?? "");
@@ -99,7 +99,7 @@ function referenceValue(expression: AttributeExpression, input: RuleInput): stri
   }
 }
 
-/** Orders compare numbers, equality compares texts, unless the expression says its type. */
+/** By default, equality compares strings and the other operators compare numbers. */
 function defaultType(
   operation: string,
   actual: string | undefined,

@@ -1,14 +1,14 @@
 import type { Rule } from "../../model/rule.ts";
 import { evaluateRule } from "./evaluate.ts";
 
-/** Of rules that ask for dates alone. Times are seconds since the epoch. */
+/** Finds the periods in which a date-only rule holds. Times are seconds since the epoch. */
 
-/** Bounds the search: hours of three years. */
+/** Limits the search to about three years in hourly steps. */
 const STEPS_MAX = 27_000;
 
 export interface HoldingAt {
   readonly holds: boolean;
-  /** When that may next be otherwise. */
+  /** The next time at which `holds` may change. */
   readonly next: number;
 }
 
@@ -21,7 +21,7 @@ export function holdingAt(rule: Rule, nowSeconds: number, timeZone: string): Hol
   return { holds, next };
 }
 
-/** When it holds next, at the earliest from then on; undefined: not within that time. */
+/** Returns the first time at or after `from` at which the rule holds, if any within the limit. */
 export function nextHolding(
   rule: Rule,
   from: number,
@@ -36,7 +36,7 @@ export function nextHolding(
   return undefined;
 }
 
-/** Whether it has held without a pause. */
+/** Whether the rule has held continuously. */
 export function hasHeldSince(rule: Rule, since: number, now: number, timeZone: string): boolean {
   for (let at = since, step = 0; at <= now && step < STEPS_MAX; step++) {
     const { holds, next } = holdingAt(rule, at, timeZone);

@@ -28,7 +28,7 @@ const MS_PER_UNIT: Readonly<Record<string, number>> = {
   days: 86_400_000,
 };
 
-/** Milliseconds; undefined where the text is no span of time. Negative spans count as none. */
+/** Returns milliseconds, or undefined if the text is not a duration. Negative values become 0. */
 export function parseInterval(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   const trimmed = text.trim();
@@ -43,8 +43,8 @@ const ISO =
   /^P(?=.)(?:(\d+)Y)?(?:(\d+)M)?(?:(\d+)W)?(?:(\d+)D)?(?:T(?=.)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?|(?:(\d+)H)?(?:(\d+)S)?)$/;
 
 /**
- * A year counts 365 days, a month 30: there is no date to reckon from. The last two are hours and
- * seconds without the T before them, as many write.
+ * Without a reference date, a year is 365 days and a month 30. The last two entries are for hours
+ * and seconds written without the T, which is common.
  */
 const ISO_SECONDS = [365 * 86_400, 30 * 86_400, 7 * 86_400, 86_400, 3_600, 60, 1, 3_600, 1];
 

@@ -2,10 +2,10 @@ import type { AttributeSet } from "../../model/rule.ts";
 import { evaluateRule, type RuleInput } from "./evaluate.ts";
 
 /**
- * Merges blocks of attributes into a map: blocks with the highest score first, among equals the
- * later first (so that a resource's own blocks win over its template's). The first mention of a
- * name wins, what the map held before above all. A block whose rule is not met is left out.
- * `first` names a block that precedes all (Pacemaker's cib-bootstrap-options).
+ * Merges attribute sets into a map, skipping those whose rule does not match. The first value for a
+ * name wins, and existing entries are kept. The set named `first` comes first (Pacemaker's
+ * cib-bootstrap-options), then the others by descending score. On a tie the later set wins, so that
+ * a resource overrides its template.
  */
 export function mergeSets(
   into: Map<string, string>,

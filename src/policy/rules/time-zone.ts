@@ -1,11 +1,11 @@
 /**
- * Local time in a time zone by its IANA name. The zone is an input like any other: the same status
- * gives the same plan on every machine, wherever it stands. A name that nobody knows is UTC.
+ * Local time in IANA time zones. The zone is an explicit input, so that the same status gives the
+ * same plan on every machine. An unknown zone is treated as UTC.
  */
 
 export const UTC = "UTC";
 
-/** Made once per zone: they are costly, and a pure function of the name. */
+/** Caches one formatter per zone, because they are expensive to create. */
 const formats = new Map<string, Intl.DateTimeFormat | undefined>();
 
 function formatOf(zone: string): Intl.DateTimeFormat | undefined {
@@ -49,9 +49,8 @@ export function zoneOffset(zone: string, seconds: number): number {
 }
 
 /**
- * The moment at which clocks in a zone show what clocks in UTC show at `shown`. Where they were put
- * back and show it twice, the first; where they were put forward and never do, as if they had not
- * been put forward yet.
+ * Converts the local time `shown`, encoded as if it were UTC, to epoch seconds. An ambiguous time
+ * resolves to its first occurrence. A skipped time uses the offset from before the change.
  */
 export function momentIn(zone: string, shown: number): number {
   const before = shown - zoneOffset(zone, shown - 86_400);

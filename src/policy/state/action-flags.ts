@@ -1,49 +1,49 @@
 /**
- * How an ordering "first then next" binds, as bits: one pair may be ordered for several reasons.
- * They decide three things: whether one action makes the other necessary, whether one that cannot
- * run blocks the other, and whether the order belongs in the graph at all.
+ * Flags of an ordering "`first`, then `next`". One pair may be ordered for several reasons. The
+ * flags decide whether one action makes the other required, whether an unrunnable action blocks the
+ * other, and whether the ordering appears in the graph.
  */
 export const ORDER = {
   none: 0,
-  /** Only the order, if both are in the graph. */
+  /** Orders the actions if both are in the graph, and has no other effect. */
   ordered: 1 << 0,
-  /** Only where the first is not part of a live migration. */
+  /** Applies only if `first` is not part of a live migration. */
   ifFirstUnmigratable: 1 << 1,
-  /** A necessary next makes the first necessary. */
+  /** If `next` is required, so is `first`. */
   nextImpliesFirst: 1 << 2,
-  /** A necessary first makes the next necessary. */
+  /** If `first` is required, so is `next`. */
   firstImpliesNext: 1 << 3,
-  /** As nextImpliesFirst, but only if the next's resource is promoted now. */
+  /** Like `nextImpliesFirst`, but only if the resource of `next` is currently promoted. */
   promotedNextImpliesFirst: 1 << 4,
-  /** The first is in the graph only if the next is migratable and can run. */
+  /** `first` is in the graph only if `next` is migratable and runnable. */
   unmigratableNextBlocks: 1 << 5,
-  /** A first that cannot run blocks the next. */
+  /** If `first` is unrunnable, so is `next`. */
   unrunnableFirstBlocks: 1 << 6,
-  /** A first that cannot run makes the next a real action, no mark. */
+  /** If `first` is unrunnable, `next` becomes a real action instead of a pseudo-action. */
   nestedMigration: 1 << 7,
-  /** As firstImpliesNext, but only for instances on the first's node (unfencing). */
+  /** Like `firstImpliesNext`, but only for instances on the node of `first` (unfencing). */
   firstImpliesNextOnNode: 1 << 8,
-  /** Stop before start of one resource: a necessary start makes the stop necessary. */
+  /** Orders a stop before a start: if the start is required, so is the stop. */
   restart: 1 << 9,
   serialize: 1 << 10,
-  /** Binds only if both are on one node. */
+  /** Applies only if both actions are on the same node. */
   ifOnSameNode: 1 << 11,
-  /** The first belongs in the graph if the next is necessary. */
+  /** `first` belongs in the graph if `next` is required. */
   nextGraphsFirst: 1 << 12,
-  /** The next belongs in the graph if the first is necessary. */
+  /** `next` belongs in the graph if `first` is required. */
   firstGraphsNext: 1 << 13,
   asymmetric: 1 << 14,
-  /** Utilization: relevant only on the node the next goes to. */
+  /** Utilization: applies only on the target node of `next`. */
   load: 1 << 15,
-  /** The next needs some number of firsts that can run. */
+  /** `next` needs a minimum number of runnable predecessors. */
   minRunnable: 1 << 16,
-  /** Anti-colocation: only if both are necessary and on one node. */
+  /** Anti-colocation: applies only if both actions are required and on the same node. */
   antiColocation: 1 << 17,
-  /** Made by us, so allowed between a guest and what runs in it. */
+  /** An implicit ordering, which is allowed between a guest and the resources in it. */
   guestAllowed: 1 << 18,
-  /** A necessary next makes the first superfluous. */
+  /** If `next` is required, `first` becomes optional. */
   nextCancelsFirst: 1 << 19,
-  /** A bundle connection's probe after its container's start, unless the container is stopping. */
+  /** Probes a bundle connection after its container starts, unless the container is stopping. */
   nestedProbe: 1 << 20,
 } as const;
 
@@ -51,7 +51,7 @@ export const ORDER = {
 export const ACT = {
   optional: 1 << 0,
   runnable: 1 << 1,
-  /** A mark in the graph; nobody executes anything. */
+  /** A pseudo-action: a synchronization point in the graph that no node executes. */
   pseudo: 1 << 2,
   migratable: 1 << 3,
   /** In the graph even though optional. */
@@ -59,7 +59,7 @@ export const ACT = {
   impliedByFencing: 1 << 5,
   /** Needs `requiredBefore` of the actions before it to be runnable. */
   requiresAny: 1 << 6,
-  /** The DC can do it, wherever the node is. */
+  /** The DC can execute the action even if its node is offline. */
   onDc: 1 << 7,
   /** A recurring operation whose parameters have changed. */
   reschedule: 1 << 8,
@@ -67,13 +67,13 @@ export const ACT = {
   inGraph: 1 << 10,
 } as const;
 
-/** What instances of a clone are notified of: `stop` before it, `stopped` after it. */
+/** The subject of a clone notification: `stop` before the operation, `stopped` after it. */
 export interface Notification {
   readonly type: "pre" | "confirmed-pre" | "post" | "confirmed-post";
   readonly operation: string;
 }
 
-/** The slots that most actions are in: thousands of probes share one text. */
+/** The most common slots, interned so that thousands of probes share one string. */
 const SLOTS: ReadonlyMap<string, string> = new Map(
   ["monitor", "start", "stop", "promote", "demote", "notify", "running", "stopped"].map((task) => [
     task,
@@ -81,7 +81,6 @@ const SLOTS: ReadonlyMap<string, string> = new Map(
   ]),
 );
 
-/** The slot of a task that is done so often. */
 export function slotOf(task: string, intervalMs: number): string {
   return (intervalMs === 0 ? SLOTS.get(task) : undefined) ?? `${task}_${intervalMs}`;
 }

@@ -38,7 +38,7 @@ export function actionsInSlotOn(
   return found;
 }
 
-/** As `actionsInSlot`, only those that are on that node already. */
+/** Like `actionsInSlot`, limited to actions that already have this node. */
 export function actionsExactly(
   actions: ResourceActions,
   slot: string,
@@ -67,7 +67,7 @@ export function findBySlot(actions: ResourceActions, slot: string): Action | und
   return all?.[all.length - 1];
 }
 
-/** What a start or promote must wait for; anything else requires nothing. */
+/** Returns the precondition of a start or promote. Other actions have none. */
 export function requirementOf(action: Action): "nothing" | "quorum" | "fencing" {
   const resource = action.resource;
   if (!resource || (action.task !== "start" && action.task !== "promote")) return "nothing";
@@ -108,9 +108,9 @@ export function retask(action: Action, task: string): void {
 }
 
 /**
- * The action of a resource for a task on a node: the existing one, or a new one. Asking for it as
- * required makes an optional one required; nothing makes it optional again, except that an
- * unmanaged resource's are always optional.
+ * Finds or creates the action for a task on a node. Requesting a required action makes an existing
+ * optional one required, but not the reverse. Non-recurring actions of an unmanaged resource are
+ * always optional.
  */
 export function resourceAction(
   ws: WorkingSet,
@@ -189,7 +189,7 @@ function applyQuorum(ws: WorkingSet, resource: Resource, action: Action): void {
   }
 }
 
-/** A mark of a group, clone or bundle in the graph. */
+/** Finds or creates a pseudo-action of a group, clone or bundle. */
 export function pseudoAction(
   ws: WorkingSet,
   resource: Resource,
@@ -203,7 +203,7 @@ export function pseudoAction(
   return action;
 }
 
-/** An action of the cluster itself (fencing, shutdown, a mark); one per key. */
+/** Finds or creates an action without a resource, such as fencing or shutdown. */
 export function clusterAction(
   ws: WorkingSet,
   key: string,
@@ -224,8 +224,8 @@ export function clusterAction(
   return action;
 }
 
-/** A mark that belongs to no resource. */
-export function clusterMark(ws: WorkingSet, key: string): Action {
+/** Finds or creates a pseudo-action without a resource. */
+export function clusterPseudoAction(ws: WorkingSet, key: string): Action {
   const known = ws.singletons.get(key);
   if (known) return known;
   const action = clusterAction(ws, key, key, undefined, true);
@@ -233,7 +233,7 @@ export function clusterMark(ws: WorkingSet, key: string): Action {
   return action;
 }
 
-/** The flags of all links between two actions, by whichever of the two has fewer links. */
+/** Returns the combined flags of all links between two actions, scanning only the shorter list. */
 function linksBetween(first: Action, next: Action): number {
   let after = first.firstAfter;
   let before = next.firstBefore;
@@ -242,15 +242,15 @@ function linksBetween(first: Action, next: Action): number {
   while (after && before) {
     if (after.next === next) fromFirst |= after.flags;
     if (before.first === first) fromNext |= before.flags;
-    after = after.youngerAfter;
-    before = before.youngerBefore;
+    after = after.newerAfter;
+    before = before.newerBefore;
   }
   return after ? fromNext : fromFirst;
 }
 
 /**
- * Orders two actions. An ordering that shares a flag with one there already adds nothing: the
- * first to come decides (as in Pacemaker). True if it is new.
+ * Orders two actions and returns true if a link was added. As in Pacemaker, an ordering that shares
+ * a flag with an existing link is ignored.
  */
 export function orderActions(
   first: Action | undefined,

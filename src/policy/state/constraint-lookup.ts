@@ -3,9 +3,9 @@ import type { Resource } from "./entities.ts";
 import { outermost } from "./resource-state.ts";
 import type { WorkingSet } from "./working-set.ts";
 
-/** What the names in constraints mean: resources, templates, tags, instances of clones. */
+/** Resolves the names in constraints: resources, templates, tags and clone instances. */
 
-/** The resource of that name; the name of something cloned means the whole clone. */
+/** Finds a resource by id. The id of a cloned resource refers to the whole clone. */
 export function constraintResource(ws: WorkingSet, id: string): Resource | undefined {
   const exact = ws.resourceById.get(id);
   if (exact) return exact;
@@ -25,7 +25,7 @@ export function expandSet(ws: WorkingSet, set: ResourceSet): ResourceSet {
   return { ...set, members: set.members.flatMap((id) => namedMembers(ws, id) ?? [id]) };
 }
 
-/** A set made of one name; of a tag or template an unordered one. */
+/** Makes a resource set from one name. A tag or template yields a non-sequential set. */
 export function setOf(ws: WorkingSet, id: string, options: Partial<ResourceSet>): ResourceSet {
   const members = namedMembers(ws, id);
   if (!members) return { id, members: [id], ...options };

@@ -15,7 +15,7 @@ export interface ClusterOptions {
   concurrentFencing: boolean;
   /** Without quorum a remote node that is believed to be up may be fenced. */
   fenceRemoteWithoutQuorum: boolean;
-  /** A fencing device exists, so fencing can be expected to work (have-watchdog counts). */
+  /** The option `have-watchdog`. A watchdog counts as a fence device. */
   haveWatchdog: boolean;
   startupFencing: boolean;
   stopAllResources: boolean;
@@ -36,6 +36,6 @@ export interface ClusterOptions {
   nodeHealthYellow: Score;
   nodeHealthRed: Score;
   defaultActionTimeoutMs: number;
-  /** Every merged cluster option by its name, for anything else. */
+  /** All merged cluster options by name, including those without a field above. */
   all: ReadonlyMap<string, string>;
 }

@@ -23,7 +23,7 @@ export class Node {
   /** Standby because an operation with on-fail=standby failed there. */
   standbyOnFail = false;
   unclean = false;
-  /** Never heard of: not in the status. */
+  /** The node does not appear in the status. */
   unseen = true;
   pending = false;
   shutdown = false;
@@ -35,16 +35,16 @@ export class Node {
   remoteRequiresReset = false;
   remoteWasFenced = false;
   unpacked = false;
-  /** Why it is to be fenced, first reason given. */
+  /** The first reason given for fencing the node. */
   fenceReason: string | undefined;
-  /** It is lost without a word: `priority-fencing-delay` applies to its fencing. */
+  /** The node was lost unexpectedly, so `priority-fencing-delay` applies. */
   fencePriorityDelay = false;
-  /** Sum of priorities of what runs there, for priority-fencing-delay. */
+  /** The sum of the priorities of its active resources, for `priority-fencing-delay`. */
   priority = 0;
   healthScore: Score = 0;
   attributes = new Map<string, string>();
   utilization = new Map<string, number>();
-  /** What is left of utilization during assignment. */
+  /** The capacity that is still free during assignment. */
   remaining = new Map<string, number>();
   /** Epoch seconds of the shutdown request, if any. */
   shutdownRequestedAt = 0;
@@ -62,10 +62,7 @@ export class Node {
 
 export type Variant = "primitive" | "group" | "clone" | "bundle";
 
-/**
- * A resource, or one instance of it: its place in the tree, whether anything may be done with it, and in
- * parts of their own all that the stages of the pipeline read of it and decide about it.
- */
+/** A resource or one instance of it. Each stage of the pipeline fills in one of its parts. */
 export class Resource {
   /** Instance id: `web`, `web:0`. Unique in the working set. */
   id: string;
@@ -79,22 +76,22 @@ export class Resource {
   readonly children: Resource[] = [];
   /** The guest's virtual machine or bundle's container that it runs inside. */
   container: Resource | undefined;
-  /** What runs inside this container. */
+  /** The resources that run inside this container. */
   readonly fillers: Resource[] = [];
   /** The node that this connection resource provides. */
   remoteNode: Node | undefined;
   /** Bundles: see bundle.ts. */
   bundle: BundleState | undefined;
-  /** A bundle replica's container: what runs in it takes its roles. */
+  /** For a bundle's container: its replica, whose contained instance supplies the role. */
   replica: BundleReplica | undefined;
 
-  /** False: nothing is done with it, be it for its configuration or for what was found. */
+  /** False if the configuration or the resource's state forbids acting on it. */
   managed = true;
-  /** Unmanaged for maintenance, its own, the cluster's or its node's: its monitors pause too. */
+  /** The resource, its node or the cluster is in maintenance, which also pauses monitors. */
   maintenance = false;
-  /** Unmanaged until an operator helps. */
+  /** Unmanaged until an operator intervenes. */
   blocked = false;
-  /** The node that went and left it active: nothing can be done with it until that node is back or off. */
+  /** The departed node that left it active. It is blocked until that node returns or is off. */
   leftOn: Node | undefined;
 
   readonly config = new ResourceConfig();
@@ -115,53 +112,52 @@ export class Resource {
   }
 }
 
-/** What the status says of it: where it is active, in which role, and what has failed. */
+/** A resource's state according to the status: its nodes, role and failures. */
 export class FoundState {
   role: RoleRank = ROLE.unknown;
   readonly runningOn: Node[] = [];
-  /** Nodes where a probe or other operation told its state. */
+  /** The nodes on which a probe or another operation has established its state. */
   readonly knownOn = new NodeSet();
-  /** Only histories know of it: the definition does not. */
+  /** The resource appears in the history but not in the definition. */
   orphan = false;
   /** An orphan that was inside a guest or bundle. */
   orphanOfContainer = false;
   failed = false;
-  /** Its last failure is one that `on-fail: ignore` leaves alone. */
+  /** The last failure was ignored because of `on-fail: ignore`. */
   failureIgnored = false;
   /** To recover, it must be stopped (as opposed to demoted). */
   stopIfFailed = false;
   startPending = false;
-  /** It was started by another agent or with other parameters than are defined. */
+  /** It was started with an agent or parameters that differ from the definition. */
   isOutdated = false;
   /** The operation under way: start, stop, promote, demote, migrate_to, migrate_from, monitor … */
   pendingTask: string | undefined;
   pendingNode: Node | undefined;
   partialMigrationSource: Node | undefined;
   partialMigrationTarget: Node | undefined;
-  /** Targets of migrations that neither succeeded nor were cleaned up. */
+  /** The sources of migrations that still need a stop. */
   readonly danglingMigrations: Node[] = [];
-  /** The node that is shutting down and keeps it (`shutdown-lock`), and since when, in epoch seconds. */
+  /** The node of its `shutdown-lock`, and the time of the lock in epoch seconds. */
   lockNode: Node | undefined;
   lockTime = 0;
   /** The id that histories use for it (`web` of an anonymous `web:0`), once one is known. */
   historyId: string | undefined;
-  /** What is recorded of it, by the index of the node. */
+  /** The operation histories, by node index. */
   readonly histories: (NodeHistory | undefined)[] = [];
 }
 
-/** The constraints that it takes part in. */
 export class ResourceConstraints {
   /** Colocations in which it is the dependent. */
   readonly colocatedWith: Colocation[] = [];
   /** Colocations in which it is the primary. */
   readonly colocatedTo: Colocation[] = [];
-  /** Colocations that count for it, its own and its ancestors', sorted; made on demand. */
+  /** Sorted caches of its own and inherited colocations (see colocation-lists.ts). */
   thisWith: readonly Colocation[] | undefined;
   withThis: readonly Colocation[] | undefined;
   readonly tickets: TicketUse[] = [];
 }
 
-/** Which node and role it gets, and what that choice is made of. */
+/** The node and role chosen for a resource, and the scores behind the choice. */
 export class Assignment {
   /** The node chosen; undefined: none, or not yet (`provisional`). */
   node: Node | undefined;
@@ -181,8 +177,8 @@ export class Assignment {
   /** Clones: how many instances each node has been given. */
   counts: Int32Array | undefined;
   /**
-   * Decides who is assigned first, as configured. While a promotable clone chooses whom to promote, its
-   * instances have their promotion scores here.
+   * The configured assignment priority. While a promotable clone chooses roles, this holds each
+   * instance's promotion score.
    */
   priority = 0;
   /** Promotable clones sort their instances by it. */
@@ -193,19 +189,18 @@ export class Assignment {
   promotionSorted = false;
 }
 
-/** Its actions in the plan. */
 export class ResourceActions {
-  /** In the order of creation; `slots` and `tasks` are indices into it, filled by actions.ts. */
+  /** In order of creation. action-index.ts maintains the indexes `slots` and `tasks`. */
   readonly all: Action[] = [];
   readonly slots = new Map<string, Action[]>();
   readonly tasks = new Map<string, Action[]>();
-  /** Its start as an end of orderings, made once for all its probes. */
+  /** The start task, cached for the orderings of all probes. */
   startTask: ResourceTask | undefined;
-  /** It goes down and up again; set while its actions are created. */
+  /** Set while the actions of a restart are being created. */
   restarting = false;
-  /** Changed parameters reach it without a restart. */
+  /** Changed parameters are applied without a restart. */
   reload = false;
-  /** `multiple-active: stop_unexpected` applies: it stays up where it belongs. */
+  /** `multiple-active: stop_unexpected` applies: the copy on the assigned node keeps running. */
   stopUnexpected = false;
 }
 
@@ -213,13 +208,13 @@ export interface Colocation {
   readonly id: string;
   readonly dependent: Resource;
   readonly primary: Resource;
-  /** `#uname` unless said otherwise. */
+  /** Defaults to `#uname`. */
   readonly nodeAttribute: string;
   readonly dependentRole: RoleRank;
   readonly primaryRole: RoleRank;
   readonly score: Score;
   readonly influence: boolean;
-  /** From the definition, not from a group's or container's inside. */
+  /** The colocation is configured, not implied by a group or container. */
   readonly explicit: boolean;
   /** For a deterministic order among equals. */
   readonly sequence: number;
@@ -245,37 +240,37 @@ export interface BundleState {
 }
 
 /**
- * Something that a resource does, wherever that is: an ordering may bind it before any action for it
- * exists. Made by `Resource.task`.
+ * A task of a resource, independent of any node. Orderings can refer to it before its actions
+ * exist.
  */
 export interface ResourceTask {
   readonly resource: Resource;
-  /** `start`; groups, clones and bundles also have marks: `running` once all have started. */
+  /** An operation such as `start`, or a pseudo-action such as `running`. */
   readonly task: string;
-  /** 0: done once. */
+  /** 0 if the task does not recur. */
   readonly intervalMs: number;
   /** Distinguishes the tasks of a resource: `start_0`, `monitor_10000`, `pre_notify_stop_0`. */
   readonly slot: string;
 }
 
-/** What the cluster itself does; its slot is the whole key of the action. */
+/** A task that belongs to no resource. Its slot is the whole key of the action. */
 export type ClusterTask = Omit<ResourceTask, "resource"> & { readonly resource: undefined };
 
 /**
- * One ordering between two actions. Links are chained: thousands of probes have one or two each, and
- * a list for each end of them takes more memory than everything else that is known of a probe.
+ * One ordering between two actions. Links form linked lists: thousands of probes have one or two
+ * links each, and two arrays per action would take more memory than the rest of the probe.
  */
 export interface Link {
   readonly first: Action;
   readonly next: Action;
   flags: number;
-  /** The next younger of the links before the same `next`. */
-  youngerBefore: Link | undefined;
-  /** The next younger of the links after the same `first`. */
-  youngerAfter: Link | undefined;
+  /** The following link in the list of links to the same `next`. */
+  newerBefore: Link | undefined;
+  /** The following link in the list of links from the same `first`. */
+  newerAfter: Link | undefined;
 }
 
-/** One action of the plan in the making. */
+/** An action of the plan being computed. */
 export class Action {
   readonly id: number;
   readonly resource: Resource | undefined;
@@ -287,10 +282,10 @@ export class Action {
   flags: number;
   reason: string | undefined;
   priority = 0;
-  /** What it is ordered after, in the order of creation (on by `youngerBefore`). */
+  /** The oldest link from a predecessor; the list continues with `newerBefore`. */
   firstBefore: Link | undefined;
   #lastBefore: Link | undefined;
-  /** What is ordered after it, in the order of creation (on by `youngerAfter`). */
+  /** The oldest link to a successor; the list continues with `newerAfter`. */
   firstAfter: Link | undefined;
   #lastAfter: Link | undefined;
   requiredBefore = 0;
@@ -305,13 +300,13 @@ export class Action {
   meta: Record<string, string> | undefined;
   /** reboot, off or on, for fencing. */
   fenceOperation: string | undefined;
-  /** For notifications, and the marks around them. */
+  /** Set for notifications and their pseudo-actions. */
   notification: Notification | undefined;
-  /** For the mark that enough of several can run: the constraint, or its set, that asks for it. */
-  askedBy: string | undefined;
-  /** Waits for an update of its orderings. */
+  /** For a "one or more" pseudo-action: the id of its constraint or resource set. */
+  constraintId: string | undefined;
+  /** The action is queued in the `OrderingUpdater`. */
   queued = false;
-  /** Its place in the order by name of all actions of the graph; negative: not in the graph. */
+  /** Position among the graph's actions sorted by name; negative if not in the graph. */
   rank = -1;
   /** Last traversal that visited it. */
   visit = 0;
@@ -341,13 +336,13 @@ export class Action {
       first: this,
       next,
       flags,
-      youngerBefore: undefined,
-      youngerAfter: undefined,
+      newerBefore: undefined,
+      newerAfter: undefined,
     };
-    if (this.#lastAfter) this.#lastAfter.youngerAfter = link;
+    if (this.#lastAfter) this.#lastAfter.newerAfter = link;
     else this.firstAfter = link;
     this.#lastAfter = link;
-    if (next.#lastBefore) next.#lastBefore.youngerBefore = link;
+    if (next.#lastBefore) next.#lastBefore.newerBefore = link;
     else next.firstBefore = link;
     next.#lastBefore = link;
   }
@@ -369,7 +364,7 @@ export class Action {
     return this.resource ? `${this.resource.id}_${this.slot}` : this.slot;
   }
 
-  /** Gives a reason unless there is one already. */
+  /** Sets the reason unless the action already has one. */
   because(reason: string): void {
     this.reason ??= reason;
   }

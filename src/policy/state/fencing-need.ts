@@ -5,20 +5,21 @@ import type { WorkingSet } from "./working-set.ts";
  * Whether and why a node must be fenced. This only marks nodes; fencing.ts makes the actions.
  */
 
-/** Could fencing of this node succeed: there is a device, and we are entitled to use it. */
+/** Whether a fence device exists and this partition may use it against the node. */
 export function canFence(ws: WorkingSet, node: Node): boolean {
   if (node.kind === "guest") {
     const hosts = node.connection?.container?.found.runningOn ?? [];
-    // A guest within a guest is beyond us (and a history may claim that it is within itself).
+    // Nested guests are not supported, and a history may even claim that a guest hosts itself.
     return hosts.every((host) => host.online || (host.kind !== "guest" && canFence(ws, host)));
   }
   if (!ws.options.fencingEnabled || !ws.haveFenceDevice) return false;
   if (ws.quorate || ws.options.noQuorumPolicy === "ignore") return true;
-  // A remote node counts as online once its connection has a place, and the others may have one too.
+  // A remote node counts as online once its connection is assigned, which may also be true in
+  // another partition.
   return node.online && (node.kind !== "remote" || ws.options.fenceRemoteWithoutQuorum);
 }
 
-/** Marks a node as in need of fencing. The first reason stays. */
+/** Marks a node for fencing. An earlier reason is kept. */
 export function fenceNode(ws: WorkingSet, node: Node, reason: string): void {
   if (node.kind === "guest") {
     const container = node.connection?.container;
@@ -32,7 +33,7 @@ export function fenceNode(ws: WorkingSet, node: Node, reason: string): void {
   }
   const connection = node.connection;
   if (node.kind === "remote" && connection?.found.orphanOfContainer) {
-    // What held it is no longer there to be fenced: only its connection is left to be stopped.
+    // The container no longer exists, so only the connection remains to be stopped.
     connection.found.failed = true;
     connection.found.stopIfFailed = true;
     return;

@@ -3,10 +3,10 @@ import type { AgentName } from "../../model/policy-definition.ts";
 import type { AttributeSet } from "../../model/rule.ts";
 import type { RoleRank } from "./roles.ts";
 
-/** What a recorded result's digests say against today's parameters (see unpack/digests). */
+/** The result of comparing recorded digests with the current parameters (see digests.ts). */
 export type DigestVerdict = "match" | "unknown" | "changed" | "restart" | "reload";
 
-/** One recorded operation of one resource on one node, as the history keeps it, oldest first. */
+/** One recorded operation of a resource on a node. */
 export interface HistoryEntry {
   readonly record: OperationRecord;
   /** Counted as failed (an unexpected result that is neither expired nor ignored). */
@@ -14,16 +14,15 @@ export interface HistoryEntry {
   expired: boolean;
 }
 
-/** What is recorded of one resource instance on one node. */
 interface Recorded {
   readonly nodeIndex: number;
   /** Id under which it was recorded. */
   readonly recordedId: string;
   readonly agent: AgentName;
   readonly records: readonly OperationRecord[];
-  /** Nothing but a probe that found nothing: there is nothing to compare, cancel or repeat. */
+  /** The only record is a probe that found the resource stopped, so no further checks are needed. */
   readonly quiet: boolean;
-  /** Another of the same resource there: old records number the instances of anonymous clones. */
+  /** Another history of the resource on this node: old records number anonymous instances. */
   readonly earlier: NodeHistory | undefined;
 }
 
@@ -55,7 +54,7 @@ export class NodeHistory implements Omit<Recorded, "records"> {
   }
 }
 
-/** All that is recorded of a resource, on every node. */
+/** Iterates over a resource's histories on all nodes. */
 export function* allHistories(
   histories: readonly (NodeHistory | undefined)[],
 ): Generator<NodeHistory> {
@@ -69,7 +68,7 @@ export interface ConfiguredOperation {
   readonly id: string;
   readonly name: string;
   readonly intervalMs: number;
-  /** The role it is meant for; undefined: not said. */
+  /** The role that the operation applies to, if specified. */
   readonly role: RoleRank | undefined;
   readonly enabled: boolean;
   /** Attributes of the operation itself, as written. */
@@ -78,7 +77,7 @@ export interface ConfiguredOperation {
   readonly params: readonly AttributeSet[];
 }
 
-/** What `operationConfig` (unpack/operation-config.ts) answers for any action, configured or not. */
+/** The effective settings of an operation, whether configured or not (see operation-config.ts). */
 export interface OperationConfig {
   /** The configured operation it comes from, if any. */
   readonly source: ConfiguredOperation | undefined;
@@ -93,12 +92,12 @@ export interface OperationConfig {
     | "standby"
     | "restart-container"
     | "reset-remote"
-    /** `on-fail: migrate`: never again on that node. */
+    /** `on-fail: migrate`: bans the resource from the node. */
     | "ban";
   /** The role the resource is left in by a failure. */
   readonly failRole: RoleRank;
   readonly timeoutMs: number;
-  /** Neither the operation nor a default says anything of the timeout. */
+  /** Neither the operation nor the defaults set a timeout. */
   readonly isTimeoutDefault: boolean;
   readonly startDelayMs: number;
   readonly meta: ReadonlyMap<string, string>;

@@ -5,7 +5,7 @@ import { locationOf } from "./resource-state.ts";
 import type { ScoreTable } from "./score-table.ts";
 import type { WorkingSet } from "./working-set.ts";
 
-/** Can it run resources at all: online, and neither leaving nor in doubt nor set aside. */
+/** Whether the node can run resources. */
 export function isAvailable(node: Node): boolean {
   return (
     node.online &&
@@ -17,12 +17,12 @@ export function isAvailable(node: Node): boolean {
   );
 }
 
-/** Available, and with a score in that table that is not negative. */
+/** Whether the node is available and its score is not negative. */
 export function isAllowed(table: ScoreTable, node: Node): boolean {
   return table.scores[node.index]! >= 0 && isAvailable(node);
 }
 
-/** A guest whose container will run nowhere is no place for anything. */
+/** Returns false for a guest whose container has no assigned node. */
 export function guestWillRun(node: Node): boolean {
   const container = node.kind === "guest" ? node.connection?.container : undefined;
   return container === undefined || locationOf(container, false) !== undefined;
@@ -34,8 +34,8 @@ export function anyAllowed(ws: WorkingSet, table: ScoreTable): boolean {
 }
 
 /**
- * Which of two nodes is to be preferred, negative for the first: score, then free capacity (by
- * placement strategy), then fewer resources, then the node where it is, then the name.
+ * Sorts the better node first: by score, free capacity (depending on the placement strategy), fewer
+ * resources, the preferred node, and finally name.
  */
 export function compareNodes(
   ws: WorkingSet,
@@ -101,7 +101,7 @@ export function addLocation(
   for (const each of ws.nodes) resource.assignment.allowed.add(each.index, score, source);
 }
 
-/** Which node has the greater free capacity: negative if the first has, by number of attributes. */
+/** Returns a negative number if `a` has more free capacity than `b` in the majority of attributes. */
 export function compareCapacity(a: Node, b: Node): number {
   let result = 0;
   for (const name of new Set([...a.remaining.keys(), ...b.remaining.keys()])) {

@@ -9,7 +9,7 @@ import type { WorkingSet } from "./working-set.ts";
  * constraints are read and actions made, and turned into links once all actions are known.
  */
 
-/** Notes an ordering; for migratable resources also what it means for their migration. */
+/** Records an ordering, and the orderings that it implies for live migrations. */
 export function addOrdering(
   ws: WorkingSet,
   first: Action | ResourceTask,
@@ -23,7 +23,7 @@ export function addOrdering(
   }
 }
 
-/** What an ordering of starts and stops means for a live migration of either. */
+/** Derives the orderings of live migrations from an ordering of starts or stops. */
 function orderMigrations(ws: WorkingSet, first: ResourceTask, next: ResourceTask): void {
   const [a, b] = [first.resource, next.resource];
   if (isAncestor(a, b) || isAncestor(b, a)) return;
@@ -49,7 +49,7 @@ function orderMigrations(ws: WorkingSet, first: ResourceTask, next: ResourceTask
   }
 }
 
-/** The actions that there are at an end of an ordering. */
+/** Returns the existing actions for one end of an ordering. */
 export function actionsAt(end: Action | ResourceTask): readonly Action[] {
   return end instanceof Action ? [end] : actionsInSlot(end.resource.actions, end.slot);
 }

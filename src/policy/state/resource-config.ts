@@ -6,28 +6,28 @@ import type { RoleRank } from "./roles.ts";
 
 export type MultipleActive = "stop_start" | "stop_only" | "block" | "stop_unexpected";
 
-/** What the definition says of it: merged meta attributes, and what is parsed out of them. */
+/** A resource's configuration: the merged meta attributes and the settings parsed from them. */
 export class ResourceConfig {
-  /** With its template merged in. */
+  /** The definition with its template merged in. */
   definition: ResourceDefinition | undefined;
   agent: AgentName | undefined;
   meta: ReadonlyMap<string, string> = new Map();
-  /** As they are where no node is meant; rules may make them differ between nodes. */
+  /** The parameters evaluated without a node. Rules may give other values on a specific node. */
   params: ReadonlyMap<string, string> = new Map();
   operations: readonly ConfiguredOperation[] = [];
   utilization = new Map<string, number>();
-  /** `resource-stickiness` or `failback`: what staying where it is counts. */
+  /** The score for staying on the current node, from `resource-stickiness` or `failback`. */
   stickiness = 0;
-  /** `failback`: how long a better node must have been fit; undefined: it says nothing. */
+  /** `failback`, if set: how long a better node must have been usable. */
   failbackMs: Millis | undefined;
-  /** 0: no number of failures bans it from a node. */
+  /** 0 disables the threshold. */
   migrationThreshold = 1_000_000;
   /** 0: failures do not expire. */
   failureTimeoutMs = 0;
   multipleActive: MultipleActive = "stop_start";
-  /** `restart`: it restarts when what it optionally follows restarts. */
+  /** With `restart`, even an optional ordering restarts the resource after its predecessor. */
   restartType: "ignore" | "restart" = "ignore";
-  /** The default of `influence`: whether its needs count for the place of what it depends on. */
+  /** The default of `influence`: whether the resource affects the placement of its primaries. */
   critical = true;
   allowMigrate = false;
   notify = false;
@@ -39,19 +39,19 @@ export class ResourceConfig {
   isRemoteConnection = false;
   /** Remote connection: how long to wait before reconnecting after a failure. */
   remoteReconnectMs = 0;
-  /** `target-role`, where it holds the resource back; undefined: nothing does. */
+  /** `target-role`, if it restricts the resource. */
   targetRole: RoleRank | undefined;
-  /** The meta attribute `container`: id of what it runs inside. */
+  /** The meta attribute `container`: the id of the resource that hosts this one. */
   containerId: string | undefined;
 }
 
-/** How instances are distinguished and spread. What is inside a clone has the first two as well. */
+/** Clone settings. `isUnique` and `isPromotable` are also set on the resources inside a clone. */
 export class CloneConfig {
-  /** Also true of everything outside clones. */
+  /** Always true for primitives and groups outside clones. */
   isUnique = false;
   isPromotable = false;
   ordered = false;
-  /** Also of bundles. */
+  /** Also applies to bundles. */
   interleave = false;
   max = 0;
   maxPerNode = 1;

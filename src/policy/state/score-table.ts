@@ -40,13 +40,13 @@ export class ScoreTable {
     this.scores[index] = score;
   }
 
-  /** Whatever else speaks for the node: the resource may not run there. */
+  /** Sets the node's score to -INFINITY. */
   ban(index: number, source: ScoreSource, detail?: string): void {
     this.scores[index] = -INFINITY_SCORE;
     this.explain(index, source, -INFINITY_SCORE, detail);
   }
 
-  /** Whatever else was said of the node: this is its score. */
+  /** Replaces the node's score and its explanation. */
   overrule(index: number, score: Score, source: string): void {
     this.scores[index] = score;
     if (this.parts) this.parts[index] = [{ source, score }];
@@ -57,7 +57,7 @@ export class ScoreTable {
     if (this.parts) this.parts[index] = undefined;
   }
 
-  /** Every node that is not in the table yet joins it, with the score 0. */
+  /** Adds every missing node with the score 0. */
   allowAll(): void {
     const { scores } = this;
     for (let i = 0; i < scores.length; i++) if (scores[i] === ABSENT) scores[i] = 0;

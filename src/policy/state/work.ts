@@ -1,18 +1,18 @@
 import type { Resource } from "./entities.ts";
 
 /**
- * Work that can be done in slices, so that a large plan does not keep everything else waiting: it
- * yields how much it has done since it last yielded, in units of very roughly 10 microseconds.
+ * A computation that runs in slices, so that a large plan does not block the event loop. It yields
+ * the work done since the previous yield, in units of roughly 10 microseconds.
  */
 export type Work<T = void> = Generator<number, T>;
 
 /**
- * Work that may ask for other work by yielding it, and is then given what came of that. However deeply
- * one thing depends on another, the stack does not grow with it.
+ * Work that can yield other work and receive its result. The call stack does not grow with the
+ * depth of nesting.
  */
 export type NestedWork<T = void> = Generator<number | NestedWork<unknown>, T, unknown>;
 
-/** As work that asks for nothing. */
+/** Runs nested work on an explicit stack. */
 export function* flat<T>(work: NestedWork<T>): Work<T> {
   const open: NestedWork<unknown>[] = [work];
   let answer: unknown;
@@ -31,7 +31,7 @@ export function* flat<T>(work: NestedWork<T>): Work<T> {
   return answer as T;
 }
 
-/** Does all of it at once. */
+/** Runs work to completion without pausing. */
 export function finish<T>(work: Work<T>): T {
   for (;;) {
     const { done, value } = work.next();
@@ -39,13 +39,13 @@ export function finish<T>(work: Work<T>): T {
   }
 }
 
-/** What cannot be sliced, as work of one slice. */
+/** Wraps a function as work with a single slice. */
 // biome-ignore lint/correctness/useYield: it has nothing to do in between
 export function* inOneGo<T>(act: () => T): Work<T> {
   return act();
 }
 
-/** Does something with every resource, so many units for it and for each of its parts. */
+/** Calls `act` for every resource, counting `units` for the resource and for each child. */
 export function* forEach(
   resources: readonly Resource[],
   units: number,
@@ -58,12 +58,12 @@ export function* forEach(
 }
 
 /**
- * A slice in units: with a thousand resources on 32 nodes a plan takes some forty slices of a few
- * milliseconds, and a small cluster's is made in one.
+ * The size of a slice. A plan for 1,000 resources on 32 nodes takes about 40 slices of a few
+ * milliseconds each; a small cluster needs one.
  */
 const SLICE_UNITS = 1_000;
 
-/** Does one slice, or one of that many times the length; the result is there once it is done. */
+/** Runs one slice, lengthened by the factor `times`. */
 export function doSlice<T>(work: Work<T>, times = 1): IteratorResult<undefined, T> {
   for (let units = 0; units < SLICE_UNITS * times; ) {
     const { done, value } = work.next();

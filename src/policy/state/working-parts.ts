@@ -11,24 +11,24 @@ export interface FailcountClear {
   readonly reason: string;
 }
 
-/** A result to be compared with the definition only once it is known where everything will be. */
+/** A result that can be compared with the definition only after assignment. */
 export interface LateCheck {
   readonly resource: Resource;
   readonly node: Node;
   readonly entry: HistoryEntry;
   /** An earlier result of the same operation. */
   readonly before?: HistoryEntry | undefined;
-  /** It is the last failure: forgotten if the definition has changed, else kept. */
+  /** The result is the last failure, which is cleared if the definition has changed. */
   readonly isLastFailure: boolean;
 }
 
-/** An action that the history makes mandatory, whatever the assignment says. */
+/** An action that the history requires regardless of the assignment. */
 export interface Demand {
   readonly task: "stop" | "demote" | "lrm_delete";
   readonly resource: Resource;
   readonly node: Node;
   readonly reason: string;
-  /** Not needed after all; the action exists, and becomes necessary if a start follows. */
+  /** The action is still created, but is required only if a start follows. */
   optional?: boolean;
 }
 
@@ -39,7 +39,7 @@ export interface Failcount {
   readonly lastFailure: number;
 }
 
-/** The parameters of all resources made from one definition, given those of what is around them. */
+/** The parameters shared by all instances of a definition whose parent has the parameters `above`. */
 export interface SharedParams {
   readonly above: ReadonlyMap<string, string> | undefined;
   readonly params: ReadonlyMap<string, string>;
@@ -47,7 +47,7 @@ export interface SharedParams {
 
 export type NotifiedTask = "start" | "stop" | "promote" | "demote";
 
-/** The marks around one operation of a clone. */
+/** The pseudo-actions that surround one operation of a clone. */
 export interface Notifications {
   readonly task: NotifiedTask;
   pre?: Action;
@@ -59,7 +59,7 @@ export interface Notifications {
 /** Where a resource is allowed to be probed: location constraint's `resource-discovery`. */
 export type Discovery = "always" | "never" | "exclusive";
 
-/** As kept per node in `Assignment.discovery`: exclusive > never > always. */
+/** The values in `Assignment.discovery`. The highest value for a node takes precedence. */
 export const DISCOVERY: Readonly<Record<Discovery, number>> = { always: 0, never: 1, exclusive: 2 };
 
 /** A location constraint (or one rule of it) with the scores of its nodes. */
@@ -69,33 +69,33 @@ export interface LocationUse {
   readonly roleFilter: RoleRank;
   readonly discovery: Discovery;
   readonly scores: readonly { readonly node: Node; readonly score: Score }[];
-  /** Where its scores come from, if not told by its id. */
+  /** The source to show for the scores instead of the constraint's id. */
   readonly source?: string | undefined;
-  /** What its rule says, as one writes it; only while explaining. */
+  /** The text of the rule; set only while explaining. */
   readonly says?: string | undefined;
-  /** Added last, and only for nodes that nothing speaks against. */
+  /** Applied last, and only to nodes whose score is not negative. */
   readonly isBonus?: boolean;
 }
 
-/** An ordering before all actions are known: a task stands for all actions there will be for it. */
+/** An ordering recorded before all actions exist. A task stands for all of its future actions. */
 export interface Ordering {
   readonly first: Action | ResourceTask;
   readonly next: Action | ResourceTask;
   readonly flags: number;
 }
 
-/** Functions that `unpack/**` hands to the later stages, so that neither imports the other's insides. */
+/** Functions that `unpack/` provides to the later stages, which do not import its modules. */
 export interface UnpackServices {
   operationConfig(resource: Resource, operation: string, intervalMs: number): OperationConfig;
-  /** Failcount of a resource on a node, of what is in the container included; none expired. */
+  /** Returns the unexpired failcount on a node, including that of a container's resources. */
   failcount(resource: Resource, node: Node): Failcount;
-  /** As `failcount`, of just this resource. */
+  /** Like `failcount`, without a container's resources. */
   ownFailcount(resource: Resource, node: Node): Failcount;
   /** Whether anything at all has failed on a node, expired or not. */
   anyFailcount(node: Node): boolean;
   /**
-   * Compares a recorded result with the parameters it would run with today. An expired failure
-   * counts as changed, unless a result `before` it is of the same operation, which continues.
+   * Compares a recorded result with the current parameters. An expired failure counts as changed,
+   * unless the earlier result `before` shows that the same operation is still running.
    */
   compareDigest(
     resource: Resource,
@@ -103,10 +103,7 @@ export interface UnpackServices {
     record: OperationRecord,
     before?: OperationRecord,
   ): DigestVerdict;
-  /**
-   * What an operation would get today and the digest to record with its result: the counterpart of
-   * `compareDigest`.
-   */
+  /** Returns an operation's current parameters and the digest to record with its result. */
   callOn(
     resource: Resource,
     node: Node,
@@ -119,6 +116,6 @@ export interface UnpackServices {
   };
   /** Parameters of the resource on that node (rules may make them differ between nodes). */
   paramsOn(resource: Resource, node: Node | undefined): ReadonlyMap<string, string>;
-  /** Digests of a fence device's parameters as a node remembers them of its last unfencing. */
+  /** Returns the digests of a fence device's parameters, in the form stored after unfencing. */
   fenceDigests(resource: Resource, node: Node): { readonly all: string; readonly secure: string };
 }

@@ -20,9 +20,9 @@ import type {
 } from "./working-parts.ts";
 
 /**
- * The working set: everything one run of the engine knows and decides. It is filled by
- * `unpack/**` from the definition and the status, changed by the stages of the pipeline (plan.ts),
- * and thrown away when the plan has been read out of it. Nothing outside src/policy sees it.
+ * The working set holds the state of one run of the engine. `unpack/` fills it from the definition
+ * and the status, the stages in make-plan.ts update it, and it is discarded once the plan is built.
+ * It is private to src/policy.
  */
 
 /** The steps that each variant implements in its own way. They are called through variant.ts. */
@@ -55,7 +55,7 @@ export class WorkingSet {
   readonly status: ClusterStatus;
   /** Seconds since the epoch. */
   readonly nowSeconds: number;
-  /** Times without an offset are of this zone. */
+  /** The time zone for times without an offset. */
   readonly timeZone: string;
   options!: ClusterOptions;
   services!: UnpackServices;
@@ -70,12 +70,12 @@ export class WorkingSet {
   readonly resources: Resource[] = [];
   /** Every resource of the tree by instance id; clones' instances also as `rsc:N`. */
   readonly resourceById = new Map<string, Resource>();
-  /** Instances and others by id in the definition. */
+  /** Resources and their instances, by id in the definition. */
   readonly byBaseId = new Map<string, Resource[]>();
-  /** Nodes inside bundles' containers: only their own content runs there. */
+  /** The nodes that bundle containers provide. Each runs only its contained resource. */
   readonly bundleNodes = new Set<Node>();
-  /** Nodes that a bundle or the history will yet bring: nothing unpacked before knows of them. */
-  readonly nodesToCome = new Set<Node>();
+  /** Nodes whose bundle or history is not unpacked yet. Earlier resources do not see them. */
+  readonly hiddenNodes = new Set<Node>();
   readonly tickets = new Map<string, Ticket>();
   readonly tags = new Map<string, readonly string[]>();
   /** Template id → primitives made from it. */
@@ -89,13 +89,13 @@ export class WorkingSet {
   readonly failcountClears: FailcountClear[] = [];
   readonly lateChecks: LateCheck[] = [];
   readonly demands: Demand[] = [];
-  /** Containers whose inside failed so that they must be restarted wherever they are. */
+  /** Containers that must be restarted because of a failure inside them. */
   readonly containersToStop: Resource[] = [];
   readonly notices: PlanNotice[] = [];
   /** At least one fence device is configured and active, or a watchdog (as Pacemaker's flag). */
   haveFenceDevice = false;
   haveRemoteNodes = false;
-  /** At least one resource needs room of its own. */
+  /** At least one resource has a utilization. */
   haveUtilization = false;
   /** Seconds since the epoch at which a re-plan is due even if nothing happens. */
   recheckAt: number | undefined;
@@ -103,15 +103,15 @@ export class WorkingSet {
   enableUnfencing = false;
   /** Location constraints for the promoted role, by the resource that they name. */
   readonly promotedLocations = new Map<Resource, LocationUse[]>();
-  /** The marks around the operations of clones with `notify` (notify.ts). */
+  /** The notification pseudo-actions of clones (notify.ts). */
   readonly notifications = new Map<Resource, Map<NotifiedTask, Notifications>>();
-  /** Parameters by the definition that they come from, given those of what is around it. */
+  /** Caches parameters by resource definition. */
   readonly sharedParams = new Map<ResourceDefinition, SharedParams>();
-  /** Counts the steps of wishes along chains of colocations (score-merging.ts). */
+  /** Counts the merge steps along colocation chains (score-merging.ts). */
   merges = 0;
-  /** How many of them there were when the work last paused. */
+  /** The value of `merges` at the last yield. */
   mergesBeforePause = 0;
-  /** How far along a chain the wishes are that are merged right now. */
+  /** The current depth in a colocation chain. */
   mergeDepth = 0;
   /** Counts traversals of the action graph (Action.visit). */
   visits = 0;
@@ -119,15 +119,15 @@ export class WorkingSet {
   sanitized = false;
   /** Collect where every score came from. */
   explain = false;
-  /** Without quorum, and without the status of those who are elsewhere. */
+  /** See `PlanOptions.wary`. */
   wary = false;
-  /** Promotable clone to the nodes on which the plan under way promotes it. */
+  /** See `PlanOptions.promoting`. */
   promoting: ReadonlyMap<string, readonly string[]> = new Map();
   /** At least one resource has `failback: after`. */
   mayWait = false;
   /** Ids of primitives and groups that wait before they go back to a better node (failback-waits.ts). */
   waiting: ReadonlySet<string> = new Set();
-  /** What would go back to a better node, by resource. */
+  /** The due and pending failbacks, by resource. */
   failbacks: ReadonlyMap<string, Failback> = new Map();
 
   constructor(definition: PolicyDefinition, status: ClusterStatus, nowSeconds: number) {
@@ -137,7 +137,7 @@ export class WorkingSet {
     this.timeZone = status.timeZone ?? UTC;
   }
 
-  /** Notes the earliest time at which the answer may change by itself. */
+  /** Records the earliest time at which the plan may change without any event. */
   recheckBy(seconds: number): void {
     if (seconds <= this.nowSeconds) return;
     if (this.recheckAt === undefined || seconds < this.recheckAt) this.recheckAt = seconds;
@@ -153,8 +153,8 @@ export class WorkingSet {
   }
 
   /**
-   * Registers a resource of the tree under its id and base id. What is only known from histories
-   * does not take the id of something defined.
+   * Indexes a resource by its id and base id. An orphan never replaces a defined resource with the
+   * same id.
    */
   register(resource: Resource): void {
     if (!this.resourceById.has(resource.id)) this.resourceById.set(resource.id, resource);

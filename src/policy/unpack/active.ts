@@ -6,13 +6,13 @@ import { ROLE } from "../state/roles.ts";
 import { ScoreTable } from "../state/score-table.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
-/** Forbids every node, whatever was said before. */
+/** Bans all nodes, discarding earlier scores. */
 export function forbidEverywhere(ws: WorkingSet, assignment: Assignment, source: string): void {
   assignment.allowed = ScoreTable.empty(ws.nodes.length, ws.explain);
   for (const { index } of ws.nodes) assignment.allowed.add(index, -INFINITY_SCORE, source);
 }
 
-/** Notes that a resource, and so what it is part of, is active on a node. */
+/** Records that a resource, and therefore its ancestors, is active on a node. */
 export function addRunning(ws: WorkingSet, resource: Resource, node: Node, failed: boolean): void {
   if (resource.found.runningOn.includes(node)) return;
   resource.found.runningOn.push(node);
@@ -28,11 +28,12 @@ export function addRunning(ws: WorkingSet, resource: Resource, node: Node, faile
     for (let up = resource.parent; up !== undefined; up = up.parent) up.found.runningOn.push(node);
     return;
   }
-  if (resource.variant === "primitive" && activeCount(resource) > 1) tooActive(ws, resource);
+  if (resource.variant === "primitive" && activeCount(resource) > 1)
+    applyMultipleActive(ws, resource);
   if (resource.parent !== undefined) addRunning(ws, resource.parent, node, false);
 }
 
-/** What a node's resources are worth decides who is fenced later (priority-fencing-delay). */
+/** Adds the resource's priority to the node's, for `priority-fencing-delay`. */
 function addPriority(resource: Resource, node: Node, failed: boolean): void {
   const { assignment } = resource;
   if (assignment.priority === 0 || failed) return;
@@ -43,13 +44,13 @@ function addPriority(resource: Resource, node: Node, failed: boolean): void {
     host.priority += assignment.priority + promoted;
 }
 
-/** Nodes it is active on; without fencing only those that can be trusted count. */
+/** Counts the resource's active nodes. If it needs no fencing, only clean online nodes count. */
 export function activeCount(resource: Resource): number {
   if (resource.config.needsFencing) return resource.found.runningOn.length;
   return resource.found.runningOn.filter((node) => node.online && !node.unclean).length;
 }
 
-function tooActive(ws: WorkingSet, resource: Resource): void {
+function applyMultipleActive(ws: WorkingSet, resource: Resource): void {
   if (resource.config.multipleActive === "stop_only") {
     forbidEverywhere(ws, resource.assignment, "active on several nodes");
   } else if (resource.config.multipleActive === "block") {
@@ -61,13 +62,13 @@ function tooActive(ws: WorkingSet, resource: Resource): void {
   }
 }
 
-/** Leaves it to the operator. */
+/** Stops managing the resource until an operator intervenes. */
 export function block(resource: Resource): void {
   resource.managed = false;
   resource.blocked = true;
 }
 
-/** Active in the least role that its kind has. */
+/** Sets the lowest active role. */
 export function setActive(found: FoundState, cloneConfig: CloneConfig): void {
   found.role = cloneConfig.isPromotable ? ROLE.unpromoted : ROLE.started;
 }

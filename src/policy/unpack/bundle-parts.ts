@@ -10,9 +10,9 @@ import { countOr } from "./counts.ts";
 import { attributeSet } from "./remote-nodes.ts";
 
 /**
- * What a bundle is made of (Pacemaker Explained, "Bundles"): per replica a container, perhaps an
- * address, and where it contains a resource a connection to the executor inside. The implicit
- * resources are written just as Pacemaker does, so that recorded digests compare right.
+ * The layout of a bundle (Pacemaker Explained, "Bundles"). Each replica has a container, an
+ * optional address and, if it contains a resource, a connection to the executor inside. The
+ * implicit resources are defined exactly as in Pacemaker, so that recorded digests match.
  */
 export interface BundlePlan {
   readonly definition: BundleDefinition;
@@ -32,7 +32,7 @@ const REMOTE_KEY = "/etc/pacemaker/authkey";
 const LOG_DIRECTORY = "/var/log/pacemaker/bundles";
 const REMOTE_EXECUTOR = "/usr/sbin/pacemaker-remoted";
 
-/** Reads the figures; undefined where the bundle cannot work. */
+/** Parses a bundle's options; returns undefined if the bundle is invalid. */
 export function planBundle(definition: BundleDefinition): BundlePlan | undefined {
   const { container, network, child, id } = definition;
   if (container.type !== "docker" && container.type !== "podman") return undefined;
@@ -69,7 +69,7 @@ function addressRange(start: string | undefined, count: number): (string | undef
   return addresses;
 }
 
-/** The next IPv4 address that is neither a network's nor its broadcast's. */
+/** Returns the next IPv4 address, skipping network and broadcast addresses. */
 function nextAddress(address: string): string | undefined {
   const found = /^(\d+)\.(\d+)\.(\d+)\.(\d+)$/.exec(address);
   if (found === null) return undefined;
@@ -78,7 +78,7 @@ function nextAddress(address: string): string | undefined {
   return d > 253 ? `${a}.${b}.${c + 1}.1` : `${a}.${b}.${c}.${d + 1}`;
 }
 
-/** Names of the nodes that bundles bring: one for every replica that contains a resource. */
+/** Returns the names of the bundle nodes: one for every replica that contains a resource. */
 export function bundleNodes(ws: WorkingSet): readonly string[] {
   return ws.definition.resources.flatMap((resource) => {
     if (resource.kind !== "bundle") return [];
@@ -88,7 +88,7 @@ export function bundleNodes(ws: WorkingSet): readonly string[] {
   });
 }
 
-/** The clone of what the bundle contains; its old suffix is part of recorded histories. */
+/** Defines the clone of the contained resource. Recorded histories depend on the suffix `master`. */
 export function contentClone(plan: BundlePlan, child: PrimitiveDefinition): CloneDefinition {
   const promotable = plan.promotedMax > 0;
   return {
@@ -243,6 +243,6 @@ export function connectionAddress(
   plan: BundlePlan,
   offset: number,
 ): { readonly address: string; readonly port: string } {
-  // Without an address of its own it is reached by the name of its host.
+  // A container without its own address is reached by the name of its host.
   return { address: plan.addresses[offset] ?? "#uname", port: plan.controlPort ?? CONTROL_PORT };
 }

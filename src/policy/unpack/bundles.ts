@@ -51,7 +51,7 @@ export function unpackBundle(
   return true;
 }
 
-/** What the contained resource says of notifications and attributes goes for all. */
+/** Propagates the contained resource's `notify` and `container-attribute-target` to its parents. */
 function shareMeta(bundle: Resource, clone: Resource): void {
   const name = "container-attribute-target";
   for (const child of clone.children) {
@@ -86,7 +86,7 @@ function unpackReplica(
       (child.config.meta as Map<string, string>).set("external-ip", plan.addresses[offset]!);
     }
     child.assignment.exclusiveDiscovery = true;
-    // Only the container's demand makes sense: it is the container that takes up room.
+    // The container consumes the host's capacity, so it takes over the utilization.
     [container.config.utilization, child.config.utilization] = [
       child.config.utilization,
       container.config.utilization,
@@ -112,7 +112,7 @@ interface Contents {
   readonly offset: number;
 }
 
-/** The connection to the node inside the container, on which only this replica's content runs. */
+/** Creates the connection to a replica's node, and restricts the contained instance to that node. */
 function connect(
   { ws, bundle, plan, unpackPart }: BundleContext,
   { clone, child, container, node, offset }: Contents,
@@ -125,7 +125,7 @@ function connect(
     allowMigrate: undefined,
     managed: undefined,
   });
-  ws.nodesToCome.delete(node);
+  ws.hiddenNodes.delete(node);
   ws.bundleNodes.add(node);
   child.assignment.allowed = ScoreTable.empty(ws.nodes.length, ws.explain);
   child.assignment.allowed.add(node.index, 500, "the replica's own node");

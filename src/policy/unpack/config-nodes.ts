@@ -3,7 +3,7 @@ import { mergeSets } from "../rules/merge-sets.ts";
 import { Node } from "../state/entities.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { bundleNodes } from "./bundle-parts.ts";
-import { connectionNodes, forgottenConnections } from "./remote-nodes.ts";
+import { connectionNodes, recordedConnections } from "./remote-nodes.ts";
 import { ruleInput } from "./rule-input.ts";
 
 interface NodeSeed {
@@ -11,24 +11,24 @@ interface NodeSeed {
   readonly name: string;
   readonly kind: Node["kind"];
   readonly config: PolicyNode | undefined;
-  /** Not known until what brings it is unpacked. */
+  /** The node is hidden until its bundle or history is unpacked. */
   readonly later?: boolean;
 }
 
 /**
- * Creates all nodes, sorted by name: those configured, and those that connection resources and
- * bundles bring. All are offline until the status says otherwise.
+ * Creates the configured nodes and those that connections and bundles provide, sorted by name. All
+ * are offline until the status is unpacked.
  */
 export function unpackNodes(ws: WorkingSet): void {
   for (const [index, seed] of nodeSeeds(ws).entries()) {
     const node = new Node(index, seed.id, seed.name);
     node.kind = seed.kind;
-    if (seed.later) ws.nodesToCome.add(node);
+    if (seed.later) ws.hiddenNodes.add(node);
     ws.nodes.push(node);
     ws.nodeByName.set(node.name, node);
     ws.nodeById.set(node.id, node);
     if (node.kind === "remote" || node.kind === "guest") ws.haveRemoteNodes = true;
-    // Until something is heard of it, it may be running anything. Remote nodes: see resources.
+    // An unseen member may be running anything. For remote nodes, see `linkConnection`.
     node.unclean = node.kind === "member" && suspectUnseen(ws);
     if (node.unclean) node.fenceReason = "node is unclean";
   }
@@ -67,11 +67,11 @@ function nodeSeeds(ws: WorkingSet): NodeSeed[] {
   const addLater = (name: string, kind: Node["kind"]) => add(name, kind, true);
   for (const [name, kind] of connections) add(name, kind);
   for (const name of bundleNodes(ws)) addLater(name, "guest");
-  for (const name of forgottenConnections(ws.status)) addLater(name, "remote");
+  for (const name of recordedConnections(ws.status)) addLater(name, "remote");
   return [...seeds.values()].sort((a, b) => compareNodeNames(a.name, b.name));
 }
 
-/** Names without regard to case, numbers within them by value: node2 before node10. */
+/** Compares names in natural order, ignoring case: node2 sorts before node10. */
 export function compareNodeNames(a: string, b: string): number {
   const [partsA, partsB] = [splitName(a), splitName(b)];
   for (let i = 0; i < Math.min(partsA.length, partsB.length); i++) {
@@ -102,7 +102,7 @@ function addUtilization(ws: WorkingSet, node: Node, sets: PolicyNode["utilizatio
   for (const [name, value] of merged) node.utilization.set(name, utilizationValue(value));
 }
 
-/** Capacities and demands are whole numbers; anything else counts nothing. */
+/** Parses a utilization value as an integer; an invalid value counts as 0. */
 export function utilizationValue(text: string): number {
   const found = /^\s*[+-]?\d+/.exec(text);
   return found === null ? 0 : Number(found[0]);
@@ -119,7 +119,7 @@ function builtInAttributes(ws: WorkingSet, node: Node): void {
   siteName(ws, node);
 }
 
-/** The site is what `site-name` says, else the cluster's name. */
+/** Sets `#site-name` from the attribute `site-name`, or else from the cluster name. */
 export function siteName(ws: WorkingSet, node: Node): void {
   const site = node.attributes.get("site-name") ?? ws.options.all.get("cluster-name");
   if (site !== undefined) node.attributes.set("#site-name", site);

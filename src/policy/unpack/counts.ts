@@ -1,4 +1,4 @@
-/** A whole number from 0 on; `fallback` where it is absent, 0 where it is nonsense. */
+/** Parses a non-negative integer. Returns `fallback` if the text is absent and 0 if it is invalid. */
 export function countOr(text: string | undefined, fallback: number): number {
   if (text === undefined) return fallback;
   const found = /^\s*([+-]?\d+)/.exec(text);

@@ -10,18 +10,18 @@ import type { WorkingSet } from "../state/working-set.ts";
 import { findOperation, type OperationConfigs } from "./operation-config.ts";
 import { ruleInput } from "./rule-input.ts";
 
-/** What an operation gets, and the digest of it. */
+/** The parameters of an operation and their digest. */
 export interface OperationCall {
   readonly params: ReadonlyMap<string, string>;
-  /** Those of them that are given for this operation alone, if there are any. */
+  /** The names of the operation-specific parameters, if any. */
   readonly ownParams?: readonly string[];
   readonly digest: string;
 }
 
 /**
- * Digests of the parameters that an operation runs with. A recorded result carries the digest it
- * ran with; where today's differs, the operation must run again: Pacemaker's way, bit for bit, so
- * that an imported status compares right (Pacemaker Administration, "Agents": reload).
+ * Computes digests of operation parameters. If the digest in a recorded result differs from the
+ * current one, the operation must run again. The digests are identical to Pacemaker's, so that an
+ * imported status matches (Pacemaker Administration, "Agents": reload).
  */
 export class Digests {
   readonly #ws: WorkingSet;
@@ -29,7 +29,7 @@ export class Digests {
   readonly #params: (resource: Resource, node: Node | undefined) => ReadonlyMap<string, string>;
   readonly #calls = new WeakMap<ReadonlyMap<string, string>, Map<string, OperationCall>>();
   readonly #known = new Map<string, string>();
-  /** Results that count as outdated whatever their digest says (see history: expired monitors). */
+  /** Expired monitor failures, which are outdated regardless of their digest (see expiry.ts). */
   readonly outdated = new Set<OperationRecord>();
 
   constructor(
@@ -43,8 +43,8 @@ export class Digests {
   }
 
   /**
-   * As `compareAll`, but where the input is a file that was passed around, a difference in secrets
-   * alone is none: they are masked there, and results carry a digest without them.
+   * Like `compareAll`, but ignores secrets in sanitized input. They are masked there, and the
+   * results carry a second digest that excludes them.
    */
   compare(
     resource: Resource,
@@ -60,15 +60,15 @@ export class Digests {
     return digestOf(secure) === record.secureDigest ? "match" : verdict;
   }
 
-  /** An expired monitor begins anew, unless a success on record says that it is going on. */
+  /** An expired monitor is restarted, unless a recorded success shows that it is still running. */
   #isOutdated(record: OperationRecord, before: OperationRecord | undefined): boolean {
     if (!this.outdated.has(record)) return false;
     return before === undefined || before.restartDigest !== undefined || this.outdated.has(before);
   }
 
   /**
-   * Compares all that a result ran with. A probe may also have run with the parameters of the start: a
-   * node that looks for what it started has no others, and records their digest (src/lrm/looks.ts).
+   * Compares all parameters of a result. A probe may also match the digest of the start, because a
+   * node that probes a resource on its own initiative has only the start's parameters.
    */
   compareAll(resource: Resource, node: Node, record: OperationRecord): DigestVerdict {
     const verdict = this.#compareAs(record.operation, resource, node, record);
@@ -88,7 +88,7 @@ export class Digests {
     const digest = record.digest === "" ? undefined : record.digest;
     if (digest === undefined && restartDigest === undefined) return "unknown";
     if (restartDigest === undefined) {
-      // The common case, by far: as recorded, and the same on every node.
+      // The common case: the digest is unchanged and the same on every node.
       if (this.callOn(resource, node, operation, intervalMs).digest === digest) return "match";
     }
     const { fields, own } = this.#fields(resource, node, operation, intervalMs);
@@ -98,11 +98,11 @@ export class Digests {
     }
     if (digest === undefined) return "unknown";
     if (digestOf(fields) === digest) return "match";
-    // A parameter of just this operation can only be changed by running it again.
+    // An operation-specific parameter can be changed only by running the operation again.
     return own.size > 0 && intervalMs === 0 ? "restart" : "changed";
   }
 
-  /** Without secrets; before Pacemaker 2.1.5 just what the agent itself declares. */
+  /** Returns the parameters without secrets. Before Pacemaker 2.1.5, only the agent's own count. */
   #secureFields(
     resource: Resource,
     node: Node,
@@ -114,15 +114,15 @@ export class Digests {
       ? withoutOwn(this.#params(resource, node))
       : this.#fields(resource, node, record.operation, record.intervalMs).fields;
     for (const name of record.secureParams?.split(" ") ?? []) fields.delete(name);
-    // Pacemaker leaves the timeout out here, though what records it puts it in since 2.1.5.
+    // Pacemaker omits the timeout here, although it has included it when recording since 2.1.5.
     fields.delete("CRM_meta_timeout");
     if (old && resource.config.isFenceDevice) removeFenceParameters(fields);
     return fields;
   }
 
   /**
-   * What an operation would get today, and the digest that its result is to be recorded with. Most
-   * answers are the same on every node: those are made once.
+   * Returns an operation's current parameters and the digest to record with its result. Values that
+   * do not depend on the node are cached.
    */
   callOn(resource: Resource, node: Node, operation: string, intervalMs: number): OperationCall {
     const params = this.#params(resource, node);
@@ -145,7 +145,7 @@ export class Digests {
   #call(resource: Resource, node: Node, operation: string, intervalMs: number): OperationCall {
     const { fields, own } = this.#fields(resource, node, operation, intervalMs);
     const base = this.#params(resource, node);
-    // What is set for just this operation has precedence.
+    // Operation-specific parameters take precedence.
     const place = placeOf(resource);
     if (own.size + place.length === 0) return { params: base, digest: this.#digest(fields) };
     const params = new Map([...base, ...own, ...place]);
@@ -153,7 +153,7 @@ export class Digests {
     return { params, ...ownParams, digest: this.#digest(fields) };
   }
 
-  /** Many resources have the same parameters, or none. */
+  /** Caches digests, because many resources have the same parameters or none. */
   #digest(fields: ReadonlyMap<string, string>): string {
     const text = digestText(fields);
     let digest = this.#known.get(text);
@@ -174,7 +174,7 @@ export class Digests {
     return { all: digestOf(fields), secure: digestOf(secure) };
   }
 
-  /** Everything that the operation gets, as Pacemaker lays it out for its digest. */
+  /** Returns the operation's parameters in the form that Pacemaker hashes. */
   #fields(
     resource: Resource,
     node: Node,
@@ -197,7 +197,7 @@ export class Digests {
   }
 }
 
-/** Where a guest's connection is to be found: where its container is. */
+/** Returns the `addr` parameter of a connection that is reached through its container's host. */
 function placeOf(resource: Resource): readonly (readonly [string, string])[] {
   const host = followsContainer(resource.config) ? containerHost(resource) : undefined;
   return host === undefined ? [] : [["addr", host.name]];
@@ -205,7 +205,7 @@ function placeOf(resource: Resource): readonly (readonly [string, string])[] {
 
 const SECRETS = ["passwd", "password", "user"];
 
-/** Names that never count: the manager's own. */
+/** Internal parameters are excluded from digests. */
 function isLeftOut(name: string): boolean {
   return (
     name.startsWith("CRM_meta") ||
@@ -227,12 +227,12 @@ const SECURE_BY_LIST = "3.16.0";
 const FENCE_PARAMETER =
   /^(provides|stonith-timeout|pcmk_(action_limit|delay_base|delay_max|host_argument|host_check|host_list|host_map)|pcmk_[^_]+_(action|timeout|retries))$/;
 
-/** What the fencer adds by itself is in no agent's meta-data. */
+/** Removes the fencer's own parameters, which no agent's metadata declares. */
 function removeFenceParameters(fields: Map<string, string>): void {
   for (const name of [...fields.keys()]) if (FENCE_PARAMETER.test(name)) fields.delete(name);
 }
 
-/** Only those parameters that the agent cannot reload; all of them where it did not say. */
+/** Keeps the parameters that the agent cannot reload, or all of them if the record has no list. */
 function restartOnly(
   fields: ReadonlyMap<string, string>,
   forceRestart: string | undefined,

@@ -7,12 +7,12 @@ import { isMaskedProbe, isProbe } from "./history-index.ts";
 import type { HistoryState, HistoryTools, Result } from "./history-state.ts";
 
 /**
- * Whether a result is older than the resource's failure-timeout, and whether its failcount is
- * therefore (or because its parameters changed since) to be cleared.
+ * Returns whether a result is older than the resource's `failure-timeout`. Also schedules clearing
+ * the failcount if it has expired or the parameters have changed.
  */
 export function checkExpiry(tools: HistoryTools, state: HistoryState, result: Result): boolean {
   const { record } = result;
-  // An agent that is not there does not come by waiting.
+  // A missing agent is a permanent failure.
   if (result.status === EXECUTION.notInstalled) return false;
   const lastFailure = isLastFailure(record);
   const timed = timeoutState(tools, state, result);
@@ -87,7 +87,7 @@ function clearFailcount(tools: HistoryTools, state: HistoryState, reason: string
   failcountClears.push({ resource, node, reason });
 }
 
-/** Probes that say plainly what is running never grow old. */
+/** Whether this is a probe with a conclusive result. Such results never expire. */
 function tellsState({ record, rc }: Result): boolean {
   const plain: readonly number[] = [
     OCF.success,
@@ -99,8 +99,8 @@ function tellsState({ record, rc }: Result): boolean {
   return isProbe(record) && plain.includes(rc);
 }
 
-/** Deals with an expired result; true: nothing more is to be done about it. */
-export function passOver(
+/** Handles an expired result; returns true if it needs no further processing. */
+export function skipExpired(
   tools: HistoryTools,
   state: HistoryState,
   result: Result,
@@ -114,7 +114,7 @@ export function passOver(
   if (result.rc === expectedRc) return false;
   if (record.intervalMs === 0) return true;
   if (!state.node.online || state.node.unclean) return false;
-  // The failed monitor is to be started afresh.
+  // Restart the failed monitor.
   tools.digests.outdated.add(record);
   return true;
 }

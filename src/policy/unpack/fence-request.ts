@@ -2,8 +2,8 @@ import type { Node } from "../state/entities.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
 /**
- * Marks a node as not to be trusted: it must be fenced before what it may run starts elsewhere.
- * A guest is fenced by recovering its container; a connection that nobody manages is left alone.
+ * Marks a node as unclean: it must be fenced before its resources start elsewhere. A guest is
+ * fenced by recovering its container. An unmanaged connection is not reset.
  */
 export function requestFencing(
   ws: WorkingSet,

@@ -7,8 +7,8 @@ import { EXECUTION, OCF } from "../../model/exit-code.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
 /**
- * The recorded histories by node name and resource id, as recorded. Only migrations look across
- * nodes, so a node's index is made when it is first asked for.
+ * Indexes histories by node name and recorded resource id. Only migrations need lookups across
+ * nodes, so each node's index is built on first use.
  */
 export class HistoryIndex {
   readonly #status: ClusterStatus;
@@ -45,7 +45,7 @@ export function isProbe(record: OperationRecord): boolean {
   return record.operation === "monitor" && record.intervalMs === 0;
 }
 
-/** A probe that says the agent or what it needs is not there: as good as "not running". */
+/** Whether a probe found the agent or its prerequisites missing, which counts as "not running". */
 export function isMaskedProbe(record: OperationRecord): boolean {
   if (!isProbe(record)) return false;
   const { rc, status } = record;
@@ -58,13 +58,13 @@ export function recordKey(record: OperationRecord): string {
 }
 
 /**
- * Orders two results in time: negative where `a` is older. Call ids count on one node, the time of
- * the result elsewhere; a pending one is dated by the transition that asked for it. Old records do
- * not say where they were made: `together` tells.
+ * Sorts the older result first. Results from one node are compared by call id, those from different
+ * nodes by time, and pending ones by transition. Old records do not name their node, so `together`
+ * states whether both come from the same one.
  */
 export function compareRecords(a: OperationRecord, b: OperationRecord, together: boolean): number {
-  const told = a.onNode !== undefined && b.onNode !== undefined;
-  const sameNode = told ? a.onNode.toLowerCase() === b.onNode.toLowerCase() : together;
+  const haveNodes = a.onNode !== undefined && b.onNode !== undefined;
+  const sameNode = haveNodes ? a.onNode.toLowerCase() === b.onNode.toLowerCase() : together;
   if (sameNode && a.id === b.id) return 0;
   if (a.callId === -1 && b.callId === -1) return 0;
   if (sameNode && a.callId >= 0 && a.callId < b.callId) return -1;

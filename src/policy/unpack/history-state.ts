@@ -7,7 +7,7 @@ import type { HistoryIndex } from "./history-index.ts";
 import type { OperationConfigs } from "./operation-config.ts";
 import type { Failcounts } from "./recorded-failcounts.ts";
 
-/** What the interpretation of histories works with. */
+/** The shared services for interpreting histories. */
 export interface HistoryTools {
   readonly ws: WorkingSet;
   readonly index: HistoryIndex;
@@ -20,12 +20,12 @@ export interface HistoryTools {
 export interface HistoryState {
   readonly resource: Resource;
   readonly node: Node;
-  /** The most severe answer to a failure that still stands. */
+  /** The most severe `on-fail` policy among the unresolved failures. */
   onFail: OperationConfig["onFail"];
   lastFailure: OperationRecord | undefined;
 }
 
-/** One result under interpretation: exit code and state as they count in the end. */
+/** A result being interpreted, with its remapped exit code and status. */
 export interface Result {
   readonly record: OperationRecord;
   readonly expectedRc: number;
@@ -33,7 +33,7 @@ export interface Result {
   status: number;
 }
 
-/** Answers to failures from the mildest to the most severe. */
+/** The `on-fail` policies, from the mildest to the most severe. */
 const SEVERITY: readonly OperationConfig["onFail"][] = [
   "ignore",
   "demote",
@@ -47,7 +47,6 @@ const SEVERITY: readonly OperationConfig["onFail"][] = [
   "fence",
 ];
 
-/** The more severe of two answers. */
 export function isMilder(a: OperationConfig["onFail"], b: OperationConfig["onFail"]): boolean {
   return SEVERITY.indexOf(a) < SEVERITY.indexOf(b);
 }

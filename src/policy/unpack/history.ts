@@ -10,15 +10,15 @@ import type { ResourceConfig } from "../state/resource-config.ts";
 import { ROLE } from "../state/roles.ts";
 import type { Work } from "../state/work.ts";
 import { addRunning } from "./active.ts";
-import { answerFailure } from "./failure-answer.ts";
 import { requestFencing } from "./fence-request.ts";
 import { compareRecords } from "./history-index.ts";
 import type { HistoryState, HistoryTools } from "./history-state.ts";
+import { applyOnFail } from "./on-fail.ts";
 import { interpretResult } from "./operation-result.ts";
 import { findRecorded } from "./resource-lookup.ts";
 import { linkConnection, unpackResource } from "./resources.ts";
 
-/** A yield for each would cost as much as most histories do. */
+/** Yielding after every history would cost as much as the work itself. */
 const HISTORIES_PER_SLICE = 50;
 
 /** Interprets everything that one node has recorded. */
@@ -61,7 +61,7 @@ function interpret(tools: HistoryTools, state: HistoryState, history: ResourceHi
   const roleBefore = resource.found.role;
   resource.found.role = ROLE.unknown;
   const { operations } = history;
-  // Newest first in the source of equals, as Pacemaker takes them.
+  // As in Pacemaker, records that compare equal are taken in reverse order.
   const newer = (a: OperationRecord, b: OperationRecord) => compareRecords(a, b, true);
   const records = operations.length < 2 ? operations : operations.toReversed().sort(newer);
   const { entries } = noteHistory(resource, node, history, records, false);
@@ -71,7 +71,7 @@ function interpret(tools: HistoryTools, state: HistoryState, history: ResourceHi
     entry.expired = expired;
   }
   conclude(tools, state);
-  if (resource.config.targetRole !== undefined) wantTargetRole(resource);
+  if (resource.config.targetRole !== undefined) applyTargetRole(resource);
   if (roleBefore > resource.found.role) resource.found.role = roleBefore;
 }
 
@@ -98,7 +98,7 @@ function noteHistory(
   return noted;
 }
 
-/** As `interpret`, for what isQuietProbe finds. */
+/** The fast path of `interpret` for histories that satisfy `isQuietProbe`. */
 function interpretQuiet(
   tools: HistoryTools,
   resource: Resource,
@@ -110,16 +110,16 @@ function interpretQuiet(
   resource.assignment.nextRole = ROLE.unknown;
   markKnown(resource, node);
   concludeInactive(tools, resource, node);
-  if (resource.config.targetRole !== undefined) wantTargetRole(resource);
+  if (resource.config.targetRole !== undefined) applyTargetRole(resource);
 }
 
-/** Whether expired failures or a migration in progress give even a quiet probe a meaning. */
+/** The fast path is valid only if no failure can expire and no migration is in progress. */
 function isSimple(tools: HistoryTools, resource: Resource, node: Node): boolean {
   if (resource.found.partialMigrationSource !== undefined) return false;
   return resource.config.failureTimeoutMs === 0 || tools.failcounts.noneOn(node);
 }
 
-/** The agent of that time; where it is still the same, no new object for each of thousands. */
+/** Returns the recorded agent. An unchanged agent reuses the configured object to save memory. */
 function recordedAgent(config: ResourceConfig, history: ResourceHistory): AgentName {
   const { agentClass, agentProvider, agentType } = history;
   const { agent } = config;
@@ -130,8 +130,8 @@ function recordedAgent(config: ResourceConfig, history: ResourceHistory): AgentN
   return { class: agentClass, type: agentType, ...provider };
 }
 
-/** The wish of the definition counts unless the history asks for still less. */
-function wantTargetRole(resource: Resource): void {
+/** Applies `target-role` unless the history already calls for a lower role. */
+function applyTargetRole(resource: Resource): void {
   const { assignment } = resource;
   const role = resource.config.targetRole!;
   if (assignment.nextRole === ROLE.unknown || role < assignment.nextRole) {
@@ -139,7 +139,7 @@ function wantTargetRole(resource: Resource): void {
   }
 }
 
-/** What the whole history of the resource on this node comes to. */
+/** Applies the outcome of the resource's whole history on this node. */
 function conclude(tools: HistoryTools, state: HistoryState): void {
   const { resource, node } = state;
   const { ws } = tools;
@@ -149,9 +149,9 @@ function conclude(tools: HistoryTools, state: HistoryState): void {
     suspectNode(tools, resource, node);
   }
   const failed = state.onFail !== "ignore";
-  // Fencing the node is answer enough.
+  // Fencing the node makes any other recovery unnecessary.
   const onFail = node.unclean ? "ignore" : state.onFail;
-  answerFailure(ws, resource, node, onFail, active);
+  applyOnFail(ws, resource, node, onFail, active);
   if (resource.found.failed && resource.config.isRemoteConnection && resource.remoteNode?.unclean) {
     resource.remoteNode.unseen = false;
   }
@@ -173,13 +173,13 @@ function conclude(tools: HistoryTools, state: HistoryState): void {
   }
 }
 
-/** Its number was another instance's, or else nothing is left to be stopped. */
+/** Releases a history id that belongs to another instance, or else drops the required stops. */
 function concludeInactive(tools: HistoryTools, resource: Resource, node: Node): void {
   if (resource.found.historyId?.includes(":")) resource.found.historyId = undefined;
   else dropDemands(tools, resource, node);
 }
 
-/** Its state there is known: also that of the clone whose instances are all alike. */
+/** Marks the state on the node as known, also for an enclosing anonymous clone. */
 function markKnown(resource: Resource, node: Node): void {
   for (let up: Resource | undefined = resource; up !== undefined; up = up.parent) {
     up.found.knownOn.add(node);
@@ -187,7 +187,7 @@ function markKnown(resource: Resource, node: Node): void {
   }
 }
 
-/** It is thought to be active on a node that is down: the node must be made sure of. */
+/** Requests fencing of an offline node on which the resource may still be active. */
 function suspectNode(tools: HistoryTools, resource: Resource, node: Node): void {
   const { ws } = tools;
   let reason = `${resource.id} is thought to be active there`;
@@ -201,14 +201,14 @@ function suspectNode(tools: HistoryTools, resource: Resource, node: Node): void 
     node.connection !== undefined &&
     !node.connection.found.failed
   ) {
-    // It is fenced only if the connection cannot be made again from elsewhere.
+    // The node is fenced only if no other node can reconnect to it.
     node.unseen = true;
     reason = `${resource.id} is active there (fencing will be revoked if remote connection can be re-established elsewhere)`;
   }
   requestFencing(ws, node, reason);
 }
 
-/** It is not active after all: stops that were asked for are not needed. */
+/** Makes the required stops optional, because the resource turned out to be inactive. */
 function dropDemands(tools: HistoryTools, resource: Resource, node: Node): void {
   for (const demand of tools.ws.demands) {
     if (demand.task !== "stop" || demand.resource !== resource || demand.node !== node) continue;
@@ -216,7 +216,7 @@ function dropDemands(tools: HistoryTools, resource: Resource, node: Node): void 
   }
 }
 
-/** A resource that only the history knows: it is stopped where it runs. */
+/** Creates a resource that appears only in the history. By default it is stopped wherever it runs. */
 function createOrphan(tools: HistoryTools, history: ResourceHistory): Resource | undefined {
   const { ws } = tools;
   const provider = history.agentProvider === undefined ? {} : { provider: history.agentProvider };
@@ -240,7 +240,7 @@ function createOrphan(tools: HistoryTools, history: ResourceHistory): Resource |
   ws.register(resource);
   linkConnection(ws, resource);
   if (resource.remoteNode !== undefined) {
-    ws.nodesToCome.delete(resource.remoteNode);
+    ws.hiddenNodes.delete(resource.remoteNode);
     resource.remoteNode.shutdown = true;
   }
   if (ws.options.stopOrphanResources) {
@@ -249,7 +249,7 @@ function createOrphan(tools: HistoryTools, history: ResourceHistory): Resource |
   return resource;
 }
 
-/** What ran inside a container that still exists belongs to it again. */
+/** Attaches an orphan to its container, if that still exists. */
 function adoptOrphan(tools: HistoryTools, history: ResourceHistory): void {
   const { ws } = tools;
   const resource = ws.resourceById.get(history.resource);
@@ -280,8 +280,8 @@ function unpackLock(
 }
 
 /**
- * The history of most resources on most nodes: one probe that found nothing running. It is
- * interpreted in one step; operation-result.ts would come to the same, at many times the cost.
+ * Recognizes the most common history: a single probe that found the resource stopped. A fast path
+ * gives the same result for it as operation-result.ts at a fraction of the cost.
  */
 function isQuietProbe({ operations }: ResourceHistory): boolean {
   if (operations.length !== 1) return false;

@@ -6,10 +6,10 @@ import { findStatusNode } from "./node-status.ts";
 import { findRecorded } from "./resource-lookup.ts";
 
 /**
- * Resources that nodes left active when they went (Pacemaker has nothing like it: there a node that
- * shut down runs nothing). Each counts as running there, where nobody can stop it, so that it starts
- * nowhere else; also where a member has it too, or cannot tell (a failed probe): to recover it there
- * would start it beside the one that was left. Comes after all histories.
+ * Blocks the resources that departed nodes left active, so that they start nowhere else. This
+ * applies even if a member also runs the resource or its probe failed, because recovery would start
+ * a second copy. Must run after all histories are unpacked. Pacemaker has no equivalent: it assumes
+ * that a node that shut down runs nothing.
  */
 export function unpackLeftActive(ws: WorkingSet): void {
   for (const status of ws.status.nodes) {

@@ -4,10 +4,10 @@ import type { WorkingSet } from "../state/working-set.ts";
 import { ruleInput } from "./rule-input.ts";
 
 /**
- * The meta attributes of a resource (Pacemaker Explained, "Resource Meta-Attributes"), in falling
- * precedence: its own, what its parents say explicitly (nearest first), the defaults, and
- * whatever else the parent ended up with. Who says its own stickiness does not take `failback` from the
- * defaults, which would overrule it.
+ * Merges a resource's meta attributes (Pacemaker Explained, "Resource Meta-Attributes"). In order
+ * of precedence: its own, its ancestors' explicit ones (nearest first), the defaults, and the
+ * parent's effective ones. A resource with an explicit stickiness does not inherit `failback` from
+ * the defaults, which would override it.
  */
 export function resourceMeta(ws: WorkingSet, resource: Resource): Map<string, string> {
   const meta = new Map<string, string>();

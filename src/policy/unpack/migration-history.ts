@@ -6,9 +6,9 @@ import { compareRecords } from "./history-index.ts";
 import type { HistoryState, HistoryTools } from "./history-state.ts";
 
 /**
- * Live migrations in the history. A whole one is migrate_to on the source, migrate_from on the
- * target, stop on the source. It is "partial" where no migrate_from happened yet, "dangling" where
- * only the stop is missing. Either node's history may have been cleared on the way.
+ * A live migration in the history. A complete one consists of migrate_to on the source,
+ * migrate_from on the target and stop on the source. It is "partial" if migrate_from is missing,
+ * and "dangling" if only the stop is. Either node's history may have been cleared meanwhile.
  */
 interface Migration {
   readonly source: string;
@@ -20,7 +20,7 @@ function migrationOf(record: OperationRecord): Migration | undefined {
   return source === undefined || target === undefined ? undefined : { source, target };
 }
 
-/** Source and target, if the node at that end is the one whose history this is. */
+/** Returns the migration if its `end` is the node that recorded it; otherwise adds a notice. */
 function checkedMigration(
   tools: HistoryTools,
   state: HistoryState,
@@ -29,7 +29,7 @@ function checkedMigration(
 ): Migration | undefined {
   const migration = migrationOf(record);
   if (migration?.[end].toLowerCase() === state.node.name.toLowerCase()) return migration;
-  const message = `history entry ${record.id} on ${state.node.name} names no such migration`;
+  const message = `history entry ${record.id} on ${state.node.name} has an invalid migration source or target`;
   tools.ws.notice("warn", "bad-migration", message);
   return undefined;
 }
@@ -45,7 +45,7 @@ function find(
   return operations.find((each) => each.operation === operation && accept(each));
 }
 
-/** Is this half of a migration one that the node did itself? */
+/** Whether this half of a migration ran on the node. */
 function happenedOn(event: OperationRecord, node: string): boolean {
   const at = event.operation === "migrate_to" ? event.migrateSource : event.migrateTarget;
   return at?.toLowerCase() === node.toLowerCase();
@@ -69,7 +69,7 @@ function newerAction(
     );
 }
 
-/** A newer action there, or a newer monitor that did not find it running. */
+/** Whether the node has a newer action, or a newer monitor that found the resource stopped. */
 function newerState(
   tools: HistoryTools,
   resource: string,
@@ -78,7 +78,7 @@ function newerState(
   migrateFrom: OperationRecord | undefined,
 ): boolean {
   let event = migrateFrom ?? migrateTo;
-  // Call ids tell more than times: compare with the event on the same node if there is one.
+  // Call ids are more reliable than times, so prefer the event on the same node.
   const onSource = node.toLowerCase() === event?.migrateSource?.toLowerCase();
   if (migrateTo !== undefined && onSource) event = migrateTo;
   if (event === undefined) return false;
@@ -88,7 +88,7 @@ function newerState(
   return absent && compareRecords(monitor, event, happenedOn(event, node)) > 0;
 }
 
-/** A migrate_to that succeeded: where the resource is depends on what came after. */
+/** After a successful migrate_to, later events determine where the resource runs. */
 export function migrateToSucceeded(
   tools: HistoryTools,
   state: HistoryState,
@@ -122,7 +122,7 @@ export function migrateToSucceeded(
     if (activeOnTarget) addRunning(tools.ws, resource, targetNode, true);
     else mustRecover(state);
   } else if (targetNode?.online && tools.index.isUnknown(resource.id, target)) {
-    // Its history there was cleared: a probe will tell.
+    // The target's history was cleared, so a probe will determine the state.
   } else if (activeOnTarget) {
     continuePartial(tools, state, source, target);
   } else if (!sourceNewer) mustRecover(state);
@@ -149,7 +149,7 @@ function mustRecover({ resource }: HistoryState): void {
   resource.config.allowMigrate = false;
 }
 
-/** A migrate_to that failed: it may be active at both ends. */
+/** After a failed migrate_to, the resource may be active on both nodes. */
 export function migrateToFailed(
   tools: HistoryTools,
   state: HistoryState,
@@ -177,7 +177,7 @@ export function migrateToFailed(
   }
 }
 
-/** A migrate_from that failed: it may still be active at the source. */
+/** After a failed migrate_from, the resource may still be active on the source. */
 export function migrateFromFailed(
   tools: HistoryTools,
   state: HistoryState,

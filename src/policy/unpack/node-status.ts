@@ -7,8 +7,8 @@ import { siteName, utilizationValue } from "./config-nodes.ts";
 import { requestFencing } from "./fence-request.ts";
 
 /**
- * First pass over the status: the attributes of the cluster nodes and whether each is online,
- * offline, pending or not to be trusted. Remote nodes depend on the history: see remote-status.
+ * The first pass over the status reads each cluster node's attributes and whether it is online,
+ * offline, pending or unclean. Remote nodes depend on the history (see remote-status.ts).
  */
 export function unpackNodeStatus(ws: WorkingSet): void {
   for (const status of ws.status.nodes) {
@@ -21,7 +21,7 @@ export function unpackNodeStatus(ws: WorkingSet): void {
     transientAttributes(ws, node, status);
     node.standby = isTrue(node.attributes.get("standby"));
     node.maintenance = isTrue(node.attributes.get("maintenance"));
-    // We have heard of it in the lifetime of this cluster.
+    // The cluster has seen this node.
     node.unclean = false;
     node.fenceReason = undefined;
     node.unseen = false;
@@ -34,13 +34,13 @@ export function unpackNodeStatus(ws: WorkingSet): void {
   }
 }
 
-/** By its name, or by its id where that belongs to another name now. */
+/** Finds a node by name, or by id if it has been renamed. */
 export function findStatusNode(ws: WorkingSet, status: NodeStatus): Node | undefined {
   const byId = status.id === undefined ? undefined : ws.nodeById.get(status.id);
   return ws.nodeByName.get(status.name) ?? byId;
 }
 
-/** Transient attributes beat the permanent ones. */
+/** Transient attributes override permanent ones. */
 export function transientAttributes(ws: WorkingSet, node: Node, status: NodeStatus): void {
   for (const [name, value] of status.attributes) {
     if (!/^#default$/i.test(value)) node.attributes.set(name, value);
@@ -51,7 +51,7 @@ export function transientAttributes(ws: WorkingSet, node: Node, status: NodeStat
   siteName(ws, node);
 }
 
-/** A request to shut down is the time of the request; 0 is none. */
+/** The attribute `shutdown` holds the time of the request, or 0 if there is none. */
 export function shutdownRequested(node: Node): boolean {
   const text = node.attributes.get("shutdown");
   if (text === undefined || text === "0") return false;
@@ -74,7 +74,7 @@ function onlineWithoutFencing(ws: WorkingSet, node: Node, status: NodeStatus): b
   return false;
 }
 
-/** With fencing a node that is not known to be down for good reasons must be made so. */
+/** Returns whether the node is online, and requests fencing if it is down unexpectedly. */
 function onlineWithFencing(ws: WorkingSet, node: Node, status: NodeStatus): boolean {
   const member = status.member === true;
   const daemon = status.daemonOnline === true;
@@ -109,13 +109,13 @@ function comingUp(ws: WorkingSet, node: Node, status: NodeStatus, visible: boole
   } else if (visible) becomePending(node);
 }
 
-/** It takes part already but cannot run anything yet. */
+/** A pending node is joining and cannot run resources yet. */
 function becomePending(node: Node): void {
   node.standby = true;
   node.pending = true;
 }
 
-/** `node-pending-timeout`: a node that is a member may take only so long to join. */
+/** Whether a member has exceeded `node-pending-timeout` while joining. */
 function pendingTooLong(ws: WorkingSet, status: NodeStatus): boolean {
   const timeout = ws.options.nodePendingTimeoutMs;
   if (timeout === 0 || status.member !== true || status.daemonOnline === true) return false;

@@ -12,9 +12,8 @@ import { ruleInput } from "./rule-input.ts";
 type OnFail = OperationConfig["onFail"];
 
 /**
- * What is configured for any operation of a resource (Pacemaker Explained, "Resource Operations"):
- * the operation's own attributes, its meta blocks, the defaults, and what follows from the rest.
- * Answers are cached: instances ask the same again and again.
+ * Computes the effective settings of operations from their attributes, their meta attributes and
+ * the defaults (Pacemaker Explained, "Resource Operations"). Results are cached.
  */
 export class OperationConfigs {
   readonly #ws: WorkingSet;
@@ -61,7 +60,7 @@ function makeConfig(
   };
 }
 
-/** The configured operation of that name and interval, disabled ones too; migrations share one. */
+/** Finds a configured operation, even if disabled. Both migration steps fall back to `migrate`. */
 export function findOperation(
   config: ResourceConfig,
   name: string,
@@ -115,7 +114,7 @@ function explicitMeta(
   meta.set("name", source.name);
 }
 
-/** A probe takes as long as the monitor that runs most often. */
+/** A probe inherits the timeout of this monitor. */
 function mostFrequentMonitor(config: ResourceConfig): ConfiguredOperation | undefined {
   let found: ConfiguredOperation | undefined;
   for (const each of config.operations) {
@@ -125,7 +124,7 @@ function mostFrequentMonitor(config: ResourceConfig): ConfiguredOperation | unde
   return found;
 }
 
-/** Starting and probing a fence device is asking its monitor. */
+/** Starting or probing a fence device runs its monitor, so the monitor's timeout applies. */
 function fenceTimeout(
   config: ResourceConfig,
   name: string,

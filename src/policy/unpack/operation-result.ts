@@ -8,14 +8,14 @@ import { isAnonymousClone, isBundled, topOf } from "../state/resource-state.ts";
 import { ROLE } from "../state/roles.ts";
 import { failedBan } from "../state/score-table.ts";
 import { block, forbidEverywhere, setActive } from "./active.ts";
-import { checkExpiry, passOver } from "./expiry.ts";
+import { checkExpiry, skipExpired } from "./expiry.ts";
 import { isMaskedProbe, isProbe, recordKey } from "./history-index.ts";
 import { type HistoryState, type HistoryTools, isMilder, type Result } from "./history-state.ts";
 import { migrateFromFailed, migrateToFailed, migrateToSucceeded } from "./migration-history.ts";
 
 /**
- * What one recorded result says of its resource: first it is read for what it means (remap), then
- * the resource's role follows from it, and a failure leaves its mark (on-fail, bans, next role).
+ * Interprets one recorded result in two steps: remaps its exit code and status, then updates the
+ * resource's role and applies the consequences of a failure (on-fail, bans, next role).
  */
 const COUNTED = new Set([
   "monitor",
@@ -36,8 +36,7 @@ export function interpretResult(
   state: HistoryState,
   record: OperationRecord,
 ): { readonly failed: boolean; readonly expired: boolean } {
-  const nothing = NOTHING;
-  if (!COUNTED.has(record.operation) || !isReadable(record)) return nothing;
+  if (!COUNTED.has(record.operation) || !isReadable(record)) return NOTHING;
   const result: Result = {
     record,
     expectedRc: record.expectedRc ?? -1,
@@ -47,10 +46,10 @@ export function interpretResult(
   const expired = checkExpiry(tools, state, result);
   const originalRc = result.rc;
   remap(tools, state, result, expired);
-  if (expired && passOver(tools, state, result, originalRc)) return { failed: false, expired };
+  if (expired && skipExpired(tools, state, result, originalRc)) return { failed: false, expired };
   if (!isBundled(state.resource) && isMaskedProbe(record)) {
     maskProbe(tools, state, result);
-    return nothing;
+    return NOTHING;
   }
   return { failed: conclude(tools, state, result), expired };
 }
@@ -66,7 +65,7 @@ function isReadable({ status, rc }: OperationRecord): boolean {
   return rc >= 0 && rc <= 255;
 }
 
-// --- what the result means ---
+// --- remapping ---
 
 function remap(tools: HistoryTools, state: HistoryState, result: Result, expired: boolean): void {
   const { record } = result;
@@ -118,13 +117,13 @@ function remapByCode(
       result.status = EXECUTION.fatalError;
       return;
     case OCF.unimplemented:
-      if (record.intervalMs === 0 && !expired) blockIfHopeless(tools, state, record);
+      if (record.intervalMs === 0 && !expired) blockIfUnrecoverable(tools, state, record);
       result.status = record.intervalMs === 0 ? EXECUTION.hardError : EXECUTION.notSupported;
       return;
     case OCF.notInstalled:
     case OCF.badArguments:
     case OCF.insufficientPermission:
-      if (!expired) blockIfHopeless(tools, state, record);
+      if (!expired) blockIfUnrecoverable(tools, state, record);
       result.status = EXECUTION.hardError;
       return;
     default:
@@ -132,13 +131,17 @@ function remapByCode(
   }
 }
 
-/** A stop that failed and no fencing to help: only an operator can. */
-function blockIfHopeless(tools: HistoryTools, state: HistoryState, record: OperationRecord): void {
+/** Without fencing, only an operator can resolve a failed stop. */
+function blockIfUnrecoverable(
+  tools: HistoryTools,
+  state: HistoryState,
+  record: OperationRecord,
+): void {
   if (record.operation !== "stop" || canFence(tools.ws, state.node)) return;
   block(state.resource);
 }
 
-// --- what follows from it ---
+// --- consequences ---
 
 /** True if it is a failure that counts. */
 function conclude(tools: HistoryTools, state: HistoryState, result: Result): boolean {
@@ -202,7 +205,7 @@ function updateState(tools: HistoryTools, state: HistoryState, result: Result, r
   if (clears) clearPastFailure(state);
 }
 
-/** Sets the role after an operation that did what it should; true if that heals past failures. */
+/** Sets the role after a successful operation; returns true if that resolves earlier failures. */
 function roleAfter(tools: HistoryTools, state: HistoryState, record: OperationRecord): boolean {
   const { resource } = state;
   switch (record.operation) {
@@ -250,7 +253,6 @@ function clearPastFailure(state: HistoryState): void {
   state.resource.assignment.nextRole = ROLE.unknown;
 }
 
-/** A result that is still to come. */
 function processPending(tools: HistoryTools, state: HistoryState, record: OperationRecord): void {
   const { resource, node } = state;
   if (failureIsNewer(state, record)) return;
@@ -271,7 +273,7 @@ function processPending(tools: HistoryTools, state: HistoryState, record: Operat
   resource.found.pendingNode = node;
 }
 
-/** The failure of that very operation came in after it was noted as pending. */
+/** Whether the same operation failed after it was recorded as pending. */
 function failureIsNewer({ lastFailure }: HistoryState, record: OperationRecord): boolean {
   if (lastFailure === undefined || lastFailure.operation !== record.operation) return false;
   if (lastFailure.intervalMs !== record.intervalMs) return false;
@@ -326,13 +328,14 @@ function roleAfterFailure(
         resource.found.role = ROLE.promoted;
         resource.assignment.nextRole = ROLE.stopped;
       } else {
-        // Promoted would never end: the stop that recovery brings makes Unpromoted safe.
+        // Keeping the role Promoted would repeat the demote forever. Unpromoted is safe, because
+        // recovery stops the resource.
         resource.found.role = result.rc === OCF.notRunning ? ROLE.stopped : ROLE.unpromoted;
       }
   }
 }
 
-/** on-fail=stop: nowhere, and of an anonymous clone no instance at all. */
+/** Implements on-fail=stop. In an anonymous clone, all instances are banned. */
 function banEverywhere(tools: HistoryTools, { resource }: HistoryState): void {
   const top = topOf(resource);
   const whole = resource.parent !== undefined && isAnonymousClone(top) ? top : resource;

@@ -24,7 +24,7 @@ export function unpackOptions(ws: WorkingSet): void {
   ws.enableUnfencing = wantsUnfencing(ws.definition);
 }
 
-/** Names that the options had before, and that still count where the new name is not given. */
+/** Former option names, which apply if the current name is not set. */
 const OLD_NAMES: Readonly<Record<string, string>> = {
   ...FORMER_OPTIONS,
   "stop-orphan-resources": "stop-removed-resources",
@@ -39,7 +39,7 @@ function parseOptions(ws: WorkingSet, all: ReadonlyMap<string, string>): Cluster
     symmetric: flag("symmetric-cluster", true),
     noQuorumPolicy: quorumPolicy(ws, all.get("no-quorum-policy"), fencingEnabled),
     fencingEnabled,
-    // `poweroff` was another word for it before 3.0.
+    // `poweroff` was an alias before Pacemaker 3.0.
     fencingAction: /^(power)?off$/i.test(all.get("fencing-action") ?? "") ? "off" : "reboot",
     fencingTimeoutMs: span("fencing-timeout", 60_000),
     concurrentFencing: flag("concurrent-fencing", true),
@@ -138,7 +138,7 @@ type Health = Pick<
   "nodeHealthStrategy" | "nodeHealthBase" | "nodeHealthGreen" | "nodeHealthYellow" | "nodeHealthRed"
 >;
 
-/** What green, yellow and red are worth (Pacemaker Explained, "Node Health Strategy"). */
+/** Returns the scores of green, yellow and red (Pacemaker Explained, "Node Health Strategy"). */
 function health(all: ReadonlyMap<string, string>): Health {
   const strategy = all.get("node-health-strategy")?.toLowerCase() ?? "none";
   const fixed = (name: Health["nodeHealthStrategy"], yellow: Score, red: Score): Health => ({

@@ -7,15 +7,16 @@ import type { Failcount } from "../state/working-parts.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
 /**
- * Failcounts live in node attributes `fail-count-RESOURCE#OPERATION_INTERVAL`, the time of the last
- * failure beside them. Clusters before 1.1.17 left the part after # away; both are read.
+ * Failcounts are stored in the node attributes `fail-count-RESOURCE#OPERATION_INTERVAL`, with
+ * matching `last-failure-` attributes. Pacemaker before 1.1.17 omitted the part after #; both forms
+ * are read.
  */
 export interface FailcountQuery {
-  /** Leave out what is older than the failure timeout. */
+  /** Exclude failures older than the failure timeout. */
   readonly effective: boolean;
-  /** Add what failed inside this container. */
+  /** Include the failures of resources inside this container. */
   readonly fillers: boolean;
-  /** Ask only of this result whether on-fail=block keeps failures from expiring. */
+  /** Consider only this result when checking whether on-fail=block prevents expiry. */
   readonly record?: OperationRecord;
 }
 
@@ -24,11 +25,11 @@ interface NodeFailcounts {
   /** By the name of the resource as in the attribute, instance number included. */
   readonly counts: Map<string, number>;
   readonly times: Map<string, number>;
-  /** Names with an instance number by the name without it. */
+  /** Maps each base name to its names with instance numbers. */
   readonly instances: Map<string, string[]>;
 }
 
-/** Answers questions for failcounts; reads each node's attributes once. */
+/** Looks up failcounts, parsing each node's attributes only once. */
 export class Failcounts {
   readonly #ws: WorkingSet;
   readonly #nodes = new Map<Node, NodeFailcounts>();
@@ -41,7 +42,7 @@ export class Failcounts {
     const { config } = resource;
     let { count, lastFailure } = this.#recorded(resource, node);
     if (count > 0 && config.failureTimeoutMs > 0 && blocks(resource, node, query.record)) {
-      const message = `failures of ${resource.id} do not expire: on-fail=block wants an operator`;
+      const message = `failures of ${resource.id} do not expire: on-fail=block requires an operator`;
       this.#ws.notice("warn", "failure-timeout-ignored", message);
       config.failureTimeoutMs = 0;
     }
@@ -58,7 +59,7 @@ export class Failcounts {
     return { count, lastFailure };
   }
 
-  /** Nothing has failed there, as far as is recorded. */
+  /** Whether the node has no failcounts. */
   noneOn(node: Node): boolean {
     return this.#nodeFailcounts(node).size === 0;
   }

@@ -12,7 +12,7 @@ export function isRemoteAgent(agent: AgentName | undefined): boolean {
   return agent?.class === "ocf" && agent.provider === "pacemaker" && agent.type === "remote";
 }
 
-/** The connections that guests bring along (`remote-node` of a primitive), as resources. */
+/** Defines the implicit connection of each primitive that has a `remote-node` attribute. */
 export function guestConnections(definition: PolicyDefinition): PrimitiveDefinition[] {
   const taken = new Set(definition.resources.map((resource) => resource.id));
   const connections: PrimitiveDefinition[] = [];
@@ -85,7 +85,7 @@ function operation(
   return { id: `${id}-${name}-${interval}`, name, interval, options: given, meta: [], params: [] };
 }
 
-/** A plain block of those values that are given. */
+/** Builds an attribute set from the values that are defined. */
 export function attributeSet(
   id: string,
   values: Readonly<Record<string, string | undefined>>,
@@ -96,7 +96,7 @@ export function attributeSet(
   return { id, score: 0, values: new Map(given) };
 }
 
-/** Nodes that exist by their connection resources: remote nodes first, then guests, by definition. */
+/** Returns the nodes that connection resources provide: remote nodes first, then guests. */
 export function connectionNodes(definition: PolicyDefinition): Map<string, "remote" | "guest"> {
   const nodes = new Map<string, "remote" | "guest">();
   for (const resource of definition.resources) {
@@ -110,8 +110,8 @@ export function connectionNodes(definition: PolicyDefinition): Map<string, "remo
   return nodes;
 }
 
-/** Connections that only the history still knows: their nodes may have to be cleaned up. */
-export function forgottenConnections(status: ClusterStatus): Set<string> {
+/** Returns the connections in the history, whose nodes may need cleanup even if no longer defined. */
+export function recordedConnections(status: ClusterStatus): Set<string> {
   const found = new Set<string>();
   for (const node of status.nodes) {
     for (const history of node.history) {

@@ -51,7 +51,10 @@ export function unpackRemoteState(ws: WorkingSet, node: Node, status: NodeStatus
   } else node.discoveryEnabled = false;
 }
 
-/** After all histories: nodes without one, and connections of nodes that shut down. */
+/**
+ * Runs after all histories: stops the connections of nodes that are shutting down, and determines
+ * the state of nodes without a history.
+ */
 export function finishRemoteNodes(ws: WorkingSet): void {
   for (const node of ws.nodes) {
     if (node.kind !== "remote" && node.kind !== "guest") continue;

@@ -9,7 +9,7 @@ import { parseRole, ROLE, type RoleRank } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { isRemoteAgent } from "./remote-nodes.ts";
 
-/** Parses what the merged meta attributes say of any kind of resource. */
+/** Parses the meta attributes that all variants share. */
 export function applyMeta(ws: WorkingSet, resource: Resource): void {
   const { config } = resource;
   const { meta } = config;
@@ -61,12 +61,12 @@ function multipleActive(ws: WorkingSet, resource: Resource): MultipleActive {
   return "stop_start";
 }
 
-/** maintenance-mode of the cluster beats everything, `maintenance` beats `is-managed`. */
+/** The cluster's `maintenance-mode` overrides `maintenance`, which overrides `is-managed`. */
 function applyManaged(ws: WorkingSet, resource: Resource): void {
   const { meta } = resource.config;
   const managed = meta.get("is-managed");
-  const said = managed !== undefined && !/^default$/i.test(managed);
-  resource.managed = said ? isTrue(managed) : true;
+  const isSet = managed !== undefined && !/^default$/i.test(managed);
+  resource.managed = isSet ? isTrue(managed) : true;
   resource.maintenance = ws.options.maintenanceMode || isTrue(meta.get("maintenance"));
   if (resource.maintenance) resource.managed = false;
 }
@@ -84,13 +84,13 @@ function applyUniqueness(resource: Resource): void {
 
 /** Several instances on a node can only be distinguished if they are unique. */
 function detectUnique(meta: ReadonlyMap<string, string>): boolean {
-  const said = meta.get("globally-unique");
-  if (said !== undefined) return isTrue(said);
+  const text = meta.get("globally-unique");
+  if (text !== undefined) return isTrue(text);
   const perNode = meta.get("clone-node-max");
   return perNode !== undefined && /^\s*\+?\d+/.test(perNode) && Number.parseInt(perNode, 10) > 1;
 }
 
-/** A connection to a remote node may move live unless told otherwise. */
+/** A connection to a remote node allows live migration by default. */
 function applyRemote(config: ResourceConfig): void {
   const migrate = config.meta.get("allow-migrate");
   config.allowMigrate = isTrue(migrate);
@@ -106,7 +106,7 @@ function applyRemote(config: ResourceConfig): void {
   config.failureTimeoutMs = reconnect;
 }
 
-/** What must be certain before it may start (Pacemaker Explained, `requires`). */
+/** Parses the precondition for starting the resource (Pacemaker Explained, `requires`). */
 function applyRequires(ws: WorkingSet, resource: Resource, text: string | undefined): void {
   const { config } = resource;
   let value = text?.toLowerCase();
@@ -132,7 +132,7 @@ function defaultRequires(ws: WorkingSet, resource: Resource): string {
   return ws.options.noQuorumPolicy === "ignore" ? "nothing" : "quorum";
 }
 
-/** Only roles that hold it back count: Started and Promoted are what happens anyway. */
+/** Returns `target-role` only if it restricts the resource, which Started and Promoted do not. */
 function targetRole(ws: WorkingSet, resource: Resource): RoleRank | undefined {
   const text = resource.config.meta.get("target-role");
   if (text === undefined || /^(started|default)$/i.test(text)) return undefined;
@@ -149,18 +149,18 @@ function targetRole(ws: WorkingSet, resource: Resource): RoleRank | undefined {
   return role > ROLE.unpromoted ? undefined : role;
 }
 
-/** Less than INFINITY, which a move by hand has, even if 90 members of a group add theirs up. */
-const STAYING = 10_000;
+/** Stays below INFINITY, the score of a manual move, even when summed over 90 group members. */
+const NO_FAILBACK_STICKINESS = 10_000;
 
-/** Gives a resource the stickiness that its `failback` means. */
+/** Derives a resource's stickiness from its `failback` setting. */
 function applyFailback(ws: WorkingSet, resource: Resource): void {
   const { config } = resource;
   const top = outermost(resource);
-  // Instances of a clone are spread, and none of them has a place of its own to go back to.
+  // Clone instances have no preferred node of their own to return to.
   if (isCollective(top)) return;
   config.failbackMs = failbackDelay(config.meta.get("failback") ?? "");
   if (config.failbackMs === undefined) return;
   const stays = config.failbackMs === Number.POSITIVE_INFINITY || ws.waiting.has(top.id);
-  config.stickiness = stays ? STAYING : 0;
+  config.stickiness = stays ? NO_FAILBACK_STICKINESS : 0;
   if (config.failbackMs > 0 && Number.isFinite(config.failbackMs)) ws.mayWait = true;
 }

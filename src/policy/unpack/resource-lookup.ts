@@ -11,10 +11,10 @@ import type { WorkingSet } from "../state/working-set.ts";
 import { createInstance } from "./resources.ts";
 
 /**
- * Finds the resource that a recorded history is of. Histories of anonymous clones carry no number
- * (or one that means nothing): they go to the instance that is active on the node, else to one
- * that is not active anywhere, else to a new orphan. `isCertain`: it is active on that node, though
- * the node is away.
+ * Finds the resource that a history belongs to. Histories of anonymous clones have no meaningful
+ * instance number. They are matched to the instance active on the node, else to an inactive
+ * instance, else to a new orphan. `isCertain` means that the resource is known to be active
+ * although the node is offline.
  */
 export function findRecorded(
   ws: WorkingSet,
@@ -43,8 +43,8 @@ export function findRecorded(
 }
 
 /**
- * What ran in a surplus replica of a bundle is an orphan with the very id under which the others are
- * recorded: one of those goes before it, once it is known to have such a record.
+ * The orphan from a surplus bundle replica has the id under which all replicas are recorded. An
+ * instance known to use that history id takes precedence over it.
  */
 function findById(ws: WorkingSet, id: string): Resource | undefined {
   const found = ws.resourceById.get(id);
@@ -52,7 +52,7 @@ function findById(ws: WorkingSet, id: string): Resource | undefined {
   return ws.byBaseId.get(id)?.find((each) => each.found.historyId === id) ?? found;
 }
 
-/** The instance in the replica whose node that is. */
+/** Returns the instance of the replica that provides the node. */
 function bundleInstance(clone: Resource, node: Node): Resource | undefined {
   const replicas = clone.parent?.bundle?.replicas ?? [];
   return replicas.find((replica) => replica.node === node)?.child;
@@ -82,7 +82,7 @@ function findInstance(
     } else if (location === node) {
       found = memberOf(instance, baseId);
       if (found !== undefined && found.found.runningOn.length > 0) {
-        // The clone was unique once: what else is recorded here is too many.
+        // The clone used to be unique. Further instances recorded on this node are orphans.
         skipInactive = true;
         found = undefined;
       } else if (found !== undefined) break;
@@ -98,7 +98,7 @@ function findInstance(
   return found ?? orphanInstance(ws, clone, baseId);
 }
 
-/** Skips those that a pending operation elsewhere has taken. */
+/** Skips a member that has a pending operation on another node. */
 function freeMember(instance: Resource, baseId: string, node: Node): Resource | undefined {
   const member = memberOf(instance, baseId);
   const pending = member?.found.pendingNode;
@@ -116,8 +116,8 @@ function locationOf(instance: Resource): Node | undefined {
 }
 
 /**
- * Without a need for fencing, and with fewer instances than nodes, none is spent on a node that
- * is gone: it may start elsewhere at once.
+ * If a clone needs no fencing and has fewer instances than nodes, a lost node does not use up an
+ * instance, so that the instance can start elsewhere at once.
  */
 function wastesInstance(
   ws: WorkingSet,

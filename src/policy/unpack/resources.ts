@@ -25,8 +25,8 @@ import { ruleInput } from "./rule-input.ts";
 import { expandTemplate } from "./templates.ts";
 
 /**
- * Builds the tree of resources: templates merged, meta attributes inherited, the instances of
- * clones made. What is invalid is left out, with a notice.
+ * Builds the resource tree: merges templates, inherits meta attributes and creates clone instances.
+ * Invalid resources are skipped with a notice.
  */
 export function* unpackResources(ws: WorkingSet): Work {
   const definitions = [...ws.definition.resources, ...guestConnections(ws.definition)];
@@ -49,7 +49,7 @@ export function* unpackResources(ws: WorkingSet): Work {
   }
 }
 
-/** Unpacks one resource with all below it, unregistered; undefined: invalid. */
+/** Unpacks a resource and its descendants without registering them; returns undefined if invalid. */
 export function unpackResource(
   ws: WorkingSet,
   definition: ResourceDefinition,
@@ -98,13 +98,13 @@ function unpackVariant(
 }
 
 /**
- * By default every node will do, with the score 0. Bundles' nodes appear with their bundle: what
- * came before does not see them, what comes after is not allowed there.
+ * Allows every node with the score 0. Bundle nodes are the exception: resources unpacked before the
+ * bundle do not see them, and later resources are banned from them.
  */
 function allowEverywhere(ws: WorkingSet, resource: Resource): void {
-  const alike = ws.nodesToCome.size === 0 && ws.bundleNodes.size === 0;
+  const alike = ws.hiddenNodes.size === 0 && ws.bundleNodes.size === 0;
   for (const each of subtree(resource)) {
-    // What a bundle contains knows its own replica's node only.
+    // A contained resource is allowed only on its own replica's node.
     if (each.assignment.exclusiveDiscovery) continue;
     if (alike) each.assignment.allowed.allowAll();
     else for (const node of ws.nodes) allowOn(ws, each.assignment, node);
@@ -112,28 +112,28 @@ function allowEverywhere(ws: WorkingSet, resource: Resource): void {
 }
 
 function allowOn(ws: WorkingSet, assignment: Assignment, node: Node): void {
-  if (ws.nodesToCome.has(node)) return;
+  if (ws.hiddenNodes.has(node)) return;
   if (ws.bundleNodes.has(node)) forbidBundleNode(ws, assignment, node);
   else assignment.allowed.add(node.index, 0, "default");
 }
 
 function forbidBundleNode(ws: WorkingSet, assignment: Assignment, node: Node): void {
-  // What the bundle itself put there stays.
+  // Keep the score that the bundle has set.
   if (assignment.allowed.has(node.index)) return;
   assignment.allowed.ban(node.index, "a bundle's own node");
   assignment.discovery ??= new Uint8Array(ws.nodes.length);
   assignment.discovery[node.index] = DISCOVERY.never;
 }
 
-/** Nodes as far as they are known while a clone is unpacked. */
+/** Counts the nodes that are visible at this point of unpacking. */
 function nodeCount(ws: WorkingSet): number {
-  return ws.nodes.length - ws.nodesToCome.size;
+  return ws.nodes.length - ws.hiddenNodes.size;
 }
 
 function expand(ws: WorkingSet, definition: PrimitiveDefinition): PrimitiveDefinition | undefined {
   const expanded = expandTemplate(ws.definition, definition);
   if (expanded === undefined) {
-    const message = `${definition.id} names a template ${definition.template} that is not there`;
+    const message = `${definition.id} refers to the unknown template ${definition.template}`;
     ws.notice("error", "no-template", message);
   } else if (definition.template !== undefined) {
     const users = ws.templateUsers.get(definition.template) ?? [];
@@ -144,7 +144,7 @@ function expand(ws: WorkingSet, definition: PrimitiveDefinition): PrimitiveDefin
   return expanded;
 }
 
-/** The parameters where no node is meant; all instances of one definition share one map. */
+/** Evaluates the parameters without a node. All instances of a definition share one map. */
 function sharedParams(
   ws: WorkingSet,
   resource: Resource,
@@ -158,7 +158,7 @@ function sharedParams(
   return params;
 }
 
-/** Parameters as they are on a node: the resource's own first, then its parents'. */
+/** Evaluates the parameters for a node. The resource's own values override its ancestors'. */
 export function paramsFor(
   ws: WorkingSet,
   resource: Resource,
@@ -172,7 +172,7 @@ export function paramsFor(
   return params;
 }
 
-/** Only agents of these classes tell instances apart; only OCF ones promote. */
+/** Only agents of these classes can distinguish instances. */
 function canBeUnique(agentClass: string | undefined): boolean {
   return agentClass === "ocf" || agentClass === "stonith";
 }
@@ -199,7 +199,7 @@ function unpackPrimitive(
 }
 
 function forceAnonymous(ws: WorkingSet, clone: Resource, resource: Resource): void {
-  const message = `${clone.id} cannot be globally unique: its agent cannot`;
+  const message = `${clone.id} cannot be globally unique: its agent class does not support that`;
   ws.notice("warn", "not-unique", message);
   clone.cloneConfig.maxPerNode = 1;
   clone.cloneConfig.max = Math.min(clone.cloneConfig.max, nodeCount(ws));
@@ -253,10 +253,10 @@ function unpackClone(ws: WorkingSet, clone: Resource, meta: Map<string, string>)
     ws.notice("warn", "bad-meta", message);
     cloneConfig.maxPerNode = 1;
   }
-  // A little stickiness keeps instances from being shuffled for nothing.
+  // A minimal stickiness prevents needless moves of instances.
   if (!meta.has("resource-stickiness")) meta.set("resource-stickiness", "1");
   meta.set("globally-unique", String(cloneConfig.isUnique));
-  // With clone-max 0 one instance is still needed, for the history to find its way to the clone.
+  // Even with clone-max 0, one instance is needed to match histories to the clone.
   const count = Math.max(1, cloneConfig.max);
   for (let i = 0; i < count; i++) if (createInstance(ws, clone) === undefined) return false;
   return true;
@@ -275,14 +275,14 @@ export function createInstance(ws: WorkingSet, clone: Resource): Resource | unde
   return instance;
 }
 
-/** Ties what runs inside a guest to the guest, and connections to the nodes they provide. */
+/** Links resources to their containers, and connections to the nodes that they provide. */
 export function linkContainers(ws: WorkingSet, resource: Resource): void {
   for (const each of subtree(resource)) {
     if (each.children.length > 0 || each.config.containerId === undefined) continue;
     if (each.config.containerId === each.id) continue;
     const container = ws.resourceById.get(each.config.containerId);
     if (container === undefined) {
-      const message = `${each.id} names a container ${each.config.containerId} that is not there`;
+      const message = `${each.id} refers to the unknown container ${each.config.containerId}`;
       ws.notice("error", "no-container", message);
       continue;
     }
@@ -292,7 +292,10 @@ export function linkContainers(ws: WorkingSet, resource: Resource): void {
   linkConnection(ws, resource);
 }
 
-/** A remote node is as suspect as any until it is heard of; a guest is as sure as its host. */
+/**
+ * Links a connection to its node. An unseen remote node is subject to startup fencing, whereas a
+ * guest's state follows from its host's.
+ */
 export function linkConnection(ws: WorkingSet, resource: Resource): void {
   if (!resource.config.isRemoteConnection) return;
   const node = ws.nodeByName.get(resource.id);

@@ -1,7 +1,7 @@
 import type { RuleInput } from "../rules/evaluate.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
-/** What every rule of this run is held against: the time, and where to note its next change. */
+/** Builds the context for evaluating rules: the current time and a callback to schedule a recheck. */
 export function ruleInput(ws: WorkingSet, more: Partial<RuleInput> = {}): RuleInput {
   return {
     nowSeconds: ws.nowSeconds,

@@ -8,9 +8,9 @@ import { findStatusNode, unpackHealth, unpackNodeStatus } from "./node-status.ts
 import { determineRemoteOnline, finishRemoteNodes, unpackRemoteState } from "./remote-status.ts";
 
 /**
- * Unpacks the status: first the nodes, then their histories. The history of a remote or guest node
- * means something only once its connection and container are known to be up, so passes are made
- * until one brings nothing new; what is left then belongs to nodes that are down.
+ * Unpacks the nodes' states, then their histories. The history of a remote or guest node can be
+ * read only once its connection and container are known to be up, so passes repeat until one makes
+ * no progress. The remaining histories belong to nodes that are down.
  */
 export function* unpackStatus(tools: HistoryTools): Work {
   const { ws } = tools;
@@ -48,7 +48,7 @@ function* historyPass(tools: HistoryTools, all: boolean): Work<boolean> {
   return progress;
 }
 
-/** Without fencing and locks, what offline nodes recorded is read last (and mostly not at all). */
+/** Without fencing or shutdown locks, the histories of offline nodes are skipped. */
 function isReadable({ ws }: HistoryTools, node: Node): boolean {
   const { connection } = node;
   const { fencingEnabled, shutdownLock } = ws.options;

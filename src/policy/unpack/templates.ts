@@ -5,9 +5,9 @@ import type {
 } from "../../model/policy-definition.ts";
 
 /**
- * A primitive with its template merged in (Pacemaker Explained, "Reusing Resource Definitions"):
- * the template's blocks come first, so the primitive's own win; the template's operations count
- * where the primitive has none of the same name and role. Undefined: there is no such template.
+ * Merges a primitive with its template (Pacemaker Explained, "Reusing Resource Definitions"). The
+ * primitive's attribute sets take precedence, as do its operations of the same name and role.
+ * Returns undefined if the template does not exist.
  */
 export function expandTemplate(
   definition: PolicyDefinition,
@@ -34,7 +34,7 @@ function mergeOperations(
   return [...own, ...fromTemplate.filter((each) => !covered.has(operationKey(each)))];
 }
 
-/** The plain role and none at all are the same. */
+/** Started, Unpromoted and an omitted role are equivalent. */
 function operationKey(operation: OperationDefinition): string {
   const role = operation.options.get("role")?.toLowerCase() ?? "started";
   const plain = role === "started" || role === "unpromoted" || role === "slave";

@@ -1,7 +1,7 @@
 import type { PolicyDefinition, ResourceDefinition } from "../../model/policy-definition.ts";
 import type { AttributeSet } from "../../model/rule.ts";
 
-/** Any mention of unfencing, in whichever block, makes it the default requirement. */
+/** Unfencing becomes the default requirement if any attribute set requires or provides it. */
 export function wantsUnfencing(definition: PolicyDefinition): boolean {
   if (definition.providesUnfencing === true) return true;
   const mentions = (sets: readonly AttributeSet[]) =>

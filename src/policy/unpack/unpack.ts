@@ -12,8 +12,8 @@ import { paramsFor, unpackResources } from "./resources.ts";
 import { unpackStatus } from "./status.ts";
 
 /**
- * Fills a working set from its definition and status: options, nodes, resources, then what the
- * status says of them. Never throws on bad input: what cannot be used is left out, with a notice.
+ * Fills a working set with options, nodes, resources and their status. Invalid input is skipped
+ * with a notice and never causes an exception.
  */
 export function* unpack(ws: WorkingSet): Work {
   ws.quorate = ws.status.quorate;
@@ -56,7 +56,7 @@ function makeTools(ws: WorkingSet): HistoryTools {
   return { ws, index: new HistoryIndex(ws), digests, failcounts, configs };
 }
 
-/** Parameters per node: the same for all unless a rule is among them. */
+/** Caches parameters per node. They differ between nodes only if they have rules. */
 function paramsCache(ws: WorkingSet) {
   const cache = new Map<Resource, Map<Node | undefined, ReadonlyMap<string, string>>>();
   return (resource: Resource, node: Node | undefined): ReadonlyMap<string, string> => {

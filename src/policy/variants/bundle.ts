@@ -24,9 +24,9 @@ import { orderRestarts } from "./promotable.ts";
 import { addInternalConstraints, applyColocation, assign, createActions } from "./variant.ts";
 
 /**
- * Bundles: replicas of a container, each with an address, a connection into it, and an instance of
- * the contained resource (Pacemaker Explained, "Bundles"). To the outside a bundle is where its
- * containers are; what runs inside sees only the nodes that the containers provide.
+ * Bundles: replicas of a container, each with an address, a connection and an instance of the
+ * contained resource (Pacemaker Explained, "Bundles"). For other resources, a bundle is located
+ * where its containers run. The contained resource sees only the nodes that the containers provide.
  */
 
 /** The contained instance runs on its own replica's node and nowhere else. */
@@ -52,7 +52,7 @@ function* assignReplica(ws: WorkingSet, replica: BundleReplica): NestedWork {
   if (remote) {
     const host = container.assignment.node;
     if (host?.connection) {
-      // A remote host supports one connection only, so the inner one goes the same way.
+      // A remote host supports only one connection, so both connections must share a node.
       newColocation(ws, {
         id: "#replica-remote-with-host-remote",
         dependent: remote,
@@ -69,7 +69,7 @@ function* assignReplica(ws: WorkingSet, replica: BundleReplica): NestedWork {
   yield* assignContent(ws, replica, true);
 }
 
-/** Containers first; then, where they will be, all the rest. */
+/** Assigns the containers first, then the resources that depend on their placement. */
 export function* assignBundle(ws: WorkingSet, bundle: Resource): NestedWork<undefined> {
   const state = bundle.bundle;
   if (!state || !bundle.assignment.provisional || bundle.assignment.assigning) return;
@@ -180,7 +180,7 @@ export function constrainBundle(ws: WorkingSet, bundle: Resource): void {
   addOrdering(ws, bundle.task("promote"), inner.task("promote"), ORDER.nextGraphsFirst);
 }
 
-/** A bundle's node is where its container will be. */
+/** Maps a bundle node to the host assigned to its container. Other nodes map to themselves. */
 function hostOf(node: Node | undefined): Node | undefined {
   const connection = node?.connection;
   if (!node || !connection || !isBundled(connection)) return node;
@@ -204,7 +204,10 @@ function compatibleContainer(
   return undefined;
 }
 
-/** "X with bundle": with its containers; in the promoted role, with those whose content is. */
+/**
+ * Colocates a resource with a bundle's containers. For the promoted role, only containers with a
+ * promoted instance count.
+ */
 export function applyBundleColocation(
   ws: WorkingSet,
   dependent: Resource,

@@ -59,7 +59,7 @@ export function constrainClone(ws: WorkingSet, clone: Resource): void {
     addOrdering(ws, clone.task("stop"), instance.task("stop"), ORDER.nextGraphsFirst);
     addOrdering(ws, instance.task("stop"), clone.task("stopped"), ORDER.firstGraphsNext);
     if (!cloneConfig.ordered) return;
-    // Only some may start or stop, so each is ordered against every later one.
+    // Any subset may start or stop, so each instance is ordered against every later one.
     for (const later of clone.children.slice(i + 1)) {
       addOrdering(ws, instance.task("start"), later.task("start"), ORDER.ordered);
       addOrdering(ws, later.task("stop"), instance.task("stop"), ORDER.ordered);
@@ -68,7 +68,7 @@ export function constrainClone(ws: WorkingSet, clone: Resource): void {
   if (cloneConfig.isPromotable) orderPromotable(ws, clone);
 }
 
-/** Instances per node must agree for an instance to have exactly one partner. */
+/** Interleaving needs equal numbers of instances per node, so that each has exactly one partner. */
 export function canInterleaveColocation(ws: WorkingSet, colocation: Colocation): boolean {
   const { dependent, primary } = colocation;
   if (dependent.variant !== "clone" && dependent.variant !== "bundle") return false;
@@ -86,7 +86,7 @@ function perNode(resource: Resource): number {
   return resource.bundle ? resource.bundle.replicasPerHost : resource.cloneConfig.maxPerNode;
 }
 
-/** "X with clone": with an instance of its own node if interleaved, else with any instance. */
+/** Colocates a resource with a clone: with its partner instance if interleaved, otherwise with any. */
 export function applyCloneColocation(
   ws: WorkingSet,
   dependent: Resource,

@@ -9,7 +9,7 @@ import type { NestedWork } from "../state/work.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { addInternalConstraints, applyColocation, assign, createActions } from "./variant.ts";
 
-/** Groups: each member where the one before it is, started after it and stopped before it. */
+/** Groups: each member runs with its predecessor, starts after it and stops before it. */
 
 export function* assignGroup(
   ws: WorkingSet,
@@ -44,7 +44,7 @@ export function createGroupActions(ws: WorkingSet, group: Resource): void {
   for (const task of tasks) pseudoAction(ws, group, task, true, true);
 }
 
-/** Orders a mark of the group before and after what its member does. */
+/** Orders a member's actions relative to the group's pseudo-actions and to the previous member. */
 function constrainMember(
   ws: WorkingSet,
   group: Resource,
@@ -77,7 +77,7 @@ function constrainMember(
   addOrdering(ws, previous.task("start"), member.task("start"), up);
   addOrdering(ws, member.task("stop"), previous.task("stop"), ORDER.ordered | ORDER.restart);
   if (member.found.runningOn.length > 0 && previous.found.runningOn.length === 0) {
-    // A new member before an active one: no restart would order these two otherwise.
+    // A new member precedes an active one. No restart ordering covers this pair.
     const flags = ORDER.nextImpliesFirst | ORDER.unrunnableFirstBlocks;
     addOrdering(ws, member.task("stop"), previous.task("start"), flags);
   }
@@ -120,7 +120,7 @@ export function constrainGroup(ws: WorkingSet, group: Resource): void {
   }
 }
 
-/** "Group with X" is "first member with X": the chain inside does the rest. */
+/** Colocates a group through its first member; the internal colocations cover the others. */
 export function colocateGroupWith(
   ws: WorkingSet,
   group: Resource,
@@ -143,11 +143,11 @@ export function colocateGroupWith(
 }
 
 function notColocated(ws: WorkingSet, group: Resource, colocation: Colocation): void {
-  const message = `${colocation.id}: ${group.id} is not colocated in itself`;
+  const message = `${colocation.id}: the members of ${group.id} are not colocated`;
   ws.notice("error", "group-not-colocated", message);
 }
 
-/** "X with group": mandatory with the last member, since all of the group must be up. */
+/** A mandatory colocation with a group uses the last member, since the whole group must run. */
 export function colocateWithGroup(
   ws: WorkingSet,
   dependent: Resource,

@@ -19,7 +19,7 @@ import { assign, createActions } from "./variant.ts";
  * how many instances each node has got (`counts`).
  */
 
-/** The score table and counts of the collective (or of the resource, if it is in none). */
+/** Returns the resource that holds the instance counts: the parent, if there is one. */
 function holder(instance: Resource): Resource {
   return instance.parent ?? instance;
 }
@@ -34,7 +34,7 @@ function canRun(instance: Resource, node: Node, maxPerNode: number): boolean {
 
 function whyNotHere(instance: Resource, node: Node): Omit<ScorePart, "score"> {
   const whole = holder(instance);
-  if (instance.found.orphan) return { source: `more instances than ${whole.id} is to have` };
+  if (instance.found.orphan) return { source: `more instances than ${whole.id} allows` };
   const problem = nodeProblem(node);
   if (problem !== undefined) return { source: problem };
   if (whole.assignment.allowed.has(node.index) && whole.assignment.allowed.get(node.index) >= 0) {
@@ -53,7 +53,7 @@ function banUnavailable(ws: WorkingSet, instance: Resource, maxPerNode: number):
     const { detail, ...source } = ws.explain ? whyNotHere(instance, node) : { source: "" };
     for (const { assignment } of [instance, ...instance.children]) {
       const { allowed } = assignment;
-      // What forbids it has its own notice.
+      // An existing ban already has its own explanation.
       if (allowed.has(node.index) && allowed.get(node.index) > -INFINITY_SCORE) {
         allowed.ban(node.index, source, detail);
       }
@@ -93,8 +93,8 @@ function restoreTables(backup: ReadonlyMap<Resource, ScoreTable>): void {
 }
 
 /**
- * Tries to leave an instance where it is. If the scores want it elsewhere, one instance is thought
- * reserved for that place and the try repeated, so that as few instances as possible are shuffled.
+ * Tries to keep an instance on its current node. If another node scores higher, reserves one
+ * instance for that node and tries again, so that as few instances as possible move.
  */
 function* assignEarly(
   ws: WorkingSet,
@@ -131,7 +131,7 @@ function* assignEarly(
   return true;
 }
 
-/** An active, healthy, unassigned instance's node, if that has not enough instances already. */
+/** Returns the node of an active, healthy, unassigned instance, unless that node is already full. */
 function preferredNode(instance: Resource, optimalPerNode: number): Node | undefined {
   if (
     instance.found.runningOn.length === 0 ||
@@ -181,14 +181,14 @@ export function* assignInstances(
     if (!instance.assignment.provisional) continue;
     if (assigned >= maxTotal) {
       addLocation(ws, instance, undefined, -INFINITY_SCORE, "enough instances elsewhere");
-      // It is assigned (to nothing) when its turn comes in the order of actions.
+      // The instance stays unassigned, and is stopped when its actions are created.
     } else if (yield* assignInstance(ws, instance, undefined, maxPerNode)) {
       assigned++;
     }
   }
 }
 
-/** What any instance is about to do. */
+/** Each flag is set if it applies to at least one instance. */
 interface InstanceStates {
   starting: boolean;
   stopping: boolean;
@@ -215,7 +215,7 @@ function checkInstance(instance: Resource, states: InstanceStates): void {
   if (starting && stopping) states.restarting = true;
 }
 
-/** Creates the instances' actions, and the marks of the whole. */
+/** Creates the actions of the instances and the pseudo-actions of the collective. */
 export function createInstanceActions(
   ws: WorkingSet,
   collective: Resource,

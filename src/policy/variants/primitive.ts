@@ -15,7 +15,7 @@ import type { NestedWork } from "../state/work.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { applyColocation, assign } from "./variant.ts";
 
-/** Primitives: choosing their node, and the constraints that they bring along. */
+/** Primitives: node assignment and implicit constraints. */
 
 function isMandatory(colocation: Colocation): boolean {
   return Math.abs(colocation.score) >= INFINITY_SCORE;
@@ -44,7 +44,7 @@ function* applyColocations(ws: WorkingSet, resource: Resource): NestedWork {
   }
 }
 
-/** Chooses a node for a primitive, after those that it depends on. Loops are broken, not followed. */
+/** Assigns a primitive after the resources that it depends on. Dependency cycles are cut. */
 export function* assignPrimitive(
   ws: WorkingSet,
   resource: Resource,
@@ -125,7 +125,7 @@ function connectionAssigned(ws: WorkingSet, connection: Resource): void {
   }
 }
 
-/** Restart order, promotion order, and what a container or utilization brings. */
+/** Adds the implicit constraints for restarts, promotion, unfencing, utilization and containers. */
 export function constrainPrimitive(ws: WorkingSet, resource: Resource): void {
   const { config } = resource;
   if (!resource.managed) return;
@@ -139,7 +139,7 @@ export function constrainPrimitive(ws: WorkingSet, resource: Resource): void {
     addOrdering(ws, resource.task("demote"), resource.task("stop"), ORDER.promotedNextImpliesFirst);
     addOrdering(ws, resource.task("start"), resource.task("promote"), ORDER.unrunnableFirstBlocks);
   }
-  // Nobody forgets what a probe on the same node is about to find.
+  // A probe on the same node cancels the deletion of the history, so that its result is kept.
   const unlessProbed = ORDER.ifOnSameNode | ORDER.nextCancelsFirst;
   addOrdering(ws, resource.task("lrm_delete"), resource.task("monitor"), unlessProbed);
   addOrdering(ws, resource.task("delete"), resource.task("monitor"), unlessProbed);

@@ -22,15 +22,15 @@ import type { WorkingSet } from "../state/working-set.ts";
 import { applyColocation, createActions } from "./variant.ts";
 
 /**
- * Promotable clones: who is promoted. Each agent says how fit its node is (the node attribute
- * `master-<resource>`); constraints for the promoted role add to that.
+ * Selects the instances of a promotable clone to promote. Each agent sets a promotion score (the
+ * node attribute `master-<resource>`), and constraints for the promoted role add to it.
  */
 
 function counterpart(instance: Resource, baseId: string): Resource | undefined {
   return primitivesOf(instance).find((primitive) => primitive.baseId === baseId);
 }
 
-/** Does the promotion score of this instance count on that node: is its state known there? */
+/** An instance's promotion score applies only on allowed nodes where its state is known. */
 function scoreApplies(resource: Resource, node: Node): boolean {
   const table = resource.assignment.allowed;
   const allowed = table.has(node.index) && table.get(node.index) >= 0;
@@ -45,7 +45,7 @@ function scoreApplies(resource: Resource, node: Node): boolean {
   return allowed && (resource.found.knownOn.has(node) || resource.found.runningOn.includes(node));
 }
 
-/** A promotion score attribute; that of a container's content may be its host's. */
+/** Reads a promotion score attribute. For a resource in a container, the host's value may apply. */
 function attributeOf(resource: Resource, node: Node, name: string): string | undefined {
   if (node.kind === "guest" && resource.config.meta.get("container-attribute-target") === "host") {
     const container = node.connection?.container;
@@ -57,7 +57,7 @@ function attributeOf(resource: Resource, node: Node, name: string): string | und
   return node.attributes.get(name);
 }
 
-/** The promotion score of an instance on a node; undefined if nobody has given one. */
+/** Returns the promotion score of an instance on a node, if one is set. */
 function promotionScore(resource: Resource, node: Node): number | undefined {
   if (resource.children.length > 0) {
     let sum: number | undefined;
@@ -147,13 +147,13 @@ function mergePromoted(ws: WorkingSet, clone: Resource, c: Colocation): void {
   }
 }
 
-/** Is the plan under way about to promote this instance? */
+/** Whether the running transition is about to promote this instance. */
 function isDecided(ws: WorkingSet, clone: Resource, instance: Resource): boolean {
   const node = locationOf(instance, false);
   return node !== undefined && (ws.promoting.get(clone.id)?.includes(node.name) ?? false);
 }
 
-/** Orders the instances by how much they ought to be promoted. */
+/** Sorts the instances with the best candidate for promotion first. */
 function sortPromotable(ws: WorkingSet, clone: Resource): void {
   if (clone.assignment.promotionSorted) return;
   clone.assignment.promotionSorted = true;
@@ -259,7 +259,7 @@ export function createPromotableActions(ws: WorkingSet, clone: Resource): void {
   for (const instance of clone.children) instance.assignment.priority = clone.assignment.priority;
 }
 
-/** Everything of a clone or bundle is demoted before it stops, and started before it is promoted. */
+/** Orders the phases of a promotable clone or bundle: demote, stop, start, promote. */
 export function orderRestarts(ws: WorkingSet, clone: Resource): void {
   for (const [first, next] of [
     ["stopped", "start"],
@@ -291,7 +291,7 @@ export function orderPromotable(ws: WorkingSet, clone: Resource): void {
   }
 }
 
-/** Applies "X with clone in a role" to X; undefined if it is to be treated as an ordinary one. */
+/** Colocates a resource with one role of a clone. Returns undefined if the ordinary rules apply. */
 export function applyToPromotable(
   ws: WorkingSet,
   dependent: Resource,
@@ -337,7 +337,7 @@ function colocateDependent(
   if (c.score >= INFINITY_SCORE && !bothPromoted) intersectNodes(ws, assignment, c, nodes, true);
 }
 
-/** The score with which an instance was assigned to its node: none for one that is just left there. */
+/** Returns an instance's score on its assigned node; 0 for an unmanaged instance. */
 function instanceScore(instance: Resource, node: Node): number {
   const primitive = primitivesOf(instance)[0] ?? instance;
   if (!primitive.managed) return 0;

@@ -3,14 +3,14 @@ import type { NestedWork } from "../state/work.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
 /**
- * What every variant does in its own way: the one place that knows all four. The stages of the
- * pipeline call these, and a collective calls them for its members.
+ * Dispatches to the methods of a resource's variant. The pipeline calls these functions for
+ * top-level resources, and the variants call them for their members.
  */
 
 /**
- * Chooses a node; `prefer` decides ties. Without `stopIfFail` a failed try leaves no traces. What the
- * resource depends on is assigned first: that may be much, so it is work that pauses in between, and
- * that is asked for, since there may be a thousand of which each depends on the next.
+ * Chooses a node; `prefer` breaks ties. Without `stopIfFail`, a failed attempt can be undone.
+ * Dependencies are assigned first. They may form a chain of a thousand resources, so the work is
+ * nested to keep the stack flat.
  */
 export function* assign(
   ws: WorkingSet,
@@ -22,19 +22,19 @@ export function* assign(
   return (yield work) as Node | undefined;
 }
 
-/** Creates every action that takes the resource from where it is to where it is to be. */
+/** Creates the actions that take a resource from its current state to the assigned one. */
 export function createActions(ws: WorkingSet, resource: Resource): void {
   ws.variants[resource.variant].createActions(ws, resource);
 }
 
-/** Makes the orderings and colocations that a resource implies by what it is. */
+/** Adds the orderings and colocations that a resource's variant implies. */
 export function addInternalConstraints(ws: WorkingSet, resource: Resource): void {
   ws.variants[resource.variant].addInternalConstraints(ws, resource);
 }
 
 /**
- * Applies a colocation to the dependent (a primitive or group), given its primary of any variant.
- * Answers what it added to the dependent's promotion priority.
+ * Applies a colocation to a dependent primitive or group. Returns the amount added to the
+ * dependent's promotion priority.
  */
 export function applyColocation(
   ws: WorkingSet,

@@ -9,8 +9,8 @@ import type { WorkingSet } from "../state/working-set.ts";
 import { block } from "./active.ts";
 import { requestFencing } from "./fence-request.ts";
 
-/** Does what `on-fail` wants for a failure that still stands (Pacemaker Explained, `on-fail`). */
-export function answerFailure(
+/** Applies the `on-fail` policy to an unresolved failure (Pacemaker Explained, `on-fail`). */
+export function applyOnFail(
   ws: WorkingSet,
   resource: Resource,
   node: Node,
@@ -65,13 +65,14 @@ function restartContainer(ws: WorkingSet, resource: Resource, node: Node, active
   resource.found.failed = true;
   resource.found.stopIfFailed = true;
   const { container } = resource;
-  // A bundle's connection may be elsewhere than its container, whose place may not be known yet.
+  // A bundle's connection may run on another node than its container, whose node may be unknown
+  // yet.
   if (container !== undefined && isBundled(resource)) ws.containersToStop.push(container);
   else if (container !== undefined) demand(ws, "stop", container, node);
   else if (active) demand(ws, "stop", resource, node);
 }
 
-/** The connection to a remote node broke: nobody watches that node any more. */
+/** Handles a failed connection, which leaves its remote node unmonitored. */
 function resetRemote(ws: WorkingSet, resource: Resource, node: Node, active: boolean): void {
   resource.found.failed = true;
   resource.found.stopIfFailed = true;
