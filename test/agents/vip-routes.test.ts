@@ -10,7 +10,7 @@ const ADDRESSES = {
   duplicate_check: "off",
 };
 
-describe.skipIf(lacks(NAMESPACES)).each(WAYS)("routes and labels, %s", (_, isQuick) => {
+describe.skipIf(lacks(NAMESPACES)).each(WAYS)("routes, rules and labels, %s", (_, isQuick) => {
   const lab = new VipLab(isQuick);
   const { act } = lab;
   /** The kernel updates link-local routes and link flags in its own time. */
@@ -57,6 +57,37 @@ describe.skipIf(lacks(NAMESPACES)).each(WAYS)("routes and labels, %s", (_, isQui
       }
     },
   );
+
+  const rules = () =>
+    `${ip(`-n ${lab.here} -4 rule`)}\n${ip(`-n ${lab.here} -6 rule`)}`.split("\n");
+
+  test.each([
+    ["from 10.9.0.100/32 table 100", "from 10.9.0.100 fwmark 1 table 100"],
+    ["from 10.9.0.0/255.255.255.0 lookup 100", "from 10.9.0.1 table 100"],
+    ["to 10.8.0.0/16 table 100 priority 50", "to 10.8.0.0/16 iif eth0 table 100 pref 50"],
+    ["from 10.9.0.100 table 100", "from 10.9.0.100 table 100 protocol static"],
+    ["from 10.9.0.100", "from 10.9.0.100 table 100"],
+    ["fwmark 1 table 100", "not fwmark 1 table 100"],
+    ["fwmark 16/255 ipproto tcp dport 80 table 100", "fwmark 16 table 100"],
+    ["to 10.8.0.0/16 blackhole", "to 10.8.0.0/16 prohibit"],
+    ["table main suppress_prefixlength 0", "table main suppress_prefixlength 8"],
+    ["from fd09:0::100/128 table 100 protocol 4", "table 100"],
+  ])("the rule %s is added once and removed, beside the host's own rule %s", async (rule, own) => {
+    ip(`-n ${lab.here} rule add ${own}`);
+    const before = rules();
+    const params = { ...ADDRESSES, rules: rule };
+    expect([await act("start", params), await act("monitor", params)]).toEqual([0, 0]);
+    expect(rules()).toHaveLength(before.length + 1);
+    expect([await act("stop", params), await act("stop", params)]).toEqual([0, 0]);
+    expect(rules()).toEqual(before);
+  });
+
+  test("a stop removes every copy of a rule that an earlier release added", async () => {
+    const before = rules();
+    const rule = "to 10.8.0.0/16 blackhole";
+    for (const pref of [50, 51]) ip(`-n ${lab.here} rule add ${rule} pref ${pref}`);
+    expect([await act("stop", { ...ADDRESSES, rules: rule }), rules()]).toEqual([0, before]);
+  });
 
   test.each([{ label: "a\nl d eth0" }, { label: "a b" }, { label: "a\\" }, { routes: "$(x)" }])(
     "%j fails the start, but not the stop",
