@@ -1,5 +1,7 @@
+import { parseBoolean } from "../core/written-boolean.ts";
 import { ANNOUNCE_MODE, type AnnounceMode } from "../model/announcement.ts";
 import type { OperationRequest } from "../model/operation.ts";
+import { isLocalAddress } from "../model/vip-addresses.ts";
 import type { ActiveResources } from "./active-resources.ts";
 import { ownRequest } from "./as-started.ts";
 import type { InstanceTable } from "./instance-table.ts";
@@ -29,14 +31,40 @@ export function addressRequests(
 }
 
 function announcement(
-  request: OperationRequest,
-  mode: AnnounceMode | undefined,
+  own: OperationRequest,
+  asked: AnnounceMode | undefined,
   instance: LocalInstance | undefined,
 ): OperationRequest[] {
-  const { agent, meta } = request;
+  if (!isLocalAddress(own.agent)) return [];
+  const isVip = own.agent.provider === "paceline";
+  // The stop of another agent would not end repetitions, so its address gets none.
+  if (!isVip && asked === "cancel") return [];
+  const mode = isVip ? asked : (asked ?? "once");
+  const request = isVip ? own : throughVip(own);
   const isQueued = instance?.queue.some(
     (each) => each.request.operation === "announce" && each.request.meta[ANNOUNCE_MODE] === mode,
   );
-  if (isQueued || agent.provider !== "paceline" || agent.type !== "vip") return [];
-  return [mode === undefined ? request : { ...request, meta: { ...meta, [ANNOUNCE_MODE]: mode } }];
+  if (isQueued || request === undefined) return [];
+  return [
+    mode === undefined ? request : { ...request, meta: { ...request.meta, [ANNOUNCE_MODE]: mode } },
+  ];
+}
+
+/**
+ * IPaddr2 and IPaddr have no action that announces, so the agent vip does it for them. Their clones share a multicast
+ * hardware address, which an announcement would replace.
+ */
+function throughVip(request: OperationRequest): OperationRequest | undefined {
+  const { ip, nic = "", arp_count, run_arping, network_namespace } = request.params;
+  if (!ip || network_namespace || "CRM_meta_clone" in request.meta) return undefined;
+  return {
+    ...request,
+    agent: { class: "ocf", provider: "paceline", type: "vip" },
+    params: {
+      ip,
+      nic: nic.trim().split(":")[0]!,
+      announce_count: arp_count === "0" ? "0" : "1",
+      duplicate_check: parseBoolean(run_arping) === false ? "off" : "after",
+    },
+  };
 }

@@ -34,7 +34,7 @@ export interface AddressResource {
   readonly hasCompany: boolean;
   /** A resource that starts before it may create its interface. */
   readonly followsInterfaceMaker?: boolean;
-  /** A vip outside a clone: it has a single holder, which refreshes it and defends it against other hosts. */
+  /** An address outside a clone: it has a single holder, which refreshes it and defends it against other hosts. */
   readonly isDefended?: boolean;
   /** The parameter `announce_interval`, if it is set. */
   readonly announceMs?: Millis | undefined;
@@ -113,7 +113,7 @@ function readAddress(
     needsLink: parseBoolean(check) !== false,
     isManaged,
     hasCompany: company,
-    isDefended: isOurs && topOf(resource).variant !== "clone",
+    isDefended: topOf(resource).variant !== "clone",
     announceMs: announceMs && Math.max(ANNOUNCE_MIN_MS, announceMs),
   };
 }

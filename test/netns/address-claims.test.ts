@@ -34,13 +34,17 @@ const macOf = async (node: LabNode) =>
   /link\/ether (\S+)/.exec((await node.exec("ip", "link", "show", "eth0")).stdout)![1]!;
 
 /** Gives the client wrong neighbour entries, and waits until announcements have corrected them. */
-async function clientLearns(holder: LabNode, trigger?: () => void): Promise<void> {
+async function clientLearns(
+  holder: LabNode,
+  trigger?: () => void,
+  addresses = ADDRESSES,
+): Promise<void> {
   const mac = await macOf(holder);
   const neigh = ["-n", lab.clientNamespace, "neigh"];
-  for (const address of ADDRESSES)
+  for (const address of addresses)
     ip(...neigh, "replace", address, "lladdr", "02:00:00:00:00:99", "dev", "eth0", "nud", "stale");
   trigger?.();
-  for (const address of ADDRESSES) {
+  for (const address of addresses) {
     await until(
       `the client has learned ${address}`,
       async () => (await run("ip", [...neigh, "show", address])).stdout.includes(mac),
@@ -86,6 +90,25 @@ describe.skipIf(lacks(NAMESPACES))("addresses on real daemons", { timeout: 180_0
       60_000,
     );
   });
+
+  test.skipIf(lacks("/usr/lib/ocf/resource.d/heartbeat/IPaddr2"))(
+    "a second holder of an address of IPaddr2 is reported, and clients are won back",
+    async () => {
+      const address = "10.77.0.100";
+      const [holder, , stranger] = start(
+        1,
+        `resources:
+  ip: { agent: ocf:heartbeat:IPaddr2, params: { ip: ${address}, cidr_netmask: 24, arp_count: 1, arp_bg: false } }`,
+      );
+      await stranger.exec("ip", "addr", "add", `${address}/24`, "dev", "eth0");
+      await until(
+        "the conflict is reported",
+        async () => (await holder.report())?.resources[0]?.trouble?.code === "ADDRESS_CONFLICT",
+        60_000,
+      );
+      await clientLearns(holder, undefined, [address]);
+    },
+  );
 
   test("a cut-off primary releases its addresses while its demote hangs", async () => {
     const nodes = start(
