@@ -18,6 +18,7 @@ import { leftActiveOn } from "./planning/left-active.ts";
 import { Planning } from "./planning/node-planning.ts";
 import { OrderExecutor } from "./planning/order-executor.ts";
 import { mustWait, policyNow } from "./planning/planning-gate.ts";
+import { afterRunningStops } from "./planning/running-stops.ts";
 import { Reports } from "./reports/node-reports.ts";
 import { requestPorts, routerPorts } from "./request-ports.ts";
 import { Requests } from "./requests/node-requests.ts";
@@ -101,7 +102,7 @@ export class NodeParts {
           withoutEarlyReturns(
             node.definition,
             this.planning.coordinator,
-            withSurplusAddressesFirst(plan),
+            withSurplusAddressesFirst(afterRunningStops(node.definition.policy, status(), plan)),
           ),
         ),
       cib: () => node.cib,

@@ -1,5 +1,7 @@
 import { describe, expect, test } from "vitest";
+import type { NodeInput } from "../../src/controller/node-io.ts";
 import type { Checker } from "./checkers/checker.ts";
+import type { NodeLayer } from "./composed-daemon.ts";
 import { isolate } from "./grace-cluster.ts";
 import { profileOf, smallCluster, smallDefinition } from "./small-cluster.ts";
 
@@ -10,7 +12,13 @@ const CHAIN = `constraints:
   order: [ { first: fs, then: ip }, { first: ip, then: db } ]\n`;
 
 /** A file system, an address and a database on node1, where the stop of the database hangs. */
-function hangingHolder(ties: string, policy = "stop", meta = "", nodes = 3) {
+function hangingHolder(
+  ties: string,
+  policy = "stop",
+  meta = "",
+  nodes = 3,
+  wrap = (node: NodeLayer) => node,
+) {
   const acts: string[] = [];
   const watch: Checker = {
     name: "acts",
@@ -29,7 +37,7 @@ function hangingHolder(ties: string, policy = "stop", meta = "", nodes = 3) {
     1,
     { ...profileOf("calm", nodes), overlapMaxMs: Number.POSITIVE_INFINITY },
     (names) => smallDefinition(names, { resources, properties, fencing: "" }),
-    { moreCheckers: [watch] },
+    { moreCheckers: [watch], wrap },
   );
   cluster.startAll();
   cluster.runFor(8_000);
@@ -56,6 +64,30 @@ describe.each([
     expect(acts.indexOf("stop ip node1")).toBeLessThan(acts.indexOf("start ip node2"));
   });
 
+  test.each(["node1", "no node"])(
+    "stays with its new holder, and nothing else stops, when the former one rejoins and %s is preferred",
+    (preferred) => {
+      const location =
+        preferred === "node1" ? ties : ties.replace(/, prefer: .node1.| {2}location.*\n/, "");
+      const { cluster, acts } = hangingHolder(location);
+      isolate(cluster, "node1");
+      cluster.runFor(8_000);
+      expect(acts).toContain("start db node2");
+      acts.length = 0;
+      cluster.network.healAll();
+      cluster.runFor(8_000);
+      expect(new Set(acts)).toEqual(new Set(["announce ip node2"]));
+      // The stop times out, and succeeds when it is retried.
+      for (const { world } of cluster.hosts) world.faults = () => undefined;
+      cluster.runFor(90_000);
+      expect(acts.filter((act) => /^stop .* node1/.test(act))).toEqual([
+        "stop db node1",
+        "stop fs node1",
+      ]);
+      expect(cluster.hosts.map(({ world }) => world.active().size).sort()).toEqual([0, 0, 3]);
+    },
+  );
+
   test("has one holder soon after a split under ignore has healed", () => {
     const { cluster, acts } = hangingHolder(ties, "ignore");
     isolate(cluster, "node1");
@@ -78,6 +110,37 @@ test("when the former holder rejoins with its stop still hanging, the new one an
   expect(acts).toEqual([`announce ip ${holder?.name}`]);
 });
 
+test.each([
+  ["group", "{ group: [db] }"],
+  ["clone", "{ clone: db, meta: { clone-max: 1 } }"],
+])("a new coordinator keeps the order behind the hanging stop of a %s", (_, whole) => {
+  const { cluster, on } = hangingHolder(`  g: ${whole}
+constraints:
+  location: [ { resource: fs, node: node1, score: 1 } ]
+  colocation: [ { resource: g, with: fs } ]
+  order: [ { first: fs, then: g } ]\n`);
+  isolate(cluster, "node1");
+  cluster.runFor(8_000);
+  cluster.network.healAll();
+  cluster.runFor(5_000);
+  expect(on("node1").filter((act) => !act.includes(" ip "))).toEqual(["stop db node1"]);
+});
+
+test("beside an earlier release, an address keeps its place in the stop order", () => {
+  const asEarlier = (input: NodeInput): NodeInput => {
+    if (input.kind !== "peer" || input.event.kind !== "peer-up") return input;
+    const { supportsGrace, ...advert } = input.event.advert;
+    return { ...input, event: { ...input.event, advert } };
+  };
+  const { cluster, on } = hangingHolder(GROUP, "stop", "", 3, (node) => ({
+    step: (now, input) => node.step(now, asEarlier(input)),
+    nextDeadline: () => node.nextDeadline(),
+  }));
+  isolate(cluster, "node1");
+  cluster.runFor(8_000);
+  expect(on("node1")).toEqual(["stop db node1"]);
+});
+
 test("every member of a minority releases its addresses", () => {
   const { cluster, on } = hangingHolder(GROUP, "stop", "", 5);
   cluster.network.partition(
@@ -98,5 +161,19 @@ test.each([
   const { cluster, on } = hangingHolder(GROUP, policy, meta);
   isolate(cluster, "node1");
   cluster.runFor(25_000);
+  expect(on("node1").filter((act) => act.includes(" ip "))).toEqual([]);
+});
+
+test.each([
+  ["maintenance", "node1"],
+  ["unmanage", "ip"],
+  ["unmanage", "g"],
+] as const)("after %s %s, the address is neither released nor announced", (kind, target) => {
+  const { cluster, on } = hangingHolder(GROUP);
+  const override = { id: `${kind}:${target}`, kind, target, author: "ann" };
+  cluster.hosts[0]!.request({ method: "override-set", override }, () => {});
+  cluster.runFor(500);
+  isolate(cluster, "node1");
+  cluster.runFor(15_000);
   expect(on("node1").filter((act) => act.includes(" ip "))).toEqual([]);
 });

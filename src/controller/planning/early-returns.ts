@@ -1,39 +1,33 @@
 import type { Definition } from "../../model/definition.ts";
-import { EXECUTION } from "../../model/exit-code.ts";
 import { resourceIdOf } from "../../model/instance-id.ts";
 import type { Plan } from "../../model/plan.ts";
+import { isLocalAddress } from "../../model/vip-addresses.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import { withoutHeld } from "../grace/held-actions.ts";
 import type { Coordinator } from "./coordinator.ts";
+import { isStopOrDemote, runningStops } from "./running-stops.ts";
 
-const ENDING: readonly string[] = ["stop", "demote"];
 const BEGINNING: readonly string[] = ["start", "promote"];
 
 /**
  * Delays the return of resources to a node that is still stopping them on an earlier coordinator's order, as after a
  * loss of quorum. The working copies would otherwise stop now, and their start would wait for as long as that stop hangs.
+ * The same applies to a restart that is caused only by the copies which that node has yet to stop. Recovery from a
+ * failure, and a stop with no start to follow, do not wait.
  */
 export function withoutEarlyReturns(
   definition: Definition,
   { by, status, runner }: Coordinator,
   plan: Plan,
 ): Plan {
-  if (by?.acting !== false || !plan.actions.some(({ operation }) => ENDING.includes(operation)))
-    return plan;
+  if (by?.acting !== false || !plan.actions.some(isStopOrDemote)) return plan;
   const { waiting } = quickness(definition);
   const familyOf = (instance = "") => waiting.get(resourceIdOf(instance))?.family;
-  const busy = new Set<string>();
-  for (const node of status.memberNames()) {
-    for (const { resource, operations } of status.get(node)?.history ?? []) {
-      const isEnding = operations.some(
-        (each) =>
-          each.status === EXECUTION.pending &&
-          ENDING.includes(each.operation) &&
-          !runner.awaits(each.transitionKey ?? ""),
-      );
-      if (isEnding && familyOf(resource) !== undefined) busy.add(`${familyOf(resource)} ${node}`);
-    }
-  }
+  const busy = new Set(
+    runningStops(status)
+      .filter(({ key, resource }) => !runner.awaits(key) && familyOf(resource) !== undefined)
+      .map(({ resource, node }) => `${familyOf(resource)} ${node}`),
+  );
   if (busy.size === 0) return plan;
   const returning = new Set(
     plan.actions
@@ -43,12 +37,26 @@ export function withoutEarlyReturns(
       )
       .map(({ resource }) => familyOf(resource)),
   );
-  // Recovery from a failure or from a second copy does not wait.
-  for (const { resource, failed, current } of plan.placements) {
-    if (failed || current.nodes.length > 1) returning.delete(familyOf(resource));
+  const urgent = new Set<string | undefined>();
+  for (const { resource, failed, current, next } of plan.placements) {
+    const family = familyOf(resource);
+    const working = current.nodes.filter((node) => !busy.has(`${family} ${node}`));
+    const isUnwanted = working.length > 0 && next.nodes.length === 0;
+    if (failed || isUnwanted || working.length > 1) urgent.add(family);
+    else if (current.nodes.length > 1)
+      (mayStayTwice(plan, resource, current.nodes) ? returning : urgent).add(family);
   }
+  for (const family of urgent) returning.delete(family);
   return withoutHeld(
     plan,
-    ({ operation, resource }) => ENDING.includes(operation) && returning.has(familyOf(resource)),
+    (action) => isStopOrDemote(action) && returning.has(familyOf(action.resource)),
   );
+}
+
+/** False for an address, and where `multiple-active` demands that all copies stop. */
+function mayStayTwice({ actions }: Plan, id: string, nodes: readonly string[]): boolean {
+  const stops = actions.filter(
+    ({ operation, resource }) => operation === "stop" && resource === id,
+  );
+  return stops.length < nodes.length && !stops.some(({ agent }) => isLocalAddress(agent));
 }

@@ -1,7 +1,7 @@
 import { isLocalAddress } from "../../model/vip-addresses.ts";
 import { ORDER } from "../state/action-flags.ts";
 import { Action, type Resource } from "../state/entities.ts";
-import { primitivesOf } from "../state/resource-state.ts";
+import { anyBlocked, primitivesOf } from "../state/resource-state.ts";
 import type { Ordering } from "../state/working-parts.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
@@ -39,8 +39,9 @@ export function orderAcrossReleasedAddresses(ws: WorkingSet): void {
       seen.add(gap);
       for (const onward of leaving.get(gap) ?? []) {
         if (onward.next.resource === resource) continue;
-        const binds =
-          flags & MANDATORY && onward.flags & MANDATORY && gap.found.runningOn.length === 0;
+        // A failed stop blocks the later ones even if the address runs on another node.
+        const isDirect = gap.found.runningOn.length === 0 || anyBlocked(resource);
+        const binds = flags & MANDATORY && onward.flags & MANDATORY && isDirect;
         const bridge = {
           first,
           next: onward.next,

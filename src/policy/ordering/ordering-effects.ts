@@ -1,6 +1,7 @@
 import { causeWords } from "../explain/reason-text.ts";
 import { ACT, ORDER } from "../state/action-flags.ts";
-import type { Action, Node } from "../state/entities.ts";
+import { actionsInSlot } from "../state/action-index.ts";
+import type { Action, Node, Resource } from "../state/entities.ts";
 import { primitivesOf, roleOf } from "../state/resource-state.ts";
 import { ROLE } from "../state/roles.ts";
 
@@ -104,11 +105,23 @@ export function applyPair(first: Action, next: Action, effect: Effect): void {
   if (type & ORDER.restart) applyRestart(first, next, about);
 }
 
+/** Whether an instance may have a higher role than the recorded one: it is changing, unprobed, or failed to demote. */
+function isInDoubt({ found, actions }: Resource): boolean {
+  if (found.pendingTask === "stop" || found.pendingTask === "demote") return true;
+  if (actionsInSlot(actions, "monitor_0").some((probe) => probe.is(ACT.runnable))) return true;
+  return (
+    found.failed &&
+    found.runningOn.some(({ index }) =>
+      found.histories[index]?.entries.some(
+        ({ record, failed }) => failed && record.operation === "demote",
+      ),
+    )
+  );
+}
+
 /** Whether a demote or stop cannot run only because no instance is left to demote or stop. */
 function isAlreadyDone({ resource, slot }: Action): boolean {
-  if (resource === undefined) return false;
-  if (primitivesOf(resource).some(({ found }) => /stop|demote/.test(found.pendingTask ?? "")))
-    return false;
+  if (resource === undefined || primitivesOf(resource).some(isInDoubt)) return false;
   // The slot also names the task of a mark, such as confirmed-post_notify_demoted_0.
   if (slot.includes("demote"))
     return primitivesOf(resource).every(({ found }) => found.role !== ROLE.promoted);
