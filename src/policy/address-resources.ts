@@ -14,23 +14,23 @@ import { finish } from "./state/work.ts";
 import { WorkingSet } from "./state/working-set.ts";
 import { unpack } from "./unpack/unpack.ts";
 
-/** An address of the definition, with what one node is told of it. */
+/** An address resource, with its parameters evaluated for one node. */
 export interface AddressResource {
-  /** Of the primitive, as in the definition. */
+  /** The id of the primitive in the definition. */
   readonly id: string;
-  /** As written, without a prefix length; of several the first. */
+  /** The first address as written, without its prefix length. */
   readonly address: string;
-  /** The others of several. */
+  /** The remaining addresses, if the resource has several. */
   readonly others?: readonly string[];
-  /** The interface that the definition names; undefined: the agent looks for it. */
+  /** The configured interface; undefined if the agent selects one. */
   readonly nic: string | undefined;
-  /** The agent looks among the networks that this node is in, and takes none behind a gateway. */
+  /** The agent considers only directly connected networks. */
   readonly onLinkOnly: boolean;
-  /** A link that is down is a reason against the node. */
+  /** A node whose link is down should not hold the address. */
   readonly needsLink: boolean;
   /** The cluster may act on it here. */
   readonly isManaged: boolean;
-  /** Something other than addresses goes where it goes. */
+  /** The address is grouped with something other than addresses, or appears in a colocation. */
   readonly hasCompany: boolean;
   /** A resource that starts before it may create its interface. */
   readonly followsInterfaceMaker?: boolean;
@@ -40,7 +40,7 @@ export interface AddressResource {
   readonly announceMs?: Millis | undefined;
 }
 
-/** The agents whose rules are known here, and where each keeps its address. */
+/** The address agents whose parameters this module understands. */
 const ADDRESS_AGENTS = ["ocf:paceline:vip", "ocf:heartbeat:IPaddr2", "ocf:heartbeat:IPaddr"];
 
 const ANNOUNCE_MIN_MS: Millis = 1_000;
@@ -49,7 +49,7 @@ function isAddressAgent(agent: AgentName | undefined): boolean {
   return ADDRESS_AGENTS.includes(`${agent?.class}:${agent?.provider}:${agent?.type}`);
 }
 
-/** The addresses that the policy defines, as the node `self` would be told them; sorted by id. */
+/** Returns the address resources as evaluated for the node `self`, sorted by id. */
 export function addressResources(policy: PolicyDefinition, self: string): AddressResource[] {
   if (!mayHaveAddresses(policy)) return [];
   const ws = new WorkingSet(policy, aloneIn(self), 0);
@@ -100,7 +100,7 @@ function readAddress(
   if (address === "") return undefined;
   // fe80::1%eth0/64 names the interface, too.
   const zone = words[0]!.split("/")[0]!.split("%")[1];
-  // `eth0:1` was an interface of its own once; both agents take it for a label.
+  // `eth0:1` is the old alias notation; both agents treat it as a label.
   const nic = (params.get("nic") || zone)?.trim().split(":")[0];
   const announceMs = parseDuration(params.get("announce_interval") ?? "");
   const check = params.get(isOurs ? "link_check" : "check_link_status");
@@ -118,7 +118,7 @@ function readAddress(
   };
 }
 
-/** Only what any tree of resources can tell at a glance; most of the work is spared where it is false. */
+/** A cheap test that avoids unpacking a definition without addresses. */
 function mayHaveAddresses(policy: PolicyDefinition): boolean {
   const has = (resource: ResourceDefinition): boolean => {
     if (resource.kind === "primitive") return isAddressAgent(resource.agent);
@@ -145,7 +145,7 @@ function hasCompany(ws: WorkingSet, address: Resource): boolean {
   );
 }
 
-/** A status in which this node is all there is. */
+/** Returns a status in which `self` is the only node. */
 function aloneIn(self: string): WorkingSet["status"] {
   const node = {
     name: self,

@@ -1,7 +1,7 @@
 import { ACT, ORDER } from "../state/action-flags.ts";
 import type { Action, Resource } from "../state/entities.ts";
 import { ROLE } from "../state/roles.ts";
-import { causeWords, nodeProblem } from "./reason-text.ts";
+import { describeCause, nodeProblem } from "./reason-text.ts";
 
 /** Default reasons for routine actions, and reasons why actions are unrunnable. */
 
@@ -67,7 +67,7 @@ export function obstacleOf(action: Action, seen: ReadonlySet<Action> = new Set()
   if (problem !== undefined) return problem;
   const first = blockingInput(action, seen);
   if (first === undefined) return "an action that it depends on cannot run";
-  if (first.resource !== resource) return causeWords(first).impossible;
+  if (first.resource !== resource) return describeCause(first).impossible;
   return obstacleOf(first, new Set([...seen, action]));
 }
 

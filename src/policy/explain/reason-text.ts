@@ -45,7 +45,7 @@ const DONE: Readonly<Record<string, string>> = {
 };
 
 /** Describes an action as the reason why another one is required or unrunnable. */
-export function causeWords({ resource, node, task, slot, constraintId }: Action): {
+export function describeCause({ resource, node, task, slot, constraintId }: Action): {
   readonly necessary: string;
   readonly impossible: string;
 } {

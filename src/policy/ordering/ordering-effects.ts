@@ -1,16 +1,16 @@
-import { causeWords } from "../explain/reason-text.ts";
+import { describeCause } from "../explain/reason-text.ts";
 import { ACT, ORDER } from "../state/action-flags.ts";
 import { actionsInSlot } from "../state/action-index.ts";
 import type { Action, Node, Resource } from "../state/entities.ts";
 import { primitivesOf, roleOf } from "../state/resource-state.ts";
 import { ROLE } from "../state/roles.ts";
 
-/** What has changed by an ordering, as bits. */
+/** Bits that report which action an ordering has changed. */
 export const FIRST_CHANGED = 1;
 export const NEXT_CHANGED = 2;
 
-/** What a mark means for the next that counts its firsts. */
-export function applyMarkFlags(flags: number, next: Action, firstFlags: number): number {
+/** Updates whether an action without a resource is runnable, given the flags of one predecessor. */
+export function applyToClusterAction(flags: number, next: Action, firstFlags: number): number {
   let changed = 0;
   if (flags & ORDER.minRunnable && firstFlags & ACT.runnable) {
     next.runnableBefore++;
@@ -30,7 +30,7 @@ export function applyMarkFlags(flags: number, next: Action, firstFlags: number):
   return changed;
 }
 
-/** What nobody may stop keeps back what comes after its stop. */
+/** The unrunnable stop of a blocked resource also blocks the actions ordered after it. */
 export function blockedByUnmanagedStop(flags: number, first: Action, next: Action): number {
   const binding = ORDER.firstImpliesNext | ORDER.nextImpliesFirst | ORDER.restart;
   const resource = first.resource;
@@ -44,21 +44,21 @@ function clearBecause(action: Action, flag: number, cause: Action): void {
   if (!action.is(flag)) return;
   action.clear(flag);
   if (action.resource === cause.resource || action.reason !== undefined) return;
-  const what = causeWords(cause);
+  const what = describeCause(cause);
   if (flag === ACT.runnable) action.reason = what.impossible;
   else if (flag === ACT.optional) action.reason = what.necessary;
   else action.reason = `${what.necessary} and does not migrate`;
 }
 
-/** One way in which an ordering binds, on its way through a whole to the actions inside. */
+/** One effect of an ordering, as it is passed from a parent resource to its members. */
 export interface Effect {
-  /** The kind of ordering, of ORDER. */
+  /** One of the ORDER flags. */
   readonly type: number;
-  /** The flags that it is about, of ACT. */
+  /** The ACT flags that may be updated. */
   readonly about: number;
-  /** Those of the first as the ordering sees it, possibly of a whole collective. */
+  /** The effective flags of `first`, which may summarize a whole collective. */
   readonly firstFlags: number;
-  /** Only what is on this node takes part; undefined: on any. */
+  /** If set, only actions on this node are affected. */
   readonly node: Node | undefined;
 }
 
@@ -122,7 +122,7 @@ function isInDoubt({ found, actions }: Resource): boolean {
 /** Whether a demote or stop cannot run only because no instance is left to demote or stop. */
 function isAlreadyDone({ resource, slot }: Action): boolean {
   if (resource === undefined || primitivesOf(resource).some(isInDoubt)) return false;
-  // The slot also names the task of a mark, such as confirmed-post_notify_demoted_0.
+  // The slot also names the task of a pseudo-action, such as confirmed-post_notify_demoted_0.
   if (slot.includes("demote"))
     return primitivesOf(resource).every(({ found }) => found.role !== ROLE.promoted);
   return slot.includes("stop") && resource.found.runningOn.length === 0;

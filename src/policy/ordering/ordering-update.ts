@@ -14,8 +14,8 @@ import { actionFlags } from "./collective-flags.ts";
 import { blockColocationDependents } from "./colocation-block.ts";
 import { updateInstances } from "./interleave.ts";
 import {
-  applyMarkFlags,
   applyPair,
+  applyToClusterAction,
   blockedByUnmanagedStop,
   type Effect,
   FIRST_CHANGED,
@@ -169,7 +169,7 @@ class OrderingUpdater {
     let changed = this.#applyNecessity(seen);
     changed |= next.resource
       ? this.#applyResourceFlags(seen)
-      : applyMarkFlags(seen.flags, next, firstFlags);
+      : applyToClusterAction(seen.flags, next, firstFlags);
     if (seen.flags & ORDER.firstGraphsNext && first.is(ACT.runnable)) {
       if (!(firstFlags & ACT.optional)) next.set(ACT.always);
     }

@@ -8,7 +8,7 @@ import {
   type ResourceTask,
 } from "./entities.ts";
 import { canFence, fenceNode } from "./fencing-need.ts";
-import { isActive, isOnlyGuessed } from "./resource-state.ts";
+import { isActive, isActiveOnlyByFailedProbe } from "./resource-state.ts";
 import { ROLE } from "./roles.ts";
 import type { WorkingSet } from "./working-set.ts";
 
@@ -179,7 +179,8 @@ function applyQuorum(ws: WorkingSet, resource: Resource, action: Action): void {
     action.clear(ACT.runnable);
     action.reason = "no quorum";
   } else if (policy === "freeze") {
-    const isHere = isActive(resource, true) && !(ws.wary && isOnlyGuessed(resource.found));
+    const isHere =
+      isActive(resource, true) && !(ws.wary && isActiveOnlyByFailedProbe(resource.found));
     if (!isHere || resource.assignment.nextRole > resource.found.role) {
       action.clear(ACT.runnable);
       action.reason = "quorum freeze";

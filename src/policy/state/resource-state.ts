@@ -3,16 +3,16 @@ import type { FoundState, Node, Resource } from "./entities.ts";
 import type { ResourceConfig } from "./resource-config.ts";
 import { ROLE, type RoleRank } from "./roles.ts";
 
-/** Questions about a resource of any variant that need no decision of the plan. */
+/** Read-only queries on resources of any variant. */
 
-/** Its outermost clone or group (a resource in a bundle: the clone inside the bundle). */
+/** Returns the outermost clone or group, stopping below a bundle. */
 export function topOf(resource: Resource): Resource {
   let top = resource;
   while (top.parent && top.parent.variant !== "bundle") top = top.parent;
   return top;
 }
 
-/** Its outermost collective, a bundle included. */
+/** Returns the outermost ancestor, which may be a bundle. */
 export function outermost(resource: Resource): Resource {
   let top = resource;
   while (top.parent) top = top.parent;
@@ -31,7 +31,7 @@ export function isUniqueClone(resource: Resource | undefined): boolean {
   return resource !== undefined && resource.variant === "clone" && resource.cloneConfig.isUnique;
 }
 
-/** Clone or bundle: what has instances. */
+/** A collective is a resource with instances: a clone or a bundle. */
 export function isCollective(resource: Resource): boolean {
   return resource.variant === "clone" || resource.variant === "bundle";
 }
@@ -53,7 +53,7 @@ export function primitivesOf(resource: Resource, found: Resource[] = []): Resour
   return found;
 }
 
-/** Current or next role; of a collective, the highest of its members. */
+/** Returns the current or next role. A group or clone has the highest role of its members. */
 export function roleOf(resource: Resource, current: boolean): RoleRank {
   if (resource.variant === "primitive")
     return current ? resource.found.role : resource.assignment.nextRole;
@@ -67,7 +67,7 @@ export function roleOf(resource: Resource, current: boolean): RoleRank {
   return highest;
 }
 
-/** Active somewhere that counts; of a group, `all` asks for every member. */
+/** Whether the resource may be running. With `all`, every member must be. */
 export function isActive(resource: Resource, all: boolean): boolean {
   if (resource.variant === "primitive") {
     return resource.found.runningOn.some(
@@ -102,14 +102,14 @@ function collectLocations(resource: Resource, current: boolean, found: Set<Node>
   for (const child of instancesOf(resource)) collectLocations(child, current, found);
 }
 
-/** The nodes where it is, or is to be. */
+/** Returns the current or the assigned nodes. */
 export function locationsOf(resource: Resource, current: boolean): Set<Node> {
   const found = new Set<Node>();
   collectLocations(resource, current, found);
   return found;
 }
 
-/** The one node where all of it is (or is to be), if it is one. */
+/** Returns the current or the assigned node, if there is exactly one. */
 export function locationOf(resource: Resource, current: boolean): Node | undefined {
   if (resource.variant === "primitive") {
     if (!current) return resource.assignment.node;
@@ -119,7 +119,7 @@ export function locationOf(resource: Resource, current: boolean): Node | undefin
   return nodes.size === 1 ? nodes.values().next().value : undefined;
 }
 
-/** Where a resource is active, and on how many nodes, all told and of the clean ones. */
+/** A resource's current node, the number of nodes it is active on, and how many of them are clean. */
 export interface ActiveNode {
   readonly node: Node | undefined;
   readonly all: number;
@@ -132,8 +132,8 @@ function runningNodes(resource: Resource): readonly Node[] {
 }
 
 /**
- * The node that counts as the one where it is: the source of a migration in progress, else the
- * first (or, for what needs no fencing, the first that is clean).
+ * Determines the current node: the source of a migration in progress, otherwise the first active
+ * node. A resource that needs no fencing prefers the first clean one.
  */
 export function activeNode(resource: Resource): ActiveNode {
   let active: Node | undefined;
@@ -158,7 +158,7 @@ export function currentNode(resource: Resource): Node | undefined {
   return activeNode(resource).node;
 }
 
-/** True if the flag holds for it or for something inside. */
+/** Whether the resource or any descendant is blocked. */
 export function anyBlocked(resource: Resource): boolean {
   return resource.blocked || resource.children.some(anyBlocked);
 }
@@ -178,8 +178,8 @@ export function isOrderedGroup(config: ResourceConfig): boolean {
   return text === undefined || isTrue(text);
 }
 
-/** Active only on the word of a probe that failed: nothing shows that it has ever run there. */
-export function isOnlyGuessed({ runningOn, histories }: FoundState): boolean {
+/** Whether the resource counts as active only because a probe failed. */
+export function isActiveOnlyByFailedProbe({ runningOn, histories }: FoundState): boolean {
   return runningOn.every((node) => {
     const done = (histories[node.index]?.entries ?? []).filter(
       ({ record }) => record.rc === 0 || record.rc === 8,
@@ -193,7 +193,7 @@ export function isOnlyGuessed({ runningOn, histories }: FoundState): boolean {
 const RUNS_AFTER = ["start", "monitor", "promote", "demote", "migrate_from"];
 const STOPPED_AFTER = ["stop", "migrate_to"];
 
-/** The resource and all below it. */
+/** Returns the resource and its descendants. */
 export function subtree(resource: Resource, found: Resource[] = []): Resource[] {
   found.push(resource);
   for (const child of resource.children) subtree(child, found);
@@ -205,12 +205,12 @@ export function stripInstance(id: string): string {
   return id.replace(/:\d*$/, "");
 }
 
-/** Whether the address of a connection is that of the node where its container happens to be. */
+/** Whether a connection uses the address of its container's host. */
 export function followsContainer(config: ResourceConfig): boolean {
   return config.isRemoteConnection && /^#uname$/i.test(config.params.get("addr") ?? "");
 }
 
-/** The node where a connection's container will be; where it is, if that is not decided. */
+/** Returns the assigned node of a connection's container, or else its current node. */
 export function containerHost(connection: Resource): Node | undefined {
   const container = connection.container;
   return container?.assignment.node ?? container?.found.runningOn[0];
