@@ -23,6 +23,8 @@ export interface PolicyDefinition {
   readonly hasFencingDevices?: boolean;
   /** One of them must let a node in before resources start there, unless they say otherwise. */
   readonly providesUnfencing?: boolean;
+  /** The original keeps its stickiness when a second copy is found. Pacemaker drops it. */
+  readonly keepsMonitoredCopy?: boolean;
   /** Node attributes of the checks, as they are where all is well. */
   readonly passedChecks?: ReadonlyMap<string, string>;
 }

@@ -12,9 +12,7 @@ nodes: { web1: 10.77.0.1, web2: 10.77.0.2 }
 messaging: { advert-interval: 500ms }
 properties: { no-quorum-policy: ignore, fencing-enabled: false }
 resources:
-  vip: { agent: vip, params: { ip: 10.77.0.100/24 } }
   db: { agent: systemd:slow-stop }
-  web: { group: [vip, db] }
 `;
 
 const FILES = {

@@ -168,6 +168,7 @@ export class ActiveDefinition {
     return {
       ...policy,
       resourceDefaults: [...policy.resourceDefaults, HEAL_GENTLY],
+      keepsMonitoredCopy: true,
       ...(this.#hasUnfencing ? { providesUnfencing: true } : {}),
     };
   }

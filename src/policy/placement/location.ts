@@ -1,5 +1,6 @@
 import { compilePattern } from "../../core/posix-pattern.ts";
 import { isTrue } from "../../core/written-boolean.ts";
+import { isActiveCode } from "../../model/exit-code.ts";
 import type { LocationConstraint } from "../../model/policy-definition.ts";
 import type { Rule } from "../../model/rule.ts";
 import { writeRule } from "../../model/rule-text.ts";
@@ -304,11 +305,25 @@ function applyStickiness(ws: WorkingSet, resource: Resource): void {
     for (const child of resource.children) applyStickiness(ws, child);
     return;
   }
-  const node = resource.found.runningOn[0];
-  const stickiness = ws.status.staysPut === true ? INFINITY_SCORE : resource.config.stickiness;
-  if (!resource.managed || stickiness < 1 || !node || resource.found.runningOn.length > 1) return;
+  const { runningOn } = resource.found;
+  const hasCopies = runningOn.length > 1;
+  const node = hasCopies ? monitoredCopy(ws, resource) : runningOn[0];
+  const configured = ws.status.staysPut === true ? INFINITY_SCORE : resource.config.stickiness;
+  const stickiness = hasCopies ? Math.max(1, configured) : configured;
+  if (!resource.managed || stickiness < 1 || !node) return;
   if (!ws.options.symmetric && !resource.assignment.allowed.has(node.index)) return;
   resource.assignment.allowed.add(node.index, stickiness, stickinessSource(resource));
+}
+
+/** The node with the copy that the cluster runs, if the others were merely found by probes. */
+function monitoredCopy(ws: WorkingSet, { found }: Resource): Node | undefined {
+  if (ws.definition.keepsMonitoredCopy !== true) return undefined;
+  const monitored = found.runningOn.filter(({ index }) =>
+    found.histories[index]?.entries.some(
+      ({ record }) => record.intervalMs > 0 && isActiveCode(record.rc),
+    ),
+  );
+  return monitored.length === 1 ? monitored[0] : undefined;
 }
 
 /** Whether the resource has reached its `migration-threshold` on the node. */
