@@ -98,13 +98,36 @@ ${more}`;
 }
 
 describe("a split of two", () => {
+  const started = (resource: string) => ({ resource, role: "Started" }) as const;
+
+  test("the nodes never wait equally long, whatever is cloned, promoted or stopped", () => {
+    const cloned = definition(`  web: { agent: dummy }
+  webs: { clone: web, meta: { priority: 50 } }
+  db: { agent: stateful }
+  dbs: { clone: db, meta: { promotable: true, priority: 20 } }
+`);
+    const names = ["db", "big", "small", "other"];
+    for (let code = 0; code < 3 ** names.length; code++) {
+      const placeOf = (name: string) => "ab-"[Math.floor(code / 3 ** names.indexOf(name)) % 3];
+      const delayOf = (self: string, other: string) => {
+        const role = placeOf("db") === self ? "Promoted" : "Started";
+        const plain = ["web:0", ...names.slice(1).filter((name) => placeOf(name) === self)];
+        return splitDelay(cloned, [...plain.map(started), { resource: "db:0", role }], self, [
+          other,
+        ]);
+      };
+      expect(Math.abs(delayOf("a", "b") - delayOf("b", "a"))).toBeGreaterThanOrEqual(2_000);
+      expect(delayOf("b", "a") === 0).toBe(placeOf("db") === "b");
+    }
+  });
+
   test.each<[string, string[], string[], "a" | "b"]>([
     ["the more important resource wins, whatever the number", ["big"], ["small", "other"], "a"],
     ["nothing against all", [], ["big", "small", "other"], "b"],
   ])("%s", (_what, onA, onB, winner) => {
     const delays = {
-      a: splitDelay(definition(), onA, "a", ["b"]),
-      b: splitDelay(definition(), onB, "b", ["a"]),
+      a: splitDelay(definition(), onA.map(started), "a", ["b"]),
+      b: splitDelay(definition(), onB.map(started), "b", ["a"]),
     };
     const loser = winner === "a" ? "b" : "a";
     expect(delays[winner]).toBe(0);
@@ -120,7 +143,8 @@ describe("a split of two", () => {
 
   test("priority-fencing-delay is the delay; 0s switches it off", () => {
     const long = definition("properties: { priority-fencing-delay: 15s }\n");
-    expect(splitDelay(long, [], "b", ["a"])).toBe(15_000);
+    expect(splitDelay(long, [], "a", ["b"])).toBe(15_000);
+    expect(splitDelay(long, [], "b", ["a"])).toBe(17_000);
     const none = definition("properties: { priority-fencing-delay: 0s }\n");
     expect(splitDelay(none, [], "b", ["a"])).toBe(0);
   });

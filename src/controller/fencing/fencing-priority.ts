@@ -1,7 +1,11 @@
+import { isPromotable } from "../../cib/override-target.ts";
 import type { Millis } from "../../core/units.ts";
 import { parseDuration } from "../../core/written-duration.ts";
 import type { View } from "../../membership/view.ts";
+import type { LeftActive } from "../../model/cluster-status.ts";
 import type { Definition } from "../../model/definition.ts";
+import { resourceIdOf } from "../../model/instance-id.ts";
+import type { ResourceDefinition } from "../../model/policy-definition.ts";
 import { propertyOf, withProperty } from "../planning/cluster-properties.ts";
 import { primitivesOf } from "../reports/resource-reports.ts";
 
@@ -22,13 +26,13 @@ export function fencingOperation(definition: Definition): "off" | "reboot" {
 }
 
 /**
- * In an even split both sides want to fence. The one with the less important resources waits, so
- * that the other one wins. A node knows what runs here, and that the rest ran there at most; both
- * sides so come to the same result. Of equals the first by name goes first.
+ * The wait before this node fences its peer in an even split. The two nodes must never wait equally long,
+ * or they power each other off. The node that runs the greater share of the exclusive resources does not
+ * wait. Stopped resources can leave both with the smaller share, so the last by name waits longer.
  */
 export function splitDelay(
   definition: Definition,
-  active: readonly string[],
+  active: readonly LeftActive[],
   self: string,
   others: readonly string[],
 ): Millis {
@@ -36,15 +40,16 @@ export function splitDelay(
   const delay = (text === undefined ? undefined : parseDuration(text)) ?? PRIORITY_DELAY_MS;
   const here = { priority: 0, count: 0 };
   const there = { priority: 0, count: 0 };
-  const running = new Set(active.map((id) => id.replace(/:\d+$/, "")));
-  for (const [id, priority] of priorities(definition)) {
-    const side = running.has(id) ? here : there;
+  const roles = new Map(active.map(({ resource, role }) => [resourceIdOf(resource), role]));
+  for (const { id, role, priority } of exclusivePrimitives(definition)) {
+    const side = roles.get(id) === role ? here : there;
     side.priority += priority;
     side.count += 1;
   }
   const order = here.priority - there.priority || here.count - there.count;
-  if (order !== 0) return order > 0 ? 0 : delay;
-  return others.every((other) => self < other) ? 0 : delay;
+  const isFirst = others.every((other) => self < other);
+  if (order > 0 || (order === 0 && isFirst)) return 0;
+  return isFirst ? delay : delay + Math.min(delay, PRIORITY_DELAY_MS);
 }
 
 /**
@@ -65,21 +70,29 @@ export function untilFenced<Policy extends { readonly policy: Definition["policy
   return { ...inForce, policy: withProperty(inForce.policy, "no-quorum-policy", "freeze") };
 }
 
-/** The priority of each primitive: its own, or that of the outermost it is part of. */
-function priorities(definition: Definition): Map<string, number> {
-  const found = new Map<string, number>();
-  for (const resource of definition.policy.resources) {
-    const own = metaPriority(resource);
-    for (const primitive of primitivesOf([resource])) {
-      found.set(primitive.id, metaPriority(primitive) ?? own ?? 0);
-    }
-  }
-  return found;
+/** Each primitive with the role in which it is exclusive, and its own or inherited priority. */
+function exclusivePrimitives({
+  policy,
+}: Definition): { id: string; role: string; priority: number }[] {
+  return policy.resources.filter(isExclusive).flatMap((resource) =>
+    primitivesOf([resource]).map((primitive) => ({
+      id: primitive.id,
+      role: resource.kind === "clone" ? "Promoted" : "Started",
+      priority: metaNumber(primitive, "priority") ?? metaNumber(resource, "priority") ?? 0,
+    })),
+  );
 }
 
-function metaPriority(resource: Definition["policy"]["resources"][number]): number | undefined {
+/** Whether at most one node runs it, or has it promoted. */
+function isExclusive(resource: ResourceDefinition): boolean {
+  if (resource.kind !== "clone") return resource.kind !== "bundle";
+  const promotedMax = metaNumber(resource, "promoted-max") ?? metaNumber(resource, "master-max");
+  return isPromotable(resource) && (promotedMax ?? 1) === 1;
+}
+
+function metaNumber(resource: ResourceDefinition, name: string): number | undefined {
   for (const set of resource.meta) {
-    const value = Number(set.values.get("priority"));
+    const value = Number(set.values.get(name));
     if (set.rule === undefined && Number.isFinite(value)) return value;
   }
   return undefined;

@@ -85,7 +85,7 @@ export function fenceForQuorum(
     ) {
       continue;
     }
-    const active = member.activeResources();
+    const active = member.leftActive();
     const delay = splitDelay(definition, active, node.self, targets);
     startFencing(node, fencing, {
       key,

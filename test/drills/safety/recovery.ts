@@ -9,7 +9,7 @@ import { ADDRESS, WRITERS } from "./safety-definition.ts";
 const RECOVERY_MS = 120_000;
 
 /** After this time the operator reads the status. */
-const PATIENCE_MS = 45_000;
+const PATIENCE_MS = 30_000;
 
 /** A service whose last write is older than this is not running. */
 const FRESH_MS = 500;
