@@ -208,7 +208,7 @@ export class Forwarder {
     const isRestored = await this.#nft.write([...nat.services, ...direct.services], this.#links);
     if (isRestored) {
       this.#options.warn?.(
-        "another program deleted or changed the nftables rules for services; they were restored",
+        "the nftables rules for services were deleted or changed outside paceline; they were restored",
       );
     }
     const before = new Map(this.#translated.map((service) => [service.name, service]));

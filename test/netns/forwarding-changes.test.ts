@@ -188,9 +188,16 @@ describe.skipIf(lacks(NAMESPACES, "/usr/sbin/nginx", "/usr/sbin/conntrack"))(
           "eth0",
           "nodad",
         );
-        await server.exec("ip", "addr", "add", VIP6, "dev", "lo");
+        await server.exec("ip", "addr", "add", VIP6, "dev", "lo", "nodad");
         await lab.startEcho(server, address);
       }
+      // Neighbour discovery for a forwarded packet needs the link-local address.
+      await until("all addresses are usable", async () => {
+        return (
+          address === VIP ||
+          (await first.exec("ip", "-6", "addr", "show", "tentative")).stdout === ""
+        );
+      });
       await apply(web([1, 1], { ...UDP, address, mode: "direct", scheduler: "round-robin" }));
       const answers = await lab.ask(lab.newPorts(4, client), {
         host: address,
