@@ -13,18 +13,19 @@ import { newNodes, presentMessage, presentNodes } from "./away-nodes.ts";
 import { keptHistory } from "./kept-history.ts";
 
 /**
- * The replicated state machine. `applyCommand` is a pure function of the CIB and the command, so
- * every node that applies the same log has the same CIB, byte for byte. It reads no clock: times are
- * in the commands. Validity of a definition is the proposer's business (all nodes may run different
- * versions of the program, and must still agree); here only what depends on the order of commands is
- * decided: compare-and-swap, replacement, removal, bounds.
+ * The replicated state machine. `applyCommand` is a pure function, so nodes that apply the same log have the
+ * same CIB, byte for byte. Times come from the commands, never from a clock.
+ *
+ * The proposer validates definitions, because nodes of different releases must reach the same result here.
+ * This file decides only matters that depend on the order of commands: compare-and-swap, replacement, removal
+ * and limits.
  */
 
 /** Fencing records kept; pending ones are never dropped. */
 export const MAX_FENCING = 200;
-/** Permanent attributes at once: a bound as well. */
+/** The limit on permanent attributes. */
 export const MAX_ATTRIBUTES = 5000;
-/** Overrides at once: a bound against a script gone wild. */
+/** Guards against a runaway script. */
 export const MAX_OVERRIDES = 1000;
 
 /** The CIB of a cluster in which nothing was ever committed. */
@@ -146,7 +147,7 @@ function setOverride(cib: Cib, index: number, override: Override): Change {
   return done(index, { overrides: [...others, override].sort(byId) });
 }
 
-/** Ids that do not exist are an error only if none of them does: a race of two removals is fine. */
+/** Fails only if none of the ids exists, so that overlapping removals succeed. */
 function removeOverrides(cib: Cib, index: number, ids: readonly string[]): Change {
   const overrides = cib.overrides.filter((override) => !ids.includes(override.id));
   if (overrides.length === cib.overrides.length && ids.length > 0) {
@@ -156,7 +157,7 @@ function removeOverrides(cib: Cib, index: number, ids: readonly string[]): Chang
   return { changes: { overrides }, result: { ok: true, index, removed } };
 }
 
-/** A record with a known id replaces it (its outcome became known), in its place. */
+/** Appends the record, or updates the one with the same id in place. */
 function recordFencing(
   records: readonly FencingRecord[],
   record: FencingRecord,

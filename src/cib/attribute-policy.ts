@@ -2,7 +2,7 @@ import type { AttributeRecord } from "../model/cib.ts";
 import type { PolicyDefinition, PolicyNode } from "../model/policy-definition.ts";
 import type { AttributeSet } from "../model/rule.ts";
 
-/** Above what the file says, below what an operator overrides by hand. */
+/** Above the definition's attributes, and below overrides. */
 const SCORE = 900_000;
 
 /** The policy with the permanent node attributes that agents keep in the CIB. */

@@ -2,9 +2,8 @@ import type { Cib, FencingRecord } from "../model/cib.ts";
 import type { LeftActive } from "../model/cluster-status.ts";
 
 /**
- * The nodes of the definition in force that the next one leaves out although they may run something:
- * no record says that they have left or are off. What such a node runs would be started elsewhere
- * beside it, for nobody stops anything on a node that is not in the definition.
+ * The nodes that the next definition removes, although they are not recorded as departed or off. The cluster
+ * stops nothing on a removed node, so its resources could run twice.
  */
 export function presentNodes(cib: Cib, next: readonly string[] | undefined): string[] {
   if (next === undefined) return [];
@@ -16,7 +15,7 @@ export function presentMessage(nodes: readonly string[]): string {
   return `the definition leaves out ${nodes.join(", ")}, which may still run resources`;
 }
 
-/** Nodes that the next definition adds, and of which nothing is known: they have run nothing yet. */
+/** The nodes that the next definition adds and that have no record. They have run nothing yet. */
 export function newNodes(cib: Cib, next: readonly string[] | undefined): string[] {
   const before = cib.definition?.nodes;
   if (before === undefined || next === undefined) return [];
@@ -30,8 +29,8 @@ function isAway(cib: Cib, node: string): boolean {
 }
 
 /**
- * The nodes left out that have left and still run something. Checked before a definition is proposed.
- * Applying one must not: an earlier release would apply it, and its CIB be another.
+ * The removed nodes that have departed but still run resources. This is checked before a proposal, not when
+ * it is applied: an earlier release would apply the command, and the CIBs would diverge.
  */
 export function stillRunningNodes(cib: Cib, next: readonly string[]): string[] {
   const before = cib.definition?.nodes ?? [];
@@ -45,8 +44,8 @@ export interface LeftResource {
 }
 
 /**
- * What the next definition would forget although a node that left still runs it. Under another name the
- * same thing would be started beside it, for nobody can look there.
+ * The resources that the next definition removes although a departed node still runs them. That node cannot
+ * be probed, so a renamed resource would run twice.
  */
 export function forgottenActive(cib: Cib, next: ReadonlySet<string>): LeftResource[] {
   return (cib.departures ?? []).flatMap(({ node }) =>
@@ -56,7 +55,7 @@ export function forgottenActive(cib: Cib, next: ReadonlySet<string>): LeftResour
   );
 }
 
-/** What a node left running when it went, unless it was fenced or confirmed off since. */
+/** The resources that a departed node left running, unless it has since been fenced or confirmed off. */
 export function leftActive(cib: Cib, node: string): readonly LeftActive[] {
   const active = cib.departures?.find((departure) => departure.node === node)?.active ?? [];
   return active.length === 0 || openFencing(cib.fencing, node) !== undefined ? [] : active;
@@ -71,7 +70,7 @@ export function openFencing(
   return last === undefined || last.over === true ? undefined : last;
 }
 
-/** The last fencing of a node that took something from it, whatever has come of it since. */
+/** The last record that declared the node off, even if the node has returned since. */
 export function lastFencing(
   records: readonly FencingRecord[],
   target: string,

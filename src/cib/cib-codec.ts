@@ -18,7 +18,7 @@ export function encodeCib(cib: Cib): string {
   return JSON.stringify({ format: CIB_FORMAT, checksum: checksum(content), content });
 }
 
-/** Why a snapshot that a later release wrote can't be used; undefined where it is not one. */
+/** Explains why a later release's snapshot is unusable; undefined for any other text. */
 export function newerCib(text: string): string | undefined {
   const { format } = Object(parse(text)) as { readonly format?: unknown };
   if (typeof format !== "number" || format <= CIB_FORMAT) return undefined;
@@ -42,7 +42,7 @@ export function decodeCib(text: string): DecodedCib {
   }
   const cib = parse(content);
   if (!isCib(cib)) return bad("CIB_SHAPE", "the snapshot's content is not a CIB");
-  // JSON has no undefined, and digests see the order of keys: a missing definition gets its place.
+  // Digests depend on key order, so `definition` keeps its position even when JSON omitted it.
   const { index, definition, ...rest } = cib;
   return { ok: true, cib: { index, definition, ...rest } };
 }

@@ -1,7 +1,7 @@
 import { has, isFlag, isInteger, isNumber, isText, listOf, optional } from "../core/json-fields.ts";
 import type { Cib } from "../model/cib.ts";
 
-/** What each part of the CIB must have, from whatever release or node it comes. */
+/** The fields that every release's CIB must have. */
 const isVersion = has({
   version: isInteger,
   text: isText,

@@ -4,8 +4,8 @@ import type { DefinitionVersion } from "../model/cib.ts";
 export const MAX_HISTORY = 50;
 
 /**
- * The same in bytes on their way to a node that lacks them. With a definition of the largest size beside
- * them they fit into one message (MAX_MESSAGE_BYTES), whatever characters they are made of.
+ * The limit on the history's encoded size. Together with the largest definition, it fits into one message
+ * (MAX_MESSAGE_BYTES), however much needs escaping.
  */
 export const MAX_HISTORY_BYTES = 12 * 1024 * 1024;
 
@@ -23,7 +23,7 @@ export function keptHistory(all: readonly DefinitionVersion[]): readonly Definit
   return all.slice(first);
 }
 
-/** A snapshot is text within text within a message: what has to be escaped grows each time. */
+/** The size on the wire. A snapshot is JSON-encoded three times, and escapes grow each time. */
 function sentSize(version: DefinitionVersion): number {
   const known = SIZES.get(version);
   if (known !== undefined) return known;

@@ -12,13 +12,10 @@ import {
   walkResources,
 } from "./override-target.ts";
 
-/** A reason is a sentence, not a file. It travels with every status. */
+/** Author and reason are part of every status report, so they must be short. */
 const TEXT_LENGTH_MAX = 500;
 
-/**
- * What is wrong with an override that somebody wants to set, or undefined. Whoever typed a wrong
- * name is told the right one.
- */
+/** Validates a new override, and suggests corrections for misspelled names. */
 export function checkOverride(
   definition: Definition,
   override: Override,
@@ -82,7 +79,7 @@ function checkPlace(
   return checkNotInstanced(found, kind) ?? checkNode(definition, node ?? "", kind);
 }
 
-/** Instances of a clone are interchangeable: only the clone as a whole can be told something. */
+/** Instances of a clone are interchangeable, so an override must name the whole clone. */
 function checkNotInstanced(found: FoundResource, kind: string): Diagnostic | undefined {
   const { parent, resource } = found;
   if (parent?.kind !== "clone" && parent?.kind !== "bundle") return undefined;

@@ -14,9 +14,9 @@ import { findResource } from "./override-target.ts";
 /** The definition as the overrides change it, for the policy engine. */
 export interface OverriddenPolicy {
   readonly policy: PolicyDefinition;
-  /** When the next of them expires and the policy is to be computed anew; undefined: none does. */
+  /** When the next override expires, which requires a new policy. */
   readonly nextExpiry: WallTime | undefined;
-  /** In force, but about something that the definition no longer has: without effect. */
+  /** Overrides that have no effect because the definition no longer has their target. */
   readonly stale: readonly Override[];
 }
 
@@ -35,10 +35,10 @@ export interface OverriddenPolicy {
  * | start RESOURCE       | meta attribute target-role=Started                                     |
  * | unmanage RESOURCE    | meta attribute is-managed=false, of its members too                    |
  *
- * A migrate says where to, and nothing of the node that is left: that one stays a candidate, so the
- * resource comes back if its new node dies. Who wants "anywhere but here" sets a ban on that node,
- * as crm_resource --move does when no node is named. Of two overrides about one attribute the later
- * wins. What an override sets beats the file: it is a set of its own with a score above all others.
+ * A migrate names only the destination. The source node stays a candidate, so the
+ * resource comes back if its new node dies. For "anywhere but here", ban that node,
+ * as crm_resource --move does when no node is named. If two overrides set one attribute, the later
+ * wins. Overrides take precedence over the definition: their attribute set has the highest score.
  */
 export function applyOverrides(
   policy: PolicyDefinition,
@@ -61,7 +61,7 @@ export function applyOverrides(
   };
 }
 
-/** A later start of the same resource takes back a stop with all it did to members, and vice versa. */
+/** A later start of the same resource cancels a stop, including its effect on members, and vice versa. */
 function isUndone(override: Override, inForce: readonly Override[]): boolean {
   const opposite = { stop: "start", start: "stop" }[override.kind as string];
   if (opposite === undefined) return false;
@@ -71,7 +71,7 @@ function isUndone(override: Override, inForce: readonly Override[]): boolean {
     .some((later) => later.kind === opposite && later.target === override.target);
 }
 
-/** What the overrides amount to, by what they change. */
+/** The attributes and constraints that the overrides produce. */
 class Effects {
   readonly nodes = new Map<string, Map<string, string>>();
   readonly resources = new Map<string, Map<string, string>>();
@@ -88,10 +88,10 @@ class Effects {
   }
 }
 
-/** False: what it is about is not in the definition. */
+/** Returns false if the override's target is not in the definition. */
 function addEffect(policy: PolicyDefinition, override: Override, effects: Effects): boolean {
   const { kind, target } = override;
-  // Not the policy's business; whether there is such a server is seen where services are known.
+  // Server overrides do not affect the policy; load balancing checks their targets.
   if (isServerOverride(kind)) return true;
   const isNode = policy.nodes.some((node) => node.name === target);
   const resource = findResource(policy, target);

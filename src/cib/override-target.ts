@@ -5,7 +5,6 @@ export interface FoundResource {
   readonly resource: ResourceDefinition;
   /** All primitives and groups inside it, at any depth. */
   readonly memberIds: readonly string[];
-  /** What it is a direct member of. */
   readonly parent: ResourceDefinition | undefined;
 }
 

@@ -11,9 +11,9 @@ export function compareRank(a: Ranked, b: Ranked): number {
 }
 
 /**
- * Who coordinates a partition that has no quorum (`no-quorum-policy` other than `stop`): the first
- * by rank of the view. Every member computes the same from the same view. It changes no CIB and has
- * no term: the view id tells its commands from those of an earlier view.
+ * The member that coordinates a partition without quorum (`no-quorum-policy` other than `stop`): the first by
+ * rank, so all members agree. It cannot change the CIB and has no term; the view id distinguishes its
+ * commands from those of an earlier view.
  */
 export function actingCoordinator(viewMembers: readonly Ranked[]): string | undefined {
   return [...viewMembers].sort(compareRank)[0]?.name;

@@ -5,12 +5,13 @@ import type { RaftMessage } from "./raft-types.ts";
 import { slownessOf, votersDigest } from "./voters.ts";
 
 /**
- * Elections (Raft §5.2, pre-vote: thesis §9.6). The failure detector starts them, not a random
- * timer: of the living voters the first by rank stands at once, the k-th k steps later, so that in
- * a quiet network there is one candidate. The others send it their pre-vote unasked the moment they
- * lose the leader themselves, and a pre-vote that came too early is answered then, so a pre-vote
- * costs no waiting. Among many voters the candidate first waits a step for those: to ask would wake
- * all of them just while resources are taken over, and most have not missed the leader yet.
+ * Elections (Raft §5.2; pre-vote: thesis §9.6). The failure detector starts them, not a random timer. The
+ * live voter with the highest rank stands at once, and the k-th stands k steps later, so a quiet network has
+ * one candidate.
+ *
+ * When a voter loses the leader, it sends that candidate an unsolicited pre-vote and answers any request that
+ * came too early, so the pre-vote adds no delay. In a large cluster the candidate waits one step for these
+ * grants. Requests would wake every node during the takeover, before most have missed the leader.
  */
 
 type PreVote = Extract<RaftMessage, { kind: "pre-vote" }>;
@@ -18,10 +19,10 @@ type PreVoteReply = Extract<RaftMessage, { kind: "pre-vote-reply" }>;
 type Vote = Extract<RaftMessage, { kind: "vote" }>;
 type VoteReply = Extract<RaftMessage, { kind: "vote-reply" }>;
 
-/** Among many voters, so many of the first by rank answer a candidate that lags by standing at once. */
+/** In a large cluster, only this many top-ranked voters stand at once when a candidate's log is behind. */
 const EAGER_RANKS = 3;
 
-/** Among many voters, each election in a row that ends without a leader doubles the wait for the next, up to this. */
+/** In a large cluster, each failed election doubles the wait for the next, up to this factor. */
 const BACKOFF_MAX = 4;
 
 /** Called whenever something changed that may call for an election, or end one. */
@@ -43,7 +44,7 @@ export function considerElection(core: RaftCore, awaitsGrants = false): void {
     );
 }
 
-/** The leader is gone: tell the first in rank, answer who asked too early, stand if it is us. */
+/** Grants pre-votes to the top-ranked voter and to a deferred candidate, then considers standing. */
 export function onLeaderLost(core: RaftCore): void {
   const deferred = core.deferredPreVote;
   core.deferredPreVote = undefined;
@@ -68,7 +69,6 @@ function grantPreVote(core: RaftCore, to: string, term: number): void {
   });
 }
 
-/** The election timer: stand, or stand again. */
 export function onElectionTimer(core: RaftCore): void {
   if (core.role === "leader" || core.hasLiveLeader()) return;
   if (core.role !== "follower") core.becomeFollower(core.term, undefined);
@@ -138,8 +138,8 @@ export function startVote(core: RaftCore, transfer: boolean): void {
   core.leader = undefined;
   core.setTerm(core.term + 1, core.self);
   core.earlyGrants.clear();
-  // Asking promises nothing, so it need not wait for our own vote to be durable; that is counted
-  // only once stored (see `onOwnVoteStored`).
+  // A request promises nothing, so it can be sent before our own vote is durable. That vote counts only once
+  // it is stored (`onOwnVoteStored`).
   core.voteForSelf();
   core.granted.clear();
   core.emitRole();
@@ -183,7 +183,7 @@ export function onPreVote(core: RaftCore, from: string, m: PreVote): void {
   // A leader that asks for the next term has stepped down.
   if (from === core.leader && m.term > core.term) onLeaderLost(core);
   if (core.hasLiveLeader()) {
-    // It may be about to die for us as well.
+    // This node may be about to lose the leader too.
     if (m.term > core.term && upToDate) core.deferredPreVote = { from, term: m.term };
     refusePreVote(core, from);
   } else if (m.term > core.term && upToDate) {
@@ -191,10 +191,10 @@ export function onPreVote(core: RaftCore, from: string, m: PreVote): void {
     giveWay(core, m.term);
   } else {
     refusePreVote(core, from);
-    // The asker cannot win our vote, but we may have its.
+    // The candidate's log may be behind ours, in which case it could vote for us.
     const free = core.role === "follower" && core.canStand && !core.leaving;
     if (upToDate || !free || !core.hasLiveQuorum()) return;
-    // If all stood at once, each would ask each.
+    // If all voters stood at once, the number of requests would be quadratic.
     const isEager =
       slownessOf(core.voters) === 1 || core.candidates().indexOf(core.self) < EAGER_RANKS;
     if (isEager) startPreVote(core);
@@ -202,7 +202,7 @@ export function onPreVote(core: RaftCore, from: string, m: PreVote): void {
   }
 }
 
-/** Among many voters, who has asked first has its chance. Once in a term: it may be unable to win. */
+/** In a large cluster, yields to the first candidate. Only once per term, since it may be unable to win. */
 function giveWay(core: RaftCore, term: number): void {
   if (slownessOf(core.voters) === 1 || core.role !== "follower" || core.gaveWayIn === term) return;
   core.gaveWayIn = term;
@@ -247,7 +247,7 @@ export function onPreVoteReply(core: RaftCore, from: string, m: PreVoteReply): v
 export function onVote(core: RaftCore, from: string, m: Vote): void {
   if (core.muted || core.storageTrouble) return;
   if (m.lastIndex === 0 && isStranger(core, m.digest)) return;
-  // A living leader is an objection, and then the higher term is not taken over either.
+  // While the leader is alive, ignore the request and its higher term.
   if (core.hasLiveLeader() && !m.transfer && m.term > core.term) return;
   if (m.term > core.term) core.becomeFollower(m.term, undefined);
   const free = core.vote === undefined || core.vote === from;
@@ -263,7 +263,7 @@ export function onVote(core: RaftCore, from: string, m: Vote): void {
     core.setTerm(core.term, from);
     core.elections += 1;
   }
-  // Whom we vote for deserves its chance before we stand.
+  // Give the candidate time to win before this node stands.
   armRetry(core);
   core.promise(from, reply);
 }

@@ -2,12 +2,12 @@ import type { Millis } from "../core/units.ts";
 import type { RaftCore } from "./raft-core.ts";
 import { slownessOf } from "./voters.ts";
 
-/** A leader is silent for so many heartbeats at most; well below `leaderSilenceMs`. */
+/** The longest gap, in heartbeat intervals; well below `leaderSilenceMs`. */
 const QUIET_HEARTBEATS = 4;
 
 /**
- * The time until a leader's next heartbeat. Between followers that have everything it only says who leads, and may
- * take its time. It does among many voters too: one usually lags, and asking all again would make more of them lag.
+ * The time until a leader's next heartbeat. It is longer when all followers are up to date. It is also longer
+ * in a large cluster, where some follower usually lags and frequent heartbeats would make more of them lag.
  */
 export function heartbeatGap({ options, voters }: RaftCore, isReplicated: boolean): Millis {
   const { heartbeatMs, leaseMs } = options;

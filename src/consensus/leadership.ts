@@ -5,7 +5,7 @@ import { advanceCommit, broadcast, isReplicated, progressOf } from "./replicatio
 import { wantedVoters } from "./voter-changes.ts";
 import { ABSENT_VOTES, findVoter, isSafeStep, nextVoterStep, type VoterSet } from "./voters.ts";
 
-/** What a leader does beside replicating: its first entry, lease, voter changes, handing over. */
+/** A leader's duties other than replication: its first entry, the lease, voter changes and transfers. */
 
 export function becomeLeader(core: RaftCore): void {
   core.role = "leader";
@@ -110,7 +110,7 @@ export function onPeersChanged(core: RaftCore): void {
   changeVoters(core);
 }
 
-/** `last-man-standing`: since when each voter is missing. */
+/** For `last-man-standing`, records when each voter went missing. */
 function trackLost(core: RaftCore): void {
   const { quorum } = core.rules;
   for (const name of core.replicas()) {
@@ -126,8 +126,8 @@ function trackLost(core: RaftCore): void {
 }
 
 /**
- * One voter step at a time, each committed before the next, and none before an entry of this term
- * is (without that, single-server changes are unsafe: the erratum to thesis §4.1).
+ * Changes the voters one committed step at a time, and only after an entry of this term is committed.
+ * Otherwise single-server changes are unsafe (erratum to thesis §4.1).
  */
 export function changeVoters(core: RaftCore): void {
   if (core.role !== "leader" || !core.ready || core.transferTo !== undefined) return;
@@ -143,12 +143,12 @@ export function changeVoters(core: RaftCore): void {
     advanceCommit(core);
     return;
   }
-  // A leader that the definition no longer has hands over once it is out.
+  // A leader that was removed from the definition transfers leadership once it has no vote.
   const own = findVoter(current.voters, core.self);
   if ((own?.weight ?? 0) === 0 && core.candidates().length > 0) startTransfer(core, undefined);
 }
 
-/** Steps between weights, and disks that are learnt, are for us. */
+/** Logs a voter change; at debug level if only weights or disks change. */
 function tellVoters(core: RaftCore, before: VoterSet, next: VoterSet): void {
   const counting = (voters: VoterSet) =>
     voters.filter((v) => v.weight > 0 && v.name !== ABSENT_VOTES).map((v) => v.name);

@@ -1,7 +1,7 @@
 import { startTransfer, stepDown } from "./leadership.ts";
 import type { RaftCore } from "./raft-core.ts";
 
-/** The clean leave: a leader hands over first; then the node is mute, for good. */
+/** Starts a clean leave. A leader first transfers leadership; then the node stops sending permanently. */
 
 export function startLeaving(core: RaftCore): void {
   if (core.leaving || core.muted) return;

@@ -1,18 +1,17 @@
 import type { RaftOutput, Write } from "./raft-types.ts";
 
-/** What becomes durable with a write, for the machine's own count. */
+/** The state that a write makes durable. */
 export interface WriteMark {
-  /** The log's end after it. */
+  /** The end of the log after the write. */
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** The term in which this node voted for itself by it. */
+  /** The term of this node's vote for itself, if the write contains one. */
   readonly voteTerm: number | undefined;
 }
 
 /**
- * What a step says and writes. All writes of a step become one persist; a promise (vote,
- * acknowledgement) is tied to the last write there is: to this step's, or to an earlier one that is
- * still under way, or it leaves at once if everything is durable.
+ * Collects the outputs and writes of a step. All writes become one persist. A promise (a vote or an
+ * acknowledgement) waits for the latest pending write, whether of this step or an earlier one.
  */
 export class Outbox {
   #outputs: RaftOutput[] = [];
@@ -35,7 +34,7 @@ export class Outbox {
     this.#writes.push(write);
   }
 
-  /** That write and all before it are durable: what they held back leaves. */
+  /** Marks all writes up to `id` as durable, and releases the promises that waited for them. */
   stored(id: number): readonly WriteMark[] {
     this.#lastStored = Math.max(this.#lastStored, id);
     const done: WriteMark[] = [];
@@ -51,7 +50,7 @@ export class Outbox {
     if (this.#writes.length > 0) {
       const id = this.#nextId++;
       this.#marks.push({ id, mark });
-      // First of all: the code that performs the outputs may step the machine again in between (a snapshot
+      // The persist goes first: the code that performs the outputs may step the machine again in between (a snapshot
       // taken at once), and writes must reach the storage in the order of their ids.
       const [writes, whenDurable] = [this.#writes, this.#promises];
       this.#outputs.unshift({ kind: "persist", id, writes, whenDurable });

@@ -1,24 +1,24 @@
 import type { Instant } from "../core/units.ts";
 
-/** What a leader knows of another replica. */
+/** A leader's record of another replica. */
 export interface Progress {
-  /** Everything up to here is durable there. */
+  /** The last index that is durable on the replica. */
   match: number;
-  /** When that was learnt. A refusal of something sent later means that the replica has lost it. */
+  /** When `match` was learned. If the replica refuses a later append, it has lost entries. */
   matchAt: Instant;
-  /** It lacks what it had acknowledged, and does not know that yet. */
+  /** The replica has lost acknowledged entries, and does not know it yet. */
   wentBack: boolean;
   /** First entry not sent yet. */
   next: number;
   /** Disk that the replica last answered from. */
   disk: string | undefined;
-  /** When the last frame was sent that it answered: the lease counts from there. */
+  /** The send time of the last message that the replica answered. The lease counts from it. */
   ackAt: Instant;
-  /** A snapshot is under way, sent at that time. */
+  /** The send time of the snapshot in flight, if any. */
   snapshotAt: Instant | undefined;
 }
 
-/** Nothing is known of it yet: the end of the log is tried first. */
+/** The record for a replica that has not answered yet. */
 export function newProgress(next: number): Progress {
   const never = Number.NEGATIVE_INFINITY;
   const unknown = { disk: undefined, snapshotAt: undefined };

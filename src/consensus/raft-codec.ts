@@ -13,8 +13,8 @@ import {
 import type { Voter, VoterSet } from "./voters.ts";
 
 /**
- * Bytes and messages. Storage checksums what it keeps and frames are authenticated, so this guards
- * against another version's shape, not against damage: everything that does not fit is refused.
+ * Encodes and validates Raft's stored state and messages. Storage has checksums and frames are authenticated,
+ * so the validation guards against other versions' formats, not against corruption.
  */
 
 const PREFIX = "raft-";
@@ -54,7 +54,6 @@ export function entryRemoval(index: number): Write {
   return { key: entryKey(index), bytes: undefined };
 }
 
-/** What storage held, or what is wrong with it. */
 export type LoadRaftResult =
   | { readonly ok: true; readonly state: LoadedRaft }
   | { readonly ok: false; readonly key: string; readonly message: string };
@@ -162,7 +161,7 @@ function isSnapshot(value: unknown): value is Snapshot {
   return parseVoters(value["voters"]) !== undefined;
 }
 
-/** Checks what a peer sent (already JSON); undefined if it is not a message that we know. */
+/** Validates a peer's parsed JSON; undefined if it is not a known message. */
 export function parseRaftMessage(value: unknown): RaftMessage | undefined {
   if (!isFields(value) || !isCount(value["term"]) || !isText(value["founding"])) return undefined;
   return hasBody(value) ? (value as unknown as RaftMessage) : undefined;

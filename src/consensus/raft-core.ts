@@ -33,7 +33,7 @@ import {
 } from "./voters.ts";
 
 /**
- * The state of one replica and what all parts of the machine do with it. Outputs and writes are
+ * The state of one replica and the operations that all parts of the machine share. Outputs and writes are
  * collected during a step; `finish` turns the writes into one persist.
  */
 export class RaftCore {
@@ -52,13 +52,13 @@ export class RaftCore {
   leader: string | undefined;
   commit: number;
   applied: number;
-  /** The commit index that the last hard state written said. */
+  /** The commit index in the last hard state written. */
   savedCommit: number;
   rules: RaftOptions["rules"];
   priority: number;
 
   alive = new Map<string, Peer>();
-  /** Names dismissed; see the head of `raft.ts`. */
+  /** See rule 6 in `raft.ts`. */
   readonly dismissed = new Map<string, DismissReason>();
   /** Which disk each living peer answered from last. */
   readonly seenDisks = new Map<string, string>();
@@ -67,22 +67,22 @@ export class RaftCore {
   isCurrent = false;
   /** Entries up to this one are from an earlier run of the daemon. */
   readonly loadedUntil: number;
-  /** Entries that were committed before they came here: after the first index, up to the second. */
+  /** The range (`after`, `until`] of entries that were already committed when they arrived. */
   late = { after: 0, until: 0 };
-  /** Who may get votes back; undefined: all. */
+  /** The nodes that may regain their votes; undefined means all. */
   admitted: ReadonlySet<string> | undefined;
   muted = false;
   storageTrouble = false;
   leaving = false;
 
-  /** Candidates: who granted. */
+  /** The voters that have granted this candidate's request. */
   readonly granted = new Set<string>();
   readonly grantDisks = new Map<string, string>();
   readonly earlyGrants = new Map<string, EarlyGrant>();
   /** A pre-vote refused only because the leader seemed alive: answered when it is lost. */
   deferredPreVote: { readonly from: string; readonly term: number } | undefined;
 
-  /** A leader that gave up by itself: it is not waited for in the next election. */
+  /** A leader that stepped down. The next election does not wait for it. */
   resigned: string | undefined;
 
   /** Leader only. */
@@ -95,9 +95,9 @@ export class RaftCore {
 
   durableIndex: number;
   snapshotAsked = false;
-  /** The term for which it has put off standing itself. */
+  /** The term in which this node last yielded to another candidate. */
   gaveWayIn = 0;
-  /** How many elections it has stood or voted in since it last had a leader. */
+  /** The number of elections that this node has stood or voted in since it last had a leader. */
   elections = 0;
 
   readonly #outbox = new Outbox();
@@ -126,7 +126,7 @@ export class RaftCore {
     this.lost = new LostState(this, loaded.lastChange);
   }
 
-  // --- What is known of the cluster.
+  // --- The cluster.
 
   get voters(): VoterSet {
     return this.log.latestVoters().voters;
@@ -145,9 +145,9 @@ export class RaftCore {
   }
 
   /**
-   * A voter may stand; and so may who is none any more by an entry that is not known to be committed
-   * (thesis §4.2.2): the leader that took its vote may have lost that entry, and then nobody else can
-   * be elected against this log. It wins by the votes of the others alone.
+   * A voter may stand. So may a node that lost its vote by an entry not known to be committed (thesis
+   * §4.2.2): if the leader has lost that entry, no other log can win against this one. Such a candidate does
+   * not count its own vote.
    */
   get canStand(): boolean {
     if (this.muted || this.storageTrouble || this.lost.required !== undefined) return false;
@@ -156,7 +156,7 @@ export class RaftCore {
     return (own?.weight ?? 0) > 0 && (own?.disk === "" || own?.disk === this.disk);
   }
 
-  /** Voters that half of the votes may do without: see rule 6 in `raft.ts`. */
+  /** The voters whose absence lets exactly half of the votes be a quorum (rule 6 in `raft.ts`). */
   absentees(lost = this.lost.peers()): ReadonlySet<string> {
     const names = new Set(lost);
     for (const [name, why] of this.dismissed) {
@@ -189,14 +189,14 @@ export class RaftCore {
     return this.isQuorumOf(counted);
   }
 
-  /** A living voter that answers from another disk than the one admitted has lost that. */
+  /** Whether a live voter answers from a disk other than the admitted one. */
   hasLostDisk(name: string): boolean {
     const admitted = findVoter(this.voters, name)?.disk ?? "";
     const seen = this.seenDisks.get(name);
     return admitted !== "" && seen !== undefined && seen !== admitted;
   }
 
-  /** What this node had promised is not on its disk any more: from now on it is another one. */
+  /** Takes a new disk id, because this node's disk has lost acknowledged entries. */
   renewDisk(): void {
     const disk = `${this.self}:${this.options.incarnation}`;
     if (disk === this.disk) return;
@@ -234,7 +234,7 @@ export class RaftCore {
       .map((p) => p.name);
   }
 
-  /** Those of them that may lead next, in the order in which they stand. */
+  /** The voters that may lead next, in the order in which they stand. */
   candidates(): readonly string[] {
     return this.electorate().filter((name) => name !== this.resigned);
   }
@@ -257,7 +257,7 @@ export class RaftCore {
     this.emit(note(level, event, message, fields));
   }
 
-  /** For what would be said again with every frame of that peer. */
+  /** Logs an event only once per peer. */
   noteOnce(level: NoteLevel, event: string, peer: string, message: string): void {
     const key = `${event} ${peer}`;
     if (this.#noted.has(key)) return;
@@ -265,7 +265,7 @@ export class RaftCore {
     this.note(level, event, message, { peer });
   }
 
-  /** Sends at once: for what promises nothing. */
+  /** Sends at once. Only for messages that promise nothing. */
   send(to: string, body: RaftMessageBody): void {
     this.emit({ kind: "send", to, body: this.#addressed(body) });
   }
@@ -325,7 +325,7 @@ export class RaftCore {
     let ownVote = false;
     for (const done of this.#outbox.stored(id)) {
       if (done.voteTerm === this.term) ownVote = true;
-      // What was replaced meanwhile is not durable in its new form yet.
+      // An entry that was replaced since the write is not durable yet.
       const same = this.log.termAt(done.lastIndex) === done.lastTerm;
       if (same && done.lastIndex > this.durableIndex) this.durableIndex = done.lastIndex;
     }
@@ -369,7 +369,7 @@ export class RaftCore {
       this.earlyGrants.clear();
       this.resigned = undefined;
       this.elections = 0;
-      // The leader of many has more to do, and so would the next one.
+      // The leader of a large cluster is busier, and a successor would be too.
       const times = this.voters.length > FEW_VOTERS ? 2 : 1;
       this.timers.set("silence", this.now + times * this.options.leaderSilenceMs);
     } else this.timers.clear("silence");

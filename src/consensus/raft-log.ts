@@ -17,7 +17,7 @@ export interface LatestVoters {
 export class RaftLog {
   #snapshot: Snapshot | undefined;
   #entries: Entry[];
-  /** Of each entry, as it is stored. */
+  /** The stored size of each entry, in bytes. */
   #sizes: number[];
   readonly #initialVoters: VoterSet;
   #latest: LatestVoters | undefined;
@@ -50,12 +50,12 @@ export class RaftLog {
     return this.#entries.length;
   }
 
-  /** What the entries take as they are stored, the snapshot aside. */
+  /** The stored size of all entries, excluding the snapshot. */
   get bytes(): number {
     return this.#sizes.reduce((sum, size) => sum + size, 0);
   }
 
-  /** The term at an index; undefined if it is beyond the end or swallowed by the snapshot. */
+  /** The term at an index; undefined if it is beyond the end or compacted into the snapshot. */
   termAt(index: number): number | undefined {
     if (index === 0) return 0;
     if (index === this.baseIndex) return this.#snapshot?.term;

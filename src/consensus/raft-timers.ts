@@ -5,7 +5,6 @@ import { onSurveyTimer } from "./lost-voters.ts";
 import type { RaftCore } from "./raft-core.ts";
 import type { RaftTimer } from "./raft-types.ts";
 
-/** What a replica does when one of its timers expires. */
 export function onTimer(core: RaftCore, timer: RaftTimer): void {
   if (timer === "election") onElectionTimer(core);
   else if (timer === "heartbeat") onHeartbeatTimer(core);

@@ -3,7 +3,7 @@ import type { Note } from "../core/note.ts";
 import type { Instant, Millis } from "../core/units.ts";
 import type { VoterSet, VotingRules } from "./voters.ts";
 
-/** Any JSON value: what is proposed and applied. Raft never looks inside. */
+/** Any JSON value. It is opaque to Raft. */
 export type Command = unknown;
 
 export type Entry = { readonly index: number; readonly term: number } & (
@@ -29,10 +29,10 @@ export interface Snapshot {
   readonly data: string;
 }
 
-/** What a node must not forget: one small record, written whole. */
+/** Raft's persistent state apart from the log, written atomically. */
 export interface HardState {
   readonly term: number;
-  /** Whom this node gave its vote in `term`. */
+  /** The candidate that this node voted for in `term`. */
   readonly vote: string | undefined;
   /** Id of this state directory, made at its first start. */
   readonly disk: string;
@@ -40,7 +40,7 @@ export interface HardState {
   readonly commit: number;
 }
 
-/** What storage held at start; see `loadRaftState`. */
+/** The stored state at startup; see `loadRaftState`. */
 export interface LoadedRaft {
   readonly hard: HardState | undefined;
   readonly snapshot: Snapshot | undefined;
@@ -77,7 +77,7 @@ export type RaftMessage = Addressed &
     | ({
         readonly kind: "vote";
         readonly digest: string;
-        /** Asked for by the old leader itself (thesis §3.10): a living leader is no objection. */
+        /** The old leader requested this election (thesis §3.10), so voters need not have lost it. */
         readonly transfer: boolean;
       } & LogEnd)
     | { readonly kind: "vote-reply"; readonly granted: boolean; readonly disk: string }
@@ -87,9 +87,9 @@ export type RaftMessage = Addressed &
         readonly prevTerm: number;
         readonly entries: readonly Entry[];
         readonly commit: number;
-        /** The leader counts what this node acknowledges. */
+        /** The leader counts the receiver's acknowledgements. */
         readonly counted: boolean;
-        /** This node lacks what it had acknowledged: its state directory is an older copy. */
+        /** The receiver has lost acknowledged entries: its state directory is an older copy. */
         readonly wentBack?: true;
         /** The leader's clock, echoed in the reply: the lease is measured from when it was sent. */
         readonly sentAt: Instant;
@@ -109,7 +109,7 @@ export type RaftMessage = Addressed &
     | { readonly kind: "stepped-down" }
   );
 
-/** Keys of a message that the sender adds by itself. */
+/** A message without the fields that `RaftCore` adds. */
 export type RaftMessageBody = RaftMessage extends infer M
   ? M extends RaftMessage
     ? Omit<M, "founding">
@@ -133,11 +133,11 @@ export type RaftInput =
       readonly incarnation: number;
       readonly body: RaftMessage;
     }
-  /** Who is alive now, by the failure detector (this node left out). Replaces the last such set. */
+  /** The complete set of peers that the failure detector considers alive. */
   | { readonly kind: "peers"; readonly alive: readonly Peer[] }
   /**
-   * `node` is certain not to act: confirmed fenced, left cleanly, refused by the tie-breaker, or an
-   * operator's word. Feed it before the `peers` input that lacks the node.
+   * `node` is certain not to act: confirmed fenced, left cleanly, refused by the tie-breaker, or
+   * confirmed off. Feed it before the `peers` input that lacks the node.
    */
   | { readonly kind: "peer-dismissed"; readonly node: string; readonly why: DismissReason }
   /** The tie-breaker chose the other side: this node must not lead by dismissing others. */
@@ -147,15 +147,15 @@ export type RaftInput =
   | { readonly kind: "propose"; readonly id: string; readonly command: Command }
   /** The write with that id, and all before it, are durable. */
   | { readonly kind: "stored"; readonly id: number }
-  /** Writes do not succeed (on), or do again (off). */
+  /** Writes have begun to fail (`on`), or succeed again. */
   | { readonly kind: "storage-trouble"; readonly on: boolean; readonly message: string }
   /** The state machine's encoded state after applying `index`. Answer to `snapshot-wanted`. */
   | { readonly kind: "snapshot-taken"; readonly index: number; readonly data: string }
   /** Voting rules of the definition in force (after each change of it). */
   | { readonly kind: "rules"; readonly rules: VotingRules }
   /**
-   * Which nodes without a counting vote may get one (back); undefined: all. An exclusive tie-breaker
-   * has to know first whose votes count (`SplitArbitration`).
+   * The nodes that may gain or regain a vote; undefined means all. An exclusive tie-breaker must record a
+   * voter before its vote counts (`SplitArbitration`).
    */
   | { readonly kind: "admit"; readonly names: readonly string[] | undefined }
   /** An operator accepts that changes may have been lost with the state of some nodes. */
@@ -199,7 +199,7 @@ export type RaftOutput =
       readonly kind: "apply";
       readonly index: number;
       readonly term: number;
-      /** It had been committed before this node heard of it, or is from an earlier run of its daemon. */
+      /** The entry was committed before this node received it, or was loaded from disk. */
       readonly isLate: boolean;
       readonly command: Command;
     }
@@ -239,14 +239,14 @@ export interface RaftOptions {
   readonly rankStepMs: Millis;
   /** How long an unanswered candidacy lasts before it is tried again. */
   readonly electionTimeoutMs: Millis;
-  /** A leader's append interval, and what a lost message costs; longer while nothing is outstanding. */
+  /** The leader's append interval, which is also the delay after a lost message. It is longer when idle. */
   readonly heartbeatMs: Millis;
   /**
-   * A leader that no quorum acknowledged for so long steps down; 0: only the failure detector makes
-   * it. At most the failure detector's bound, at least twice the heartbeat.
+   * A leader steps down after this long without acknowledgement by a quorum; 0 leaves that to the failure
+   * detector. At most the detector's bound, and at least twice the heartbeat.
    */
   readonly leaseMs: Millis;
-  /** A follower whose leader is alive but says nothing for so long asks for an election. */
+  /** A follower starts an election if its leader is alive but sends nothing for this long. */
   readonly leaderSilenceMs: Millis;
   /** Entries kept before a snapshot is asked for. */
   readonly snapshotEntries: number;
@@ -272,7 +272,7 @@ export const RAFT_DEFAULTS = {
   maxProposals: 1024,
 } as const;
 
-/** A node's word that it has lost the leader too, and how its log ends. */
+/** An unsolicited pre-vote, with the end of its sender's log. */
 export interface EarlyGrant {
   readonly term: number;
   readonly lastIndex: number;

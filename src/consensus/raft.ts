@@ -61,7 +61,7 @@ import type { VoterSet } from "./voters.ts";
  *    So a takeover costs a pre-vote, a vote and an append: two sequential fsyncs, on the voter's
  *    side, while the candidate's run beside them.
  * 3. A leader is *ready* once an entry of its term is committed. Only then may it act as DC.
- * 4. A leader whose living peers are no quorum steps down at once; so does one that no quorum
+ * 4. A leader whose living peers are not a quorum steps down at once; so does one that no quorum
  *    acknowledged within the lease. A follower votes against a leader only after its own failure
  *    detector lost it, which takes at least as long as the lease, counted from a later moment.
  * 5. Votes count by disk: see `voters.ts`. A node without the state it had (new, or lost disk)
@@ -90,15 +90,15 @@ import type { VoterSet } from "./voters.ts";
  *       may restart alone and lead, the other cannot lead without it. When the other is back and
  *       has caught up its votes are restored.
  *    e. A living voter that says it lost its disk counts as absent in the same way, `inSync` or not:
- *       its old self can never act again, and its new self is with us. (If that disk alone held a
+ *       the old disk can never vote again, and the node is on our side. (If that disk alone held a
  *       user's change, an operator must accept the loss.)
- *    f. All of this is about committed voter sets: half of a set that only this node knows is no half
- *       of the one by which the others elect, who may be a majority of that.
+ *    f. This holds for committed voter sets only. Half of a set that only this node knows may be
+ *       a minority of the set that the others use.
  *    A dismissal ends when the node is seen again (`peers` with it after one without it, or with a
  *    new incarnation). An operator's confirmation skips `inSync`: the operator accepts that commits
  *    known only to the dismissed node are lost.
- * 7. `no-quorum-policy: ignore` is nothing of ours: without a quorum nobody leads, and
- *    `actingCoordinator` names who coordinates that partition.
+ * 7. `no-quorum-policy: ignore` is not handled here: without a quorum nobody leads, and
+ *    `actingCoordinator` names the coordinator of that partition.
  */
 export class Raft implements Machine<RaftInput, RaftOutput> {
   readonly #core: RaftCore;
@@ -124,7 +124,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     return core.finish();
   }
 
-  // --- What the rest of the node may ask at any time.
+  // --- Queries.
 
   get role(): RaftRole {
     return this.#core.role;
@@ -138,7 +138,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     return this.#core.leader;
   }
 
-  /** A leader that hands over takes no proposal. */
+  /** A leader refuses proposals during a transfer. */
   get isTransferring(): boolean {
     return this.#core.transferTo !== undefined;
   }
@@ -166,7 +166,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     return core.role === "leader" && core.ready && leaseEnd(core) > now;
   }
 
-  /** Whether the living nodes, as told last, could elect a leader and commit. */
+  /** Whether the live nodes could elect a leader and commit. */
   hasLiveQuorum(): boolean {
     return this.#core.hasLiveQuorum();
   }
@@ -187,22 +187,22 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     return possibleElectorate(this.#core);
   }
 
-  /** Its log is known to hold all that was committed: it may lead by dismissing others. */
+  /** This node's log is known to hold every committed entry, so it may lead by dismissing others. */
   get inSync(): boolean {
     return this.#core.inSync && this.#core.canStand;
   }
 
   /**
-   * It has applied all that was committed before a leader became ready in its present incarnation. Until then
-   * what it has applied may be older than what it applied in an earlier incarnation.
+   * Since its start, this node has caught up with a ready leader. Until then, its applied state may be older
+   * than it was in an earlier incarnation.
    */
   get isCurrent(): boolean {
     return this.#core.isCurrent;
   }
 
-  // --- Inside.
+  // --- Input handling.
 
-  /** What storage held becomes known: the snapshot, then what was known to be committed. */
+  /** Restores the stored snapshot, then applies the entries known to be committed. */
   #start(): void {
     this.#started = true;
     const { snapshot } = this.#core.log;
@@ -321,7 +321,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     } else considerElection(core);
   }
 
-  /** Leader: a replica (re)appeared; its channel starts anew, so nothing is under way to it. */
+  /** Restarts replication to a replica that has appeared. Its channel is new, so nothing is in flight. */
   #greet(name: string): void {
     const core = this.#core;
     if (core.role !== "leader" || !core.replicas().includes(name)) return;
@@ -354,7 +354,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     const core = this.#core;
     const fromLeader = m.kind === "append" || m.kind === "snapshot";
     if (m.term < core.term) {
-      // Tells an old leader that its time is over.
+      // The reply's higher term makes an old leader step down.
       const { term, disk } = core;
       if (fromLeader) {
         core.send(from, { kind: "append-reply", term, ok: false, match: 0, disk, echo: m.sentAt });

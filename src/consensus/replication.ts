@@ -5,7 +5,7 @@ import { entryRemoval, snapshotWrite } from "./raft-codec.ts";
 import type { RaftCore } from "./raft-core.ts";
 import type { Entry, RaftMessage, Snapshot } from "./raft-types.ts";
 
-/** Log replication (Raft §5.3, §7): what a leader sends and counts, what a follower accepts. */
+/** Log replication (Raft §5.3, §7), on both the leader and the follower. */
 
 type Append = Extract<RaftMessage, { kind: "append" }>;
 type AppendReply = Extract<RaftMessage, { kind: "append-reply" }>;
@@ -13,19 +13,19 @@ type SnapshotMessage = Extract<RaftMessage, { kind: "snapshot" }>;
 
 /** Entries per message; more follow when these are acknowledged. */
 const MAX_ENTRIES = 64;
-/** The same in bytes: one entry goes whatever its size. */
+/** Bytes per message. A larger entry is sent alone. */
 const MAX_ENTRIES_BYTES = 4 * 1024 * 1024;
 /**
- * A snapshot that is not acknowledged for so many heartbeats is sent again, a large one later: it may
- * still be on its way through a slow network, which must not be given it twice.
+ * An unacknowledged snapshot is resent after this many heartbeats, plus its transfer time on a slow network,
+ * which a second copy would congest.
  */
 const SNAPSHOT_PATIENCE = 10;
-/** Characters that such a network carries in a millisecond. */
+/** The assumed speed of that network, in characters per millisecond. */
 const SNAPSHOT_PACE_PER_MS = 500;
 
 /**
- * So long after a commit it is noted on the disk how far is committed: a daemon that ends before goes
- * by what was committed before, until somebody tells it.
+ * The delay before a new commit index is stored. A daemon that exits sooner restarts with the previous index
+ * until a leader updates it.
  */
 const COMMIT_FLUSH_MS = 100;
 
@@ -75,8 +75,8 @@ export function replicateTo(core: RaftCore, name: string): void {
 }
 
 /**
- * A replica that did not get what is on its way now refuses the next heartbeat, and is sent it again then. One that is
- * only slow must not get it twice: it would be slower still.
+ * Brings the next heartbeat forward. A replica that missed an append refuses the heartbeat and then gets the
+ * entries again. Resending them unasked would make a slow replica slower.
  */
 function hasten(core: RaftCore): void {
   const at = core.now + heartbeatGap(core, false);
@@ -115,7 +115,7 @@ export function onAppendReply(core: RaftCore, from: string, m: AppendReply): voi
     if (core.role === "leader" && progress.next <= core.log.lastIndex) replicateTo(core, from);
     return;
   }
-  // Asked after it had acknowledged more: what it had is gone (a restored backup or snapshot).
+  // The replica has lost acknowledged entries, for example through a restored backup.
   if (m.match < progress.match && m.echo > progress.matchAt) {
     progress.match = 0;
     progress.wentBack = true;
@@ -222,7 +222,7 @@ export function onAppend(core: RaftCore, from: string, m: Append): void {
   for (const entry of m.entries) acceptEntry(core, entry);
   const decided = Math.min(m.commit, m.prevIndex + m.entries.length);
   if (decided > lastIndex) core.late = { after: lastIndex, until: decided };
-  // What is committed here is in the leader's log as well (leader completeness).
+  // Entries committed here are also in the leader's log (leader completeness).
   const match = Math.max(m.prevIndex + m.entries.length, Math.min(core.commit, m.commit));
   setCommit(core, Math.min(m.commit, m.prevIndex + m.entries.length));
   if (m.counted && match >= m.commit) core.inSync = true;
@@ -231,8 +231,8 @@ export function onAppend(core: RaftCore, from: string, m: Append): void {
 }
 
 /**
- * Never so while the rules are kept: it takes two sides that both led alone, because a node was
- * called dismissed that was not. Nothing may be repaired silently then.
+ * True only if two sides have led independently, for example after a false dismissal. Such a conflict must
+ * not be repaired silently.
  */
 function contradictsCommitted(core: RaftCore, m: Append): boolean {
   const differs = (index: number, term: number) => {

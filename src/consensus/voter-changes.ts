@@ -2,12 +2,12 @@ import type { RaftCore } from "./raft-core.ts";
 import { ABSENT_VOTES, findVoter, isQuorum, type VoterSet, votersOf } from "./voters.ts";
 
 /**
- * Which voters the leader wants now: those of the definition, except the excused. Excused are
+ * The leader's target voter set: the definition's voters, with weight 0 for these excused nodes:
  *  1. voters that came back without their disk (they promise nothing until admitted again);
  *  2. nodes of weight 0 that are not alive or have not caught up (new, or excused earlier);
  *  3. with `last-man-standing`: voters missing for longer than the window;
  *  4. nodes of weight 0 that the tie-breaker does not count yet;
- *  5. dismissed voters, if there is no quorum but by doing without them: from then on the smaller
+ *  5. dismissed voters, if quorum depends on their dismissal: from then on the smaller
  *     set is in the log, and survives a restart of this node.
  */
 export function wantedVoters(core: RaftCore): VoterSet {
@@ -23,7 +23,7 @@ export function wantedVoters(core: RaftCore): VoterSet {
       if (!isAdmitted || !hasCaughtUp(core, name)) excused.add(name);
       else if (disk !== undefined) disks.set(name, disk);
     } else if (isExcused(core, name, needsDismissal)) excused.add(name);
-    // Only the first disk may be learnt while the voter weighs something.
+    // A voter with weight can only be given its first disk id.
     else if (voter.disk === "") disks.set(name, disk ?? "");
     else disks.set(name, voter.disk);
     if (excused.has(name) && voter !== undefined) disks.set(name, voter.disk);

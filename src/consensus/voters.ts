@@ -40,10 +40,10 @@ export type VoterSet = readonly Voter[];
  */
 export const ABSENT_VOTES = "*";
 
-/** The times of elections and heartbeats are made for so many voters. */
+/** Election and heartbeat times are tuned for up to this many voters. */
 export const FEW_VOTERS = 8;
 
-/** How many times as long it takes to ask all of these, and to read their answers. */
+/** The factor by which those times grow for this voter set. */
 export function slownessOf(voters: VoterSet): number {
   return Math.max(1, voters.length / FEW_VOTERS);
 }
@@ -189,7 +189,7 @@ export function votersDigest(voters: VoterSet): string {
   return hash.toString(16).padStart(8, "0");
 }
 
-/** What the definition says of voting: names, votes and the options that change weights. */
+/** The parts of the definition that determine voter weights. */
 export interface VotingRules {
   readonly nodes: readonly { readonly name: string; readonly votes: number }[];
   readonly quorum: Pick<

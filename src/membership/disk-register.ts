@@ -16,7 +16,7 @@ import {
  * one shows that n + 1 is decided it learns that. In the first round it takes over the value that
  * was accepted with the highest ballot, in the second its own value is accepted, and so decided.
  *
- * What must be true of the disk, and nothing else: a slot is read and written as a whole; a read
+ * The only requirements on the disk are these: a slot is read and written as a whole; a read
  * shows every write that ended before it began, from whichever node; and nothing of a dead daemon
  * is written after its next start has read. Clocks and delays do not matter: a node that was
  * stopped between its write and its read sees what happened meanwhile.
@@ -44,20 +44,17 @@ export const EMPTY_SLOT: DiskSlot = {
   beat: 0,
 };
 
-/** What to do next: write the own slot, then read those of all; or the end. */
+/** The caller's next step. `write-and-read` writes this node's slot, then reads all slots. */
 export type DiskAction =
   | { readonly kind: "write-and-read"; readonly slot: DiskSlot }
   | { readonly kind: "done"; readonly state: RegisterState | undefined }
-  /** Others want the same change; ask again. */
+  /** Other nodes compete for the same change; retry later. */
   | { readonly kind: "contended" };
 
-/** Overtaken so often, a request gives way: who asks waits a little, each node for another time. */
+/** A request gives up after being outbid this often. Each node then waits a different time. */
 const ROUNDS_MAX = 2;
 
-/**
- * One request, step by step: call `begin` with what all slots say, then `next` after each
- * write-and-read. `index` is the place of this node among `nodes`, the same on all.
- */
+/** Runs one request. Call `begin` with the contents of all slots, then `next` after each write-and-read. */
 export class DiskRegisterRequest {
   readonly #request: RegisterRequest;
   readonly #self: string;
@@ -95,7 +92,7 @@ export class DiskRegisterRequest {
       return this.#write({});
     }
     const rivals = others(slots, this.#self).filter((slot) => slot.instance === instance);
-    // Equal ones are possible only while nodes know different definitions.
+    // Ballots can be equal only while nodes have different definitions.
     if (rivals.some((slot) => slot.ballot >= ballot)) return this.#promise(slots);
     if (this.#phase === "promise") {
       this.#phase = "accept";

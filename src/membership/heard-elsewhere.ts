@@ -1,7 +1,7 @@
 import type { HeardPeer } from "./link-matrix.ts";
 import { areTogether, type Exclusions } from "./view-id.ts";
 
-/** Of these nodes those that are no members, but that a member hears and that no word parts from it. */
+/** The non-members among `names` that some member hears, and that no exclusion separates from it. */
 export function heardElsewhere(
   names: readonly string[],
   members: readonly HeardPeer[],

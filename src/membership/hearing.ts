@@ -1,11 +1,11 @@
-/** Whom each peer hears by its last word, by the name of the peer. */
+/** For each peer, the nodes that it last reported hearing. */
 type Peers = ReadonlyMap<string, { readonly hears: ReadonlySet<string> }>;
 
 const NOBODY: ReadonlySet<string> = new Set();
 
 /**
- * Who hears whom, as far as this node can know: its own ears and what its peers say of theirs. Every peer reports
- * every loss, so a report is compared with the one before it, and not with those of all others.
+ * Tracks which nodes hear each other, from this node's observations and its peers' reports. Every peer
+ * reports every loss, so each report is compared only with that peer's previous one.
  */
 export class Hearing {
   readonly #self: string;
@@ -18,7 +18,7 @@ export class Hearing {
     this.#living = new Map([[self, 1]]);
   }
 
-  /** Takes the present state in. Returns the pairs for which `isSilent` or `isAlive` may have changed. */
+  /** Returns the pairs for which `isSilent` or `isAlive` may have changed. */
   update(peers: Peers): (readonly [string, string])[] {
     const pairs: (readonly [string, string])[] = [];
     const turned = new Set<string>();
@@ -56,7 +56,7 @@ export class Hearing {
     return this.#living.has(name);
   }
 
-  /** One of two living nodes misses the other. Of two that only others hear nothing is known. */
+  /** Whether either node is known not to hear the other. False if this node hears neither. */
   isSilent(a: string, b: string): boolean {
     return this.#misses(a, b) || this.#misses(b, a);
   }
@@ -65,7 +65,7 @@ export class Hearing {
     return (name === this.#self ? this.#hears : this.#hears.get(name))?.has(other) === false;
   }
 
-  /** True: the first one hears it, or the last one has ceased to. */
+  /** Returns true if the node gained its first listener or lost its last. */
   #count(name: string, by: 1 | -1): boolean {
     const before = this.#living.get(name) ?? 0;
     if (before + by === 0) return this.#living.delete(name);
@@ -74,7 +74,7 @@ export class Hearing {
   }
 }
 
-/** What is in one of them only. */
+/** The symmetric difference. */
 function difference(a: ReadonlySet<string>, b: ReadonlySet<string>): string[] {
   const found: string[] = [];
   for (const name of a) if (!b.has(name)) found.push(name);

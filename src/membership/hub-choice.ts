@@ -1,18 +1,18 @@
 import type { HeardPeer } from "./link-matrix.ts";
 import { HOPS_MAX, type ViewWord } from "./view-id.ts";
 
-/** What makes a node the one to decide who is in. */
+/** The criteria for choosing the hub, which decides the membership. */
 export interface HubRank {
   /** How many nodes it hears: the more, the more broken pairs it can judge. */
   readonly size: number;
-  /** It decides already: a mended link must not bring another judge in. */
+  /** The node is already the hub. A repaired link must not replace it. */
   readonly decides: boolean;
   readonly name: string;
 }
 
 /**
- * The word to follow, with one hop more, of those that the neighbours (nodes that hear us and that we
- * hear) act upon; undefined: nobody ranks above `own`, so we decide.
+ * Chooses the neighbour's decision to follow, and adds a hop to it. A neighbour has contact with this node in
+ * both directions. Returns undefined if none ranks above `own`, which makes this node the hub.
  */
 export function chooseWord(own: HubRank, mutual: readonly HeardPeer[]): ViewWord | undefined {
   const neighbours = new Set([own.name, ...mutual.map((peer) => peer.name)]);
@@ -22,8 +22,7 @@ export function chooseWord(own: HubRank, mutual: readonly HeardPeer[]): ViewWord
     const { word } = peer;
     if (word === undefined || word.hops >= HOPS_MAX || word.former === own.name) continue;
     const { former, hops } = word;
-    // Who follows a judge that we cannot follow ourselves passes on the word of a better one,
-    // unless that one says itself that it is left out.
+    // A neighbour ranks higher if it relays a hub that we cannot reach, unless that hub excludes itself.
     const isOut = word.excluded.flat().includes(former);
     const passesOn = hops === 1 && !neighbours.has(former) && !isOut;
     const size = peer.hears.size + (passesOn ? 0.5 : 0);
@@ -42,8 +41,8 @@ function isBetterHub(a: HubRank, b: HubRank): boolean {
 }
 
 /**
- * The DC of the latest term that anybody with quorum follows. Who acts for a side without quorum, one
- * that was left out say, names itself in its advertisements, and is no DC.
+ * The DC of the latest term among quorate peers. The coordinator of a partition without quorum also
+ * advertises itself, but is not a DC.
  */
 export function dcOfMost(heard: Iterable<HeardPeer>): string {
   let latest = { dc: "", term: -1 };

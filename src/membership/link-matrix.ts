@@ -9,33 +9,33 @@ export interface HeardPeer {
   readonly name: string;
   readonly incarnation: number;
   readonly advert: AdvertBody;
-  /** What its view id says; undefined: it has none. */
+  /** The parsed view id, if the peer advertises one. */
   readonly word: ViewWord | undefined;
-  /** Whom it hears, by its last word. */
+  /** The nodes that the peer last reported hearing. */
   readonly hears: ReadonlySet<string>;
 }
 
 interface BrokenPair {
-  /** Since when the two do not hear each other; undefined: they do again. */
+  /** When contact was lost; undefined once it is restored. */
   since: Instant | undefined;
   /** Counts as broken until then although they hear each other again. */
   heldUntil: Instant;
-  /** How often it broke: holds grow, so that a flapping link does not re-form views forever. */
+  /** The number of breaks. Each lengthens the hold, so that a flapping link cannot keep changing views. */
   breaks: number;
   /** It lasted long enough to count. */
   counted: boolean;
 }
 
-/** A repaired pair must stay whole for so long before it counts as whole; doubled at each break. */
+/** A repaired pair still counts as broken for this long. The time doubles with each break. */
 const HOLD_MS: Millis = 1_000;
 const MAX_HOLD_MS: Millis = 60_000;
 
-/** Share of the grace time after which a judge is looked for, so that there is one when the pair counts. */
+/** A hub is chosen after this share of the grace time, so that it is ready when the pair counts. */
 const DOUBT_SHARE = 0.5;
 
 /**
- * Which pairs of living nodes do not hear each other. A pair is broken once it lasted the grace time: when a
- * node dies, the others notice it one after the other, and until the last has, it looks like a cut.
+ * Tracks the pairs of live nodes that do not hear each other. A pair counts as broken only after the grace
+ * time, because a node's death looks like a cut until all others have noticed it.
  */
 export class LinkMatrix {
   /** A shorter break is not held after its repair: the hold would use up the grace period. */
@@ -53,7 +53,7 @@ export class LinkMatrix {
     this.#graceMs = graceMs;
   }
 
-  /** Takes the present state in; call it before asking. */
+  /** Must be called before any query. */
   update(now: Instant, peers: ReadonlyMap<string, HeardPeer>): void {
     for (const [a, b] of this.#hearing.update(peers)) this.#look(now, pairOf(a, b));
     if (now < this.#dueAt && this.#pairs.size > 0) return;
@@ -65,7 +65,7 @@ export class LinkMatrix {
     const [a, b] = pair;
     const key = `${a}|${b}`;
     if (!this.#hearing.isAlive(a) || !this.#hearing.isAlive(b)) {
-      // One of them is gone: whoever was left out for it may return.
+      // One node is gone, so a node that was excluded because of it may return.
       this.#pairs.delete(key);
       this.#doubted.delete(key);
       return;
@@ -123,19 +123,19 @@ export class LinkMatrix {
     return pairs.map(({ pair }) => pair).sort();
   }
 
-  /** The living nodes with which that one has no contact in both directions now. */
+  /** The live nodes that lack two-way contact with `name`. */
   silentWith(name: string): readonly string[] {
     return this.#partners(name)
       .filter(({ state }) => state.since !== undefined)
       .map(({ node }) => node);
   }
 
-  /** It has lacked contact with one of them for longer than the grace time. */
+  /** Whether `name` has lacked contact with a live node for longer than the grace time. */
   isCut(name: string): boolean {
     return this.#partners(name).some(({ state }) => state.since !== undefined && state.counted);
   }
 
-  /** Nodes with which it has contact again that does not count yet, and when it will. */
+  /** The nodes whose contact with `name` is restored but still held, and the remaining hold times. */
   mended(
     now: Instant,
     name: string,
@@ -152,7 +152,6 @@ export class LinkMatrix {
       .sort((a, b) => (a.node < b.node ? -1 : 1));
   }
 
-  /** When something may change by itself. */
   nextDeadline(): Instant | undefined {
     return Number.isFinite(this.#dueAt) ? this.#dueAt : undefined;
   }

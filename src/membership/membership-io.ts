@@ -43,5 +43,5 @@ export type MembershipOutput =
   | Note
   /** Members or quorum changed. */
   | { readonly kind: "view"; readonly view: View }
-  /** To be said in the advertisements. */
+  /** Fields for this node's advertisements. */
   | { readonly kind: "advertise"; readonly viewId: string; readonly quorate: boolean };

@@ -23,26 +23,23 @@ import { viewNotes } from "./view-notes.ts";
 type Departure = Pick<LostNode, "reason" | "lastHeard">;
 
 /**
- * Turns what messaging tells of peers into a view: who is in, whether it has quorum, and why.
+ * Turns peer events into a view: its members, whether it has quorum, and why.
  *
- * 1. A member is a node of the definition that we hear and that hears us. Losing either is the end
- *    of its membership at once; joining waits `formDelayMs`, so that nodes that come together join
- *    together. Another incarnation is a leave and a join.
- * 2. With all links whole that is an agreed view: everybody hears everybody. With a cut between two
- *    living nodes (A-B, while both hear C) it is not, and somebody must be left out. Who that is
- *    only a node that hears both can judge, so the node that hears most nodes, the *hub* (of equals
- *    the one that decides already, then the lower name), decides for its neighbours: it leaves out
- *    the smallest set that covers all broken pairs, preferring not the DC, then who is not in the
- *    view, then the fewest votes, then later names (`view-formation.ts`). Those left out are divided
- *    by the same rule. Its word is its view id; who follows it passes it on, two hops at most.
- *    Every node acts on the word it advertises, and a node that leaves us out by its word is not a member of
- *    ours: so views agree inside as soon as the words have arrived, whichever words these are.
- *    While no pair is about to count as broken and no word leaves anybody out, there is no hub: each node keeps
- *    to a word of its own. Otherwise every loss would make all nodes tell all others of one hub after another.
- * 3. Nothing re-forms forever: a pair counts as broken only after a grace time, and a repaired one
- *    is held broken for a time that doubles each time it breaks again (`link-matrix.ts`). A settled
- *    view keeps its members no matter which other nodes turn up.
- * 4. Safety does not rest on any of this: elections need a quorum of votes whatever the views say.
+ * 1. A member is a defined node that has contact with this node in both directions. Loss of contact ends the
+ *    membership at once. A join waits `formDelayMs`, so that nodes that start together join together. A new
+ *    incarnation is a leave followed by a join.
+ * 2. While all links work, all nodes form the same view. If A and B lose contact while both hear C, one must
+ *    be excluded, and only a node that hears both can choose. The *hub* decides for its neighbours. It is the
+ *    node that hears the most nodes; ties go to the current hub, then to the lower name.
+ * 3. The hub excludes the smallest set that covers all broken pairs, and divides the excluded nodes by the
+ *    same rule (`view-formation.ts`). It publishes the decision in its view id, which followers relay for at
+ *    most two hops. Every node acts on the decision that it advertises, and drops any peer whose decision
+ *    excludes it. So members agree as soon as the decisions have arrived, whatever they are.
+ * 4. There is no hub while no pair is about to count as broken and no decision excludes a node. Otherwise
+ *    every loss would make all nodes advertise one hub after another.
+ * 5. Views settle. A pair counts as broken only after a grace time, and stays so after its repair for a time
+ *    that doubles with each break (`link-matrix.ts`). New nodes never displace the members of a settled view.
+ * 6. Safety does not depend on views: an election always needs a quorum of votes.
  */
 export class Membership implements Machine<MembershipInput, MembershipOutput> {
   readonly #self: string;
@@ -59,7 +56,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   #seenAll = false;
   #follows = false;
   #formed = 0;
-  /** Up to when the reports of messaging have been taken. */
+  /** The time up to which peer events have been processed. */
   #knownAt: Instant = Number.NEGATIVE_INFINITY;
   /** There was nothing for a hub to decide when the view was last formed. */
   #isUndisputed = false;
@@ -85,7 +82,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     return this.#view;
   }
 
-  /** When the nodes that have just been met become members; undefined: none waits. */
+  /** When the newly heard nodes become members; undefined if none is waiting. */
   get joinsAt(): Instant | undefined {
     return this.#timers.deadline("form");
   }
@@ -108,7 +105,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     return this.#heard.get(node)?.advert.definitionVersion;
   }
 
-  /** The last word of a living node. */
+  /** The last advertisement of a live node. */
   said(now: Instant, node: string): Extract<PeerEvent, { kind: "peer-advert" }> | undefined {
     const heard = this.#heard.get(node);
     if (heard === undefined) return undefined;
@@ -116,7 +113,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     return { kind: "peer-advert", node, incarnation, advert, hears: [...hears], at: now };
   }
 
-  /** What keeps a living node out; undefined: nobody here hears it. */
+  /** Explains why a live node is not a member; undefined if no node here hears it. */
   contactWith(now: Instant, name: string): PeerContact | undefined {
     const members = this.#view?.members ?? [];
     const around = { now, self: this.#self, heard: this.#heard, matrix: this.#matrix, members };
@@ -136,7 +133,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     return this.#outputs;
   }
 
-  /** It brings nobody in and puts nobody out. So is most of what many peers report of a single loss. */
+  /** Whether the input cannot change the membership. Most reports of a single loss are of this kind. */
   #isMinor(input: MembershipInput): boolean {
     if (input.kind !== "peer" || input.event.kind !== "peer-advert") return input.kind === "tick";
     const { node, incarnation, advert, hears } = input.event;
@@ -153,14 +150,14 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     );
   }
 
-  /** Of a node that does not count in any way before it joins. So is most of what comes while many meet. */
+  /** Whether the input concerns a node that has no effect until it joins, as is common at startup. */
   #isOfOutsider(input: MembershipInput): boolean {
     if (input.kind !== "peer" || !("advert" in input.event)) return false;
     const { node, advert } = input.event;
     return !this.#view?.members.includes(node) && !this.#dismissed.has(node) && !leavesOut(advert);
   }
 
-  /** Of the nodes that the view has as `elsewhere`. */
+  /** Whether some member still hears each of the view's `elsewhere` nodes. */
   #areStillHeard(): boolean {
     const { peers, elsewhere } = this.#view!;
     return elsewhere.every((name) =>
@@ -211,7 +208,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
       const isSame = known?.incarnation === incarnation;
       if (known === undefined) this.#departures.delete(name);
       else if (!isSame) this.#departures.set(name, { reason: "restarted", lastHeard: event.at });
-      // Seen (again): nothing said of it before holds any more.
+      // A dismissal ends when the node is seen again.
       if (!isSame) this.#dismissed.delete(name);
       const said = event.kind === "peer-advert" ? event : isSame ? known : undefined;
       const hears = new Set(said?.hears);
@@ -222,7 +219,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     }
   }
 
-  // --- Who is in.
+  // --- Choosing the members.
 
   #form(): void {
     const mutual = this.#mutual();
@@ -239,13 +236,13 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     this.#advertise(word, exclusions);
   }
 
-  /** A neighbour reports which word it follows: one that leaves us out is not a member of our view. */
+  /** Whether the decision that the peer follows puts it in one view with this node. */
   #hasUs(peer: HeardPeer): boolean {
     const { word } = peer;
     return word === undefined || areTogether(word.excluded, peer.name, this.#self);
   }
 
-  /** A new member waits for the forming delay; who is in stays in. */
+  /** Only new members wait for the forming delay. */
   #mayEnter(peer: HeardPeer, before: ReadonlyMap<string, number>): boolean {
     return !this.#timers.isSet("form") || before.get(peer.name) === peer.incarnation;
   }
@@ -258,7 +255,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
       .sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
-  /** What the neighbour says whose word we follow; undefined: we decide ourselves. */
+  /** The decision to follow; undefined if this node decides. */
   #hubWord(mutual: readonly HeardPeer[]): ViewWord | undefined {
     const own = { size: this.#heard.size, decides: !this.#follows, name: this.#self };
     const word = this.#isUndisputed ? undefined : chooseWord(own, mutual);
@@ -278,7 +275,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     return this.#ownExclusions;
   }
 
-  // --- What follows from it.
+  // --- Publishing the view.
 
   #emitView(
     members: readonly HeardPeer[],
@@ -339,7 +336,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   #advertise(word: ViewWord | undefined, exclusions: Exclusions): void {
     const view = this.#view;
     if (view === undefined) return;
-    // Followers pass their hub's word on, so that it also reaches who does not hear the hub.
+    // Followers relay the decision to nodes that do not hear the hub.
     const { counter, former, hops } = word ?? {
       counter: exclusions.length === 0 ? 0 : this.#formed,
       former: this.#self,
@@ -354,8 +351,9 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
 }
 
 /**
- * A busy node reads reports late. It would take a short cut for a long one, and let nodes that came together join one
- * by one. So time passes by the times of the reports, and by ticks only as far as no report waits.
+ * The membership's clock follows the events' timestamps, and follows ticks only while no event is queued.
+ * Otherwise a busy node, which reads events late, would mistake a short cut for a long one, and admit
+ * simultaneous arrivals one by one.
  */
 function knownAt(now: Instant, input: MembershipInput): Instant {
   if (input.kind === "peer") return Math.min(now, input.event.at);

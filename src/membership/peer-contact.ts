@@ -2,7 +2,7 @@ import type { Instant, Millis } from "../core/units.ts";
 import type { HeardPeer, LinkMatrix } from "./link-matrix.ts";
 import { areTogether } from "./view-id.ts";
 
-/** How a living node that is no member is connected, as seen from here. */
+/** The connectivity of a live non-member, as seen from this node. */
 export type PeerContact =
   | { readonly code: "DEAF"; readonly nodes: readonly string[] }
   | { readonly code: "CUT"; readonly nodes: readonly string[] }
@@ -18,11 +18,11 @@ interface Surroundings {
   readonly members: readonly string[];
 }
 
-/** What keeps a node out that anybody here hears; undefined: nobody does. */
+/** Explains why a node is not a member; undefined if no node here hears it. */
 export function contactWith(name: string, around: Surroundings): PeerContact | undefined {
   const { now, self, heard, matrix, members } = around;
   const peer = heard.get(name);
-  // When a node ends, the others notice it one after the other: until then it is no cut.
+  // Nodes notice a death one after another, which must not be reported as a cut.
   if (peer === undefined && !matrix.isCut(name)) return undefined;
   const cut = membersFirst(matrix.silentWith(name), members);
   const hearsSome = members.some((other) => peer?.hears.has(other));
@@ -43,7 +43,7 @@ export function contactWith(name: string, around: Surroundings): PeerContact | u
   return { code: "MENDED", nodes: [...new Set(others)].sort(), leftMs };
 }
 
-/** That it is cut off from another one that is left out is not why it is. */
+/** Prefers members, because a cut between two excluded nodes does not explain an exclusion. */
 function membersFirst(nodes: readonly string[], members: readonly string[]): readonly string[] {
   const inside = nodes.filter((node) => members.includes(node));
   return inside.length > 0 ? inside : nodes;

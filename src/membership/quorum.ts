@@ -23,9 +23,9 @@ export interface QuorumQuestion {
   readonly seenAll: boolean;
   /** Nodes whose votes do not count at present, by a committed decision. */
   readonly excused: ReadonlySet<string>;
-  /** Nodes certain not to act: confirmed fenced, left cleanly, or by an operator's word. */
+  /** Nodes certain not to act: confirmed fenced, left cleanly, or confirmed off by an operator. */
   readonly dismissed: ReadonlySet<string>;
-  /** What the ping targets, the shared disk or the arbiter say of this partition. */
+  /** The verdict of the ping targets, the shared disk or the arbiter on this partition. */
   readonly tieBreak: TieBreakVerdict;
 }
 
@@ -33,7 +33,7 @@ export interface QuorumVerdict extends QuorumFacts {
   readonly quorate: boolean;
   /** Exactly half of the votes are here. */
   readonly evenSplit: boolean;
-  /** The exclusive tie-breaker (disk, arbiter) chose us: these may be dismissed on its word. */
+  /** The nodes that may be dismissed because the disk or the arbiter chose this partition. */
   readonly mayDismiss: readonly string[];
 }
 
@@ -117,7 +117,7 @@ function decideByArbitration(question: QuorumQuestion, missing: readonly string[
   if (exclusive) return { quorate: true, reason: "tie-break-granted", mayDismiss: missing };
   // Both sides may reach a ping target, so a good ping permits fencing and decides nothing alone.
   if (asked || survivor) {
-    // Who has left or was fenced is not fenced for this (again).
+    // A node that has left or was fenced needs no further fencing.
     const needsDismissal = missing.filter((name) => !dismissed.has(name));
     return { reason: "needs-dismissal", needsDismissal };
   }

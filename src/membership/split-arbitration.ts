@@ -12,7 +12,7 @@ import {
 import type { TieBreakVerdict } from "./quorum.ts";
 
 /**
- * Asks the tie-breaker of the definition, and says what its answers mean for this node.
+ * Queries the tie-breaker, and derives this node's verdict from the answers.
  *
  * **Arbiter and disk** keep a register with the names of those whose votes count (`RegisterState`).
  *
@@ -26,34 +26,34 @@ import type { TieBreakVerdict } from "./quorum.ts";
  *    names. It has quorum once an answer, to a question asked after the split began, shows the
  *    register holding just its names. If the register holds anything else it is refused.
  * 2. The side that has it commits the smaller voter set (`raft.ts`, rule 6 d), so it needs no further
- *    word: not after a restart, and not if the tie-breaker goes away.
+ *    answer: not after a restart, and not if the tie-breaker goes away.
  * 3. A leader lets votes count (again) only after the register names them. The order matters: were
  *    they counted first, the other old half could claim the register against the new majority.
  *    `admit` tells Raft which nodes may get votes back; without a fresh answer, none.
- * 4. Register and voter set may so differ for a moment, and then the register is the stricter of the
+ * 4. Register and voter set may therefore differ for a moment, and then the register is the stricter of the
  *    two: a claim whose electorate is not the register's is refused. If the leader dies in just that
  *    moment, neither side continues before it is back: safe, and rare.
- * 5. Nothing rests on time. A register that was lost (a new disk, an arbiter's state removed) says
+ * 5. No rule depends on timing. A register that was lost (a new disk, an arbiter's state removed) says
  *    nothing, and decides nothing until a leader with all voters here has filled it again.
  * 6. A split begins for a side when nobody on it hears the other one any more. Sooner, a DC among them
- *    may still have all voters in its view: it would fill the register again and know of no claim, and
- *    the answer that this node once got would outlive what it says.
+ *    may still have all voters in its view: it would fill the register again and know of no claim, while
+ *    this node still acted on its outdated answer.
  *
  * **Ping** only says whether this side reaches any target. Both sides of a split may, so a good answer
- * permits to fence the others and no more; a bad one forbids it.
+ * only permits fencing the others; a bad one forbids it.
  */
 export interface ArbitrationSettings {
   /** Undefined: no tie-breaker. */
   readonly means: TieBreakerMeans | undefined;
-  /** Where it is, for people: an address, a path. */
+  /** The address or path, for messages. */
   readonly place: string;
-  /** How often it is asked while nothing is to be decided, to know that it answers. */
+  /** The interval of health checks while there is nothing to decide. */
   readonly pollMs: Millis;
-  /** An ask without answer is repeated after so long. */
+  /** An unanswered request is repeated after this time. */
   readonly retryMs: Millis;
 }
 
-/** What the node knows that bears on it; given after every change. */
+/** The node's state as far as it affects arbitration; supplied after every change. */
 export interface Situation {
   /** Exactly half of the counting votes are here. */
   readonly split:
@@ -68,7 +68,7 @@ export interface Situation {
         readonly isPartial?: boolean;
       }
     | undefined;
-  /** This node is the DC and all counting voters are here: who should count. */
+  /** The target electorate. Set only on the DC, while all counting voters are present. */
   readonly wanted: readonly string[] | undefined;
 }
 
@@ -82,26 +82,26 @@ export type ArbitrationOutput =
   | Note
   | { readonly kind: "ask"; readonly ask: TieBreakerAsk }
   | { readonly kind: "verdict"; readonly verdict: TieBreakVerdict }
-  /** Who may get votes (back) now; undefined: anybody, no register has a say. */
+  /** The nodes that may gain or regain votes; undefined if no register restricts them. */
   | { readonly kind: "admit"; readonly names: readonly string[] | undefined }
-  /** What `status` shows has changed. */
+  /** The status report has changed. */
   | { readonly kind: "changed" };
 
-/** The side without the DC waits so long before its claim, so that the DC's side is asked first. */
+/** The side without the DC delays its claim by this time, so that the DC's side can claim first. */
 const COURTESY_MS: Millis = 300;
 
 /**
- * Until then it looks so often whether the other side has claimed, so that it lets go soon; and the
- * other side counts on that (`release-time.ts`).
+ * During that delay it polls the register at this interval, so that it releases its resources soon after
+ * losing. The winner relies on this (`release-time.ts`).
  */
 export const LOOK_AGAIN_MS: Millis = 50;
 
-/** Pings that must fail in a row before this side counts as cut off: one lost packet is nothing. */
+/** The number of consecutive failed pings after which this side counts as cut off. */
 const PINGS_FAILED = 2;
 
 const NOTHING: Situation = { split: undefined, wanted: undefined };
 
-/** What `status` shows of the tie-breaker. */
+/** The tie-breaker's part of `status`. */
 export interface ArbitrationReport {
   readonly means: TieBreakerMeans;
   readonly place: string;
@@ -114,7 +114,7 @@ export interface ArbitrationReport {
   readonly writers: readonly string[];
 }
 
-/** A slot that did not change for so many answers belongs to a node that does not write. */
+/** A node no longer counts as a writer once its slot is unchanged in this many answers. */
 const BEATS_MISSED = 3;
 
 export class SplitArbitration implements Machine<ArbitrationInput, ArbitrationOutput> {
@@ -165,10 +165,7 @@ export class SplitArbitration implements Machine<ArbitrationInput, ArbitrationOu
     return { means, place, state, answeredAt, finding: this.#finding(), writers };
   }
 
-  /**
-   * A verdict is to be expected in a moment. Not while the tie-breaker does not answer, nor where
-   * this side may not claim it.
-   */
+  /** Whether a verdict is imminent. False if the tie-breaker fails, or this side may not claim it. */
   isDeciding(): boolean {
     const { means } = this.#settings;
     const { split } = this.#situation;
@@ -187,7 +184,7 @@ export class SplitArbitration implements Machine<ArbitrationInput, ArbitrationOu
   #onBeats(beats: Readonly<Record<string, number>>): void {
     for (const [name, beat] of Object.entries(beats)) {
       const known = this.#beats.get(name);
-      // Of a slot seen for the first time it is not known whether it still changes.
+      // A slot counts as written only after it has been seen to change.
       if (known === undefined) this.#beats.set(name, { beat, unchanged: BEATS_MISSED });
       else if (known.beat === beat) known.unchanged += 1;
       else this.#beats.set(name, { beat, unchanged: 0 });
@@ -239,7 +236,7 @@ export class SplitArbitration implements Machine<ArbitrationInput, ArbitrationOu
     this.#failedSince = false;
     this.#pingsFailed = 0;
     if (this.#settings.means === undefined) return;
-    // What is under way may have been answered before this began.
+    // The answer to a pending request may predate the new situation.
     if (split !== undefined || wanted !== undefined) {
       this.#asked = undefined;
       this.#nextAt = now;
@@ -271,7 +268,7 @@ export class SplitArbitration implements Machine<ArbitrationInput, ArbitrationOu
     } else this.#pinged(answer.reached);
   }
 
-  /** A leader whose voters the register does not name yet changes it. */
+  /** Schedules the leader's next request if the register does not name its voters yet. */
   #fillNext(now: Instant, answered: TieBreakerAsk): void {
     const { split, wanted } = this.#situation;
     if (split !== undefined || wanted === undefined || this.#isCounted(wanted)) return;
@@ -300,7 +297,7 @@ export class SplitArbitration implements Machine<ArbitrationInput, ArbitrationOu
     return wanted !== undefined && this.#settings.means !== "ping" && !this.#isCounted(wanted);
   }
 
-  /** The register, if an answer to a question asked since the situation began showed it. */
+  /** The register, if it was read by a request made in the current situation. */
   #fresh(): { readonly state: RegisterState | undefined } | undefined {
     const register = this.#register;
     return register !== undefined && register.askedAt >= this.#since ? register : undefined;
@@ -311,7 +308,7 @@ export class SplitArbitration implements Machine<ArbitrationInput, ArbitrationOu
     return state !== undefined && isSameElectorate(state.electorate, names);
   }
 
-  // --- What it means.
+  // --- Verdicts.
 
   #decide(now: Instant): void {
     const { means } = this.#settings;
@@ -354,7 +351,7 @@ export class SplitArbitration implements Machine<ArbitrationInput, ArbitrationOu
     return now >= this.#since + (split.lostDc ? COURTESY_MS : 0);
   }
 
-  // --- Asking.
+  // --- Requests.
 
   #askWhenDue(now: Instant): void {
     const { means, retryMs } = this.#settings;

@@ -1,5 +1,5 @@
 /**
- * Who must be left out so that the rest all hear one another: the smallest set of nodes that covers
+ * Chooses the nodes to exclude so that the rest all hear one another: the smallest set of nodes that covers
  * every broken pair (a vertex cover of the graph of broken pairs).
  */
 
@@ -10,7 +10,7 @@ export function pairOf(a: string, b: string): Pair {
   return a < b ? [a, b] : [b, a];
 }
 
-/** What speaks for keeping a node: compared in this order, more is better. */
+/** The reasons to keep a node, in order of importance. */
 export interface Worth {
   /** The DC: leaving it out costs an election. */
   readonly isDc: boolean;
@@ -37,8 +37,8 @@ export function chooseExcluded(
 }
 
 /**
- * Divides all until no broken pair is left inside of a group: first the nodes to leave out, of those
- * again some … The nodes in no group are those that stay.
+ * Divides the excluded nodes into groups without broken pairs, by applying `chooseExcluded` repeatedly. The
+ * nodes in no group stay in the view.
  */
 export function chooseGroups(
   broken: readonly Pair[],
@@ -103,7 +103,7 @@ function isBetter(
   return [...a].sort().join() > [...b].sort().join();
 }
 
-/** Takes out the node in most broken pairs again and again. */
+/** Repeatedly removes the node that is in the most broken pairs. */
 function greedy(pairs: readonly Pair[], worthOf: (name: string) => Worth): readonly string[] {
   const chosen: string[] = [];
   let rest = pairs;

@@ -1,20 +1,20 @@
 /**
- * What a view id says: `COUNTER.FORMER`, `+1` or `+2` when it is passed on, `!a,b` when nodes are left
- * out, `!a,b;c` when not even those can be together. A node advertises the word it acts upon, so its
- * neighbours know whom it has in its view.
+ * The content of a view id: `COUNTER.FORMER`, then `+1` or `+2` if it was relayed, then `!a,b` if nodes are
+ * excluded, or `!a,b;c` if those form several groups. A node advertises the decision that it acts on, so its
+ * neighbours know its members.
  */
 export interface ViewWord {
   readonly counter: number;
   readonly former: string;
-  /** 0: said by the former itself; 1: by one that hears it; 2: by one that hears such a one. */
+  /** The number of relays since `former`, the node that formed the view. */
   readonly hops: number;
   readonly excluded: Exclusions;
 }
 
-/** Who is left out: each group is a view of its own, the first has most members. */
+/** The excluded nodes. Each group is a separate view, and the first is the largest. */
 export type Exclusions = readonly (readonly string[])[];
 
-/** Words that travelled further are not followed: nodes would pass old words around forever. */
+/** Without this limit, old decisions would circulate forever. */
 export const HOPS_MAX = 2;
 
 export function formatViewId(
@@ -29,7 +29,7 @@ export function formatViewId(
     : `${base}!${excluded.map((group) => group.join(",")).join(";")}`;
 }
 
-/** Undefined for what is no view id. */
+/** Returns undefined if the text is not a view id. */
 export function parseViewId(text: string): ViewWord | undefined {
   const match = /^(\d+)\.([^!+]*)(?:\+(\d+))?(?:!(.*))?$/.exec(text);
   if (match === null) return undefined;

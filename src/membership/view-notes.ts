@@ -10,10 +10,7 @@ const LOST: Readonly<Record<LostNode["reason"], string>> = {
   restarted: "has restarted its daemon",
 };
 
-/**
- * What a new view is to a person: who came, who went and how, and whether there is quorum. `broken`:
- * pairs that do not hear each other.
- */
+/** The log lines for a view change. `broken` lists the pairs that do not hear each other. */
 export function viewNotes(
   before: View | undefined,
   view: View,

@@ -20,14 +20,14 @@ export interface View {
   readonly viewId: string;
   /** Names, this node included, sorted. */
   readonly members: readonly string[];
-  /** The members but this node. */
+  /** The members other than this node. */
   readonly peers: readonly ViewPeer[];
-  /** Since the view before. */
+  /** Relative to the previous view. */
   readonly joined: readonly string[];
   readonly lost: readonly LostNode[];
   /** Alive, but left out because they do not hear all of us. */
   readonly evicted: readonly string[];
-  /** Not members, but one of them hears them and nobody has left them out: they may act with it. */
+  /** Non-members that a member hears and that are not excluded. They may act together with that member. */
   readonly elsewhere: readonly string[];
   readonly quorum: QuorumVerdict;
 }

@@ -5,28 +5,28 @@ import { AdvertWriter } from "../wire/advert-memory.ts";
 import type { Advert, Heard } from "../wire/message.ts";
 import type { Endpoint, MessagingContext } from "./messaging-context.ts";
 
-/** Changed content goes out at once, but no closer to the last such news than this share … */
+/** Changes are advertised at once, but at least this share of the interval apart, to limit bursts. */
 const MIN_GAP_SHARE = 0.25;
 
-/** … of the interval, or this: a burst of changes must not become a burst of frames. */
+/** The upper limit of that gap. */
 const MAX_MIN_GAP_MS = 25;
 
 /** Goodbyes sent, because any of them may be lost. */
 const GOODBYES = 3;
 
-/** Time between them: past the burst that may have swallowed the one before. */
+/** The time between goodbyes, chosen to outlast a burst of loss. */
 const GOODBYE_GAP_MS = 20;
 
 /**
- * Nodes advertise in step with the first of them by name, from this interval on: a frame that comes
- * when this node is awake anyway costs a fraction of one that wakes it, and no timer set for the
- * silence of one peer fires between the frames of the others. Half of the cost of idling was that.
+ * At this interval or above, nodes align their advertisements with those of the first node by name. Frames
+ * then arrive while the receiver is awake anyway, and no silence timer fires between them. This halves the
+ * CPU cost of an idle node.
  */
 const STEP_FLOOR_MS = 50;
 
 /**
- * Who is out of step comes nearer by this share of the interval each time, and never waits longer. Once for each
- * advertisement of its own: nodes that do not agree who is the first would drive each other without end.
+ * An unaligned node advertises earlier by this share of the interval, and never later. It does so once per
+ * advertisement; otherwise nodes that disagree about the first node would speed each other up forever.
  */
 const STEP_PULL_SHARE = 0.1;
 
@@ -35,17 +35,17 @@ export class Advertiser {
   readonly #context: MessagingContext;
   #body: AdvertBody | undefined;
   #sequence = 0;
-  /** Until the next advertisement, as the last one said. */
+  /** The interval announced in the last advertisement. */
   #intervalMs: Millis;
   #hasNews = false;
   /** When changed content last went out, or is to go out. */
   #newsAt = Number.NEGATIVE_INFINITY;
   #nextAt: Instant | undefined;
-  /** Steps are kept by going no earlier than this. */
+  /** Alignment never moves the next advertisement before this time. */
   #notBefore = Number.NEGATIVE_INFINITY;
   #goodbyesLeft: number | undefined;
   readonly #writer = new AdvertWriter();
-  /** Whom we hear, as last said: the same list while it is the same. */
+  /** The peers last advertised as heard. The array is reused while its content is unchanged. */
   #heard: readonly Heard[] = [];
 
   constructor(context: MessagingContext) {
@@ -53,7 +53,7 @@ export class Advertiser {
     this.#intervalMs = context.config.advertIntervalMs;
   }
 
-  /** This is what to say from now on; at once, unless only its hints have changed. */
+  /** Sets the advertised content. It is sent at once unless only its hints have changed. */
   say(body: AdvertBody): void {
     const isNews = this.#body === undefined || !saysTheSame(this.#body, body);
     this.#body = body;
@@ -61,7 +61,7 @@ export class Advertiser {
     if (isNews) this.#context.contentChanged = true;
   }
 
-  /** An advertisement of that peer has just been taken up. */
+  /** Aligns the next advertisement after one has arrived from `peer`. */
   keepStep(peer: string, { intervalMs }: Advert): void {
     const { now } = this.#context;
     if (this.#nextAt === undefined || this.#goodbyesLeft !== undefined) return;
@@ -69,7 +69,7 @@ export class Advertiser {
     if (this.#context.firstUp() !== peer) return;
     const pull = STEP_PULL_SHARE * intervalMs;
     const ahead = this.#nextAt - now;
-    // A timer that fires in the same moment as the first is heard costs no wake-up of its own.
+    // A timer that fires when the first node's frame arrives needs no separate wake-up.
     this.#nextAt =
       ahead < intervalMs - pull
         ? Math.max(now, Math.min(this.#nextAt, Math.max(this.#notBefore, this.#nextAt - pull)))
@@ -116,7 +116,7 @@ export class Advertiser {
     this.#hasNews = true;
     const { config } = this.#context;
     const gap = Math.min(MAX_MIN_GAP_MS, config.advertIntervalMs * MIN_GAP_SHARE);
-    // What waits already takes this change along.
+    // An advertisement that is already scheduled includes this change.
     const waits = this.#newsAt > this.#context.now;
     if (!waits) this.#newsAt = Math.max(this.#context.now, this.#newsAt + gap);
     this.#nextAt = Math.min(this.#nextAt ?? this.#newsAt, this.#newsAt);
@@ -130,7 +130,7 @@ export class Advertiser {
     this.#context.emit(note("info", "leave-sent", "this node has told its peers that it leaves"));
   }
 
-  /** Says what was last said to one address: numbered as that, so that none seems lost. */
+  /** Sends an advertisement to one address. It repeats the last sequence number, so peers see no gap. */
   answer(link: number, to: Endpoint): void {
     const advert = this.#write(Math.max(0, this.#sequence - 1));
     if (advert !== undefined) this.#context.transmitTo(link, to, advert.type, advert.bytes);

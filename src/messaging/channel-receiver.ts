@@ -1,17 +1,17 @@
 import type { Acknowledgement, Segment } from "../wire/message.ts";
 import { MAX_MESSAGE_BYTES } from "./channel-sender.ts";
 
-/** Segments taken out of order: above the sender's largest window, so that it never binds on a LAN. */
+/** The limit on out-of-order segments. It exceeds the sender's largest window, so a LAN never reaches it. */
 const RECEIVE_WINDOW = 256;
 
 /** In-order segments that one acknowledgement may cover; more would make the sender's bursts larger. */
 const ACK_EVERY = 4;
 
-/** What the receiver has made of a segment. */
+/** The result of receiving a segment. */
 export interface Received {
   /** Messages that are complete now, in order. */
   readonly messages: readonly Uint8Array[];
-  /** True if the sender should know at once; otherwise soon is enough. */
+  /** False if the acknowledgement may be delayed. */
   readonly acknowledgeNow: boolean;
 }
 
@@ -33,7 +33,7 @@ export class ChannelReceiver {
     this.stream = stream;
   }
 
-  /** `open` is false while nobody takes messages here: then nothing new is accepted. */
+  /** `open` is false while the main loop takes no messages; new segments are then refused. */
   receive(segment: Segment, open: boolean): Received {
     if (this.#broken) return NOTHING;
     // A refused segment must not look like one that overtook others: it would be sent again at once.
@@ -52,7 +52,6 @@ export class ChannelReceiver {
     };
   }
 
-  /** What to tell the sender. */
   acknowledgement(
     open: boolean,
   ): Pick<Acknowledgement, "stream" | "transmission" | "next" | "window" | "ranges"> {

@@ -7,7 +7,7 @@ import type { SegmentSize } from "./segment-size.ts";
 /** The largest message. A CIB of a large cluster has a few megabytes; a receiver must bound its buffer. */
 export const MAX_MESSAGE_BYTES = 32 * 1024 * 1024;
 
-/** What may wait for one peer. Beyond it a message is refused: the peer is alive but does not take anything. */
+/** The queue limit per peer. It is reached if a live peer accepts nothing; further messages are refused. */
 export const MAX_QUEUED_BYTES = 64 * 1024 * 1024;
 
 /** A segment counts as lost when one sent this many transmissions later has arrived (RFC 9002 §6.1.1). */
@@ -19,10 +19,10 @@ const TIMEOUT_PROBES = 2;
 /** Timeouts in a row after which the window collapses (RFC 9002 §7.6: persistent congestion). */
 const COLLAPSE_AFTER = 3;
 
-/** A large segment that is repeated so often in vain may never arrive: then the receiver is asked. */
+/** After this many timeouts of a large segment, a small query checks whether its size is the cause. */
 const ASK_AFTER = 4;
 
-/** What the receiver takes until it says otherwise. */
+/** The receive window until the first acknowledgement. */
 const ASSUMED_RECEIVE_WINDOW = 64;
 
 /** A segment to be put into a frame. */
@@ -57,7 +57,7 @@ export class ChannelSender {
   #queue: Uint8Array[] = [];
   #queueHead = 0;
   #offset = 0;
-  /** Messages that were sent to their last segment, and of which the receiver lacks something. */
+  /** Messages that are completely sent but not completely acknowledged. */
   readonly #sent: { readonly message: Uint8Array; readonly last: number }[] = [];
   #queuedBytes = 0;
   /** By sequence, ascending, because segments enter in that order. */
@@ -71,9 +71,9 @@ export class ChannelSender {
   #receiveLimit = ASSUMED_RECEIVE_WINDOW;
   #timeouts = 0;
   #timerBase: Instant = 0;
-  /** By that transmission the receiver was asked whether it lacks that segment. */
+  /** The transmission that asked whether the receiver lacks segment `sequence`. */
   #question: { readonly transmission: number; readonly sequence: number } | undefined;
-  /** The first segment under way is too large for the path: the stream goes no further. */
+  /** The oldest segment in flight is too large for the path, which blocks the stream. */
   isHeldUp = false;
 
   constructor(stream: number, size: SegmentSize, rtt: RttEstimator) {
@@ -91,7 +91,7 @@ export class ChannelSender {
     return true;
   }
 
-  /** What may be sent now: lost segments first, then new ones. */
+  /** Returns the segments to send now: lost ones first, then new ones. */
   pump(now: Instant): OutgoingSegment[] {
     const segments: OutgoingSegment[] = [];
     let room = this.#window.size - (this.#outstanding.size - this.#lostCount);
@@ -116,14 +116,14 @@ export class ChannelSender {
     return segments;
   }
 
-  /** Something that the receiver has already: it says at once what it lacks. */
+  /** A duplicate of an acknowledged sequence number, which triggers an immediate acknowledgement. */
   #repeated(bytes: number): OutgoingSegment {
     const payload = new Uint8Array(bytes);
     const transmission = this.#nextTransmission++;
     return { transmission, sequence: this.#highestNext - 1, end: false, payload, attempt: 0 };
   }
 
-  /** The messages that the receiver has not got as a whole, in order. */
+  /** The messages that are not completely acknowledged, in order. */
   unfinished(): readonly Uint8Array[] {
     const begun = this.#sent.map(({ message }) => message);
     return [...begun, ...this.#queue.slice(this.#queueHead)];
@@ -157,14 +157,14 @@ export class ChannelSender {
     this.#markLost();
   }
 
-  /** Nothing came back: repeats the oldest segments whatever the windows say. */
+  /** Handles a timeout by retransmitting the oldest segments, regardless of the windows. */
   expire(now: Instant): OutgoingSegment[] {
     this.#timeouts++;
     this.#timerBase = now;
     if (this.#timeouts === COLLAPSE_AFTER) this.#window.collapse();
     const [first] = this.#outstanding.values();
     if (first !== undefined && this.#mayBeTooLarge(first)) {
-      // Alone: what was sent before has arrived by now, or never will.
+      // The query is sent alone. Earlier segments have either arrived by now or are lost.
       const question = this.#repeated(0);
       this.#question = { transmission: question.transmission, sequence: first.sequence };
       return [question];
@@ -200,7 +200,7 @@ export class ChannelSender {
     this.#sent.splice(0, lacking === -1 ? this.#sent.length : lacking);
     this.#receiveLimit = ack.next + ack.window;
     if (!wasClosed || ack.window === 0) return;
-    // What was under way was refused: it goes again now rather than after the backed-off timeout.
+    // The segments in flight were refused, so resend them without waiting for the timeout.
     this.#timeouts = 0;
     for (const segment of this.#outstanding.values()) {
       if (!segment.lost) this.#lostCount++;

@@ -7,7 +7,7 @@ const INITIAL_WINDOW = 10;
  */
 const MIN_WINDOW = 16;
 
-/** After nothing was acknowledged for several timeouts: probe with little. */
+/** The window after several consecutive timeouts. */
 const COLLAPSED_WINDOW = 2;
 
 /**
@@ -23,7 +23,7 @@ const LOSS_FACTOR = 0.7;
 export class CongestionWindow {
   #size: number = INITIAL_WINDOW;
   #threshold: number = MAX_WINDOW;
-  /** Transmissions up to this one were sent before the last cut: their loss is not news. */
+  /** Transmissions up to this one predate the last reduction, so their loss causes no further one. */
   #cutAt = -1;
 
   get size(): number {

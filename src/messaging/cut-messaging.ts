@@ -5,12 +5,12 @@ import type { MessagingInput } from "./messaging-machine.ts";
 
 export type CutInput = MessagingInput | { readonly kind: "cut-off"; readonly forMs: Millis };
 
-/** What was said before, the receipt of the order among it, is to arrive. */
+/** Delays the cut so that pending messages, including the order's acknowledgement, arrive. */
 const LAST_WORDS_MS: Millis = 80;
 
 /**
- * A messaging layer that can be cut off from all others for a while, for a drill. It neither hears nor is heard
- * then, and does not know it: so both sides find out as with a cable that is pulled.
+ * Wraps the messaging layer so that a drill can drop all its traffic for a while. The layer is not informed,
+ * so both sides detect the cut as they would a pulled cable.
  */
 export class CutMessaging implements Machine<CutInput, MessagingOutput> {
   readonly #whole: Machine<MessagingInput, MessagingOutput>;

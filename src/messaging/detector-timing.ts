@@ -4,33 +4,33 @@ import type { Millis } from "../core/units.ts";
  * Figures of the failure detector, each with its reason. With interval I, no loss and no lateness a
  * silent peer is down 0.5 I after it was suspected. That is 1.25 I after its last frame at first, and little more
  * than I once its advertisements have come regularly: it is down after 1508 ms at 1 s, 158 ms at 100 ms, 19 ms at 10 ms.
- * Both sides of a cut must wait about equally long: without fencing, the time to let go (`release-time.ts`) relies on it.
+ * Both sides of a cut must wait about equally long: without fencing, the release wait (`release-time.ts`) relies on it.
  */
 
 /** An advertisement is missing when it is later than this share of the interval. */
 const SUSPECT_SHARE = 0.25;
 
-/** … of a regular peer already when it is so many times later than those before it lately were. */
+/** For a regular peer, it is already missing at this multiple of the recent lateness. */
 const USUAL_LATENESS_FACTOR = 2;
 
-/** … but not before this: at short intervals a busy machine needs its time for other things than more pings. */
+/** The minimum for a regular peer. At short intervals, more pings would only burden a busy machine. */
 const REGULAR_FLOOR_MS = 8;
 
-/** … and at least this late: timers of a millisecond and a busy processor delay each one a little. */
+/** The minimum for any peer, which covers timer granularity and scheduling delays. */
 const SUSPECT_FLOOR_MS = 3;
 
-/** Time that probing is given, as a share of the interval. */
+/** The probing time, as a share of the interval. */
 const PROBE_SHARE = 0.5;
 
 /**
- * … and at least this: three pings. The threads that send and answer them go before every ordinary
- * task; a machine that keeps even those waiting shows in their lateness, which is added.
+ * The minimum probing time: three pings. The messaging threads take priority over ordinary tasks; if they are
+ * delayed anyway, the measured lateness is added.
  */
 const PROBE_FLOOR_MS = 6;
 
 /**
- * … and at least so many round trips at their shortest, so that on a slow link an answer can arrive
- * at all. Their shortest, because a single long one (an address being resolved) would blind us.
+ * Probing also lasts at least this many round trips, so that an answer can arrive on a slow link. The
+ * shortest round trip counts, because one outlier (address resolution) would delay detection.
  */
 const PROBE_ROUND_TRIPS = 3;
 
@@ -40,7 +40,7 @@ const LOSS_WEIGHT = 5;
 /** Pings within the basic probing time. At 20 % loss each way, one in 500 live peers answers none of them. */
 const PROBES_PER_BUDGET = 6;
 
-/** Closer together, pings would only share the fate of the one before. */
+/** Pings that are closer together tend to be lost together. */
 const MIN_PROBE_SPACING_MS = 2;
 
 /**
@@ -49,10 +49,10 @@ const MIN_PROBE_SPACING_MS = 2;
  */
 const BOUND_INTERVALS = 3;
 
-/** … but at 10 ms intervals a single delay of the scheduler must not be the bound. */
+/** The minimum bound. At 10 ms intervals, a single scheduling delay must not reach it. */
 const BOUND_FLOOR_MS = 40;
 
-/** What is known of the way to a peer, and of ourselves. */
+/** The measurements of a peer, its path and this node that determine the timing. */
 export interface Conditions {
   readonly intervalMs: Millis;
   readonly skewMs: Millis;
@@ -89,7 +89,7 @@ export function boundOf(intervalMs: Millis, skewMs: Millis): Millis {
   return Math.max(BOUND_FLOOR_MS, BOUND_INTERVALS * intervalMs + skewMs);
 }
 
-/** Silence after which an advertisement is missing. `usualMs`: how late they come, of a peer that is regular. */
+/** The silence after which an advertisement is missing. `usualMs` is a regular peer's recent lateness. */
 export function suspectAfter(intervalMs: Millis, usualMs = Number.POSITIVE_INFINITY): Millis {
   const regularMs = Math.max(REGULAR_FLOOR_MS, USUAL_LATENESS_FACTOR * usualMs);
   return intervalMs + Math.max(SUSPECT_FLOOR_MS, Math.min(SUSPECT_SHARE * intervalMs, regularMs));
@@ -107,7 +107,7 @@ export function timingOf(conditions: Conditions): DetectorTiming {
   const widenedMs = probingMs * (1 + LOSS_WEIGHT * conditions.lossShare) + latenessMs;
   const boundMs = boundOf(intervalMs, skewMs);
   return {
-    // Loss calls for more pings. A machine that is late needs time, and more pings would take that from it.
+    // Loss calls for more pings. Lateness spreads them out, because they add load to a slow machine.
     probeSpacingMs: Math.max(MIN_PROBE_SPACING_MS, (probingMs + latenessMs) / PROBES_PER_BUDGET),
     deadAfterMs: Math.min(boundMs, suspectAfterMs + widenedMs),
     boundMs,

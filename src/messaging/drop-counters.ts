@@ -11,7 +11,7 @@ interface Advice {
   readonly text: string;
 }
 
-/** What an operator should know of a dropped frame; reasons without an entry are everyday. */
+/** The log message for each drop reason. Reasons without an entry are routine. */
 const ADVICE: Partial<Record<DropReason, Advice>> = {
   noise: {
     level: "info",

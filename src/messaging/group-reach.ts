@@ -6,55 +6,54 @@ import type { MessagingContext } from "./messaging-context.ts";
 import type { PeerLink, RemotePeer } from "./remote-peer.ts";
 
 /**
- * Multicast that some do not get.
+ * Handles multicast that does not reach every node. Without an IGMP querier, a snooping switch forgets group
+ * members after some minutes (RFC 4541 §2.1.1). A firewall, or a port that moved into a bridge, has the same
+ * effect on one node. Unicast still works, so peers look alive but their advertisements and goodbyes are
+ * lost.
  *
- * A switch that snoops IGMP sends a group only to ports that asked for it, and forgets who did after
- * minutes where no querier asks again (RFC 4541 §2.1.1); a firewall, or a port that has moved into a
- * bridge, does the same to one node. What goes to single addresses still arrives: so the peers look
- * alive, and yet nobody learns any more whom they hear, or that they leave.
- * 1. A node that misses the advertisements of a peer pings it, and gets one in reply: `PeerWatch` where
- *    nothing is heard, this here where only other frames are.
- * 2. A node that has just pinged again gets a copy of what is new.
- * 3. On a busy machine advertisements are late, and pings many. But whoever answers a ping also sends what is due
- *    to the group: only where several pings were answered and nothing at all came by the group, it is missed.
- *    Then that node joins the group anew, which tells the switch, and says so in its pings. It gets copies of all
- *    that goes to the group for a while, and a note is logged.
- * 4. After a start, of this node or of the peer, who does not say yet that it hears us gets copies at
- *    once: it could not know whom to ask.
- * 5. Who was never heard, or is not any more, is looked for at its own address.
+ * 1. A node that misses a peer's advertisements pings it, and gets one in reply. `PeerWatch` does so if
+ *    nothing arrives, and this class if other frames do.
+ * 2. A node that has pinged repeatedly gets unicast copies of changed advertisements.
+ * 3. Pings alone prove nothing, because a busy machine advertises late. But a peer that answers a ping also
+ *    sends any due advertisement. So multicast counts as broken only after several answers without any
+ *    multicast frame. The node then rejoins the group, which updates the switch, and signals the fault in its
+ *    pings. The peer logs it, and sends unicast copies of all multicast frames for a while.
+ * 4. After either node starts, the peer gets copies until it reports hearing this node, since it cannot know
+ *    whom to ping.
+ * 5. Unknown and down peers are pinged at their own addresses.
  */
 
-/** So many pings in a row show that the group is missed. */
+/** This many consecutive pings show that multicast does not arrive. */
 const PINGS = 6;
 const ROW_INTERVALS = 3;
 
 /**
- * Pings are numbered from here on by whoever misses the group, from the other on by whoever does not. Earlier releases
- * number theirs from 0, and answer any number with the same.
+ * Ping numbers start at `MISSING` if the sender misses multicast, and otherwise at `NOT_MISSING`. Earlier
+ * releases count from 0, and echo any number.
  */
 const MISSING = 2 ** 41;
 const NOT_MISSING = 2 ** 40;
 
-/** Then it is seen anew whether the group reaches it. */
+/** How long copies are sent before multicast is tested again. */
 const COPIES_MS: Millis = 30_000;
 
-/** After a start: longer than nodes take to hear each other. */
+/** How long copies are sent after a start; longer than nodes take to hear each other. */
 const MEETING_MS: Millis = 5_000;
 
-/** A switch that forgot the group takes up a report at once; more of them would not help. */
+/** A switch acts on the first membership report, so frequent joins would not help. */
 const JOIN_EVERY_MS: Millis = 10_000;
 
-/** What the group of this node does for one peer, and its group for us. */
+/** The state of multicast delivery between this node and one peer. */
 export interface GroupState {
-  /** Pings of the peer. */
+  /** The pings received from the peer. */
   pings: Row;
-  /** Its last advertisement, or our last ping for want of one. */
+  /** The time of its last advertisement, or of our last ping to request one. */
   advertAt: Instant;
-  /** It gets copies of what goes to the group until then, as long as it does not hear us. */
+  /** Until then, the peer gets unicast copies while it does not hear this node. */
   meetsUntil: Instant;
 }
 
-/** So many, an interval or more apart. */
+/** A run of events at least one interval apart, and the time of the last. */
 export interface Row {
   readonly length: number;
   readonly at: Instant;
@@ -71,10 +70,7 @@ function oneMore(row: Row, now: Instant, intervalMs: Millis): Row {
   return now < row.at + intervalMs ? row : { length: row.length + 1, at: now };
 }
 
-/**
- * Whether what goes to the group on that link is to be sent to the address of a peer as well. `isNews`: it says
- * something new.
- */
+/** Whether the peer needs a unicast copy of a multicast frame. `isNews` marks changed content. */
 export function needsCopies(
   peer: RemotePeer,
   link: PeerLink,
@@ -105,7 +101,7 @@ export class GroupReach {
     this.#context = context;
   }
 
-  /** A frame of the peer arrived: an advertisement, or something else while these may be missing. */
+  /** Handles any frame from the peer, and pings it if its advertisement is overdue. */
   heard(peer: RemotePeer, link: PeerLink | undefined, isAdvert: boolean, isByGroup: boolean): void {
     const { now, config } = this.#context;
     const { group, detector } = peer;
@@ -117,7 +113,7 @@ export class GroupReach {
     this.#context.ping(peer);
   }
 
-  /** The peer pings us on that link, with that number. True: it may have missed our last advertisement. */
+  /** Handles a ping. Returns true if the peer may have missed our last advertisement. */
   pinged(peer: RemotePeer, link: number, number: number): boolean {
     const { now, config } = this.#context;
     if (config.transport !== "multicast") return false;

@@ -4,22 +4,23 @@ import type { MessagingContext } from "./messaging-context.ts";
 import type { RemotePeer } from "./remote-peer.ts";
 
 /*
- * Tells a daemon that stalls from a host that is gone. A kernel says at once that a port is closed, also while
- * the daemon waits for a processor or a page; a cable that is cut and a machine without power say nothing.
+ * Distinguishes a stalled daemon from a lost host. A kernel reports a closed port at once, even while the
+ * daemon waits for a processor or a page. A cut cable or a machine without power gives no answer.
  *
- * 1. When its first ping is not answered, the suspect's host is knocked at: at the daemon's port and at an unused one.
- * 2. If only the unused one is closed, the host runs and the daemon exists. It is given up at the bound, as by VRRP,
- *    or when its port is found closed: what stalls may be killed, and its guardian then takes its addresses down.
- * 3. Without an answer, as behind a firewall, nothing changes. Nothing proves who has answered, so an answer never
- *    counts as a heartbeat, and the wait always ends.
- * 4. The other side may get no answers, and judge sooner. So a node does not wait where that could make it let go too
- *    late (`MessagingConfig.waitsForHosts`).
- * 5. At short intervals the bound is less than a processor may pause, so the wait has a floor (`stallFloorMs`).
- *    Not once another node has given the suspect up: the two would count as a broken pair (`link-matrix.ts`), and the
- *    healthy one might be left out.
+ * 1. After the first unanswered ping, the suspect's host is probed at the daemon's port and at an unused one.
+ * 2. If only the unused port is closed, the host runs and the daemon exists. The peer is then declared down
+ *    at the bound, as in VRRP, or when its port closes: a stalled daemon may be killed, and its guardian then
+ *    removes its addresses.
+ * 3. Without an answer, as behind a firewall, nothing changes. Answers are not authenticated, so they never
+ *    count as heartbeats, and the wait always ends.
+ * 4. The other side may get no answers, and decide sooner. So a node does not wait if it could then release
+ *    its resources too late (`MessagingConfig.waitsForHosts`).
+ * 5. At short intervals a processor can pause for longer than the bound, so the wait has a minimum
+ *    (`stallFloorMs`). That ends once another node has declared the suspect down: the two would count as a
+ *    broken pair (`link-matrix.ts`), and the healthy one might be excluded.
  */
 
-/** What a host says to a knock. `no-daemon` holds whatever else it says. */
+/** The result of a host probe. `no-daemon` overrides any other answer. */
 export type HostAnswer = "runs" | "no-daemon";
 
 /** A ping, to be sent so that a refusal is noticed. */
@@ -40,7 +41,7 @@ export interface KnockAnswered {
 }
 
 /**
- * The first ping had a chance to be answered. The host is asked only once: Linux refuses six datagrams in a row, and
+ * The first ping had a chance to be answered. The host is asked only once: Linux reports a closed port for six datagrams in a row, and
  * then one a second (net/ipv4/inetpeer.c, inet_peer_xrlim_allow).
  */
 const KNOCK_ROUND = 1;
@@ -81,7 +82,7 @@ export function silenceLimitMs(context: MessagingContext, peer: RemotePeer): Mil
   return isGivenUp ? boundMs : stallFloorMs;
 }
 
-/** That peer is heard again. If only its host has saved it, that is logged, and its links start afresh. */
+/** Called when a suspect is heard again. If only the host probe kept it up, logs that and resets its links. */
 export function endStall(context: MessagingContext, peer: RemotePeer): void {
   if (!isWaitedFor(context, peer)) return;
   const { now } = context;
@@ -93,7 +94,7 @@ export function endStall(context: MessagingContext, peer: RemotePeer): void {
   context.emit(note("info", "peer-stalled", message, { node: peer.name, ms }));
 }
 
-/** That peer has been given up though its host answers. */
+/** Logs that a peer was declared down although its host answers. */
 export function tellSilentDaemon(context: MessagingContext, { name }: RemotePeer): void {
   const message =
     `${name} is silent though its host answers: its daemon hangs or gets no processor time; ` +

@@ -1,14 +1,14 @@
 import type { Millis } from "../core/units.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 
-/** A frame sealed beforehand, and where it is to go. */
+/** A frame sealed in advance, with its destination. */
 export interface InterimFrame {
   readonly address: string;
   readonly port: number;
   readonly bytes: Uint8Array;
 }
 
-/** What keeps the peers from missing this node when its daemon has died. */
+/** The stand-in heartbeats that keep this node up for its peers after its daemon has died. */
 export interface InterimFrames {
   /** Between two rounds. */
   readonly everyMs: Millis;
@@ -19,31 +19,30 @@ export interface InterimFrames {
 /** A start takes half a second, on a busy machine two; a daemon that needs longer counts as lost. */
 const SPAN_MS: Millis = 2_500;
 
-/** Of long intervals one sign is enough: by it the peers wait until the guardian has acted. */
+/** At long intervals, one round makes the peers wait until the guardian has acted. */
 const LEAST_ROUNDS = 1;
 
-/** Several in the time after which a peer is down (1.5 intervals), since a starting process stalls. */
+/** Several rounds fit into the detection time (1.5 intervals), because a starting process can stall. */
 const ROUNDS_PER_INTERVAL = 2.5;
 
-/** … but no more than this many, all links and peers taken together: each is sealed and kept. */
+/** The limit over all links and peers, since each frame must be sealed and stored. */
 const MAX_FRAMES = 2_000;
 
-/** With shorter intervals this node is missed before anybody could speak for it: none are sealed. */
+/** At shorter intervals, peers declare this node down before the guardian can send, so none are sealed. */
 const SHORTEST_INTERVAL_MS: Millis = 50;
 
-/** No nonce of a ping: nobody takes the answer for one to his own. Only the guardian of a dead daemon sends it. */
+/** Marks a stand-in heartbeat. No ping uses this nonce, so it is never mistaken for an answer. */
 export const NO_NONCE = Number.MAX_SAFE_INTEGER;
 
 /** The addressee of the stand-in heartbeats that release 0.2 sends to all peers of a large cluster. */
 export const ANYBODY = "";
 
 /**
- * Heartbeats for the time between the death of this daemon and the first frame of the next: pongs
- * that nobody asked for, sealed now with counters that are sent last. They say nothing but that this
- * incarnation is not to be given up yet. Once one of them was received, nothing else of this
- * incarnation is: they are for the guardian, who knows that this process is gone.
+ * Seals heartbeats for the time between this daemon's death and its successor's first frame. They are
+ * unsolicited pongs with reserved, high counters. A peer that receives one rejects all ordinary frames of
+ * this incarnation, so only the guardian may send them, once the process is gone.
  *
- * Yields all that is sealed so far, after each round.
+ * After each round, yields all rounds sealed so far.
  */
 export function* interimFrames(context: MessagingContext): Generator<InterimFrames, void> {
   const { advertIntervalMs } = context.config;

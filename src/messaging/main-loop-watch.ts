@@ -5,8 +5,8 @@ import type { MessagingContext } from "./messaging-context.ts";
 import type { PeerChannels } from "./peer-channels.ts";
 
 /**
- * Peers give a stuck node as long again before they take over what it runs. Sooner than that its process
- * ends: the next one finds all of it running.
+ * Peers wait another `stuckAfterMs` before they take over from a stuck node. Its process exits after this
+ * share of that time, so that the next daemon finds the resources still running.
  */
 const HOPELESS_SHARE = 0.5;
 
@@ -26,7 +26,7 @@ export class MainLoopWatch {
     return this.#timers.next();
   }
 
-  /** The main loop has just spoken. */
+  /** Records a heartbeat from the main loop. */
   alive(): void {
     const { now, config, isStuck, peers } = this.#context;
     this.#context.mainAliveAt = now;

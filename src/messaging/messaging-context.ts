@@ -36,12 +36,12 @@ export interface Transmit {
   readonly bytes: Uint8Array;
 }
 
-/** The memberships of the multicast group are to be made anew. */
+/** Requests that the multicast group be joined again. */
 export interface JoinGroup {
   readonly kind: "join-group";
 }
 
-/** The main loop does not come back: the process is to end, and the next one continues. */
+/** The main loop is still stuck: the process must exit so that a new one can take over. */
 export interface Hopeless {
   readonly kind: "hopeless";
 }
@@ -52,16 +52,16 @@ export type MessagingOutput = Transmit | Knock | JoinGroup | Hopeless | PeerEven
 const FRESH_INTERVALS = 1.5;
 
 /**
- * The kernel holds what goes to an address that it cannot resolve for three seconds (RFC 4861 §7.2.2, ARP
- * likewise), at the expense of the socket's buffer (socket(7), SO_SNDBUF): 270 frames fill it, and a link has
- * only a few sockets. So nodes that are not heard get one frame in this time, all of them together.
+ * All unheard nodes together get one frame in this time. The kernel queues datagrams to an unresolved address
+ * for three seconds (RFC 4861 §7.2.2; ARP likewise), and charges them to the socket's buffer (socket(7),
+ * SO_SNDBUF). 270 frames fill it, and a link has only a few sockets.
  */
 const SEEK_GAP_MS: Millis = 16;
 
 /** Priority of a node before its first advertisement: VRRP's default (RFC 9568 §5.2.4). */
 const DEFAULT_PRIORITY = 100;
 
-/** What the parts of the messaging machine share during a step: peers, configuration and the outbox. */
+/** The state that the parts of the messaging machine share: peers, configuration and outputs. */
 export class MessagingContext {
   readonly self: string;
   readonly incarnation: number;
@@ -74,9 +74,9 @@ export class MessagingContext {
   now: Instant;
   ownLinks = 0;
   priority = DEFAULT_PRIORITY;
-  /** When our own main loop last spoke. */
+  /** The time of the main loop's last heartbeat. */
   mainAliveAt: Instant;
-  /** True while our own main loop has not spoken for long. */
+  /** True while the main loop does not respond. */
   isStuck = false;
   /** Set after a change of something that our advertisement contains. */
   contentChanged = false;
@@ -112,9 +112,8 @@ export class MessagingContext {
   }
 
   /**
-   * Sends to one peer on one link; nothing happens if it has no address there. It goes by the group
-   * until a ping was answered: after a cable was mended the kernel holds back what is sent to a single
-   * address, for up to a second, until it has resolved it anew (ARP, RFC 4861 §7.2.2).
+   * Sends to one peer, if it has an address on the link. Uses multicast until a ping has been answered: after
+   * a cable is repaired, address resolution delays unicast by up to a second (ARP, RFC 4861 §7.2.2).
    */
   transmit(link: PeerLink, message: WireMessage): void {
     const { address, port, index } = link;
@@ -132,8 +131,8 @@ export class MessagingContext {
   }
 
   /**
-   * Sends to all on every link. Each link has its own frame, so that no copy counts as replayed.
-   * `last`: nothing follows. It goes to every single address too, also of nodes that are not heard.
+   * Sends to all peers on every link. Each link has its own frame, so that no copy counts as replayed. A
+   * `last` frame is also sent by unicast to every node, heard or not.
    */
   broadcast(type: number, body: Uint8Array, what: "regular" | "news" | "last"): void {
     const version = negotiateVersion(this.#maxVersions());
@@ -147,7 +146,7 @@ export class MessagingContext {
     }
   }
 
-  /** One frame for all single addresses: `toEach`, or those that the group does not reach. */
+  /** Sends one frame by unicast: to all peers if `toEach`, otherwise to those that multicast misses. */
   #copies(
     link: number,
     seal: () => Uint8Array,

@@ -38,7 +38,7 @@ import { helpProbing } from "./probe-helpers.ts";
 import type { PeerLink, PeerTimer, RemotePeer } from "./remote-peer.ts";
 import { StrangerWatch } from "./stranger-watch.ts";
 
-/** What the machine is fed. `keys` replaces the accepted keys; the first of them seals. */
+/** `keys` replaces the accepted keys; the first of them seals. */
 export type MessagingInput =
   | Tick
   | Datagram
@@ -62,8 +62,8 @@ export interface MessagingOptions {
 const SEEK_EVERY_MS = 2_000;
 
 /**
- * A node that hears a goodbye accepts nothing more from this one. So what was sent before has this long to
- * arrive; the daemon ends 150 ms after it began to leave, and the goodbyes take 40 of them.
+ * The time that pending messages get before the goodbye, after which peers accept nothing from this node. The
+ * daemon exits 150 ms after it begins to leave, and the goodbyes take 40 ms.
  */
 const LAST_WORDS_MS = 80;
 
@@ -71,11 +71,11 @@ const LAST_WORDS_MS = 80;
  * The messaging layer of one node: advertises, judges peers, and carries messages between nodes.
  *
  * A frame is opened (`FrameOpener`), counted as a heartbeat of its sender (`PeerWatch`) and then
- * taken up by its kind: advertisements in `PeerLifecycle`, probes in `PeerWatch`, segments in `PeerChannels`.
+ * dispatched by its kind: advertisements in `PeerLifecycle`, probes in `PeerWatch`, segments in `PeerChannels`.
  * 1. A peer is up from the first advertisement of an incarnation; a higher incarnation ends the
  *    lower one. 2. It is down when it is silent (`PeerDetector`), says goodbye, restarts, or says
  *    for too long that its main loop is stuck. 3. Time in which this machine was not stepped though a
- *    deadline had passed is subtracted from the silence of others; a long such time is reported.
+ *    deadline had passed is subtracted from the silence of others; a long pause is reported.
  */
 export class MessagingMachine implements Machine<MessagingInput, MessagingOutput> {
   readonly peers: ReadonlyMap<string, RemotePeer>;
@@ -101,7 +101,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     const session = { sender: config.self, incarnation, salt: saltFrom(random) };
     const shared = { cluster: config.cluster, session, keys, ...(cipher && { cipher }) };
     const sealer = new FrameSealer(shared);
-    // A stranger may become a peer, and a peer a stranger: no frame is new to both.
+    // The openers share their replay state, because a stranger may become a peer and vice versa.
     const seen: SeenFrames = new Map();
     this.#opener = new FrameOpener({ ...shared, senders: [], seen });
     this.#context = new MessagingContext(config, incarnation, sealer, now);
@@ -147,7 +147,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     return this.#drops.snapshot();
   }
 
-  /** For the daemon that follows this one, as things are now: keys, peers and their addresses. */
+  /** The stand-in heartbeats for the current keys, peers and addresses. */
   interimFrames(): Generator<InterimFrames, void> {
     return interimFrames(this.#context);
   }
@@ -269,7 +269,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
       return;
     }
     if (!this.#isForUs(message)) {
-      // Everyday: what goes by the group for want of a resolved address is heard by all.
+      // This is routine: all nodes receive a message that was multicast while an address was unresolved.
       this.#drop("misdirected", from);
       return;
     }
@@ -326,7 +326,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     return message.toIncarnation === this.#context.incarnation;
   }
 
-  /** What goes to the group is for all to hear: nobody need be answered. */
+  /** Answers a node outside the definition. With multicast, it hears the advertisements anyway. */
   #stranger(link: number, from: Endpoint, bytes: Uint8Array): void {
     const { now, config } = this.#context;
     if (config.transport === "multicast") return;

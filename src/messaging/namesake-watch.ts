@@ -3,7 +3,7 @@ import type { Instant } from "../core/units.ts";
 import type { FrameHeader } from "../wire/frame-header.ts";
 import type { Endpoint, MessagingContext } from "./messaging-context.ts";
 
-/** One report in this time: the conflict lasts, the log line need not. */
+/** Limits how often a lasting conflict is reported. */
 const REPORT_EVERY_MS = 10_000;
 
 /**
@@ -12,10 +12,10 @@ const REPORT_EVERY_MS = 10_000;
  */
 const FRAMES_OF_OLDER = 5;
 
-/** … spread over at least this time, longer than a frame stays in a network of one site. */
+/** Those frames must span this time, which is longer than a frame survives in a local network. */
 const SPAN_OF_OLDER_MS = 1000;
 
-/** Tells another daemon of the same name from echoes of ourselves. */
+/** Detects another daemon with this node's name, and ignores late frames of our earlier incarnation. */
 export class NamesakeWatch {
   readonly #context: MessagingContext;
   #reportedAt = Number.NEGATIVE_INFINITY;

@@ -5,17 +5,17 @@ import type { WireMessage } from "../wire/message.ts";
 import { ADVERT_TYPE, decodeMessage } from "../wire/message-codec.ts";
 import type { Endpoint, MessagingContext } from "./messaging-context.ts";
 
-/** How often a sender at another address is reported, and its node asked at its own address. */
+/** How often a sender at an unexpected address is reported, and how often its defined address is pinged. */
 const TELL_EVERY_MS: Millis = 10_000;
 const ASK_EVERY_MS: Millis = 1_000;
-/** … and told so often that this node is alive, as a share of the interval. */
+/** The minimum gap between advertisements to such a sender, as a share of the interval. */
 const ANSWER_SHARE = 0.5;
 
 interface Known {
   /** Addresses by the definition, now and before it was changed. */
   configured: ReadonlySet<string>;
   readonly former: Set<string>;
-  /** It has proved to speak from these: translated on the way, or given by a definition not known here. */
+  /** Verified source addresses: the result of NAT, or of a definition that this node lacks. */
   readonly confirmed: Set<string>;
   toldAt: Instant;
   askedAt: Instant;
@@ -23,7 +23,7 @@ interface Known {
   unreadableAt: Instant;
 }
 
-/** Why frames of a node of this cluster may be dropped, each and every one. */
+/** The drop reasons that affect every frame of a misconfigured node. */
 const UNREADABLE: Partial<Record<DropReason, "key" | "version">> = {
   "unknown-key": "key",
   "not-authentic": "key",
@@ -31,18 +31,17 @@ const UNREADABLE: Partial<Record<DropReason, "key" | "version">> = {
 };
 
 /**
- * Tells the nodes of this cluster from those of a copy: cloned machines, or staging made from production,
- * have its name, node names and key, but addresses of their own. An incarnation of a node must begin at an
- * address that the definition gives it; corosync's `block_unlisted_ips` is of the same mind. Once it has
- * begun it may be heard from anywhere: after a crash the guardian speaks from another one.
+ * Distinguishes this cluster's nodes from those of a copy. Cloned machines have the same cluster name, node
+ * names and key, but different addresses. So an incarnation must begin at an address in the definition, much
+ * as with corosync's `block_unlisted_ips`. Later frames may come from anywhere, because the guardian uses
+ * another address after a crash.
  *
- * Where addresses are translated between nodes, all frames come from elsewhere. So a node is asked at
- * its own address, and the place that answers is one of its own. A ping is answered regardless of its sender:
- * the answer goes to the address in the definition.
+ * With NAT, all frames come from other addresses. So the node is pinged at its defined address, and the
+ * source of the answer is accepted. Pings from any source are answered, always to the defined address.
  *
- * A node that was down while the others got new addresses knows only the old ones. They hear it at its own, and
- * send it the definition it has missed: a message for this very incarnation comes from a node that has heard it,
- * as no copy does.
+ * A node that was down while the others were readdressed knows only their old addresses. They hear it and
+ * send it the new definition. A message for its current incarnation proves that the sender has heard it,
+ * which a copy has not.
  */
 export class OriginWatch {
   readonly #context: MessagingContext;
@@ -59,8 +58,8 @@ export class OriginWatch {
       const known = this.#nodes.get(name);
       if (known === undefined) this.#nodes.set(name, newNode(configured));
       else if (!sameSet(known.configured, configured)) {
-        // It may not have heard of the new ones yet. Where all have moved, what they were copied from may
-        // still speak from the old ones.
+        // The node may not know its new addresses yet. But if all nodes have moved, the old addresses may
+        // belong to the cluster that this one was copied from.
         if (haveMoved) known.former.clear();
         else for (const address of known.configured) known.former.add(address);
         known.configured = configured;
@@ -78,8 +77,8 @@ export class OriginWatch {
   }
 
   /**
-   * Accepts a frame that begins an incarnation elsewhere. True: the sender there is to learn that this node is
-   * alive, for it may not get what is sent to the address in the definition.
+   * Handles a frame that begins an incarnation at an unexpected address. Returns true if an advertisement
+   * should go there, since the sender may not receive frames at its defined address.
    */
   elsewhere({ header, body }: OpenedFrame, link: number, from: Endpoint): boolean {
     const known = this.#nodes.get(header.sender);
@@ -92,7 +91,7 @@ export class OriginWatch {
     return this.#isToBeTold(known);
   }
 
-  /** A frame was dropped: tells of the node that has this address, if nothing else is heard of it. */
+  /** Reports a dropped frame for the node that has its source address, unless that node is up. */
   unreadable(reason: DropReason, from: Endpoint): void {
     const cause = UNREADABLE[reason];
     if (cause === undefined) return;
@@ -131,7 +130,7 @@ export class OriginWatch {
     return false;
   }
 
-  /** What goes to the group is heard there anyway. Two that answer each other must not do so ever faster. */
+  /** Multicast needs no answer. The rate limit keeps two nodes from answering each other in a loop. */
   #isToBeTold(known: Known): boolean {
     const { config, now } = this.#context;
     if (config.transport === "multicast") return false;

@@ -2,19 +2,19 @@ import type { Millis } from "../core/units.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { PeerWatch } from "./peer-watch.ts";
 
-/** A tick as late as this is everyday on a busy machine, and timers have a grain of one millisecond … */
+/** Lateness up to this is normal, given a busy machine and timers with a resolution of 1 ms. */
 export const LATE_TOLERANCE_MS = 2;
 
-/** … and so is one that is late by this share of the interval: to excuse it costs more than it is worth. */
+/** Lateness up to this share of the interval is not worth compensating either. */
 const LATE_TOLERANCE_SHARE = 0.04;
 
-/** Pauses from this share of the interval on are reported: peers may already have probed for us … */
+/** Pauses above this share of the interval are reported, since peers may already be probing this node. */
 const PAUSE_SHARE = 0.75;
 
-/** … but not below this, which is less than the detector's least patience. */
+/** The shortest reported pause. It is below the shortest detection time. */
 const PAUSE_FLOOR_MS = 15;
 
-/** This node ran so much too late. That time is no silence of others; a long one is reported. */
+/** Subtracts this node's lateness from the silence of its peers, and reports a long pause. */
 export function noteLateness(context: MessagingContext, watch: PeerWatch, ms: Millis): void {
   const { now, config } = context;
   if (ms <= Math.max(LATE_TOLERANCE_MS, LATE_TOLERANCE_SHARE * config.advertIntervalMs)) return;

@@ -5,13 +5,13 @@ import type { Acknowledgement } from "../wire/message.ts";
 import { clusterIdOf } from "../wire/seal.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 
-/** What the network still held of an incarnation that is over has passed by then. */
+/** Delayed frames of an ended incarnation have left the network after this time. */
 const PATIENCE_MS: Millis = 500;
-/** So few may have been late, or sent twice. */
+/** Up to this many frames may be merely delayed or duplicated. */
 const LATE_FRAMES = 5;
 const TELL_EVERY_MS: Millis = 1_000;
 
-/** After so long without a frame it is another daemon that speaks. */
+/** After a gap of this length, frames are attributed to another daemon. */
 const FORGET_AFTER_MS: Millis = 10_000;
 
 interface Speaker {
@@ -22,18 +22,17 @@ interface Speaker {
 }
 
 /**
- * Nodes that send as an earlier incarnation: installed anew with a clock that is behind, or a virtual machine
- * put back to a snapshot with its memory. Their frames are not taken, since a replayed one looks the same;
- * but one that keeps sending is alive, and has to know that it must start again, above the incarnation that its
- * peers know.
+ * Handles nodes that send as an earlier incarnation, after a reinstallation with a slow clock or a rollback
+ * of a virtual machine with its memory. Their frames look replayed, and are dropped. But a node that keeps
+ * sending is alive, so it is asked to restart above the incarnation that its peers know.
  */
 export class PastIncarnations {
   readonly #context: MessagingContext;
   readonly #options: Omit<FrameOpenerOptions, "senders" | "seen">;
   readonly #speakers = new Map<string, Speaker>();
-  /** Knows how far each node is. */
+  /** The main opener, which knows each node's latest incarnation. */
   readonly #newest: FrameOpener;
-  /** Takes what that one doesn't. */
+  /** Authenticates the frames that the main opener rejects. */
   #opener: FrameOpener | undefined;
 
   constructor(
@@ -50,10 +49,7 @@ export class PastIncarnations {
     this.#opener?.setKeys(keys);
   }
 
-  /**
-   * A frame was not taken since its sender is known to be further on. `isExpected`: whether it comes from
-   * where that node is.
-   */
+  /** Handles a frame that was dropped as outdated. `isExpected` checks its source address. */
   heard(link: number, bytes: Uint8Array, isExpected: (header: FrameHeader) => boolean): void {
     const header = parseHeader(Buffer.from(bytes), clusterIdOf(this.#options.cluster));
     if (typeof header === "string" || !this.#newest.isPast(header) || !isExpected(header)) return;
@@ -69,7 +65,7 @@ export class PastIncarnations {
     this.#context.transmit(way, outlivedMessage(peer.name, peer.incarnation));
   }
 
-  /** Another node reports it of this one. */
+  /** Handles a peer's report that this node's incarnation is outdated. */
   told({ to, toIncarnation }: Acknowledgement): void {
     const { now, self, incarnation } = this.#context;
     if (to !== self || toIncarnation < incarnation) return;
@@ -96,13 +92,13 @@ export class PastIncarnations {
   }
 }
 
-/** "You have lived as `incarnation`, and don't now." An earlier release takes it for an idle answer. */
+/** Tells a node that it must restart above `incarnation`. Earlier releases see an idle acknowledgement. */
 function outlivedMessage(to: string, incarnation: number): Acknowledgement {
   const nothing = { stream: 0, transmission: 0, next: 0, window: 0, ranges: [] };
   return { kind: "acknowledgement", to, toIncarnation: incarnation, ...nothing };
 }
 
-/** Streams count from 1: an answer about none is that message. */
+/** Streams count from 1, so stream 0 marks an `outlivedMessage`. */
 export function isOutlivedMessage(message: Acknowledgement): boolean {
   return message.stream === 0;
 }

@@ -10,13 +10,13 @@ import { SegmentSize } from "./segment-size.ts";
 /** Bytes of a segment's own fields at their largest, without the receiver's name. */
 const SEGMENT_FIELDS = 34;
 
-/** Whatever the definition says of `max-datagram`, segments of less would be all overhead. */
+/** A lower limit regardless of `max-datagram`: smaller segments would be mostly overhead. */
 const MIN_SEGMENT_BYTES = 128;
 
 /** Every path carries this: 576 bytes of IPv4 without its headers (RFC 791 §3.1, RFC 768). */
 const SAFE_DATAGRAM = 548;
 
-/** An acknowledgement that is not urgent waits this long for company. */
+/** A non-urgent acknowledgement waits this long, so that it can cover more segments. */
 const ACK_DELAY_MS = 2;
 
 /** The reliable, ordered channels, one per peer that is up. */
@@ -39,15 +39,15 @@ export class PeerChannels {
   }
 
   /**
-   * The path has ceased to let large datagrams pass, with some under way. What the peer has not got as a
-   * whole goes again in a new stream, by which the peer forgets the old one.
+   * Resends the unfinished messages in a new stream, which makes the peer discard the old one. This is needed
+   * when the path begins to drop large datagrams while some are in flight.
    */
   #beginAgain(peer: RemotePeer, unfinished: readonly Uint8Array[]): void {
     this.begin(peer);
     for (const message of unfinished) peer.sender?.enqueue(message);
   }
 
-  /** The definition no longer names it: nothing that was known of it holds. */
+  /** Clears the datagram size warning of a peer that was removed from the definition. */
   forget(peer: RemotePeer): void {
     this.#tellSize(peer, true);
   }
@@ -112,7 +112,7 @@ export class PeerChannels {
       const { name: node, incarnation } = peer;
       this.#context.emit({ kind: "message", node, incarnation, payload, at });
     }
-    // Of a burst of short messages the first is acknowledged at once, the others together.
+    // In a burst of short messages, the first is acknowledged at once and the rest together.
     const isFirst = messages.length > 0 && at >= peer.acknowledgedAt + ACK_DELAY_MS;
     if (acknowledgeNow || isFirst) this.acknowledge(peer);
     else if (!peer.timers.isSet("acknowledge")) peer.timers.set("acknowledge", at + ACK_DELAY_MS);

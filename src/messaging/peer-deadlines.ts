@@ -1,10 +1,10 @@
 import type { Instant } from "../core/units.ts";
 import type { RemotePeer } from "./remote-peer.ts";
 
-/** The timers of all peers side by side: a frame changes those of one, and the others need not be looked at. */
+/** Caches each peer's next deadline, so that a frame from one peer does not rescan all timers. */
 export class PeerDeadlines {
   #peers: readonly RemotePeer[] = [];
-  /** For each of them; Infinity: none. */
+  /** The deadline of each peer, or Infinity. */
   #times: Instant[] = [];
   #changed: number[] = [];
 

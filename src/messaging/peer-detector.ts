@@ -5,13 +5,13 @@ import { type DetectorTiming, suspectAfter, timingOf } from "./detector-timing.t
 /** Weight of the newest advertisement in the share of lost ones. */
 const LOSS_GAIN = 0.05;
 
-/** More lost ones in a row were an outage, not loss. */
+/** A longer run of lost advertisements is an outage, not packet loss. */
 const MAX_GAP = 10;
 
-/** So many advertisements in a row, without a loss, show how late a peer's are. */
+/** A peer is regular after this many consecutive advertisements without a loss. */
 const REGULAR_ADVERTS = 10;
 
-/** What the detector must know beside its own peer. */
+/** The detector's inputs other than the peer's advertisements. */
 export interface Surroundings {
   readonly skewMs: Millis;
   readonly roundTripMs: Millis | undefined;
@@ -20,7 +20,7 @@ export interface Surroundings {
 
 export interface Deadlines {
   readonly deadAt: Instant;
-  /** It is down then, whatever others say. Only its host can put that off (`host-knocks.ts`). */
+  /** The peer is down at this time even if others hear it. Only a host probe can extend it. */
   readonly boundAt: Instant;
   readonly timing: DetectorTiming;
 }
@@ -46,7 +46,7 @@ export interface Deadlines {
 export class PeerDetector {
   /** When its last frame arrived. */
   lastHeard: Instant;
-  /** How often it is to be heard. */
+  /** The expected interval of its advertisements. */
   intervalMs: Millis;
   #silentSince: Instant;
   #pausedUntil = Number.NEGATIVE_INFINITY;
@@ -57,7 +57,7 @@ export class PeerDetector {
   #sequence = 0;
   /** Advertisements in a row, without a loss. */
   #row = 0;
-  /** How late they come, once that is known. */
+  /** The recent lateness of its advertisements, once the peer is regular. */
   #usualMs: Millis | undefined;
 
   constructor(now: Instant, intervalMs: Millis) {
@@ -80,7 +80,7 @@ export class PeerDetector {
     this.#silentSince = now;
   }
 
-  /** A message of the peer, which does not put off the moment at which its regular advertisement is missed. */
+  /** Records a channel message, which does not postpone the deadline of a regular advertisement. */
   heardMessage(now: Instant): void {
     const isRegular = this.#usualMs !== undefined && this.#advertAt !== undefined;
     if (isRegular && now < this.#advertAt! + this.intervalMs) this.lastHeard = now;
@@ -93,7 +93,7 @@ export class PeerDetector {
     if (sequence >= this.#sequence) this.#advertAt = undefined;
   }
 
-  /** Learns from an advertisement how regularly they come. False if it is an old one, overtaken. */
+  /** Updates the loss and lateness estimates. Returns false for an outdated advertisement. */
   advert(now: Instant, sequence: number): boolean {
     const gap = sequence - this.#sequence;
     if (this.#advertAt === undefined) {
@@ -122,15 +122,12 @@ export class PeerDetector {
     this.#heardByOthers = Math.max(this.#heardByOthers, at);
   }
 
-  /** This node did not run for so long: that was no silence of the peer. */
+  /** Subtracts a time in which this node did not run from the peer's silence. */
   excuse(now: Instant, ms: Millis): void {
     this.#silentSince = Math.min(now, this.#silentSince + ms);
   }
 
-  /**
-   * This node was paused for so long. Beside that it is no silence: nobody is down before a whole
-   * advertisement could have been heard again.
-   */
+  /** Like `excuse`, but also waits a full interval for an advertisement before the peer can be down. */
   relisten(now: Instant, ms: Millis): void {
     this.excuse(now, ms);
     this.#pausedUntil = now;

@@ -7,12 +7,12 @@ import { PeerDetector } from "./peer-detector.ts";
 import type { PeerWatch } from "./peer-watch.ts";
 import { RemotePeer } from "./remote-peer.ts";
 
-/** How peers come, change and go by what they say of themselves and by the definition. */
+/** Updates the status of peers from their advertisements and from the definition. */
 export class PeerLifecycle {
   readonly #context: MessagingContext;
   readonly #watch: PeerWatch;
   readonly #channels: PeerChannels;
-  /** Nodes that the definition no longer names. Put back, they go on in the middle of a stream. */
+  /** Nodes that were removed from the definition. If they are added again, their streams continue. */
   readonly #former = new Map<string, Pick<RemotePeer, "incarnation" | "receiver">>();
 
   constructor(context: MessagingContext, watch: PeerWatch, channels: PeerChannels) {
@@ -52,7 +52,7 @@ export class PeerLifecycle {
     return new PeerDetector(this.#context.now, this.#context.config.advertIntervalMs);
   }
 
-  /** Takes up an advertisement of the peer's present incarnation. */
+  /** Handles an advertisement of the peer's current incarnation. */
   advert(peer: RemotePeer, advert: Advert): void {
     const { now, self, config } = this.#context;
     const { detector } = peer;
@@ -82,7 +82,7 @@ export class PeerLifecycle {
     this.#emitAdvert(peer, advert, hears);
   }
 
-  /** The same objects as in the last advertisement of a living peer: there is nothing to take up. */
+  /** Whether a live peer's advertisement is unchanged; `AdvertReader` then returns the same objects. */
   #isAsBefore(peer: RemotePeer, advert: Advert): boolean {
     return (
       peer.status === "up" &&
@@ -131,7 +131,7 @@ export class PeerLifecycle {
       peer.stuckSince = undefined;
       peer.timers.clear("stuck");
     } else if (peer.stuckSince === undefined) {
-      // It has been still for its own `stuckAfterMs` already; it gets ours in addition.
+      // The peer has already been stuck for its own `stuckAfterMs`; ours is added to that.
       peer.stuckSince = now;
       peer.timers.set("stuck", now + config.stuckAfterMs);
     }
@@ -167,7 +167,7 @@ export class PeerLifecycle {
       };
     });
     peer.links = links;
-    // Who is heard on which link is taken up anew.
+    // Forces the next advertisement to update `hearsUs` on the new links.
     peer.heardList = undefined;
   }
 }

@@ -23,12 +23,12 @@ const PROBED_AT_ONCE = 3;
 const MEASURE_EVERY_MS = 10_000;
 
 /**
- * At first sooner: while the kernel resolves the address anew (ARP, a second per try), pings wait
- * for it, and their round trips say nothing.
+ * The first measurements come sooner, because address resolution (ARP, one second per attempt) distorts the
+ * initial round trips.
  */
 const MEASURE_SOON_MS = [1000, 2000];
 
-/** … and one that took longer than an interval is repeated at once, so often. */
+/** How often a measurement that took longer than an interval is repeated at once. */
 const REPETITIONS_MAX = 2;
 
 type DownReason = (PeerEvent & { kind: "peer-down" })["reason"];
@@ -42,8 +42,8 @@ export class PeerWatch {
   }
 
   /**
-   * An authentic frame of the peer arrived on that link. Between two advertisements the judge's timer may stand as
-   * it is: if it fires early, it is armed again.
+   * Records an authentic frame. Between advertisements the judge timer is left unchanged: if it fires early,
+   * it is armed again.
    */
   heard(peer: RemotePeer, linkIndex: number, kind: WireMessage["kind"]): void {
     const { now } = this.#context;
@@ -60,11 +60,11 @@ export class PeerWatch {
       peer.nextProbeAt = peer.detector.suspectAt;
       peer.timers.set("judge", peer.nextProbeAt);
     }
-    // Left where it is, the timer would wake us three times a second and find nothing.
+    // Otherwise the timer would fire needlessly three times a second.
     if (isRegular) this.#armLinks(peer);
   }
 
-  /** Its interval has become shorter. */
+  /** Called when the peer's interval has become shorter. */
   rearm(peer: RemotePeer): void {
     if (isWatched(peer)) this.#armJudge(peer);
   }
@@ -82,7 +82,7 @@ export class PeerWatch {
     this.measure(peer);
   }
 
-  /** The peer is not alive any more, for that reason. */
+  /** Declares the peer down. */
   down(peer: RemotePeer, reason: DownReason): void {
     const { now } = this.#context;
     const { name: node, incarnation } = peer;
@@ -128,8 +128,8 @@ export class PeerWatch {
   }
 
   /**
-   * The links timer fired: links that were silent past the bound are down. Before that they are asked for, since
-   * it may be only the multicast group that does not pass there. Of a peer silent on all, `judge` does it.
+   * Declares links down that were silent beyond the bound. They are pinged first, since only multicast may
+   * have failed. If all links are silent, `judge` sends the pings.
    */
   checkLinks(peer: RemotePeer): void {
     const { now } = this.#context;
@@ -170,14 +170,14 @@ export class PeerWatch {
     if (peer.repetitions++ < REPETITIONS_MAX) this.#context.ping(peer);
   }
 
-  /** Its guardian says that its daemon is dead; on a busy machine when it has been missed already. */
+  /** Handles a stand-in heartbeat. From a busy machine it may arrive after the peer was declared down. */
   #spokenFor(peer: RemotePeer): void {
     if (peer.isSpokenFor) return;
     peer.isSpokenFor = true;
     if (peer.status === "down") this.down(peer, "silent");
   }
 
-  /** Time in which we did not run is no silence of others. After a pause everybody is heard anew. */
+  /** Subtracts a time in which this node did not run from all silences. A pause restarts the listening. */
   excuse(ms: number, isPause: boolean): void {
     const { now } = this.#context;
     for (const peer of this.#context.peers.values()) {
@@ -200,7 +200,7 @@ export class PeerWatch {
   }
 
   #declareSilent(peer: RemotePeer): void {
-    // Of a stuck one the links were told to be down, and that it hangs is true no more.
+    // The links of a stuck peer were already reported as down.
     if (peer.status === "stuck") for (const link of peer.links) link.up = false;
     const hasHost = isStalled(peer);
     this.down(peer, "silent");
@@ -220,7 +220,7 @@ export class PeerWatch {
     peer.probeRounds = round + 1;
     this.#context.ping(peer);
     askHelpers(this.#context, peer, round);
-    // A knock takes two sockets: too much where many are silent because the machines can hardly follow.
+    // A host probe takes two sockets, which is too costly when overload silences many peers.
     if (probeShare(this.#context) === 1) knockIfDue(this.#context, peer, round);
   }
 
@@ -261,7 +261,7 @@ export class PeerWatch {
   }
 }
 
-/** When a silent link is asked for; never if it is the only one. */
+/** When to ping a silent link; never if it is the only one. */
 function askAt({ links, detector }: RemotePeer, { silentSince, askedAt }: PeerLink): Instant {
   if (links.length === 1) return Number.POSITIVE_INFINITY;
   return Math.max(silentSince, askedAt) + suspectAfter(detector.intervalMs);

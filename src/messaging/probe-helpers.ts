@@ -3,13 +3,12 @@ import type { ProbeRequest } from "../wire/message.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { RemotePeer } from "./remote-peer.ts";
 
-/** Peers asked for a suspect: enough that one broken path does not decide (SWIM §4.1 uses 3). */
+/** The number of peers asked about a suspect, so that one broken path does not decide (SWIM §4.1 uses 3). */
 const HELPERS = 3;
 
-/** Rounds of pings after which others are asked, the first having had a chance to be answered. */
+/** The ping rounds in which helpers are asked. Round 0 first gets a chance to be answered. */
 const ASK_AT = [1, 4];
 
-/** Asks others for a suspect, if it is the round for that. */
 export function askHelpers(context: MessagingContext, suspect: RemotePeer, round: number): void {
   if (!ASK_AT.includes(round)) return;
   const able = [...context.peers.values()].filter(
@@ -22,7 +21,7 @@ export function askHelpers(context: MessagingContext, suspect: RemotePeer, round
   }
 }
 
-/** Somebody does not hear `target`: says when we did, and asks it ourselves. */
+/** Answers a probe request if the target was heard recently, and pings the target. */
 export function helpProbing(
   context: MessagingContext,
   requester: RemotePeer,
@@ -38,7 +37,7 @@ export function helpProbing(
   context.ping(target);
 }
 
-/** That peer was heard: tells those that have asked for it. */
+/** Answers the pending probe requests for a peer that has just been heard. */
 export function tellWatchers(context: MessagingContext, peer: RemotePeer): void {
   if (peer.watchers.size === 0) return;
   for (const [name, until] of peer.watchers) {

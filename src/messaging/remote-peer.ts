@@ -10,15 +10,15 @@ import type { HostAnswer } from "./host-knocks.ts";
 import type { PeerDetector } from "./peer-detector.ts";
 import { RttEstimator } from "./rtt-estimator.ts";
 
-/** Pings of which the answer may still come; older ones are forgotten. */
+/** The number of unanswered pings that are remembered. */
 const MAX_PINGS = 32;
 
-/** Round trips of which the shortest counts: more than the odd ones after two outages. */
+/** The number of samples for the minimum round trip; more than the outliers of two outages. */
 const KEPT_ROUND_TRIPS = 10;
 
 /**
  * `unknown`: no advertisement of this incarnation yet. `up`: alive. `down`: silent. `left`: said
- * goodbye, which holds for this incarnation. `stuck`: heard, but its main loop has been still too long.
+ * goodbye, which holds for this incarnation. `stuck`: heard, but its main loop does not respond.
  */
 export type PeerStatus = "unknown" | "up" | "down" | "left" | "stuck";
 
@@ -32,17 +32,17 @@ export interface PeerLink {
   silentSince: Instant;
   /** The peer says that it hears us on this link. */
   hearsUs: boolean;
-  /** When it was last sent something though it was not heard. */
+  /** When a frame was last sent while the peer was not heard. */
   soughtAt: Instant;
-  /** A ping of ours was answered on it since it came up: what is sent to its address arrives. */
+  /** A ping was answered since the link came up, so unicast works. */
   answers: boolean;
   /** The round trip of the last answered ping. */
   roundTripMs: Millis | undefined;
-  /** Answers to pings of ours on it since the peer was last heard there by the group. */
+  /** The pongs received on this link since the peer's last multicast frame. */
   groupless: Row;
-  /** What goes to the group also goes to its address there until then. */
+  /** Until then, the peer gets unicast copies of multicast frames on this link. */
   copiesUntil: Instant;
-  /** When it was last asked for though the peer was heard on another link. */
+  /** When this link was last pinged because it alone was silent. */
   askedAt: Instant;
 }
 
@@ -61,18 +61,18 @@ export class RemotePeer {
   advert: AdvertBody | undefined;
   /** The nodes that its last advertisement listed as heard. */
   hears: ReadonlySet<string> = new Set();
-  /** What the last advertisement listed as heard: the same object while nothing changes. */
+  /** The last advertisement's `heard` array, for comparison by identity. */
   heardList: readonly Heard[] | undefined;
   readonly reader = new AdvertReader();
   stuckSince: Instant | undefined;
-  /** Its guardian speaks for it: the daemon of this incarnation is dead. */
+  /** A stand-in heartbeat has arrived, so the daemon of this incarnation is dead. */
   isSpokenFor = false;
   /** Rounds of pings sent since it became suspect; undefined if it is not. */
   probeRounds: number | undefined;
   nextProbeAt: Instant = 0;
-  /** What its host has said since it became suspect. */
+  /** The result of the host probes since the peer became suspect. */
   hostAnswer: HostAnswer | undefined;
-  /** Peers that asked for it, and until when they want to know. */
+  /** The peers that requested a probe of this one, and when each request expires. */
   readonly watchers = new Map<string, Instant>();
   sender: ChannelSender | undefined;
   receiver: ChannelReceiver | undefined;
@@ -84,7 +84,7 @@ export class RemotePeer {
   group: GroupState;
   /** Times the round trip was measured since it came up. */
   measurements = 0;
-  /** … of which at once again, because it had been long. */
+  /** The number of immediate repetitions after slow measurements. */
   repetitions = 0;
   readonly #pings = new Map<number, Instant>();
   #roundTrips: Millis[] = [];
@@ -116,7 +116,7 @@ export class RemotePeer {
     this.silence();
   }
 
-  /** Stops all that only a live peer needs. */
+  /** Clears the timers and state that only a live peer needs. */
   silence(): void {
     this.sender = undefined;
     this.stuckSince = undefined;
@@ -141,7 +141,7 @@ export class RemotePeer {
     this.#pings.set(nonce, now);
   }
 
-  /** How long the answer to that ping was on its way; undefined if none was sent. */
+  /** Records a pong and returns its round trip; undefined for an unknown nonce. */
   ponged(nonce: number, now: Instant): Millis | undefined {
     const sentAt = this.#pings.get(nonce);
     if (sentAt === undefined) return undefined;

@@ -1,16 +1,15 @@
 import type { Instant, Millis } from "../core/units.ts";
 
-/** Sent so often without an answer, a large datagram does not pass (RFC 8899 §5.1.2, MAX_PROBES: 3). */
+/** Large datagrams count as dropped after this many unanswered probes (RFC 8899 §5.1.2 suggests 3). */
 const PROBES = 4;
 
-/** Then it is tried again after so long (RFC 8899 §5.1.1, PMTU_RAISE_TIMER). */
+/** The time until they are probed again (RFC 8899 §5.1.1, PMTU_RAISE_TIMER). */
 const RAISE_MS: Millis = 600_000;
 
 /**
- * How large the segments to one peer may be. Some paths drop large datagrams without a word (tunnels, and
- * firewalls that drop what ICMP says of them), so none is counted on before one has arrived: RFC 8899 with
- * two sizes. A probe repeats a segment that the peer has, with other contents: it is acknowledged at once,
- * by every release, and changes nothing.
+ * Discovers the segment size for one peer: RFC 8899 with two sizes. Tunnels and firewalls that filter ICMP
+ * drop large datagrams silently, so the large size is used only after a probe has arrived. A probe is a
+ * padded duplicate of an acknowledged segment, which every release acknowledges at once and discards.
  */
 export class SegmentSize {
   readonly wanted: number;
@@ -32,7 +31,7 @@ export class SegmentSize {
     return this.passes === true ? this.wanted : this.safe;
   }
 
-  /** Whether it is time to try, one probe after the other. */
+  /** Whether to send a probe now. Only one is in flight at a time. */
   wantsProbe(now: Instant, timeoutMs: Millis): boolean {
     if (this.passes === true || now < this.#restAt) return false;
     if (this.#probe === undefined) return true;

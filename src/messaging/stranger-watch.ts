@@ -3,16 +3,16 @@ import { FrameOpener, type FrameOpenerOptions } from "../wire/frame.ts";
 import { parseHeader } from "../wire/frame-header.ts";
 import { clusterIdOf } from "../wire/seal.ts";
 
-/** So many are known at a time. Any name may be sent, and of a real one there is hardly ever one. */
+/** The number of names tracked. Names can be forged, and real strangers are rare. */
 const MAX_STRANGERS = 4;
 
-/** Two nodes that don't know each other must not answer each other's answers ever faster. */
+/** The minimum gap between answers, as a share of the interval. It prevents answer loops. */
 const ANSWER_SHARE = 0.5;
 
 /**
- * Nodes that have the cluster's key, but that the definition does not name: they were taken out, or
- * have yet to hear of a newer one. Their frames are not taken; but who sends them may believe that it
- * is alone in the world, and act by that, where no group lets it hear the others. It is answered.
+ * Answers nodes that have the cluster's key but are not in the definition: they were removed, or have missed
+ * a newer definition. Their frames are dropped. Without multicast or an answer, such a node would believe
+ * that it is alone, and might act on that.
  */
 export class StrangerWatch {
   readonly #opener: FrameOpener;
@@ -28,13 +28,13 @@ export class StrangerWatch {
     this.#opener.setKeys(keys);
   }
 
-  /** Whether the sender of a frame that no peer has sent is to be answered: once in half an interval. */
+  /** Whether to answer a frame from an unknown sender; at most once per half interval. */
   isToBeAnswered(now: Instant, bytes: Uint8Array, intervalMs: Millis): boolean {
     const header = parseHeader(Buffer.from(bytes), this.#clusterId);
     if (typeof header === "string") return false;
     const { sender } = header;
     this.#know(sender);
-    // First of all, so that no frame is new a second time because it came too soon for an answer.
+    // Open the frame before the rate limit, so that a limited frame cannot be replayed later.
     if (typeof this.#opener.open(bytes) === "string") return false;
     const answeredAt = this.#answeredAt.get(sender) ?? Number.NEGATIVE_INFINITY;
     if (now - answeredAt < ANSWER_SHARE * intervalMs) return false;

@@ -1,15 +1,14 @@
 import type { Advert } from "./message.ts";
 import { advertVariable, decodeMessage, encodeMessage, typeOf } from "./message-codec.ts";
 
-/** A settled cluster says the same ten times a second. These two spare the work of saying it anew. */
+/** A stable cluster repeats the same advertisements ten times a second, so their encodings are cached. */
 
 /**
- * Decodes the advertisements of one sender. While nothing but their number changes, the parts of
- * the last one are returned again: the same objects, so that "nothing new" shows by identity.
- * What it returns is what `decodeMessage` returns.
+ * Decodes one sender's advertisements, with the same results as `decodeMessage`. If only the sequence number
+ * has changed, it reuses the previous objects, so callers can compare them by identity.
  */
 export class AdvertReader {
-  /** Of the last one: its flags, and all that follows its number. */
+  /** The previous advertisement's flags. `#rest` holds the bytes after its sequence number. */
   #flags: number | undefined;
   #rest: Buffer = Buffer.alloc(0);
   #last: Advert | undefined;
@@ -39,7 +38,7 @@ export class AdvertWriter {
   #advert: Advert | undefined;
   #bytes: Uint8Array = new Uint8Array(0);
 
-  /** `advert` is like the last one but for its number if its `body` and `heard` are the same objects. */
+  /** Reuses the previous bytes only if `body` and `heard` are the identical objects. */
   write(advert: Advert): { readonly type: number; readonly bytes: Uint8Array } {
     const last = this.#advert;
     const isLike =

@@ -19,7 +19,7 @@ import { aesCipher, CLUSTER_ID_BYTES, clusterIdOf, type FrameKey, TAG_BYTES } fr
 export interface ArbiterRequest {
   readonly cluster: string;
   readonly node: string;
-  /** Drawn by the asker; the reply echoes it. */
+  /** Chosen by the requester; the reply echoes it. */
   readonly token: string;
   readonly request: RegisterRequest;
 }
@@ -40,7 +40,7 @@ const DIRECTION: Readonly<Record<ArbiterDirection, number>> = {
 };
 
 const MAGIC = Buffer.from("PLAR");
-/** Of frames with the arbiter; nodes and arbiter of neighbouring releases have one in common. */
+/** The arbiter protocol's version. Consecutive releases always share one. */
 export const ARBITER_VERSION = 1;
 const SALT_BYTES = 6;
 const NONCE_BYTES = 12;
@@ -93,7 +93,7 @@ function sessionKey(
   return aesCipher.sessionKey(key.secret, clusterId, session);
 }
 
-/** Whether it claims to be a frame of that direction, from whomever. */
+/** Whether the unauthenticated header marks a frame of that direction. */
 export function looksLike(direction: ArbiterDirection, bytes: Uint8Array): boolean {
   if (bytes.length < HEADER_BYTES + TAG_BYTES || bytes[5] !== DIRECTION[direction]) return false;
   return MAGIC.every((byte, i) => bytes[i] === byte);
@@ -139,7 +139,6 @@ export function arbiterClusterId(cluster: string): string {
   return Buffer.from(clusterIdOf(cluster)).toString("hex");
 }
 
-/** Undefined for what is no request. */
 export function parseArbiterRequest(body: unknown): ArbiterRequest | undefined {
   if (!isFields(body)) return undefined;
   const { cluster, node, token, request } = body;
@@ -158,7 +157,6 @@ function parseRegisterRequest(value: unknown): RegisterRequest | undefined {
   return isElectorate(electorate) ? { kind, number, electorate } : undefined;
 }
 
-/** Undefined for what is no reply. */
 export function parseArbiterReply(body: unknown): ArbiterReply | undefined {
   if (!isFields(body)) return undefined;
   const { token, state } = body;

@@ -7,7 +7,7 @@ const NOT_ASCII = /[\x80-\xff]/;
 export class ByteReader {
   readonly #buffer: Buffer;
   #offset = 0;
-  /** All of it, a character for each byte. */
+  /** The whole buffer, decoded as Latin-1. */
   #latin: string | undefined;
   failed = false;
 
@@ -20,7 +20,7 @@ export class ByteReader {
   }
 
   varint(): number {
-    // Most have a single byte.
+    // Most values fit in one byte.
     const first = this.#buffer[this.#offset];
     if (first !== undefined && first < 0x80 && !this.failed) {
       this.#offset += 1;

@@ -9,5 +9,5 @@ export interface ClusterKey {
 /** As long as the AES-256 key that is derived from it: a shorter secret would be the weakest part. */
 export const MIN_SECRET_BYTES = 32;
 
-/** The largest key id: it is one byte of the frame header, and 0 means nothing. */
+/** The largest key id: it is one byte of the frame header, and 0 is reserved. */
 export const MAX_KEY_ID = 255;

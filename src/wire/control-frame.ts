@@ -23,7 +23,7 @@ export type ClientFrame =
 
 export type ServerFrame =
   | { readonly id: number; readonly reply: ControlReply }
-  /** Something about the connection itself; the server closes it afterwards. */
+  /** A failure of the connection itself, which the server then closes. */
   | { readonly goodbye: ControlFailure }
   | { readonly event: ControlEvent };
 
@@ -36,14 +36,14 @@ export const REPLY_BYTES_MAX = 64 * 1024 * 1024;
 /** The name of the socket in the run directory. */
 export const CONTROL_SOCKET = "control.sock";
 
-/** … and of the one that changes nothing. */
+/** The name of the read-only socket. */
 export const READ_SOCKET = "control-read.sock";
 
 export function encodeFrame(frame: ClientFrame | ServerFrame): string {
   return `${JSON.stringify({ protocol: CONTROL_VERSION, ...frame })}\n`;
 }
 
-/** A client's line as the server reads it. A failure names the request where it can. */
+/** Decodes a client's line. A failure carries the request's id if that could be read. */
 export function decodeClientLine(
   line: string,
 ): { ok: true; frame: ClientFrame } | { ok: false; id: number; failure: ControlFailure } {
@@ -62,7 +62,7 @@ export function decodeClientLine(
     : { ok: false, id: number, failure: checked };
 }
 
-/** A server's line as the client reads it; undefined: not of this protocol. */
+/** Decodes a server's line; undefined if it does not follow the protocol. */
 export function decodeServerLine(line: string): ServerFrame | undefined {
   const value = parseJson(line);
   if (!isFields(value)) return undefined;
@@ -81,7 +81,7 @@ function newerDaemon(protocol: number): ServerFrame {
   return { goodbye: { ok: false, code: "BAD_ANSWER", message, hint } };
 }
 
-/** Why a line of a later release can't be read; nothing of it is carried out. */
+/** The refusal for a line in a later protocol version. */
 function newerProtocol(value: object): ControlFailure | undefined {
   const { protocol = CONTROL_VERSION } = value as { readonly protocol?: unknown };
   if (typeof protocol === "number" && protocol <= CONTROL_VERSION) return undefined;

@@ -1,10 +1,7 @@
 import { type Fields, isFields } from "../core/json-fields.ts";
 import type { ControlFailure, ControlMethod, ControlRequest } from "../model/control.ts";
 
-/**
- * The shape check of control requests: what passes is a `ControlRequest`, so a handler need not
- * distrust field types. Whether names exist and values make sense is the handler's business.
- */
+/** Validates the field types of a control request. The handler checks names and values. */
 export function checkControlRequest(
   value: unknown,
 ): { ok: true; request: ControlRequest } | ControlFailure {

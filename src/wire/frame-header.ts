@@ -28,7 +28,7 @@ export const MAX_U48 = 2 ** 48 - 1;
  *     0 magic "PCLN"   4 version   5 lowest and 6 highest version spoken   7 key id   8 cluster id (8)
  *     16 salt (6)   22 incarnation (6)   28 counter (6)   34 type   35 length of, 36 sender
  *
- * Bytes 0 to 6 keep their meaning in all versions, so that strangers can tell why they don't understand.
+ * Bytes 0 to 6 keep their meaning in all versions, so that any release can report a version mismatch.
  */
 export interface FrameHeader {
   readonly version: number;
@@ -60,7 +60,7 @@ export function encodeHeader(header: FrameHeader, clusterId: Uint8Array): Buffer
   return bytes;
 }
 
-/** Why a header is of no use here; each is a counter. */
+/** The reasons for rejecting a header. Each has a counter. */
 export type HeaderProblem = "noise" | "version" | "foreign-cluster";
 
 /** Reads a header, cheapest checks first: the first four bytes show noise. */
@@ -111,7 +111,7 @@ export function headerEnd(frame: Uint8Array): number {
   return OFFSET.sender + frame[OFFSET.senderLength]!;
 }
 
-/** Of a frame that we can't read for its version: which versions its sender speaks, and which we do. */
+/** Describes the sender's protocol versions and ours, for a frame with an unsupported version. */
 export function describeVersions(bytes: Uint8Array): string {
   const theirs = range(bytes[OFFSET.minVersion] ?? 0, bytes[OFFSET.maxVersion] ?? 0);
   return `speaks protocol ${theirs}, this one ${range(MIN_VERSION, MAX_VERSION).replace(/^\w+ /, "")}`;

@@ -22,7 +22,7 @@ import {
   TAG_BYTES,
 } from "./seal.ts";
 
-/** Counters from here on are for frames that are sent after all others: 2^47 is never counted to. */
+/** Counters from here on are reserved for stand-in heartbeats. Ordinary frames never reach 2^47. */
 const FIRST_LAST_COUNTER = 2 ** 47;
 
 /** Why a frame was dropped. Each is a counter; nothing else happens. */
@@ -43,7 +43,7 @@ export type DropReason =
 export interface OpenedFrame {
   readonly header: FrameHeader;
   readonly body: Uint8Array;
-  /** It would begin a new incarnation of its sender, which may not begin with it: nothing was remembered. */
+  /** `mayBegin` refused the new incarnation that this frame would start. No state was changed. */
   readonly isOutOfPlace?: true;
 }
 
@@ -86,7 +86,7 @@ export class FrameSealer {
     return this.#seal(type, body, version, this.#counter++);
   }
 
-  /** A frame for after the end of this session: its receivers accept no ordinary one any more. */
+  /** Seals a frame for use after this session. Its receivers then reject the session's ordinary frames. */
   sealLast(type: number, body: Uint8Array, version: number): Uint8Array {
     return this.#seal(type, body, version, this.#lastCounter++);
   }
@@ -115,7 +115,7 @@ export class FrameSealer {
   }
 }
 
-/** What is remembered of one sender. */
+/** The receive state for one sender. */
 interface Sender {
   incarnation: number;
   salt: number;
@@ -125,8 +125,8 @@ interface Sender {
 }
 
 /**
- * Which frames were seen, by the name of their sender. Only authentic frames add a name, and no name is
- * forgotten: a node that is taken out of the cluster and put back must not have its old frames accepted.
+ * The replay state by sender. Only authentic frames add a name. Names are never removed, so that old frames
+ * stay invalid when a node is removed from the cluster and added again.
  */
 export type SeenFrames = Map<string, Sender>;
 
@@ -142,12 +142,12 @@ export interface FrameOpenerOptions {
 
 /**
  * Checks frames, cheapest check first: length, magic, version, cluster, sender, key id, incarnation,
- * replay, and only then the tag. State changes only after a frame proved authentic. A frame under
- * the own name is checked like any other, unless it is our own.
+ * replay, and only then the tag. State changes only after a frame proved authentic. A frame with
+ * this node's name is checked like any other, unless this process sent it.
  *
  * Windows live as long as this process: someone who recorded a peer's frames can make that peer, once it
  * is dead, look alive to a node that restarted since. That may delay a takeover, as cutting the cable
- * could; it delivers no message, for those name the incarnation they are meant for.
+ * could; it delivers no message, because messages name the receiver's incarnation.
  */
 export class FrameOpener {
   readonly #session: Session;
@@ -208,7 +208,7 @@ export class FrameOpener {
     return { header, body };
   }
 
-  /** Of an earlier incarnation of its sender than is known, or from long ago in this one. */
+  /** Whether the frame is from an earlier incarnation, or lies behind the replay window. */
   isPast(header: FrameHeader): boolean {
     const known = this.#seen.get(header.sender);
     if (known === undefined) return false;

@@ -13,13 +13,13 @@ import type {
   WireMessage,
 } from "./message.ts";
 
-/** Most ranges that an acknowledgement names; what is beyond is acknowledged later. */
+/** The limit on ranges per acknowledgement. Further ranges are acknowledged later. */
 export const MAX_RANGES = 32;
 
-/** Most peers that an advertisement lists; the largest cluster has so many nodes. */
+/** The limit on peers per advertisement, equal to the largest cluster size. */
 const MAX_HEARD = 64;
 
-/** Every release passes over the flags that it does not know. */
+/** Every release ignores unknown flags. */
 const FLAG = {
   leaving: 1,
   stuck: 2,
@@ -65,7 +65,7 @@ export function decodeMessage(type: number, body: Uint8Array): WireMessage | und
   return reader.complete() ? message : undefined;
 }
 
-/** Where the number of an advertisement stands in its body: after the flags, before all the rest. */
+/** Reads an advertisement's sequence number, which follows the flags, and the offset after it. */
 export function advertVariable(
   body: Uint8Array,
 ): { readonly sequence: number; readonly end: number } | undefined {

@@ -19,7 +19,7 @@ export interface Advert {
   readonly intervalMs: Millis;
   /** The sender goes away and must not be waited for (RFC 9568 §7.1: priority 0). */
   readonly leaving: boolean;
-  /** The sender's messaging thread lives, but its main loop has not spoken for long. */
+  /** The sender's messaging thread runs, but its main loop does not respond. */
   readonly stuck: boolean;
   /** Decoded, but never sent. A node of release 0.2 that hears a peer without one watches all nodes itself. */
   readonly duty?: Duty;
@@ -48,7 +48,7 @@ export interface ProbeRequest {
   readonly target: string;
 }
 
-/** "I heard `target` so long ago." */
+/** "I heard `target` `ageMs` ago." */
 export interface ProbeAnswer {
   readonly kind: "probe-answer";
   readonly to: string;
@@ -60,7 +60,7 @@ export interface ProbeAnswer {
 export interface Segment {
   readonly kind: "segment";
   readonly to: string;
-  /** Who `to` was when this was sent: a restarted peer must not take it up. */
+  /** The receiver's incarnation. A restarted peer must ignore the segment. */
   readonly toIncarnation: number;
   /** Rises each time the sender starts over, which it does when the receiver came up (again). */
   readonly stream: number;
@@ -73,7 +73,7 @@ export interface Segment {
   readonly payload: Uint8Array;
 }
 
-/** What has arrived of a stream. */
+/** Reports the segments of a stream that have arrived. */
 export interface Acknowledgement {
   readonly kind: "acknowledgement";
   readonly to: string;

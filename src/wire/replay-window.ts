@@ -22,7 +22,7 @@ export class ReplayWindow {
     return (this.#words[wordOf(counter)]! & bitOf(counter)) === 0;
   }
 
-  /** So old that it is not known one by one whether it was seen. */
+  /** Whether the counter is older than the window. */
   isBehind(counter: number): boolean {
     return counter + REPLAY_WINDOW <= this.#newest;
   }

@@ -18,7 +18,7 @@ export const CLUSTER_ID_BYTES = 8;
 const ALGORITHM = "aes-256-gcm";
 const KEY_BYTES = 32;
 
-/** One sender's session: what its frame key is derived from. */
+/** One sender's session, from which its frame key is derived. */
 export interface Session {
   readonly sender: string;
   readonly incarnation: number;

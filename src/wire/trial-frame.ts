@@ -11,11 +11,11 @@ import type { ClusterKey } from "./cluster-key.ts";
 export type TrialWay = "address" | "group";
 
 /**
- * What nodes say to try the network between them (`paceline node check`). Nothing of it touches the
- * cluster: no node counts as alive or as restarted because of it.
+ * The messages of `paceline node check`. They do not affect the cluster: no node counts as alive or restarted
+ * because of them.
  *
- * `try` goes from a port of its own to the cluster's port, as a firewall sees it that has no connection yet.
- * Who gets it answers `heard`, tries the way back likewise if it is asked to, and tells of it by `back`.
+ * `try` goes from a new port to the cluster's port, so a firewall sees a new connection. The receiver answers
+ * `heard`. If requested, it tests the reverse direction the same way and reports it with `back`.
  */
 export type TrialWord =
   | {
@@ -30,14 +30,14 @@ export type TrialWord =
       readonly id: number;
       readonly node: string;
       readonly wall: WallTime;
-      /** The definition there names the node that asked. */
+      /** The responder's definition names the requester. */
       readonly knows: boolean;
     }
   | { readonly word: "back"; readonly id: number; readonly node: string }
-  /** The key, or the name of the cluster, is another one. */
+  /** The key or the cluster name differs. */
   | { readonly word: "unreadable" };
 
-/** The smallest `try`. Answers are smaller: who forges an address gains nothing, and no answer is answered. */
+/** The minimum size of a `try`. Answers are smaller, which prevents amplification and answer loops. */
 export const LEAST_TRIAL_BYTES = 400;
 
 export function sealTrial(
@@ -52,7 +52,7 @@ export function sealTrial(
   return sealer.seal("trial", key, cluster, { ...word, pad: "-".repeat(bytes - plain.length) });
 }
 
-/** Undefined: it is no frame of a trial. */
+/** Returns undefined if the bytes are not a trial frame. */
 export function openTrial(
   bytes: Uint8Array,
   cluster: string,
