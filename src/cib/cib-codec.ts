@@ -38,7 +38,7 @@ export function decodeCib(text: string): DecodedCib {
     return bad("CIB_FORMAT", `the snapshot has format ${String(format)}; this is ${CIB_FORMAT}`);
   }
   if (typeof content !== "string" || checksum(content) !== sum) {
-    return bad("CIB_CHECKSUM", "the snapshot's content does not fit its checksum");
+    return bad("CIB_CHECKSUM", "the snapshot's content does not match its checksum");
   }
   const cib = parse(content);
   if (!isCib(cib)) return bad("CIB_SHAPE", "the snapshot's content is not a CIB");

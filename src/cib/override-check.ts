@@ -30,7 +30,7 @@ function checkForm(override: Override, now: WallTime): Diagnostic | undefined {
     return invalid(`the id of this override must be ${overrideId(kind, target, node)}`);
   if (author === "") return invalid("an override needs an author");
   if (author.length > TEXT_LENGTH_MAX || (reason?.length ?? 0) > TEXT_LENGTH_MAX)
-    return invalid(`author and reason have at most ${TEXT_LENGTH_MAX} characters`);
+    return invalid(`author and reason may have at most ${TEXT_LENGTH_MAX} characters`);
   if (expires !== undefined && expires <= now)
     return invalid("it would have expired already", "give an expiry in the future, such as 2h");
   const needsNode = kind === "migrate" || kind === "ban";

@@ -1,3 +1,4 @@
+import { earliest } from "../core/timers.ts";
 import type { WallTime } from "../core/units.ts";
 import { isServerOverride, type Override } from "../model/cib.ts";
 import { overrideWords } from "../model/override-words.ts";
@@ -171,8 +172,3 @@ function overrideSet(target: string, values: ReadonlyMap<string, string>): Attri
 
 /** A file's scores end at INFINITY, and among equals the later set would win. */
 const ABOVE_ALL = INFINITY_SCORE + 1;
-
-function earliest(times: readonly (WallTime | undefined)[]): WallTime | undefined {
-  const known = times.filter((time) => time !== undefined);
-  return known.length === 0 ? undefined : Math.min(...known);
-}

@@ -1,3 +1,4 @@
+import { isTrue } from "../core/written-boolean.ts";
 import type { PolicyDefinition, ResourceDefinition } from "../model/policy-definition.ts";
 
 /** A resource of the definition and its place among the others. */
@@ -37,7 +38,5 @@ function childrenOf(resource: ResourceDefinition): readonly ResourceDefinition[]
 export function isPromotable(resource: ResourceDefinition): boolean {
   if (resource.kind !== "clone") return false;
   if (resource.legacyMaster === true) return true;
-  return resource.meta.some((set) =>
-    /^(true|on|yes|y|1)$/i.test(set.values.get("promotable") ?? ""),
-  );
+  return resource.meta.some((set) => isTrue(set.values.get("promotable")));
 }

@@ -176,7 +176,7 @@ export function onPreVote(core: RaftCore, from: string, m: PreVote): void {
       "warn",
       "voters-differ",
       from,
-      `${from} was started with other voters than this node`,
+      `${from} was started with a different set of voters`,
     );
     return;
   }

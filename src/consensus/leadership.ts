@@ -1,7 +1,6 @@
 import { assert } from "../core/assert.ts";
-import { heartbeatGap } from "./heartbeat-gap.ts";
 import type { RaftCore } from "./raft-core.ts";
-import { advanceCommit, broadcast, isReplicated, progressOf } from "./replication.ts";
+import { advanceCommit, broadcast, heartbeatGap, isReplicated, progressOf } from "./replication.ts";
 import { wantedVoters } from "./voter-changes.ts";
 import { ABSENT_VOTES, findVoter, isSafeStep, nextVoterStep, type VoterSet } from "./voters.ts";
 
@@ -138,7 +137,7 @@ export function changeVoters(core: RaftCore): void {
   if (next !== undefined) {
     assert(isSafeStep(current.voters, next), "voter steps keep quorums overlapping");
     core.appendOwn({ kind: "voters", voters: next, founding: current.founding });
-    tellVoters(core, current.voters, next);
+    logVoters(core, current.voters, next);
     broadcast(core);
     advanceCommit(core);
     return;
@@ -149,7 +148,7 @@ export function changeVoters(core: RaftCore): void {
 }
 
 /** Logs a voter change; at debug level if only weights or disks change. */
-function tellVoters(core: RaftCore, before: VoterSet, next: VoterSet): void {
+function logVoters(core: RaftCore, before: VoterSet, next: VoterSet): void {
   const counting = (voters: VoterSet) =>
     voters.filter((v) => v.weight > 0 && v.name !== ABSENT_VOTES).map((v) => v.name);
   const names = counting(next).join(", ");

@@ -1,7 +1,29 @@
 import { lastChangeWrite } from "./raft-codec.ts";
-import type { RaftCore } from "./raft-core.ts";
-import { FIRST_POSITION, type LogEnd } from "./raft-types.ts";
+import type { RaftLog } from "./raft-log.ts";
+import { FIRST_POSITION, type LogEnd, type RaftOptions, type Write } from "./raft-types.ts";
 import { findVoter, isQuorum, type VoterSet, votersOf, weightOf } from "./voters.ts";
+
+/** The part of `RaftCore` that recovery uses. */
+interface Replica {
+  readonly options: RaftOptions;
+  readonly rules: RaftOptions["rules"];
+  readonly self: string;
+  readonly disk: string;
+  readonly log: RaftLog;
+  readonly term: number;
+  readonly commit: number;
+  readonly isCurrent: boolean;
+  readonly voters: VoterSet;
+  readonly seenDisks: ReadonlyMap<string, string>;
+  readonly granted: ReadonlySet<string>;
+  isAlive(name: string): boolean;
+  hasLostDisk(name: string): boolean;
+  hasLiveLeader(): boolean;
+  absentees(): ReadonlySet<string>;
+  setTerm(term: number, vote: undefined): void;
+  becomeFollower(term: number, leader: undefined): void;
+  write(write: Write): void;
+}
 
 /** Puts a recovered cluster beyond any term that an absent node may have seen. */
 export const RECOVERY_TERMS = 1_000;
@@ -30,13 +52,13 @@ export class LostState {
   readonly conflicting = new Set<string>();
   /** The positions that leaderless peers have reported since this node last heard from a leader. */
   readonly reported = new Map<string, LogEnd>();
-  readonly #core: RaftCore;
+  readonly #core: Replica;
   #stored: LogEnd | undefined;
   #missing: LogEnd | undefined;
   #scannedAt: LogEnd | undefined;
   #isAccepted = false;
 
-  constructor(core: RaftCore, stored: LogEnd | undefined) {
+  constructor(core: Replica, stored: LogEnd | undefined) {
     this.#core = core;
     this.#stored = stored;
     if (stored === undefined || reaches(core.log, stored)) return;

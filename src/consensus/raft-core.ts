@@ -203,7 +203,7 @@ export class RaftCore {
     this.disk = disk;
     this.inSync = false;
     this.#hardDirty = true;
-    const message = `the state directory of ${this.self} is an older copy: its vote waits until it has caught up`;
+    const message = `the state directory of ${this.self} is an older copy: it cannot vote until it has caught up`;
     this.note("warn", "state-went-back", message);
   }
 
@@ -211,7 +211,7 @@ export class RaftCore {
     if (this.seenDisks.get(name) === disk) return;
     this.seenDisks.set(name, disk);
     if (!this.hasLostDisk(name)) return;
-    this.note("warn", "disk-lost", `${name} came back without the state it had; its vote waits`);
+    this.note("warn", "disk-lost", `${name} has lost its state and cannot vote yet`);
   }
 
   hasLiveLeader(): boolean {

@@ -17,7 +17,7 @@ export function onTimer(core: RaftCore, timer: RaftTimer): void {
     if (core.savedCommit < core.commit) core.touchHard();
   } else if (timer === "silence") {
     if (core.role !== "follower") return;
-    core.note("warn", "leader-silent", `${core.leader} is alive but silent as leader`);
+    core.note("warn", "leader-silent", `${core.leader} is alive but has stopped acting as DC`);
     onLeaderLost(core);
   }
 }

@@ -24,6 +24,7 @@ import { RaftCore } from "./raft-core.ts";
 import { onTimer } from "./raft-timers.ts";
 import type {
   Command,
+  DismissReason,
   LoadedRaft,
   Peer,
   RaftInput,
@@ -241,12 +242,14 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
         onSnapshotTaken(core, input.index, input.data);
         return;
       default:
-        this.#onWord(input);
+        this.#onControl(input);
     }
   }
 
   /** Rarer inputs, from the operator, the definition, fencing and storage. */
-  #onWord(input: Exclude<RaftInput, { kind: "message" | "peers" | "propose" | "stored" }>): void {
+  #onControl(
+    input: Exclude<RaftInput, { kind: "message" | "peers" | "propose" | "stored" }>,
+  ): void {
     const core = this.#core;
     if (input.kind === "rules") {
       core.rules = input.rules;
@@ -285,7 +288,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     }
   }
 
-  #onDismissed(node: string, why: "fenced" | "left" | "tie-break" | "operator"): void {
+  #onDismissed(node: string, why: DismissReason): void {
     const core = this.#core;
     if (node === core.self) return;
     core.dismissed.set(node, why);
@@ -389,7 +392,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
   #isForeign(from: string, m: RaftMessage): boolean {
     const core = this.#core;
     if (m.founding === "" || core.founding === "" || m.founding === core.founding) return false;
-    const advice = "clear the state directory of the one that is wrong";
+    const advice = "clear the state directory of the node whose state is to be discarded";
     const message = `${from} belongs to another cluster of that name (${m.founding}): ${advice}`;
     core.lost.conflicting.add(from);
     core.noteOnce("error", "foreign-founding", from, message);

@@ -1,9 +1,10 @@
 import { assert } from "../core/assert.ts";
-import { heartbeatGap } from "./heartbeat-gap.ts";
+import type { Millis } from "../core/units.ts";
 import { newProgress, type Progress } from "./progress.ts";
 import { entryRemoval, snapshotWrite } from "./raft-codec.ts";
 import type { RaftCore } from "./raft-core.ts";
 import type { Entry, RaftMessage, Snapshot } from "./raft-types.ts";
+import { slownessOf } from "./voters.ts";
 
 /** Log replication (Raft §5.3, §7), on both the leader and the follower. */
 
@@ -28,6 +29,20 @@ const SNAPSHOT_PACE_PER_MS = 500;
  * until a leader updates it.
  */
 const COMMIT_FLUSH_MS = 100;
+
+/** The longest gap, in heartbeat intervals; well below `leaderSilenceMs`. */
+const QUIET_HEARTBEATS = 4;
+
+/**
+ * The time until a leader's next heartbeat. It is longer when all followers are up to date. It is also longer
+ * in a large cluster, where some follower usually lags and frequent heartbeats would make more of them lag.
+ */
+export function heartbeatGap({ options, voters }: RaftCore, isReplicated: boolean): Millis {
+  const { heartbeatMs, leaseMs } = options;
+  if (leaseMs > 0) return heartbeatMs;
+  const heartbeats = isReplicated ? QUIET_HEARTBEATS : slownessOf(voters);
+  return Math.min(QUIET_HEARTBEATS, heartbeats) * heartbeatMs;
+}
 
 /** Sends to every living replica what it lacks, or an empty append. */
 export function broadcast(core: RaftCore): void {

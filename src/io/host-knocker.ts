@@ -1,6 +1,8 @@
 import { createSocket, type Socket } from "node:dgram";
 import type { Millis } from "../core/units.ts";
-import type { HostAnswer, Knock, KnockAnswered } from "../messaging/host-knocks.ts";
+import type { HostProbeAnswered } from "../messaging/host-knocks.ts";
+import type { HostProbe } from "../messaging/messaging-context.ts";
+import type { HostAnswer } from "../messaging/remote-peer.ts";
 import { familyOf } from "./udp-link.ts";
 
 /** Where traceroute(8) begins, because nothing listens there; firewalls that let it through know the port. */
@@ -12,28 +14,28 @@ const ANSWER_WITHIN_MS: Millis = 1_000;
 const NOTHING = new Uint8Array(0);
 
 /**
- * Asks the kernel of another host whether it runs (`messaging/host-knocks.ts`). It answers a datagram for a closed port
+ * Asks the kernel of another host whether it runs (`host-probes.ts`). It answers a datagram for a closed port
  * with ICMP "port unreachable" (RFC 1122 §4.1.3.1), which only a connected socket is told, as ECONNREFUSED (Linux,
- * net/ipv4/udp.c, __udp4_lib_err). Nothing here throws: a knock that fails is one without an answer.
+ * net/ipv4/udp.c, __udp4_lib_err). Nothing here throws: a host probe that fails is one without an answer.
  */
-export class HostKnocker {
-  readonly #onAnswer: (answered: KnockAnswered) => void;
+export class HostProber {
+  readonly #onAnswer: (answered: HostProbeAnswered) => void;
   readonly #open = new Map<Socket, NodeJS.Timeout>();
 
-  constructor(onAnswer: (answered: KnockAnswered) => void) {
+  constructor(onAnswer: (answered: HostProbeAnswered) => void) {
     this.#onAnswer = onAnswer;
   }
 
   /** The daemon's port comes first: if the host may send only one more answer, that is the one. */
-  knock(from: string, { node, to, bytes, asksHost }: Knock): void {
+  probeHost(from: string, { node, to, bytes, asksHost }: HostProbe): void {
     const tell = (answer: HostAnswer) => () =>
-      this.#onAnswer({ kind: "knock-answered", node, answer });
+      this.#onAnswer({ kind: "host-probe-answered", node, answer });
     this.#ask(from, to, bytes, tell("no-daemon"));
     if (asksHost)
       this.#ask(from, { address: to.address, port: UNUSED_PORT }, NOTHING, tell("runs"));
   }
 
-  /** This host does not answer knocks for so long, as if its cable were out. */
+  /** This host does not answer host probes for so long, as if its cable were out. */
   hide(addresses: readonly string[], forMs: Millis): void {
     for (const address of addresses) {
       const socket = this.#socket(address, forMs);
@@ -46,7 +48,7 @@ export class HostKnocker {
     for (const socket of this.#open.keys()) this.#close(socket);
   }
 
-  #ask(from: string, to: Knock["to"], bytes: Uint8Array, onRefused: () => void): void {
+  #ask(from: string, to: HostProbe["to"], bytes: Uint8Array, onRefused: () => void): void {
     const socket = this.#socket(from, ANSWER_WITHIN_MS);
     socket.on("error", ({ code }: NodeJS.ErrnoException) => {
       if (this.#close(socket) && code === "ECONNREFUSED") onRefused();

@@ -111,7 +111,7 @@ class MessagingThread {
         if (!this.#speaks) return;
         this.#step({ kind: "datagram", link, from, bytes, isByGroup });
       },
-      onKnockAnswered: (answered) => this.#step(answered),
+      onHostProbeAnswered: (answered) => this.#step(answered),
       onNote: (note) => this.#tell([note]),
       onMute: (isMute) => this.#tell([{ kind: "mute", isMute, at: monotonic() }]),
     });
@@ -171,9 +171,9 @@ class MessagingThread {
   #step(input: CutInput): void {
     for (const output of this.#cut.step(monotonic(), input)) {
       if (output.kind === "transmit") this.#transport.send(output.link, output.to, output.bytes);
-      else if (output.kind === "knock") this.#transport.knock(output);
+      else if (output.kind === "host-probe") this.#transport.probeHost(output);
       else if (output.kind === "join-group") this.#transport.joinAnew();
-      else if (output.kind === "hopeless") process.kill(process.pid, "SIGKILL");
+      else if (output.kind === "main-loop-timeout") process.kill(process.pid, "SIGKILL");
       else this.#untold.push(output);
     }
     this.#turn ??= setImmediate(this.#endTurn);

@@ -1,16 +1,16 @@
 import { type Note, note } from "../core/note.ts";
 import type { Millis } from "../core/units.ts";
-import type { Knock, KnockAnswered } from "../messaging/host-knocks.ts";
-import type { Endpoint } from "../messaging/messaging-context.ts";
+import type { HostProbeAnswered } from "../messaging/host-knocks.ts";
+import type { Endpoint, HostProbe } from "../messaging/messaging-context.ts";
 import type { MessagingConfig } from "../model/peer.ts";
-import { HostKnocker } from "./host-knocker.ts";
+import { HostProber } from "./host-knocker.ts";
 import { type LinkProblem, type OnDatagram, UdpLink } from "./udp-link.ts";
 
 export interface UdpTransportOptions {
   readonly config: MessagingConfig;
   readonly onDatagram: OnDatagram;
   readonly onNote: (note: Note) => void;
-  readonly onKnockAnswered?: (answered: KnockAnswered) => void;
+  readonly onHostProbeAnswered?: (answered: HostProbeAnswered) => void;
   /** Told as soon as a link can send, or none; and whenever that changes. */
   readonly onMute?: (isMute: boolean) => void;
 }
@@ -18,7 +18,7 @@ export interface UdpTransportOptions {
 /** UDP on every link of this node. A link that fails is retried forever; nothing here throws. */
 export class UdpTransport {
   readonly #options: UdpTransportOptions;
-  readonly #knocker = new HostKnocker((answered) => this.#options.onKnockAnswered?.(answered));
+  readonly #prober = new HostProber((answered) => this.#options.onHostProbeAnswered?.(answered));
   #links: UdpLink[] = [];
   #addresses: readonly string[] = [];
   #layout = "";
@@ -73,14 +73,14 @@ export class UdpTransport {
     this.#links[link]?.send(to, bytes);
   }
 
-  knock(knock: Knock): void {
-    const from = this.#addresses[knock.link];
-    if (from !== undefined) this.#knocker.knock(from, knock);
+  probeHost(probe: HostProbe): void {
+    const from = this.#addresses[probe.link];
+    if (from !== undefined) this.#prober.probeHost(from, probe);
   }
 
-  /** This host answers no knocks for so long. */
+  /** This host answers no host probes for so long. */
   hide(forMs: Millis): void {
-    this.#knocker.hide(this.#addresses, forMs);
+    this.#prober.hide(this.#addresses, forMs);
   }
 
   /** Joins the multicast group again, so that switches learn of it once more. */
@@ -89,7 +89,7 @@ export class UdpTransport {
   }
 
   close(): void {
-    this.#knocker.close();
+    this.#prober.close();
     for (const link of this.#links) link.close();
     this.#links = [];
   }

@@ -1,5 +1,5 @@
 import type { HeardPeer } from "./link-matrix.ts";
-import { HOPS_MAX, type ViewWord } from "./view-id.ts";
+import { HOPS_MAX, type ViewDecision } from "./view-id.ts";
 
 /** The criteria for choosing the hub, which decides the membership. */
 export interface HubRank {
@@ -14,21 +14,25 @@ export interface HubRank {
  * Chooses the neighbour's decision to follow, and adds a hop to it. A neighbour has contact with this node in
  * both directions. Returns undefined if none ranks above `own`, which makes this node the hub.
  */
-export function chooseWord(own: HubRank, mutual: readonly HeardPeer[]): ViewWord | undefined {
+export function chooseDecision(
+  own: HubRank,
+  mutual: readonly HeardPeer[],
+): ViewDecision | undefined {
   const neighbours = new Set([own.name, ...mutual.map((peer) => peer.name)]);
-  let chosen: ViewWord | undefined;
+  let chosen: ViewDecision | undefined;
   let best = own;
   for (const peer of mutual) {
-    const { word } = peer;
-    if (word === undefined || word.hops >= HOPS_MAX || word.former === own.name) continue;
-    const { former, hops } = word;
+    const { decision } = peer;
+    if (decision === undefined || decision.hops >= HOPS_MAX || decision.former === own.name)
+      continue;
+    const { former, hops } = decision;
     // A neighbour ranks higher if it relays a hub that we cannot reach, unless that hub excludes itself.
-    const isOut = word.excluded.flat().includes(former);
+    const isOut = decision.excluded.flat().includes(former);
     const passesOn = hops === 1 && !neighbours.has(former) && !isOut;
     const size = peer.hears.size + (passesOn ? 0.5 : 0);
     const rank = { size, decides: hops === 0, name: peer.name };
     if (!isBetterHub(rank, best)) continue;
-    chosen = { ...word, hops: hops + 1 };
+    chosen = { ...decision, hops: hops + 1 };
     best = rank;
   }
   return chosen;
@@ -44,7 +48,7 @@ function isBetterHub(a: HubRank, b: HubRank): boolean {
  * The DC of the latest term among quorate peers. The coordinator of a partition without quorum also
  * advertises itself, but is not a DC.
  */
-export function dcOfMost(heard: Iterable<HeardPeer>): string {
+export function latestDc(heard: Iterable<HeardPeer>): string {
   let latest = { dc: "", term: -1 };
   for (const { advert } of heard) {
     if (advert.quorate && advert.dc !== "" && advert.term > latest.term) latest = advert;

@@ -2,7 +2,7 @@ import type { Instant, Millis } from "../core/units.ts";
 import type { AdvertBody } from "../model/peer.ts";
 import { Hearing } from "./hearing.ts";
 import { type Pair, pairOf } from "./view-formation.ts";
-import type { ViewWord } from "./view-id.ts";
+import type { ViewDecision } from "./view-id.ts";
 
 /** A peer that this node hears. */
 export interface HeardPeer {
@@ -10,7 +10,7 @@ export interface HeardPeer {
   readonly incarnation: number;
   readonly advert: AdvertBody;
   /** The parsed view id, if the peer advertises one. */
-  readonly word: ViewWord | undefined;
+  readonly decision: ViewDecision | undefined;
   /** The nodes that the peer last reported hearing. */
   readonly hears: ReadonlySet<string>;
 }
@@ -112,13 +112,13 @@ export class LinkMatrix {
   }
 
   /** A pair counts as broken, or is about to. */
-  get needsJudge(): boolean {
+  get needsHub(): boolean {
     return this.#doubted.size > 0;
   }
 
   /** The pairs that count as broken. */
   broken(): readonly Pair[] {
-    if (!this.needsJudge) return [];
+    if (!this.needsHub) return [];
     const pairs = [...this.#pairs.values()].filter(({ state }) => state.counted);
     return pairs.map(({ pair }) => pair).sort();
   }

@@ -4,19 +4,19 @@ import type { Instant, Millis } from "../core/units.ts";
 import type { QuorumSettings } from "../model/definition.ts";
 import { leavesOut, type PeerEvent } from "../model/peer.ts";
 import { heardElsewhere } from "./heard-elsewhere.ts";
-import { chooseWord, dcOfMost } from "./hub-choice.ts";
+import { chooseDecision, latestDc } from "./hub-choice.ts";
 import { type HeardPeer, LinkMatrix } from "./link-matrix.ts";
 import type { MembershipInput, MembershipOptions, MembershipOutput } from "./membership-io.ts";
 import { contactWith, type PeerContact } from "./peer-contact.ts";
 import { judgeQuorum, type QuorumVerdict, type TieBreakVerdict } from "./quorum.ts";
-import { type LostNode, peersBeside, type View, type ViewPeer } from "./view.ts";
+import { type LostNode, peersNotIn, type View, type ViewPeer } from "./view.ts";
 import { chooseGroups } from "./view-formation.ts";
 import {
   areTogether,
   type Exclusions,
   formatViewId,
   parseViewId,
-  type ViewWord,
+  type ViewDecision,
 } from "./view-id.ts";
 import { viewNotes } from "./view-notes.ts";
 
@@ -125,11 +125,11 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     this.#knownAt = Math.max(this.#knownAt, knownAt(now, input));
     const isCalm = this.#timers.takeExpired(this.#knownAt).length === 0 && this.#isUndisputed;
     const isMinor = isCalm && this.#isMinor(input);
-    const isOfOutsider = this.#isOfOutsider(input);
+    const isAboutOutsider = this.#isAboutOutsider(input);
     this.#take(now, input);
     this.#matrix.update(this.#knownAt, this.#heard);
-    const canWait = isMinor || (isCalm && isOfOutsider && this.#timers.isSet("form"));
-    if (!canWait || this.#matrix.needsJudge || !this.#areStillHeard()) this.#form();
+    const canWait = isMinor || (isCalm && isAboutOutsider && this.#timers.isSet("form"));
+    if (!canWait || this.#matrix.needsHub || !this.#areStillHeard()) this.#form();
     return this.#outputs;
   }
 
@@ -151,7 +151,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   }
 
   /** Whether the input concerns a node that has no effect until it joins, as is common at startup. */
-  #isOfOutsider(input: MembershipInput): boolean {
+  #isAboutOutsider(input: MembershipInput): boolean {
     if (input.kind !== "peer" || !("advert" in input.event)) return false;
     const { node, advert } = input.event;
     return !this.#view?.members.includes(node) && !this.#dismissed.has(node) && !leavesOut(advert);
@@ -212,8 +212,9 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
       if (!isSame) this.#dismissed.delete(name);
       const said = event.kind === "peer-advert" ? event : isSame ? known : undefined;
       const hears = new Set(said?.hears);
-      const word = known?.advert.viewId === advert.viewId ? known.word : parseViewId(advert.viewId);
-      this.#heard.set(name, { name, incarnation, advert, word, hears });
+      const decision =
+        known?.advert.viewId === advert.viewId ? known.decision : parseViewId(advert.viewId);
+      this.#heard.set(name, { name, incarnation, advert, decision, hears });
       if (isSame) return;
       this.#timers.set("form", now + this.#formDelayMs);
     }
@@ -224,22 +225,23 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   #form(): void {
     const mutual = this.#mutual();
     this.#isUndisputed =
-      !this.#matrix.needsJudge && mutual.every(({ word }) => (word?.excluded.length ?? 0) === 0);
-    const word = this.#hubWord(mutual);
-    const exclusions = word === undefined ? this.#decideExclusions() : word.excluded;
+      !this.#matrix.needsHub &&
+      mutual.every(({ decision }) => (decision?.excluded.length ?? 0) === 0);
+    const decision = this.#hubDecision(mutual);
+    const exclusions = decision === undefined ? this.#decideExclusions() : decision.excluded;
     const before = new Map(this.#view?.peers.map((peer) => [peer.name, peer.incarnation]));
     const wanted = mutual.filter((peer) => areTogether(exclusions, peer.name, this.#self));
     const members = wanted.filter((peer) => this.#hasUs(peer) && this.#mayEnter(peer, before));
     const evicted = mutual.filter((peer) => !wanted.includes(peer)).map((peer) => peer.name);
     const names = this.#nodes.map((node) => node.name).filter((name) => name !== this.#self);
     this.#emitView(members, evicted, heardElsewhere(names, members, exclusions));
-    this.#advertise(word, exclusions);
+    this.#advertise(decision, exclusions);
   }
 
   /** Whether the decision that the peer follows puts it in one view with this node. */
   #hasUs(peer: HeardPeer): boolean {
-    const { word } = peer;
-    return word === undefined || areTogether(word.excluded, peer.name, this.#self);
+    const { decision } = peer;
+    return decision === undefined || areTogether(decision.excluded, peer.name, this.#self);
   }
 
   /** Only new members wait for the forming delay. */
@@ -256,18 +258,18 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   }
 
   /** The decision to follow; undefined if this node decides. */
-  #hubWord(mutual: readonly HeardPeer[]): ViewWord | undefined {
+  #hubDecision(mutual: readonly HeardPeer[]): ViewDecision | undefined {
     const own = { size: this.#heard.size, decides: !this.#follows, name: this.#self };
-    const word = this.#isUndisputed ? undefined : chooseWord(own, mutual);
-    this.#follows = word !== undefined;
-    return word;
+    const decision = this.#isUndisputed ? undefined : chooseDecision(own, mutual);
+    this.#follows = decision !== undefined;
+    return decision;
   }
 
   #decideExclusions(): Exclusions {
     const votes = new Map(this.#nodes.map((node) => [node.name, node.votes]));
     const members = new Set(this.#view?.members ?? [this.#self]);
     const out = new Set(this.#ownExclusions.flat());
-    const dc = dcOfMost(this.#heard.values());
+    const dc = latestDc(this.#heard.values());
     this.#ownExclusions = chooseGroups(this.#matrix.broken(), (name) => {
       const isMember = members.has(name) && !out.has(name);
       return { isDc: name === dc, isMember, votes: votes.get(name) ?? 0 };
@@ -288,8 +290,8 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     });
     const names = [this.#self, ...peers.map((peer) => peer.name)].sort();
     const quorum = this.#judge(new Set(names), members);
-    const joined = peersBeside(peers, before?.peers ?? []).map((peer) => peer.name);
-    const gone = peersBeside(before?.peers ?? [], peers);
+    const joined = peersNotIn(peers, before?.peers ?? []).map((peer) => peer.name);
+    const gone = peersNotIn(before?.peers ?? [], peers);
     const lost = gone.map((peer) => this.#lostNode(peer));
     const changed =
       before === undefined ||
@@ -333,11 +335,11 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     });
   }
 
-  #advertise(word: ViewWord | undefined, exclusions: Exclusions): void {
+  #advertise(decision: ViewDecision | undefined, exclusions: Exclusions): void {
     const view = this.#view;
     if (view === undefined) return;
     // Followers relay the decision to nodes that do not hear the hub.
-    const { counter, former, hops } = word ?? {
+    const { counter, former, hops } = decision ?? {
       counter: exclusions.length === 0 ? 0 : this.#formed,
       former: this.#self,
       hops: 0,

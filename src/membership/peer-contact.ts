@@ -31,7 +31,7 @@ export function contactWith(name: string, around: Surroundings): PeerContact | u
   }
   if (cut.length > 0) return { code: "CUT", nodes: cut };
   if (peer === undefined) return { code: "CUT", nodes: [self] };
-  const excluded = peer.word?.excluded ?? [];
+  const excluded = peer.decision?.excluded ?? [];
   const own = matrix.silentWith(self);
   if (own.length > 0 && !areTogether(excluded, name, self)) {
     return { code: "APART", by: name, nodes: own };

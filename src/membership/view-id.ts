@@ -3,7 +3,7 @@
  * excluded, or `!a,b;c` if those form several groups. A node advertises the decision that it acts on, so its
  * neighbours know its members.
  */
-export interface ViewWord {
+export interface ViewDecision {
   readonly counter: number;
   readonly former: string;
   /** The number of relays since `former`, the node that formed the view. */
@@ -30,7 +30,7 @@ export function formatViewId(
 }
 
 /** Returns undefined if the text is not a view id. */
-export function parseViewId(text: string): ViewWord | undefined {
+export function parseViewId(text: string): ViewDecision | undefined {
   const match = /^(\d+)\.([^!+]*)(?:\+(\d+))?(?:!(.*))?$/.exec(text);
   if (match === null) return undefined;
   const [, counter, former, hops, excluded] = match;

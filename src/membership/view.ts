@@ -33,7 +33,7 @@ export interface View {
 }
 
 /** Those of `peers` that are not among `others`, in the same incarnation. */
-export function peersBeside(peers: readonly ViewPeer[], others: readonly ViewPeer[]): ViewPeer[] {
+export function peersNotIn(peers: readonly ViewPeer[], others: readonly ViewPeer[]): ViewPeer[] {
   const known = new Map(others.map((peer) => [peer.name, peer.incarnation]));
   return peers.filter((peer) => known.get(peer.name) !== peer.incarnation);
 }

@@ -6,7 +6,7 @@ import type { MessagingInput } from "./messaging-machine.ts";
 export type CutInput = MessagingInput | { readonly kind: "cut-off"; readonly forMs: Millis };
 
 /** Delays the cut so that pending messages, including the order's acknowledgement, arrive. */
-const LAST_WORDS_MS: Millis = 80;
+const DRAIN_MS: Millis = 80;
 
 /**
  * Wraps the messaging layer so that a drill can drop all its traffic for a while. The layer is not informed,
@@ -23,14 +23,16 @@ export class CutMessaging implements Machine<CutInput, MessagingOutput> {
 
   step(now: Instant, input: CutInput): readonly MessagingOutput[] {
     if (input.kind === "cut-off") {
-      this.#from = now + LAST_WORDS_MS;
+      this.#from = now + DRAIN_MS;
       this.#until = now + input.forMs;
       return [];
     }
     const isCut = this.isCut(now);
-    if (isCut && (input.kind === "datagram" || input.kind === "knock-answered")) return [];
+    if (isCut && (input.kind === "datagram" || input.kind === "host-probe-answered")) return [];
     const outputs = this.#whole.step(now, input);
-    return isCut ? outputs.filter(({ kind }) => kind !== "transmit" && kind !== "knock") : outputs;
+    return isCut
+      ? outputs.filter(({ kind }) => kind !== "transmit" && kind !== "host-probe")
+      : outputs;
   }
 
   isCut(now: Instant): boolean {

@@ -45,7 +45,7 @@ const MIN_PROBE_SPACING_MS = 2;
 
 /**
  * VRRP: a master is down after three intervals and a skew (RFC 9568 §6.1). Here it is the upper bound, except for a
- * stalled daemon at short intervals (rule 5 of `host-knocks.ts`).
+ * stalled daemon at short intervals (rule 5 of `host-probes.ts`).
  */
 const BOUND_INTERVALS = 3;
 

@@ -2,8 +2,9 @@ import { note } from "../core/note.ts";
 import type { Instant, Millis } from "../core/units.ts";
 import { groupMissed } from "../model/group-words.ts";
 import { suspectAfter } from "./detector-timing.ts";
+import { continuesStreak, MISSING, NOT_MISSING, PINGS } from "./group-fallback.ts";
 import type { MessagingContext } from "./messaging-context.ts";
-import type { PeerLink, RemotePeer } from "./remote-peer.ts";
+import { NO_STREAK, type PeerLink, type RemotePeer, type Streak } from "./remote-peer.ts";
 
 /**
  * Handles multicast that does not reach every node. Without an IGMP querier, a snooping switch forgets group
@@ -23,74 +24,15 @@ import type { PeerLink, RemotePeer } from "./remote-peer.ts";
  * 5. Unknown and down peers are pinged at their own addresses.
  */
 
-/** This many consecutive pings show that multicast does not arrive. */
-const PINGS = 6;
-const ROW_INTERVALS = 3;
-
-/**
- * Ping numbers start at `MISSING` if the sender misses multicast, and otherwise at `NOT_MISSING`. Earlier
- * releases count from 0, and echo any number.
- */
-const MISSING = 2 ** 41;
-const NOT_MISSING = 2 ** 40;
-
 /** How long copies are sent before multicast is tested again. */
 const COPIES_MS: Millis = 30_000;
-
-/** How long copies are sent after a start; longer than nodes take to hear each other. */
-const MEETING_MS: Millis = 5_000;
 
 /** A switch acts on the first membership report, so frequent joins would not help. */
 const JOIN_EVERY_MS: Millis = 10_000;
 
-/** The state of multicast delivery between this node and one peer. */
-export interface GroupState {
-  /** The pings received from the peer. */
-  pings: Row;
-  /** The time of its last advertisement, or of our last ping to request one. */
-  advertAt: Instant;
-  /** Until then, the peer gets unicast copies while it does not hear this node. */
-  meetsUntil: Instant;
-}
-
-/** A run of events at least one interval apart, and the time of the last. */
-export interface Row {
-  readonly length: number;
-  readonly at: Instant;
-}
-
-export const NONE: Row = { length: 0, at: Number.NEGATIVE_INFINITY };
-
-export function newGroupState(now: Instant): GroupState {
-  return { pings: NONE, advertAt: now, meetsUntil: now + MEETING_MS };
-}
-
 /** Pings of one silence follow each other closely: they count as one. */
-function oneMore(row: Row, now: Instant, intervalMs: Millis): Row {
+function extendStreak(row: Streak, now: Instant, intervalMs: Millis): Streak {
   return now < row.at + intervalMs ? row : { length: row.length + 1, at: now };
-}
-
-/** Whether the peer needs a unicast copy of a multicast frame. `isNews` marks changed content. */
-export function needsCopies(
-  peer: RemotePeer,
-  link: PeerLink,
-  now: Instant,
-  isNews: boolean,
-): boolean {
-  const { group, links, detector } = peer;
-  if (now < link.copiesUntil) return true;
-  const { length, at } = group.pings;
-  if (isNews && length > 1 && isInRow(at, now, detector.intervalMs)) return true;
-  return now < group.meetsUntil && links.every(({ hearsUs }) => !hearsUs);
-}
-
-/** The number of a ping on that link, which tells the peer whether its group reaches us there. */
-export function pingNumber({ groupless }: PeerLink, count: number): number {
-  return count + (groupless.length >= PINGS - 1 ? MISSING : NOT_MISSING);
-}
-
-function isInRow(before: Instant, now: Instant, intervalMs: Millis): boolean {
-  return now - before <= ROW_INTERVALS * intervalMs;
 }
 
 export class GroupReach {
@@ -105,7 +47,7 @@ export class GroupReach {
   heard(peer: RemotePeer, link: PeerLink | undefined, isAdvert: boolean, isByGroup: boolean): void {
     const { now, config } = this.#context;
     const { group, detector } = peer;
-    if (isByGroup && link !== undefined) link.groupless = NONE;
+    if (isByGroup && link !== undefined) link.groupless = NO_STREAK;
     if (isAdvert) group.advertAt = now;
     if (config.transport !== "multicast" || peer.status !== "up") return;
     if (now < group.advertAt + suspectAfter(detector.intervalMs)) return;
@@ -119,8 +61,8 @@ export class GroupReach {
     if (config.transport !== "multicast") return false;
     const { group } = peer;
     const { intervalMs } = peer.detector;
-    const isInTime = isInRow(group.pings.at, now, intervalMs);
-    group.pings = oneMore(isInTime ? group.pings : NONE, now, intervalMs);
+    const isInTime = continuesStreak(group.pings.at, now, intervalMs);
+    group.pings = extendStreak(isInTime ? group.pings : NO_STREAK, now, intervalMs);
     const isOlder = number < NOT_MISSING;
     if (isOlder ? group.pings.length >= PINGS : number >= MISSING) this.#copy(peer, link);
     return group.pings.length > 1 || peer.links.every(({ hearsUs }) => !hearsUs);
@@ -140,7 +82,7 @@ export class GroupReach {
   answered(peer: RemotePeer, link: PeerLink | undefined): void {
     const { now, config } = this.#context;
     if (config.transport !== "multicast" || peer.status !== "up" || link === undefined) return;
-    link.groupless = oneMore(link.groupless, now, peer.detector.intervalMs);
+    link.groupless = extendStreak(link.groupless, now, peer.detector.intervalMs);
     if (link.groupless.length < PINGS || now - this.#joinedAt < JOIN_EVERY_MS) return;
     this.#joinedAt = now;
     this.#context.emit({ kind: "join-group" });

@@ -1,7 +1,7 @@
 import { note } from "../core/note.ts";
 import type { Instant, Millis } from "../core/units.ts";
 import type { MessagingContext } from "./messaging-context.ts";
-import type { RemotePeer } from "./remote-peer.ts";
+import type { HostAnswer, RemotePeer } from "./remote-peer.ts";
 
 /*
  * Distinguishes a stalled daemon from a lost host. A kernel reports a closed port at once, even while the
@@ -20,22 +20,8 @@ import type { RemotePeer } from "./remote-peer.ts";
  *    broken pair (`link-matrix.ts`), and the healthy one might be excluded.
  */
 
-/** The result of a host probe. `no-daemon` overrides any other answer. */
-export type HostAnswer = "runs" | "no-daemon";
-
-/** A ping, to be sent so that a refusal is noticed. */
-export interface Knock {
-  readonly kind: "knock";
-  readonly node: string;
-  readonly link: number;
-  readonly to: { readonly address: string; readonly port: number };
-  readonly bytes: Uint8Array;
-  /** A datagram to an unused port of that address follows. */
-  readonly asksHost: boolean;
-}
-
-export interface KnockAnswered {
-  readonly kind: "knock-answered";
+export interface HostProbeAnswered {
+  readonly kind: "host-probe-answered";
   readonly node: string;
   readonly answer: HostAnswer;
 }
@@ -44,20 +30,24 @@ export interface KnockAnswered {
  * The first ping had a chance to be answered. The host is asked only once: Linux reports a closed port for six datagrams in a row, and
  * then one a second (net/ipv4/inetpeer.c, inet_peer_xrlim_allow).
  */
-const KNOCK_ROUND = 1;
+const HOST_PROBE_ROUND = 1;
 
 /** The port of a stalled daemon is tried again before ordinary pings have used those six up. */
 const AGAIN_ROUNDS = 3;
 
 /** Rules 1 and 2. */
-export function knockIfDue(context: MessagingContext, suspect: RemotePeer, round: number): void {
-  const isFirst = round === KNOCK_ROUND && !suspect.isSpokenFor;
+export function probeHostIfDue(
+  context: MessagingContext,
+  suspect: RemotePeer,
+  round: number,
+): void {
+  const isFirst = round === HOST_PROBE_ROUND && !suspect.hasStandIn;
   if (!isFirst && !(round % AGAIN_ROUNDS === 0 && isWaitedFor(context, suspect))) return;
   const link = context.pickLink(suspect, 0);
-  if (link !== undefined) context.knockOn(suspect, link, isFirst);
+  if (link !== undefined) context.probeHostOn(suspect, link, isFirst);
 }
 
-export function takeAnswer({ peers }: MessagingContext, { node, answer }: KnockAnswered): void {
+export function takeAnswer({ peers }: MessagingContext, { node, answer }: HostProbeAnswered): void {
   const peer = peers.get(node);
   if (peer?.probeRounds === undefined || peer.hostAnswer === "no-daemon") return;
   peer.hostAnswer = answer;
@@ -76,10 +66,10 @@ export function silenceLimitMs(context: MessagingContext, peer: RemotePeer): Mil
   const boundMs = context.boundMs(peer.detector.intervalMs);
   const { stallFloorMs = 0 } = context.config;
   if (stallFloorMs <= boundMs || !isWaitedFor(context, peer)) return boundMs;
-  const isGivenUp = [...context.peers.values()].some(
+  const isDownElsewhere = [...context.peers.values()].some(
     (other) => other !== peer && other.status === "up" && !other.hears.has(peer.name),
   );
-  return isGivenUp ? boundMs : stallFloorMs;
+  return isDownElsewhere ? boundMs : stallFloorMs;
 }
 
 /** Called when a suspect is heard again. If only the host probe kept it up, logs that and resets its links. */
@@ -95,7 +85,7 @@ export function endStall(context: MessagingContext, peer: RemotePeer): void {
 }
 
 /** Logs that a peer was declared down although its host answers. */
-export function tellSilentDaemon(context: MessagingContext, { name }: RemotePeer): void {
+export function logSilentDaemon(context: MessagingContext, { name }: RemotePeer): void {
   const message =
     `${name} is silent though its host answers: its daemon hangs or gets no processor time; ` +
     `if the daemon is well, a firewall drops UDP port ${context.config.port}; ` +
@@ -103,8 +93,8 @@ export function tellSilentDaemon(context: MessagingContext, { name }: RemotePeer
   context.emit(note("warn", "host-answers", message, { node: name }));
 }
 
-export function isStalled({ hostAnswer, isSpokenFor }: RemotePeer): boolean {
-  return hostAnswer === "runs" && !isSpokenFor;
+export function isStalled({ hostAnswer, hasStandIn }: RemotePeer): boolean {
+  return hostAnswer === "runs" && !hasStandIn;
 }
 
 function isInTouch({ status, detector, hears }: RemotePeer, self: string, now: Instant): boolean {

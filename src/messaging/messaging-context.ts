@@ -6,8 +6,7 @@ import type { WireMessage } from "../wire/message.ts";
 import { encodeMessage, typeOf } from "../wire/message-codec.ts";
 import { DecayingPeak } from "./decaying-peak.ts";
 import { boundOf, skewOf } from "./detector-timing.ts";
-import { needsCopies, pingNumber } from "./group-reach.ts";
-import type { Knock } from "./host-knocks.ts";
+import { needsCopies, pingNumber } from "./group-fallback.ts";
 import { PeerDeadlines } from "./peer-deadlines.ts";
 import type { Surroundings } from "./peer-detector.ts";
 import type { PeerLink, RemotePeer } from "./remote-peer.ts";
@@ -36,17 +35,28 @@ export interface Transmit {
   readonly bytes: Uint8Array;
 }
 
+/** A ping, to be sent so that a refusal is noticed. */
+export interface HostProbe {
+  readonly kind: "host-probe";
+  readonly node: string;
+  readonly link: number;
+  readonly to: { readonly address: string; readonly port: number };
+  readonly bytes: Uint8Array;
+  /** A datagram to an unused port of that address follows. */
+  readonly asksHost: boolean;
+}
+
 /** Requests that the multicast group be joined again. */
 export interface JoinGroup {
   readonly kind: "join-group";
 }
 
 /** The main loop is still stuck: the process must exit so that a new one can take over. */
-export interface Hopeless {
-  readonly kind: "hopeless";
+export interface MainLoopTimeout {
+  readonly kind: "main-loop-timeout";
 }
 
-export type MessagingOutput = Transmit | Knock | JoinGroup | Hopeless | PeerEvent | Note;
+export type MessagingOutput = Transmit | HostProbe | JoinGroup | MainLoopTimeout | PeerEvent | Note;
 
 /** A frame heard on a link within this many intervals shows that the link works now. */
 const FRESH_INTERVALS = 1.5;
@@ -74,8 +84,6 @@ export class MessagingContext {
   now: Instant;
   ownLinks = 0;
   priority = DEFAULT_PRIORITY;
-  /** The time of the main loop's last heartbeat. */
-  mainAliveAt: Instant;
   /** True while the main loop does not respond. */
   isStuck = false;
   /** Set after a change of something that our advertisement contains. */
@@ -89,7 +97,6 @@ export class MessagingContext {
     this.incarnation = incarnation;
     this.sealer = sealer;
     this.now = now;
-    this.mainAliveAt = now;
   }
 
   emit(output: MessagingOutput | undefined): void {
@@ -179,12 +186,12 @@ export class MessagingContext {
     this.transmit(link, this.#newPing(peer, link));
   }
 
-  knockOn(peer: RemotePeer, link: PeerLink, asksHost: boolean): void {
+  probeHostOn(peer: RemotePeer, link: PeerLink, asksHost: boolean): void {
     const { address, port, index } = link;
     if (address === undefined) return;
     const to = { address, port };
     const bytes = this.#seal(this.#newPing(peer, link));
-    this.emit({ kind: "knock", node: peer.name, link: index, to, bytes, asksHost });
+    this.emit({ kind: "host-probe", node: peer.name, link: index, to, bytes, asksHost });
   }
 
   #newPing(peer: RemotePeer, link: PeerLink): WireMessage {

@@ -18,7 +18,7 @@ import type { FrameCipher } from "../wire/seal.ts";
 import { Advertiser } from "./advertiser.ts";
 import { DropCounters } from "./drop-counters.ts";
 import { GroupReach } from "./group-reach.ts";
-import { type KnockAnswered, takeAnswer } from "./host-knocks.ts";
+import { type HostProbeAnswered, takeAnswer } from "./host-knocks.ts";
 import { ANYBODY, type InterimFrames, interimFrames } from "./interim-frames.ts";
 import { MainLoopWatch } from "./main-loop-watch.ts";
 import {
@@ -42,7 +42,7 @@ import { StrangerWatch } from "./stranger-watch.ts";
 export type MessagingInput =
   | Tick
   | Datagram
-  | KnockAnswered
+  | HostProbeAnswered
   | { readonly kind: "keys"; readonly keys: readonly ClusterKey[] }
   | MessagingCommand;
 
@@ -65,7 +65,7 @@ const SEEK_EVERY_MS = 2_000;
  * The time that pending messages get before the goodbye, after which peers accept nothing from this node. The
  * daemon exits 150 ms after it begins to leave, and the goodbyes take 40 ms.
  */
-const LAST_WORDS_MS = 80;
+const DRAIN_MS = 80;
 
 /**
  * The messaging layer of one node: advertises, judges peers, and carries messages between nodes.
@@ -160,7 +160,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
       case "datagram":
         this.#datagram(input);
         return;
-      case "knock-answered":
+      case "host-probe-answered":
         takeAnswer(this.#context, input);
         return;
       case "advertise":
@@ -180,7 +180,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
         return;
       case "leave":
         if (!this.#timers.isSet("goodbye")) {
-          this.#timers.set("goodbye", this.#context.now + LAST_WORDS_MS);
+          this.#timers.set("goodbye", this.#context.now + DRAIN_MS);
         }
         return;
       case "main-alive":
@@ -330,7 +330,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
   #stranger(link: number, from: Endpoint, bytes: Uint8Array): void {
     const { now, config } = this.#context;
     if (config.transport === "multicast") return;
-    if (this.#strangers.isToBeAnswered(now, bytes, config.advertIntervalMs)) {
+    if (this.#strangers.shouldAnswer(now, bytes, config.advertIntervalMs)) {
       this.#advertiser.answer(link, from);
     }
   }

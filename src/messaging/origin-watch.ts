@@ -88,7 +88,7 @@ export class OriginWatch {
       return false;
     this.#tell(known, header.sender, from);
     this.#ask(known, header.sender);
-    return this.#isToBeTold(known);
+    return this.#shouldAnswer(known);
   }
 
   /** Reports a dropped frame for the node that has its source address, unless that node is up. */
@@ -131,7 +131,7 @@ export class OriginWatch {
   }
 
   /** Multicast needs no answer. The rate limit keeps two nodes from answering each other in a loop. */
-  #isToBeTold(known: Known): boolean {
+  #shouldAnswer(known: Known): boolean {
     const { config, now } = this.#context;
     if (config.transport === "multicast") return false;
     if (now - known.answeredAt < ANSWER_SHARE * config.advertIntervalMs) return false;

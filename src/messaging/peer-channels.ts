@@ -49,10 +49,10 @@ export class PeerChannels {
 
   /** Clears the datagram size warning of a peer that was removed from the definition. */
   forget(peer: RemotePeer): void {
-    this.#tellSize(peer, true);
+    this.#logSize(peer, true);
   }
 
-  #tellSize(peer: RemotePeer, passes: boolean | undefined): void {
+  #logSize(peer: RemotePeer, passes: boolean | undefined): void {
     const isDropped = passes === undefined ? peer.dropsLarge : !passes;
     if (isDropped === peer.dropsLarge) return;
     peer.dropsLarge = isDropped;
@@ -144,7 +144,7 @@ export class PeerChannels {
     if (peer.sender === undefined) return;
     this.#transmit(peer, peer.sender.stream, peer.sender.pump(this.#context.now));
     this.#arm(peer);
-    this.#tellSize(peer, peer.sender.size.passes);
+    this.#logSize(peer, peer.sender.size.passes);
   }
 
   #transmit(peer: RemotePeer, stream: number, segments: readonly OutgoingSegment[]): void {

@@ -39,7 +39,7 @@ export interface Deadlines {
  * 5. Recent loss and lateness lengthen W.
  * 6. After one unanswered ping, up to three peers are asked. If one has heard it, silence counts from then.
  * 7. The peer is silent when W ends, and at B at the latest.
- * 8. If its host answers and its port is open, the wait lasts until B, or 300 ms (`host-knocks.ts`).
+ * 8. If its host answers and its port is open, the wait lasts until B, or 300 ms (`host-probes.ts`).
  * 9. Time in which this node did not run is not silence. After a pause it listens for a whole advertisement.
  * 10. A goodbye, a new incarnation, or a main loop that is stuck for too long ends the wait (`peer-lifecycle.ts`).
  */

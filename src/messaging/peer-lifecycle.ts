@@ -1,11 +1,10 @@
 import { saysTheSame } from "../model/peer.ts";
 import type { Advert } from "../wire/message.ts";
-import { NONE } from "./group-reach.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { PeerChannels } from "./peer-channels.ts";
 import { PeerDetector } from "./peer-detector.ts";
 import type { PeerWatch } from "./peer-watch.ts";
-import { RemotePeer } from "./remote-peer.ts";
+import { NO_STREAK, RemotePeer } from "./remote-peer.ts";
 
 /** Updates the status of peers from their advertisements and from the definition. */
 export class PeerLifecycle {
@@ -161,7 +160,7 @@ export class PeerLifecycle {
         soughtAt: before?.soughtAt ?? Number.NEGATIVE_INFINITY,
         answers: before?.answers === true && before.address === address,
         roundTripMs: before?.address === address ? before?.roundTripMs : undefined,
-        groupless: before?.groupless ?? NONE,
+        groupless: before?.groupless ?? NO_STREAK,
         copiesUntil: before?.copiesUntil ?? Number.NEGATIVE_INFINITY,
         askedAt: before?.askedAt ?? Number.NEGATIVE_INFINITY,
       };

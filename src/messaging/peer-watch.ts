@@ -6,9 +6,9 @@ import {
   endStall,
   isStalled,
   isWaitedFor,
-  knockIfDue,
+  logSilentDaemon,
+  probeHostIfDue,
   silenceLimitMs,
-  tellSilentDaemon,
 } from "./host-knocks.ts";
 import { NO_NONCE } from "./interim-frames.ts";
 import type { MessagingContext } from "./messaging-context.ts";
@@ -98,7 +98,7 @@ export class PeerWatch {
     peer.status = reason === "left" ? "left" : reason === "stuck" ? "stuck" : "down";
     if (peer.status === "stuck") this.#armJudge(peer);
     this.#context.contentChanged = true;
-    const crash = reason === "silent" && peer.isSpokenFor ? { isCrashed: true as const } : {};
+    const crash = reason === "silent" && peer.hasStandIn ? { isCrashed: true as const } : {};
     this.#context.emit({
       kind: "peer-down",
       node,
@@ -158,7 +158,7 @@ export class PeerWatch {
 
   /** A ping was answered on that link. */
   answered(peer: RemotePeer, linkIndex: number, nonce: number): void {
-    if (nonce === NO_NONCE) this.#spokenFor(peer);
+    if (nonce === NO_NONCE) this.#onStandIn(peer);
     const roundTripMs = peer.ponged(nonce, this.#context.now);
     if (roundTripMs === undefined) return;
     const link = peer.links[linkIndex];
@@ -171,9 +171,9 @@ export class PeerWatch {
   }
 
   /** Handles a stand-in heartbeat. From a busy machine it may arrive after the peer was declared down. */
-  #spokenFor(peer: RemotePeer): void {
-    if (peer.isSpokenFor) return;
-    peer.isSpokenFor = true;
+  #onStandIn(peer: RemotePeer): void {
+    if (peer.hasStandIn) return;
+    peer.hasStandIn = true;
     if (peer.status === "down") this.down(peer, "silent");
   }
 
@@ -204,7 +204,7 @@ export class PeerWatch {
     if (peer.status === "stuck") for (const link of peer.links) link.up = false;
     const hasHost = isStalled(peer);
     this.down(peer, "silent");
-    if (hasHost) tellSilentDaemon(this.#context, peer);
+    if (hasHost) logSilentDaemon(this.#context, peer);
   }
 
   #deadlines(peer: RemotePeer): Deadlines {
@@ -221,7 +221,7 @@ export class PeerWatch {
     this.#context.ping(peer);
     askHelpers(this.#context, peer, round);
     // A host probe takes two sockets, which is too costly when overload silences many peers.
-    if (probeShare(this.#context) === 1) knockIfDue(this.#context, peer, round);
+    if (probeShare(this.#context) === 1) probeHostIfDue(this.#context, peer, round);
   }
 
   #heardOn(peer: RemotePeer, link: PeerLink): void {

@@ -5,8 +5,6 @@ import { AdvertReader } from "../wire/advert-memory.ts";
 import type { Heard } from "../wire/message.ts";
 import type { ChannelReceiver } from "./channel-receiver.ts";
 import type { ChannelSender } from "./channel-sender.ts";
-import { type GroupState, NONE, newGroupState, type Row } from "./group-reach.ts";
-import type { HostAnswer } from "./host-knocks.ts";
 import type { PeerDetector } from "./peer-detector.ts";
 import { RttEstimator } from "./rtt-estimator.ts";
 
@@ -21,6 +19,34 @@ const KEPT_ROUND_TRIPS = 10;
  * goodbye, which holds for this incarnation. `stuck`: heard, but its main loop does not respond.
  */
 export type PeerStatus = "unknown" | "up" | "down" | "left" | "stuck";
+
+/** How long copies are sent after a start; longer than nodes take to hear each other. */
+const MEETING_MS: Millis = 5_000;
+
+/** The state of multicast delivery between this node and one peer. */
+export interface GroupState {
+  /** The pings received from the peer. */
+  pings: Streak;
+  /** The time of its last advertisement, or of our last ping to request one. */
+  advertAt: Instant;
+  /** Until then, the peer gets unicast copies while it does not hear this node. */
+  meetsUntil: Instant;
+}
+
+/** A run of events at least one interval apart, and the time of the last. */
+export interface Streak {
+  readonly length: number;
+  readonly at: Instant;
+}
+
+export const NO_STREAK: Streak = { length: 0, at: Number.NEGATIVE_INFINITY };
+
+function newGroupState(now: Instant): GroupState {
+  return { pings: NO_STREAK, advertAt: now, meetsUntil: now + MEETING_MS };
+}
+
+/** The result of a host probe. `no-daemon` overrides any other answer. */
+export type HostAnswer = "runs" | "no-daemon";
 
 /** One way to a peer: our address and its address of the same index. */
 export interface PeerLink {
@@ -39,7 +65,7 @@ export interface PeerLink {
   /** The round trip of the last answered ping. */
   roundTripMs: Millis | undefined;
   /** The pongs received on this link since the peer's last multicast frame. */
-  groupless: Row;
+  groupless: Streak;
   /** Until then, the peer gets unicast copies of multicast frames on this link. */
   copiesUntil: Instant;
   /** When this link was last pinged because it alone was silent. */
@@ -66,7 +92,7 @@ export class RemotePeer {
   readonly reader = new AdvertReader();
   stuckSince: Instant | undefined;
   /** A stand-in heartbeat has arrived, so the daemon of this incarnation is dead. */
-  isSpokenFor = false;
+  hasStandIn = false;
   /** Rounds of pings sent since it became suspect; undefined if it is not. */
   probeRounds: number | undefined;
   nextProbeAt: Instant = 0;
@@ -106,11 +132,11 @@ export class RemotePeer {
     this.advert = undefined;
     this.hears = new Set();
     this.heardList = undefined;
-    this.isSpokenFor = false;
+    this.hasStandIn = false;
     this.receiver = undefined;
     for (const link of this.links) {
       link.hearsUs = false;
-      link.groupless = NONE;
+      link.groupless = NO_STREAK;
       link.copiesUntil = Number.NEGATIVE_INFINITY;
     }
     this.silence();

@@ -29,7 +29,7 @@ export class StrangerWatch {
   }
 
   /** Whether to answer a frame from an unknown sender; at most once per half interval. */
-  isToBeAnswered(now: Instant, bytes: Uint8Array, intervalMs: Millis): boolean {
+  shouldAnswer(now: Instant, bytes: Uint8Array, intervalMs: Millis): boolean {
     const header = parseHeader(Buffer.from(bytes), this.#clusterId);
     if (typeof header === "string") return false;
     const { sender } = header;

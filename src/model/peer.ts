@@ -177,7 +177,7 @@ export interface MessagingConfig {
   /** All nodes of the definition, this one included, each with one address per link. */
   readonly nodes: readonly { readonly name: string; readonly addresses: readonly string[] }[];
   /**
-   * A silent daemon whose host answers is waited for (`messaging/host-knocks.ts`). `one`: only while this node and
+   * A silent daemon whose host answers is waited for (`host-probes.ts`). `one`: only while this node and
    * all others hear each other.
    */
   readonly waitsForHosts?: "all" | "one";

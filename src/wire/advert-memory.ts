@@ -1,5 +1,5 @@
 import type { Advert } from "./message.ts";
-import { advertVariable, decodeMessage, encodeMessage, typeOf } from "./message-codec.ts";
+import { decodeMessage, encodeMessage, readAdvertSequence, typeOf } from "./message-codec.ts";
 
 /** A stable cluster repeats the same advertisements ten times a second, so their encodings are cached. */
 
@@ -14,7 +14,7 @@ export class AdvertReader {
   #last: Advert | undefined;
 
   read(type: number, body: Uint8Array): Advert | undefined {
-    const variable = advertVariable(body);
+    const variable = readAdvertSequence(body);
     if (variable === undefined) return undefined;
     const { sequence, end } = variable;
     if (
@@ -56,7 +56,7 @@ export class AdvertWriter {
 
 /** The same advertisement under another number. */
 function renumbered(bytes: Uint8Array, advert: Advert): Uint8Array {
-  const before = advertVariable(bytes);
+  const before = readAdvertSequence(bytes);
   const digits: number[] = [];
   let rest = advert.sequence;
   for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) digits.push((rest % 0x80) | 0x80);

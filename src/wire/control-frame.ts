@@ -48,10 +48,10 @@ export function decodeClientLine(
   line: string,
 ): { ok: true; frame: ClientFrame } | { ok: false; id: number; failure: ControlFailure } {
   const value = parseJson(line);
-  if (!isFields(value)) return { ok: false, id: 0, failure: bad("a line is one JSON object") };
+  if (!isFields(value)) return { ok: false, id: 0, failure: bad("a line must be one JSON object") };
   const { id, request, subscribe } = value;
   if (!Number.isSafeInteger(id))
-    return { ok: false, id: 0, failure: bad("a request has a whole number as id") };
+    return { ok: false, id: 0, failure: bad("a request must have a whole number as id") };
   const number = id as number;
   const newer = newerProtocol(value);
   if (newer !== undefined) return { ok: false, id: number, failure: newer };

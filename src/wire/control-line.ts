@@ -50,12 +50,7 @@ export class LineSplitter {
   }
 
   #take(): string {
-    const whole = new Uint8Array(this.#held);
-    let at = 0;
-    for (const part of this.#parts) {
-      whole.set(part, at);
-      at += part.length;
-    }
+    const whole = Buffer.concat(this.#parts);
     this.#parts = [];
     this.#held = 0;
     return new TextDecoder().decode(whole).trim();

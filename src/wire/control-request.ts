@@ -5,7 +5,7 @@ import type { ControlFailure, ControlMethod, ControlRequest } from "../model/con
 export function checkControlRequest(
   value: unknown,
 ): { ok: true; request: ControlRequest } | ControlFailure {
-  if (!isFields(value)) return bad("a request is an object with a method");
+  if (!isFields(value)) return bad("a request must be an object with a method");
   const method = value["method"];
   if (typeof method !== "string" || !Object.hasOwn(SHAPES, method)) {
     return {

@@ -66,7 +66,7 @@ export function decodeMessage(type: number, body: Uint8Array): WireMessage | und
 }
 
 /** Reads an advertisement's sequence number, which follows the flags, and the offset after it. */
-export function advertVariable(
+export function readAdvertSequence(
   body: Uint8Array,
 ): { readonly sequence: number; readonly end: number } | undefined {
   let sequence = 0;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { chooseWord } from "../../src/membership/hub-choice.ts";
+import { chooseDecision } from "../../src/membership/hub-choice.ts";
 import type { HeardPeer } from "../../src/membership/link-matrix.ts";
 import { parseViewId } from "../../src/membership/view-id.ts";
 
@@ -20,17 +20,17 @@ function peer(text: string): HeardPeer {
     name,
     incarnation: 1,
     advert,
-    word: parseViewId(viewId),
+    decision: parseViewId(viewId),
     hears: new Set(hears.split(",")),
   };
 }
 
 function follows(own: { size: number; decides: boolean; name: string }, ...peers: string[]) {
-  const word = chooseWord(own, peers.map(peer));
-  return word === undefined ? "itself" : `${word.former}+${word.hops}`;
+  const decision = chooseDecision(own, peers.map(peer));
+  return decision === undefined ? "itself" : `${decision.former}+${decision.hops}`;
 }
 
-describe("whose word a node goes by", () => {
+describe("whose decision a node goes by", () => {
   const b = { size: 2, decides: true, name: "b" };
 
   test("its own where nobody hears more", () => {

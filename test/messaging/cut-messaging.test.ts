@@ -8,14 +8,14 @@ const PEER = { address: "10.0.0.2", port: 7700 };
 const bytes = new Uint8Array(1);
 const DATAGRAM: MessagingInput = { kind: "datagram", link: 0, from: PEER, bytes };
 const FRAME: MessagingOutput = { kind: "transmit", link: 0, to: PEER, bytes };
-const HOPELESS: MessagingOutput = { kind: "hopeless" };
+const TIMEOUT: MessagingOutput = { kind: "main-loop-timeout" };
 
 /** Answers everything with a frame, and with something that is none. */
 class Echo implements Machine<MessagingInput, MessagingOutput> {
   readonly taken: string[] = [];
   step(_now: number, { kind }: MessagingInput): readonly MessagingOutput[] {
     this.taken.push(kind);
-    return [FRAME, HOPELESS];
+    return [FRAME, TIMEOUT];
   }
   nextDeadline(): undefined {
     return undefined;
@@ -27,9 +27,9 @@ test("for its time nothing comes in or goes out, and then everything does, whoev
   const messaging = new CutMessaging(echo);
   expect(messaging.step(0, { kind: "cut-off", forMs: 1_000 })).toEqual([]);
   // What was under way still leaves.
-  expect(messaging.step(50, DATAGRAM)).toEqual([FRAME, HOPELESS]);
+  expect(messaging.step(50, DATAGRAM)).toEqual([FRAME, TIMEOUT]);
   expect(messaging.step(100, DATAGRAM)).toEqual([]);
-  expect(messaging.step(999, { kind: "tick" })).toEqual([HOPELESS]);
+  expect(messaging.step(999, { kind: "tick" })).toEqual([TIMEOUT]);
   expect(echo.taken).toEqual(["datagram", "tick"]);
-  expect(messaging.step(1_000, DATAGRAM)).toEqual([FRAME, HOPELESS]);
+  expect(messaging.step(1_000, DATAGRAM)).toEqual([FRAME, TIMEOUT]);
 });

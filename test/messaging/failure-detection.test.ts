@@ -222,8 +222,8 @@ describe("a main loop that does not respond", () => {
     expect(net.told("peer-down", "b")).toMatchObject([{ node: "a", reason: "stuck" }]);
     expect(net.told("note", "a")).toMatchObject([{ event: "main-stuck" }]);
     // Its process ends before that: what runs there goes on, and the next one finds it.
-    expect(net.hopeless).toHaveLength(1);
-    expect(net.hopeless[0]).toBeLessThan(net.told("peer-down", "b")[0]!.at);
+    expect(net.mainLoopTimeouts).toHaveLength(1);
+    expect(net.mainLoopTimeouts[0]).toBeLessThan(net.told("peer-down", "b")[0]!.at);
     net.blockMain("a", false);
     net.run(1000);
     expect(net.told("peer-up", "b", "a")).toHaveLength(2);

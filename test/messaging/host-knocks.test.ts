@@ -3,7 +3,7 @@ import { MessagingNet } from "./messaging-net.ts";
 
 const NODES = ["a", "b", "c"];
 
-/** At rest for three seconds; all hosts answer knocks. */
+/** At rest for three seconds; all hosts answer host probes. */
 function running(waitsForHosts: "all" | "one" | undefined, nodes = NODES, intervalMs = 100) {
   const net = new MessagingNet({ nodes, intervalMs });
   for (const name of nodes) {

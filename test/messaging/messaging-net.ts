@@ -1,9 +1,9 @@
 import type { Note } from "../../src/core/note.ts";
 import { SeededRandom } from "../../src/core/random.ts";
-import type { HostAnswer, Knock } from "../../src/messaging/host-knocks.ts";
 import type { InterimFrames } from "../../src/messaging/interim-frames.ts";
-import type { Transmit } from "../../src/messaging/messaging-context.ts";
+import type { HostProbe, Transmit } from "../../src/messaging/messaging-context.ts";
 import { type MessagingInput, MessagingMachine } from "../../src/messaging/messaging-machine.ts";
+import type { HostAnswer } from "../../src/messaging/remote-peer.ts";
 import type {
   AdvertBody,
   MessagingCommand,
@@ -79,14 +79,14 @@ export class MessagingNet {
   /** Who joined the multicast group anew, in order. */
   readonly joins: string[] = [];
   /** When a process was to end because its main loop did not come back. */
-  readonly hopeless: number[] = [];
+  readonly mainLoopTimeouts: number[] = [];
   readonly #options: Required<NetOptions>;
   readonly #random: SeededRandom;
   readonly #nodes = new Map<string, Running>();
   readonly #cuts = new Set<string>();
   /** Nodes that no multicast reaches, though all else does; `b@1`: on that link only. */
   readonly deafToGroup = new Set<string>();
-  /** Nodes whose kernel answers knocks that reach it, also when the daemon has crashed. */
+  /** Nodes whose kernel answers host probes that reach it, also when the daemon has crashed. */
   readonly answeringHosts = new Set<string>();
   #pending: Pending[] = [];
   #order = 0;
@@ -215,9 +215,9 @@ export class MessagingNet {
     if (node === undefined) return;
     for (const output of node.machine.step(this.now, input)) {
       if (output.kind === "transmit") this.#carry(name, output);
-      else if (output.kind === "knock") this.#knock(name, output);
+      else if (output.kind === "host-probe") this.#probeHost(name, output);
       else if (output.kind === "join-group") this.joins.push(name);
-      else if (output.kind === "hopeless") this.hopeless.push(this.now);
+      else if (output.kind === "main-loop-timeout") this.mainLoopTimeouts.push(this.now);
       else this.events.push({ observer: name, ...output });
     }
   }
@@ -294,7 +294,7 @@ export class MessagingNet {
     });
   }
 
-  #knock(sender: string, { node, link, to, bytes, asksHost }: Knock): void {
+  #probeHost(sender: string, { node, link, to, bytes, asksHost }: HostProbe): void {
     this.#carry(sender, { kind: "transmit", link, to, bytes });
     const isCut = [`${sender}>${node}`, `${node}>${sender}`].some((way) =>
       this.#cuts.has(`${way}@${link}`),
@@ -304,7 +304,7 @@ export class MessagingNet {
     if (asksHost) answers.push("runs");
     for (const answer of answers) {
       this.#after(2 * this.#options.delayMs, () =>
-        this.#deliver(sender, { kind: "knock-answered", node, answer }),
+        this.#deliver(sender, { kind: "host-probe-answered", node, answer }),
       );
     }
   }

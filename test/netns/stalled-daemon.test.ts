@@ -68,7 +68,7 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
       expect(told("member-lost", "host-answers")).toEqual(["host-answers", "member-lost"]);
     });
 
-    test("a firewall of this host that rejects the knock is no answer of the other", async () => {
+    test("a firewall of this host that rejects the host probe is no answer of the other", async () => {
       const { holder, other, told } = await started();
       const rules = "chain out { type filter hook output priority 0; udp dport 33434 reject; }";
       expect(await other.exec("nft", `table ip wall { ${rules}; }`)).toMatchObject({ code: 0 });

@@ -4,7 +4,8 @@ import type { Machine } from "../../src/core/machine.ts";
 import type { Note } from "../../src/core/note.ts";
 import type { Instant, Millis } from "../../src/core/units.ts";
 import { CutMessaging } from "../../src/messaging/cut-messaging.ts";
-import type { Knock, KnockAnswered } from "../../src/messaging/host-knocks.ts";
+import type { HostProbeAnswered } from "../../src/messaging/host-knocks.ts";
+import type { HostProbe } from "../../src/messaging/messaging-context.ts";
 import type { MessagingCommand, MessagingConfig, PeerEvent } from "../../src/model/peer.ts";
 
 /** What the messaging layer puts on the network. */
@@ -24,11 +25,11 @@ export interface Datagram {
 }
 
 export type MessagingLayer = Machine<
-  { readonly kind: "tick" } | Datagram | KnockAnswered | MessagingCommand,
+  { readonly kind: "tick" } | Datagram | HostProbeAnswered | MessagingCommand,
   | Transmit
-  | Knock
+  | HostProbe
   | { readonly kind: "join-group" }
-  | { readonly kind: "hopeless" }
+  | { readonly kind: "main-loop-timeout" }
   | PeerEvent
   | Note
 >;
@@ -38,8 +39,8 @@ export type NodeLayer = Machine<NodeInput, NodeOutput>;
 export type DaemonInput =
   | Exclude<NodeInput, { kind: "peer" | "losses" }>
   | Datagram
-  | KnockAnswered;
-export type DaemonOutput = Exclude<NodeOutput, { kind: "messaging" }> | Transmit | Knock;
+  | HostProbeAnswered;
+export type DaemonOutput = Exclude<NodeOutput, { kind: "messaging" }> | Transmit | HostProbe;
 
 /** As the real driver: how often the main thread tells the messaging thread that it lives. */
 const BEACON_MS: Millis = 500;
@@ -84,7 +85,7 @@ export class ComposedDaemon implements Machine<DaemonInput, DaemonOutput> {
     const outputs: DaemonOutput[] = [];
     // A reading of the clock moves the node's time, and with it what is due.
     if (input.kind === "clock") this.#isNodeDue ||= isDue(this.#nodeDue, now);
-    if (input.kind === "datagram" || input.kind === "knock-answered")
+    if (input.kind === "datagram" || input.kind === "host-probe-answered")
       this.#work(now, { layer: "messaging", input }, outputs);
     else if (input.kind === "tick") this.#tick(now, outputs);
     else this.#work(now, { layer: "node", input }, outputs);
@@ -125,9 +126,9 @@ export class ComposedDaemon implements Machine<DaemonInput, DaemonOutput> {
     this.#messagingDue = this.messaging.nextDeadline();
     const told: NodeInput[] = [];
     for (const output of outs) {
-      if (output.kind === "transmit" || output.kind === "knock" || output.kind === "note")
+      if (output.kind === "transmit" || output.kind === "host-probe" || output.kind === "note")
         outputs.push(output);
-      else if (output.kind !== "join-group" && output.kind !== "hopeless") {
+      else if (output.kind !== "join-group" && output.kind !== "main-loop-timeout") {
         told.push({ kind: "peer", event: output });
       }
     }

@@ -54,12 +54,12 @@ interface Way {
 export class FaultyNetwork {
   readonly #queue: EventQueue;
   readonly #random: Random;
-  /** Knocks have their own luck: they shift no draws of other datagrams. */
-  readonly #knockRandom = new SeededRandom(1);
+  /** Host probes have their own luck: they shift no draws of other datagrams. */
+  readonly #probeRandom = new SeededRandom(1);
   readonly #receive: Receive;
   readonly #hosts: readonly string[];
   readonly #cut = new Set<string>();
-  /** Paths on which a knock is answered though they are cut. */
+  /** Paths on which a host probe is answered though they are cut. */
   readonly #filtered = new Set<string>();
   /** Hosts to which the switch no longer sends what goes to the group. */
   #groupless: ReadonlySet<string> = new Set();
@@ -90,8 +90,8 @@ export class FaultyNetwork {
   }
 
   /** A ping for the daemon; and there and back, to another port. */
-  knock(from: string, link: number, to: string, ping: Uint8Array, answer: () => void): void {
-    this.#carry({ from, link, to, isByGroup: false, random: this.#knockRandom }, ping);
+  probeHost(from: string, link: number, to: string, ping: Uint8Array, answer: () => void): void {
+    this.#carry({ from, link, to, isByGroup: false, random: this.#probeRandom }, ping);
     const passes = (a: string, b: string) =>
       this.hasCarrier(a, link) &&
       (!this.isCut(a, link, b) || this.#filtered.has(path(from, link, to)));
@@ -100,8 +100,8 @@ export class FaultyNetwork {
     });
   }
 
-  /** However `from` is cut off from these, it gets answers to its knocks; they get none. */
-  letKnock(from: string, others: readonly string[], links: number): void {
+  /** However `from` is cut off from these, it gets answers to its host probes; they get none. */
+  allowHostProbes(from: string, others: readonly string[], links: number): void {
     for (const to of others) {
       for (let link = 0; link < links; link++) this.#filtered.add(path(from, link, to));
     }

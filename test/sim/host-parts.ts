@@ -1,6 +1,6 @@
 import type { Millis } from "../../src/core/units.ts";
 import type { DeviceCommand, DeviceOutcome } from "../../src/fencing/fence-types.ts";
-import type { Knock } from "../../src/messaging/host-knocks.ts";
+import type { HostProbe } from "../../src/messaging/messaging-context.ts";
 import type { TieBreakerAnswer, TieBreakerAsk } from "../../src/model/vote-register.ts";
 import type { AgentWorld } from "./agent-world.ts";
 import type { ComposedDaemon, Transmit } from "./composed-daemon.ts";
@@ -26,7 +26,7 @@ export interface HostParts {
   readonly trace: Trace;
   readonly factory: DaemonFactory;
   readonly transmit: (from: string, output: Transmit) => void;
-  readonly knock: (from: string, output: Knock) => void;
+  readonly probeHost: (from: string, output: HostProbe) => void;
   /** Calls a fencing device; returns what kills the call. */
   readonly callDevice: (
     from: string,

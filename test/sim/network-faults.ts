@@ -36,10 +36,10 @@ export const NETWORK_FAULTS = {
   },
   /** Of the daemons' port, and such that only one side finds that the hosts of the other answer. */
   firewall(cluster, random) {
-    const [knocking, others] = split(random, names(cluster));
-    tell(cluster, `a firewall parts ${knocking.join(" ")}, whose knocks pass, from the others`);
-    cluster.network.partition([knocking, others], cluster.links);
-    for (const name of knocking) cluster.network.letKnock(name, others, cluster.links);
+    const [probing, others] = split(random, names(cluster));
+    tell(cluster, `a firewall parts ${probing.join(" ")}, whose host probes pass, from the others`);
+    cluster.network.partition([probing, others], cluster.links);
+    for (const name of probing) cluster.network.allowHostProbes(name, others, cluster.links);
     return () => cluster.network.healAll();
   },
   "one-way"(cluster, random) {

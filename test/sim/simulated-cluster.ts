@@ -1,6 +1,6 @@
 import { SeededRandom } from "../../src/core/random.ts";
 import type { Instant, Millis } from "../../src/core/units.ts";
-import type { Knock } from "../../src/messaging/host-knocks.ts";
+import type { HostProbe } from "../../src/messaging/messaging-context.ts";
 import type { GuardEntry } from "../../src/model/operation.ts";
 import { AgentWorld } from "./agent-world.ts";
 import { type Checker, InvariantViolation, type NodeObservation } from "./checkers/checker.ts";
@@ -165,7 +165,7 @@ export class SimulatedCluster {
       guardGraceMs: this.#options.guardGraceMs ?? 1_000,
       factory: (_, incarnation) => this.#newDaemon(host, incarnation),
       transmit: (from, output) => this.#transmit(from, output),
-      knock: (from, output) => this.#knock(from, output),
+      probeHost: (from, output) => this.#probeHost(from, output),
       callDevice: (from, command, done) => {
         this.#check((checker) => checker.onDevice?.(host, command, this));
         return this.power.call(from, command, done);
@@ -224,17 +224,17 @@ export class SimulatedCluster {
   }
 
   /** The kernel of a host that has power answers, whatever its daemon does. */
-  #knock(from: string, { node, link, to, bytes, asksHost }: Knock): void {
+  #probeHost(from: string, { node, link, to, bytes, asksHost }: HostProbe): void {
     const name = this.#addresses.get(to.address);
     if (name === undefined) return;
     const [asker, host] = [this.host(from), this.host(name)];
     const { daemon } = asker;
     if (daemon?.isBoundTo(this.addressesOf(from)[link]!, link) !== true) return;
-    this.network.knock(from, link, name, bytes, () => {
+    this.network.probeHost(from, link, name, bytes, () => {
       if (asker.daemon !== daemon || !host.isOn || host.daemon?.isCutOff(host.now())) return;
       const answer = host.daemon?.isBoundTo(to.address, link) ? "runs" : "no-daemon";
       if (asksHost || answer === "no-daemon")
-        asker.deliver({ kind: "knock-answered", node, answer });
+        asker.deliver({ kind: "host-probe-answered", node, answer });
     });
   }
 

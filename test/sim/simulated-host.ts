@@ -272,8 +272,8 @@ export class SimulatedHost {
       case "transmit":
         this.#parts.transmit(this.name, output);
         break;
-      case "knock":
-        this.#parts.knock(this.name, output);
+      case "host-probe":
+        this.#parts.probeHost(this.name, output);
         break;
       case "persist": {
         const { token, writes } = output;

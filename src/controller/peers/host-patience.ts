@@ -13,7 +13,7 @@ import { arbitrationSettings } from "./tie-breaker-input.ts";
 const STALL_FLOOR_MS: Millis = 300;
 
 /**
- * For which silent daemons a node may wait while their hosts answer (`messaging/host-knocks.ts`). A node that waits
+ * For which silent daemons a node may wait while their hosts answer (`host-probes.ts`). A node that waits
  * notices later that it is cut off. That does harm only where the others count on its letting go in time
  * (`release-time.ts`); there it waits only for a single node, and only if the rest has quorum without any one.
  * There, and with a watchdog (`watchdog-times.ts`), the times rest on VRRP's bound, so no node waits beyond it.
