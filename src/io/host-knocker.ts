@@ -1,8 +1,8 @@
 import { createSocket, type Socket } from "node:dgram";
 import type { Millis } from "../core/units.ts";
-import type { HostProbeAnswered } from "../messaging/host-knocks.ts";
-import type { HostProbe } from "../messaging/messaging-context.ts";
-import type { HostAnswer } from "../messaging/remote-peer.ts";
+import type { HostProbeAnswered } from "../messaging/peers/host-probes.ts";
+import type { HostProbe } from "../messaging/peers/messaging-context.ts";
+import type { HostAnswer } from "../messaging/peers/remote-peer.ts";
 import { familyOf } from "./udp-link.ts";
 
 /** Where traceroute(8) begins, because nothing listens there; firewalls that let it through know the port. */

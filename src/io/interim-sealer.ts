@@ -1,4 +1,4 @@
-import type { InterimFrames } from "../messaging/interim-frames.ts";
+import type { InterimFrames } from "../messaging/peers/interim-frames.ts";
 
 /** So many frames are sealed at once: all of a cluster of five nodes. Two thousand would silence the thread. */
 const FRAMES_AT_ONCE = 256;

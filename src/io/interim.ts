@@ -1,5 +1,5 @@
 import { rmSync, writeFileSync } from "node:fs";
-import type { InterimFrames } from "../messaging/interim-frames.ts";
+import type { InterimFrames } from "../messaging/peers/interim-frames.ts";
 import { replaceFile } from "./whole-file.ts";
 
 /**

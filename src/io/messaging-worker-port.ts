@@ -1,6 +1,6 @@
 import type { Note } from "../core/note.ts";
 import type { CutInput } from "../messaging/cut-messaging.ts";
-import type { InterimFrames } from "../messaging/interim-frames.ts";
+import type { InterimFrames } from "../messaging/peers/interim-frames.ts";
 import type { MessagingConfig, PeerEvent, PeerQuality } from "../model/peer.ts";
 import type { ClusterKey } from "../wire/cluster-key.ts";
 

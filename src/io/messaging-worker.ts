@@ -2,7 +2,7 @@ import { Worker } from "node:worker_threads";
 import type { Note } from "../core/note.ts";
 import type { Millis } from "../core/units.ts";
 import type { CutInput } from "../messaging/cut-messaging.ts";
-import type { InterimFrames } from "../messaging/interim-frames.ts";
+import type { InterimFrames } from "../messaging/peers/interim-frames.ts";
 import type { MessagingCommand, MessagingConfig, PeerEvent, PeerQuality } from "../model/peer.ts";
 import type { ClusterKey } from "../wire/cluster-key.ts";
 import { Doorbell } from "./doorbell.ts";

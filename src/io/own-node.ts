@@ -1,5 +1,5 @@
 import { hostname, networkInterfaces } from "node:os";
-import { canonical } from "../messaging/origin-watch.ts";
+import { canonical } from "../messaging/identity/origin-watch.ts";
 import type { Definition } from "../model/definition.ts";
 import type { InterfaceState } from "../model/network-state.ts";
 

@@ -1,5 +1,5 @@
 import type { Millis } from "../core/units.ts";
-import type { Endpoint } from "../messaging/messaging-context.ts";
+import type { Endpoint } from "../messaging/peers/messaging-context.ts";
 import type { MessagingConfig } from "../model/peer.ts";
 import { ArbiterSealer } from "../wire/arbiter-frame.ts";
 import type { ClusterKey } from "../wire/cluster-key.ts";

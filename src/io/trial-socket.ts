@@ -1,6 +1,6 @@
 import { createSocket, type Socket } from "node:dgram";
 import { isIPv6 } from "node:net";
-import type { Endpoint } from "../messaging/messaging-context.ts";
+import type { Endpoint } from "../messaging/peers/messaging-context.ts";
 import { interfaceOf } from "./udp-link.ts";
 
 export interface TrialSocketOptions {

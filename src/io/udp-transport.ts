@@ -1,7 +1,7 @@
 import { type Note, note } from "../core/note.ts";
 import type { Millis } from "../core/units.ts";
-import type { HostProbeAnswered } from "../messaging/host-knocks.ts";
-import type { Endpoint, HostProbe } from "../messaging/messaging-context.ts";
+import type { HostProbeAnswered } from "../messaging/peers/host-probes.ts";
+import type { Endpoint, HostProbe } from "../messaging/peers/messaging-context.ts";
 import type { MessagingConfig } from "../model/peer.ts";
 import { HostProber } from "./host-knocker.ts";
 import { type LinkProblem, type OnDatagram, UdpLink } from "./udp-link.ts";

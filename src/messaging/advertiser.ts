@@ -3,7 +3,7 @@ import type { Instant, Millis } from "../core/units.ts";
 import { type AdvertBody, saysTheSame } from "../model/peer.ts";
 import { AdvertWriter } from "../wire/advert-memory.ts";
 import type { Advert, Heard } from "../wire/message.ts";
-import type { Endpoint, MessagingContext } from "./messaging-context.ts";
+import type { Endpoint, MessagingContext } from "./peers/messaging-context.ts";
 
 /** Changes are advertised at once, but at least this share of the interval apart, to limit bursts. */
 const MIN_GAP_SHARE = 0.25;

@@ -1,7 +1,7 @@
 import type { Machine } from "../core/machine.ts";
 import type { Instant, Millis } from "../core/units.ts";
-import type { MessagingOutput } from "./messaging-context.ts";
 import type { MessagingInput } from "./messaging-machine.ts";
+import type { MessagingOutput } from "./peers/messaging-context.ts";
 
 export type CutInput = MessagingInput | { readonly kind: "cut-off"; readonly forMs: Millis };
 

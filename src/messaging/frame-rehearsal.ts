@@ -2,8 +2,8 @@ import { SeededRandom } from "../core/random.ts";
 import type { Instant } from "../core/units.ts";
 import type { AdvertBody, MessagingConfig } from "../model/peer.ts";
 import type { ClusterKey } from "../wire/cluster-key.ts";
-import type { Transmit } from "./messaging-context.ts";
 import { type MessagingInput, MessagingMachine } from "./messaging-machine.ts";
+import type { Transmit } from "./peers/messaging-context.ts";
 
 /** More nodes do nothing that two beside this one do not. */
 const NODES_MAX = 3;

@@ -1,8 +1,8 @@
 import { note } from "../core/note.ts";
 import { Timers } from "../core/timers.ts";
 import type { Instant } from "../core/units.ts";
-import type { MessagingContext } from "./messaging-context.ts";
-import type { PeerChannels } from "./peer-channels.ts";
+import type { MessagingContext } from "./peers/messaging-context.ts";
+import type { PeerChannels } from "./peers/peer-channels.ts";
 
 /**
  * Peers wait another `stuckAfterMs` before they take over from a stuck node. Its process exits after this

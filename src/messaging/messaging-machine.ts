@@ -17,26 +17,26 @@ import { ADVERT_TYPE, decodeMessage } from "../wire/message-codec.ts";
 import type { FrameCipher } from "../wire/seal.ts";
 import { Advertiser } from "./advertiser.ts";
 import { DropCounters } from "./drop-counters.ts";
-import { GroupReach } from "./group-reach.ts";
-import { type HostProbeAnswered, takeAnswer } from "./host-knocks.ts";
-import { ANYBODY, type InterimFrames, interimFrames } from "./interim-frames.ts";
+import { NamesakeWatch } from "./identity/namesake-watch.ts";
+import { OriginWatch } from "./identity/origin-watch.ts";
+import { isOutlivedMessage, PastIncarnations } from "./identity/past-incarnations.ts";
+import { StrangerWatch } from "./identity/stranger-watch.ts";
 import { MainLoopWatch } from "./main-loop-watch.ts";
+import { GroupReach } from "./peers/group-reach.ts";
+import { type HostProbeAnswered, takeAnswer } from "./peers/host-probes.ts";
+import { ANYBODY, type InterimFrames, interimFrames } from "./peers/interim-frames.ts";
 import {
   type Datagram,
   type Endpoint,
   MessagingContext,
   type MessagingOutput,
-} from "./messaging-context.ts";
-import { NamesakeWatch } from "./namesake-watch.ts";
-import { OriginWatch } from "./origin-watch.ts";
-import { LATE_TOLERANCE_MS, noteLateness } from "./own-lateness.ts";
-import { isOutlivedMessage, PastIncarnations } from "./past-incarnations.ts";
-import { PeerChannels } from "./peer-channels.ts";
-import { PeerLifecycle } from "./peer-lifecycle.ts";
-import { PeerWatch } from "./peer-watch.ts";
-import { helpProbing } from "./probe-helpers.ts";
-import type { PeerLink, PeerTimer, RemotePeer } from "./remote-peer.ts";
-import { StrangerWatch } from "./stranger-watch.ts";
+} from "./peers/messaging-context.ts";
+import { LATE_TOLERANCE_MS, noteLateness } from "./peers/own-lateness.ts";
+import { PeerChannels } from "./peers/peer-channels.ts";
+import { PeerLifecycle } from "./peers/peer-lifecycle.ts";
+import { PeerWatch } from "./peers/peer-watch.ts";
+import { helpProbing } from "./peers/probe-helpers.ts";
+import type { PeerLink, PeerTimer, RemotePeer } from "./peers/remote-peer.ts";
 
 /** `keys` replaces the accepted keys; the first of them seals. */
 export type MessagingInput =

@@ -3,7 +3,7 @@ import { applyCommand, emptyCib } from "../../src/cib/apply-command.ts";
 import { encodeCib } from "../../src/cib/cib-codec.ts";
 import { MAX_HISTORY } from "../../src/cib/kept-history.ts";
 import { encodeMessage } from "../../src/controller/node-message.ts";
-import { MAX_MESSAGE_BYTES } from "../../src/messaging/channel-sender.ts";
+import { MAX_MESSAGE_BYTES } from "../../src/messaging/channel/channel-sender.ts";
 import type { Cib } from "../../src/model/cib.ts";
 
 /** After so many edits of a definition with that content. */

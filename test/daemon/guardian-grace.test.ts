@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { guardianGraceMs } from "../../src/daemon/real-world.ts";
-import { skewOf, suspectAfter, timingOf } from "../../src/messaging/detector-timing.ts";
+import { skewOf, suspectAfter, timingOf } from "../../src/messaging/detector/detector-timing.ts";
 import { interimSpeaker } from "../messaging/interim-speaker.ts";
 import { MessagingNet } from "../messaging/messaging-net.ts";
 

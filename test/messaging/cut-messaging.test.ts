@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { Machine } from "../../src/core/machine.ts";
 import { CutMessaging } from "../../src/messaging/cut-messaging.ts";
-import type { MessagingOutput } from "../../src/messaging/messaging-context.ts";
 import type { MessagingInput } from "../../src/messaging/messaging-machine.ts";
+import type { MessagingOutput } from "../../src/messaging/peers/messaging-context.ts";
 
 const PEER = { address: "10.0.0.2", port: 7700 };
 const bytes = new Uint8Array(1);

@@ -1,5 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { boundOf, skewOf, suspectAfter, timingOf } from "../../src/messaging/detector-timing.ts";
+import {
+  boundOf,
+  skewOf,
+  suspectAfter,
+  timingOf,
+} from "../../src/messaging/detector/detector-timing.ts";
 
 function timing(intervalMs: number, changes: Partial<Parameters<typeof timingOf>[0]> = {}) {
   return timingOf({

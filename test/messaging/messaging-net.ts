@@ -1,9 +1,9 @@
 import type { Note } from "../../src/core/note.ts";
 import { SeededRandom } from "../../src/core/random.ts";
-import type { InterimFrames } from "../../src/messaging/interim-frames.ts";
-import type { HostProbe, Transmit } from "../../src/messaging/messaging-context.ts";
 import { type MessagingInput, MessagingMachine } from "../../src/messaging/messaging-machine.ts";
-import type { HostAnswer } from "../../src/messaging/remote-peer.ts";
+import type { InterimFrames } from "../../src/messaging/peers/interim-frames.ts";
+import type { HostProbe, Transmit } from "../../src/messaging/peers/messaging-context.ts";
+import type { HostAnswer } from "../../src/messaging/peers/remote-peer.ts";
 import type {
   AdvertBody,
   MessagingCommand,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { MAX_MESSAGE_BYTES } from "../../src/messaging/channel-sender.ts";
+import { MAX_MESSAGE_BYTES } from "../../src/messaging/channel/channel-sender.ts";
 import { MessagingNet, type NetOptions } from "./messaging-net.ts";
 
 function up(options: Partial<NetOptions> = {}): MessagingNet {

@@ -4,8 +4,8 @@ import type { Machine } from "../../src/core/machine.ts";
 import type { Note } from "../../src/core/note.ts";
 import type { Instant, Millis } from "../../src/core/units.ts";
 import { CutMessaging } from "../../src/messaging/cut-messaging.ts";
-import type { HostProbeAnswered } from "../../src/messaging/host-knocks.ts";
-import type { HostProbe } from "../../src/messaging/messaging-context.ts";
+import type { HostProbeAnswered } from "../../src/messaging/peers/host-probes.ts";
+import type { HostProbe } from "../../src/messaging/peers/messaging-context.ts";
 import type { MessagingCommand, MessagingConfig, PeerEvent } from "../../src/model/peer.ts";
 
 /** What the messaging layer puts on the network. */

@@ -6,7 +6,7 @@ import type { NodeInput } from "../../src/controller/node-io.ts";
 import type { NodeOptions } from "../../src/controller/node-parts.ts";
 import { HeldOrders } from "../../src/controller/standing/held-orders.ts";
 import { AssertionFailure } from "../../src/core/assert.ts";
-import { OriginWatch } from "../../src/messaging/origin-watch.ts";
+import { OriginWatch } from "../../src/messaging/identity/origin-watch.ts";
 import type { PlanAction } from "../../src/model/plan.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { ReplayWindow } from "../../src/wire/replay-window.ts";

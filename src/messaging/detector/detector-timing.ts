@@ -1,4 +1,4 @@
-import type { Millis } from "../core/units.ts";
+import type { Millis } from "../../core/units.ts";
 
 /**
  * Figures of the failure detector, each with its reason. With interval I, no loss and no lateness a

@@ -1,7 +1,7 @@
-import type { Instant, Millis } from "../core/units.ts";
-import { FrameOpener, type FrameOpenerOptions } from "../wire/frame.ts";
-import { parseHeader } from "../wire/frame-header.ts";
-import { clusterIdOf } from "../wire/seal.ts";
+import type { Instant, Millis } from "../../core/units.ts";
+import { FrameOpener, type FrameOpenerOptions } from "../../wire/frame.ts";
+import { parseHeader } from "../../wire/frame-header.ts";
+import { clusterIdOf } from "../../wire/seal.ts";
 
 /** The number of names tracked. Names can be forged, and real strangers are rare. */
 const MAX_STRANGERS = 4;

@@ -1,4 +1,4 @@
-import type { Instant, Millis } from "../core/units.ts";
+import type { Instant, Millis } from "../../core/units.ts";
 
 /** Large datagrams count as dropped after this many unanswered probes (RFC 8899 §5.1.2 suggests 3). */
 const PROBES = 4;

@@ -1,4 +1,4 @@
-import type { Instant } from "../core/units.ts";
+import type { Instant } from "../../core/units.ts";
 import type { RemotePeer } from "./remote-peer.ts";
 
 /** Caches each peer's next deadline, so that a frame from one peer does not rescan all timers. */

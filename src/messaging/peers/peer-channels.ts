@@ -1,11 +1,11 @@
-import { note } from "../core/note.ts";
-import { frameOverhead } from "../wire/frame.ts";
-import type { Acknowledgement, Segment } from "../wire/message.ts";
-import { ChannelReceiver } from "./channel-receiver.ts";
-import { ChannelSender, type OutgoingSegment } from "./channel-sender.ts";
+import { note } from "../../core/note.ts";
+import { frameOverhead } from "../../wire/frame.ts";
+import type { Acknowledgement, Segment } from "../../wire/message.ts";
+import { ChannelReceiver } from "../channel/channel-receiver.ts";
+import { ChannelSender, type OutgoingSegment } from "../channel/channel-sender.ts";
+import { SegmentSize } from "../channel/segment-size.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { RemotePeer } from "./remote-peer.ts";
-import { SegmentSize } from "./segment-size.ts";
 
 /** Bytes of a segment's own fields at their largest, without the receiver's name. */
 const SEGMENT_FIELDS = 34;

@@ -1,5 +1,5 @@
-import { note } from "../core/note.ts";
-import type { Instant, Millis } from "../core/units.ts";
+import { note } from "../../core/note.ts";
+import type { Instant, Millis } from "../../core/units.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { HostAnswer, RemotePeer } from "./remote-peer.ts";
 

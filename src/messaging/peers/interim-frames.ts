@@ -1,4 +1,4 @@
-import type { Millis } from "../core/units.ts";
+import type { Millis } from "../../core/units.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 
 /** A frame sealed in advance, with its destination. */

@@ -1,7 +1,7 @@
-import { note } from "../core/note.ts";
-import type { Instant } from "../core/units.ts";
-import type { FrameHeader } from "../wire/frame-header.ts";
-import type { Endpoint, MessagingContext } from "./messaging-context.ts";
+import { note } from "../../core/note.ts";
+import type { Instant } from "../../core/units.ts";
+import type { FrameHeader } from "../../wire/frame-header.ts";
+import type { Endpoint, MessagingContext } from "../peers/messaging-context.ts";
 
 /** Limits how often a lasting conflict is reported. */
 const REPORT_EVERY_MS = 10_000;

@@ -1,5 +1,5 @@
-import type { Instant } from "../core/units.ts";
-import type { Acknowledgement } from "../wire/message.ts";
+import type { Instant } from "../../core/units.ts";
+import type { Acknowledgement } from "../../wire/message.ts";
 import { CongestionWindow } from "./congestion-window.ts";
 import type { RttEstimator } from "./rtt-estimator.ts";
 import type { SegmentSize } from "./segment-size.ts";

@@ -1,7 +1,7 @@
-import { note } from "../core/note.ts";
-import type { Instant, Millis } from "../core/units.ts";
-import { groupMissed } from "../model/group-words.ts";
-import { suspectAfter } from "./detector-timing.ts";
+import { note } from "../../core/note.ts";
+import type { Instant, Millis } from "../../core/units.ts";
+import { groupMissed } from "../../model/group-words.ts";
+import { suspectAfter } from "../detector/detector-timing.ts";
 import { continuesStreak, MISSING, NOT_MISSING, PINGS } from "./group-fallback.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import { NO_STREAK, type PeerLink, type RemotePeer, type Streak } from "./remote-peer.ts";

@@ -1,9 +1,9 @@
-import type { Instant, Millis } from "../core/units.ts";
-import { FrameOpener, type FrameOpenerOptions } from "../wire/frame.ts";
-import { type FrameHeader, parseHeader } from "../wire/frame-header.ts";
-import type { Acknowledgement } from "../wire/message.ts";
-import { clusterIdOf } from "../wire/seal.ts";
-import type { MessagingContext } from "./messaging-context.ts";
+import type { Instant, Millis } from "../../core/units.ts";
+import { FrameOpener, type FrameOpenerOptions } from "../../wire/frame.ts";
+import { type FrameHeader, parseHeader } from "../../wire/frame-header.ts";
+import type { Acknowledgement } from "../../wire/message.ts";
+import { clusterIdOf } from "../../wire/seal.ts";
+import type { MessagingContext } from "../peers/messaging-context.ts";
 
 /** Delayed frames of an ended incarnation have left the network after this time. */
 const PATIENCE_MS: Millis = 500;

@@ -1,9 +1,9 @@
-import type { Instant, Millis } from "../core/units.ts";
-import type { DropReason, OpenedFrame } from "../wire/frame.ts";
-import type { FrameHeader } from "../wire/frame-header.ts";
-import type { WireMessage } from "../wire/message.ts";
-import { ADVERT_TYPE, decodeMessage } from "../wire/message-codec.ts";
-import type { Endpoint, MessagingContext } from "./messaging-context.ts";
+import type { Instant, Millis } from "../../core/units.ts";
+import type { DropReason, OpenedFrame } from "../../wire/frame.ts";
+import type { FrameHeader } from "../../wire/frame-header.ts";
+import type { WireMessage } from "../../wire/message.ts";
+import { ADVERT_TYPE, decodeMessage } from "../../wire/message-codec.ts";
+import type { Endpoint, MessagingContext } from "../peers/messaging-context.ts";
 
 /** How often a sender at an unexpected address is reported, and how often its defined address is pinged. */
 const TELL_EVERY_MS: Millis = 10_000;

@@ -1,4 +1,4 @@
-import type { Instant, Millis } from "../core/units.ts";
+import type { Instant, Millis } from "../../core/units.ts";
 import type { PeerLink, RemotePeer } from "./remote-peer.ts";
 
 /* The rules of `group-reach.ts` that apply whenever a frame is sent. */

@@ -1,4 +1,4 @@
-import type { Millis } from "../core/units.ts";
+import type { Millis } from "../../core/units.ts";
 
 /** Assumed until the first sample: generous for a LAN, and a WAN's first message is merely sent twice. */
 const INITIAL_RTO_MS = 100;

@@ -1,12 +1,12 @@
-import { Timers } from "../core/timers.ts";
-import type { Instant, Millis } from "../core/units.ts";
-import type { AdvertBody } from "../model/peer.ts";
-import { AdvertReader } from "../wire/advert-memory.ts";
-import type { Heard } from "../wire/message.ts";
-import type { ChannelReceiver } from "./channel-receiver.ts";
-import type { ChannelSender } from "./channel-sender.ts";
-import type { PeerDetector } from "./peer-detector.ts";
-import { RttEstimator } from "./rtt-estimator.ts";
+import { Timers } from "../../core/timers.ts";
+import type { Instant, Millis } from "../../core/units.ts";
+import type { AdvertBody } from "../../model/peer.ts";
+import { AdvertReader } from "../../wire/advert-memory.ts";
+import type { Heard } from "../../wire/message.ts";
+import type { ChannelReceiver } from "../channel/channel-receiver.ts";
+import type { ChannelSender } from "../channel/channel-sender.ts";
+import { RttEstimator } from "../channel/rtt-estimator.ts";
+import type { PeerDetector } from "../detector/peer-detector.ts";
 
 /** The number of unanswered pings that are remembered. */
 const MAX_PINGS = 32;

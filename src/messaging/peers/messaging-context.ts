@@ -1,14 +1,14 @@
-import type { Note } from "../core/note.ts";
-import type { Instant, Millis } from "../core/units.ts";
-import type { MessagingConfig, PeerEvent } from "../model/peer.ts";
-import { type FrameSealer, negotiateVersion } from "../wire/frame.ts";
-import type { WireMessage } from "../wire/message.ts";
-import { encodeMessage, typeOf } from "../wire/message-codec.ts";
-import { DecayingPeak } from "./decaying-peak.ts";
-import { boundOf, skewOf } from "./detector-timing.ts";
+import type { Note } from "../../core/note.ts";
+import type { Instant, Millis } from "../../core/units.ts";
+import type { MessagingConfig, PeerEvent } from "../../model/peer.ts";
+import { type FrameSealer, negotiateVersion } from "../../wire/frame.ts";
+import type { WireMessage } from "../../wire/message.ts";
+import { encodeMessage, typeOf } from "../../wire/message-codec.ts";
+import { DecayingPeak } from "../detector/decaying-peak.ts";
+import { boundOf, skewOf } from "../detector/detector-timing.ts";
+import type { Surroundings } from "../detector/peer-detector.ts";
 import { needsCopies, pingNumber } from "./group-fallback.ts";
 import { PeerDeadlines } from "./peer-deadlines.ts";
-import type { Surroundings } from "./peer-detector.ts";
 import type { PeerLink, RemotePeer } from "./remote-peer.ts";
 
 /** An address and port of UDP. */

@@ -1,8 +1,8 @@
-import { saysTheSame } from "../model/peer.ts";
-import type { Advert } from "../wire/message.ts";
+import { saysTheSame } from "../../model/peer.ts";
+import type { Advert } from "../../wire/message.ts";
+import { PeerDetector } from "../detector/peer-detector.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { PeerChannels } from "./peer-channels.ts";
-import { PeerDetector } from "./peer-detector.ts";
 import type { PeerWatch } from "./peer-watch.ts";
 import { NO_STREAK, RemotePeer } from "./remote-peer.ts";
 

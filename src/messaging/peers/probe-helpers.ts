@@ -1,5 +1,5 @@
-import type { Millis } from "../core/units.ts";
-import type { ProbeRequest } from "../wire/message.ts";
+import type { Millis } from "../../core/units.ts";
+import type { ProbeRequest } from "../../wire/message.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { RemotePeer } from "./remote-peer.ts";
 

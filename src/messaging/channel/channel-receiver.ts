@@ -1,4 +1,4 @@
-import type { Acknowledgement, Segment } from "../wire/message.ts";
+import type { Acknowledgement, Segment } from "../../wire/message.ts";
 import { MAX_MESSAGE_BYTES } from "./channel-sender.ts";
 
 /** The limit on out-of-order segments. It exceeds the sender's largest window, so a LAN never reaches it. */

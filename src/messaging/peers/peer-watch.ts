@@ -1,7 +1,8 @@
-import type { Instant } from "../core/units.ts";
-import type { PeerEvent } from "../model/peer.ts";
-import type { ProbeAnswer, WireMessage } from "../wire/message.ts";
-import { suspectAfter } from "./detector-timing.ts";
+import type { Instant } from "../../core/units.ts";
+import type { PeerEvent } from "../../model/peer.ts";
+import type { ProbeAnswer, WireMessage } from "../../wire/message.ts";
+import { suspectAfter } from "../detector/detector-timing.ts";
+import type { Deadlines } from "../detector/peer-detector.ts";
 import {
   endStall,
   isStalled,
@@ -9,10 +10,9 @@ import {
   logSilentDaemon,
   probeHostIfDue,
   silenceLimitMs,
-} from "./host-knocks.ts";
+} from "./host-probes.ts";
 import { NO_NONCE } from "./interim-frames.ts";
 import type { MessagingContext } from "./messaging-context.ts";
-import type { Deadlines } from "./peer-detector.ts";
 import { askHelpers, tellWatchers } from "./probe-helpers.ts";
 import type { PeerLink, RemotePeer } from "./remote-peer.ts";
 

@@ -1,4 +1,4 @@
-import type { Instant, Millis } from "../core/units.ts";
+import type { Instant, Millis } from "../../core/units.ts";
 
 /**
  * A peak is half forgotten after this time: long enough to outlast the gaps of a busy period, short

@@ -1,4 +1,4 @@
-import type { Millis } from "../core/units.ts";
+import type { Millis } from "../../core/units.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { PeerWatch } from "./peer-watch.ts";
 

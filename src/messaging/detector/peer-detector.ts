@@ -1,4 +1,4 @@
-import type { Instant, Millis } from "../core/units.ts";
+import type { Instant, Millis } from "../../core/units.ts";
 import { DecayingPeak } from "./decaying-peak.ts";
 import { type DetectorTiming, suspectAfter, timingOf } from "./detector-timing.ts";
 
