@@ -125,8 +125,6 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     return core.finish();
   }
 
-  // --- Queries.
-
   get role(): RaftRole {
     return this.#core.role;
   }
@@ -200,8 +198,6 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
   get isCurrent(): boolean {
     return this.#core.isCurrent;
   }
-
-  // --- Input handling.
 
   /** Restores the stored snapshot, then applies the entries known to be committed. */
   #start(): void {
