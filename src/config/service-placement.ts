@@ -8,7 +8,7 @@ import type { ResourceSource } from "./resource-entry.ts";
  * Every node tells how many servers of a service it reaches, or their weight. The address goes to one that reaches enough of
  * them, else to one that reaches any. That is worth more than what people and stickiness say in numbers, and
  * less than INFINITY: a move by hand goes before. A node that has not reported yet counts as reaching all, but does not
- * take the address from one that has (`isNotReady` in policy/location.ts).
+ * take the address from one that has (`isNotReady` in the policy engine).
  */
 const ENOUGH: Score = 400_000;
 const ANY: Score = 100_000;
@@ -37,7 +37,12 @@ function placementOf(
 ): LocationConstraint[] {
   const id = serviceAttribute(name);
   const target = outermost(resource, resources);
-  const common = { kind: "location", resource: target, setting: "service" } as const;
+  const common = {
+    kind: "location",
+    resource: target,
+    setting: "service",
+    readyAttribute: id,
+  } as const;
   const what = quorumWeight === undefined ? "" : "weight of the ";
   const says = `${what}servers of ${name} that the node reaches`;
   const reach: LocationConstraint = {

@@ -133,6 +133,8 @@ export interface LocationConstraint {
   readonly setting?: "prefer" | "requires" | "service";
   /** It speaks for nodes, and never outweighs what speaks against one. */
   readonly isBonus?: true;
+  /** The attribute that a node sets once it can forward the service. */
+  readonly readyAttribute?: string;
 }
 
 export interface ColocationConstraint {

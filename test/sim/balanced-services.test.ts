@@ -13,7 +13,10 @@ import {
 const SERVERS = ["web1", "web2"];
 
 /** Three nodes; node1 holds the address of `web`, and node3 is not to have it while another one can. */
-function balanced(more = ""): SimulatedCluster {
+function balanced(
+  more = "",
+  servers = "servers: { web1: 10.77.0.11, web2: 10.77.0.12 }",
+): SimulatedCluster {
   const { cluster } = smallCluster(3, profileOf("calm", 3), (names) => {
     const text = smallDefinition(names, {
       resources: "  ip: { agent: vip, params: { ip: 10.77.0.100/24 } }\n",
@@ -22,7 +25,6 @@ function balanced(more = ""): SimulatedCluster {
         "{ resource: ip, node: node1, score: 100 }, { resource: ip, node: node3, score: -100 }",
       fencing: "",
     });
-    const servers = "servers: { web1: 10.77.0.11, web2: 10.77.0.12 }";
     return `${text}services: { web: { listen: 10.77.0.100:80, ${servers}${more} } }\n`;
   });
   cluster.startAll();
@@ -155,3 +157,21 @@ test("what people take out is out on every node, until it expires", () => {
     ...{ ok: false, code: "UNKNOWN_SERVER", hint: "did you mean web/web1?" },
   });
 });
+
+test.each(["move", "withdraw"])(
+  "with below-quorum: %s, a preferred node takes the address only when it is ready",
+  (how) => {
+    // The first round of these checks takes 5 s.
+    const servers = Array.from({ length: 250 }, (_, index) => `10.78.0.${index + 1}`);
+    const cluster = balanced(
+      `, below-quorum: ${how}, check: { ping: , interval: 5s }`,
+      `servers: [${servers}]`,
+    );
+    const node1 = cluster.host("node1");
+    node1.powerOff();
+    expect(cluster.runUntil(() => holderOf(cluster) === "node2", 30_000)).toBe(true);
+    node1.powerOn(1_000);
+    expect(cluster.runUntil(() => holderOf(cluster) === "node1", 60_000)).toBe(true);
+    expect(node1.forwarded?.services[0]?.servers[0]?.weight).toBe(1);
+  },
+);

@@ -98,16 +98,18 @@ function unpackRule(
   const scores: { node: Node; score: number }[] = [];
   const meta = metaForRules(resource);
   for (const node of ws.nodes) {
-    if (isNotReady(constraint, resource, node)) continue;
-    const holds = evaluateRule(rule, {
-      nowSeconds: ws.nowSeconds,
-      timeZone: ws.timeZone,
-      nodeAttributes: attributesFor(ws, resource, node),
-      param: (name) => ws.services.paramsOn(resource, node).get(name),
-      meta,
-      submatches,
-      onChange: (at) => ws.recheckBy(at),
-    });
+    // A node that is not ready gets no bonus, and is banned by `below-quorum: withdraw`.
+    const holds = isNotReady(constraint, resource, node)
+      ? !constraint.isBonus
+      : evaluateRule(rule, {
+          nowSeconds: ws.nowSeconds,
+          timeZone: ws.timeZone,
+          nodeAttributes: attributesFor(ws, resource, node),
+          param: (name) => ws.services.paramsOn(resource, node).get(name),
+          meta,
+          submatches,
+          onChange: (at) => ws.recheckBy(at),
+        });
     const score = holds ? ruleScore(rule, node, submatches) : undefined;
     if (score !== undefined) scores.push({ node, score });
   }
@@ -118,17 +120,17 @@ function unpackRule(
 }
 
 /**
- * A node sets the attribute of a service, which is also the id of its constraint, once it can forward the service.
+ * A node sets the attribute of a service once it can forward the service.
  * Until then it must not take the address from a node that can.
  */
 function isNotReady(
-  { id, setting, isBonus }: LocationConstraint,
+  { readyAttribute: name }: LocationConstraint,
   resource: Resource,
   node: Node,
 ): boolean {
-  if (setting !== "service" || !isBonus || node.attributes.has(id)) return false;
+  if (name === undefined || node.attributes.has(name)) return false;
   const { runningOn } = resource.found;
-  return !runningOn.includes(node) && runningOn.some((holder) => holder.attributes.has(id));
+  return !runningOn.includes(node) && runningOn.some((holder) => holder.attributes.has(name));
 }
 
 /** The options that a resource inherits from its resource set. */
