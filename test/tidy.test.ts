@@ -12,9 +12,9 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   core: [],
   model: ["core"],
   wire: ["core", "model"],
-  helpers: ["core", "model"],
+  "crm-compat": ["core", "model"],
   config: ["core", "model"],
-  interop: ["core", "model", "policy"],
+  interop: ["core", "model", "config", "policy"],
   membership: ["core", "model"],
   consensus: ["core", "model"],
   cib: ["core", "model"],
@@ -60,7 +60,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     "consensus",
     "controller",
     "fencing",
-    "helpers",
+    "crm-compat",
     "io",
     "lrm",
     "membership",
@@ -75,7 +75,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     "cib",
     "config",
     "controller",
-    "helpers",
+    "crm-compat",
     "interop",
     "io",
     "lrm",
@@ -197,7 +197,7 @@ test.each([
 
 test("no view and no command decides by reading a sentence: codes say what is meant", () => {
   const shown = SOURCES.filter((file) =>
-    /^src\/(views|cli\/commands)\//.test(relative(ROOT, file)),
+    /^src\/(views|cli\/[^/]+)\/(?!cli-error)/.test(relative(ROOT, file)),
   );
   const wrong = shown.flatMap((file) =>
     withoutComments(readFileSync(file, "utf8"))
@@ -278,12 +278,15 @@ test("every part of a node has its folder, and only the files above the folders 
   const knowing = SOURCES.filter((file) => relative(controller, file).includes("/"))
     .filter((file) => folderOf(file) === "controller")
     .filter((file) => importsOf(file).some((target) => target.endsWith("/node-parts.ts")));
-  expect(knowing.map((file) => relative(ROOT, file))).toEqual([]);
+  // It derives the narrow types by which the parts see the node.
+  expect(knowing.map((file) => basename(file))).toEqual(["this-node.ts"]);
 });
 
 test("what all parts share keeps no state of any of them", () => {
-  const file = join(ROOT, "src/controller/this-node.ts");
-  const values = readFileSync(file, "utf8").matchAll(/^import \{[^}]*\} from "(\.\/\w+\/[^"]+)"/gm);
+  const file = join(ROOT, "src/controller/contracts/this-node.ts");
+  const values = readFileSync(file, "utf8").matchAll(
+    /^import \{[^}]*\} from "(\.\.\/\w+\/[^"]+)"/gm,
+  );
   expect([...values].map(([, target]) => target)).toEqual([]);
 });
 

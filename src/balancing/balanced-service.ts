@@ -1,16 +1,20 @@
 import { earliest } from "../core/timers.ts";
 import type { Instant, Millis, WallTime } from "../core/units.ts";
-import type { ForwardedService, ServiceForwarding } from "../model/forwarding.ts";
-import { forwardingWords } from "../model/forwarding-words.ts";
 import {
   quorumStrength,
   type ServerSettings,
   type ServiceSettings,
   serverId,
-} from "../model/service-definition.ts";
-import type { ForwardingFault, ServerState, ServiceStanding } from "../model/service-standing.ts";
-import type { ServiceFact } from "../model/timeline-fact.ts";
-import { type ToldFact, toldFact } from "../model/timeline-words.ts";
+} from "../model/definition/service-definition.ts";
+import type { ForwardedService, ServiceForwarding } from "../model/network/forwarding.ts";
+import type {
+  ForwardingFault,
+  ServerState,
+  ServiceStanding,
+} from "../model/network/service-health.ts";
+import type { ServiceFact } from "../model/reports/timeline-fact.ts";
+import { forwardingWords } from "../model/text/forwarding-words.ts";
+import { type ToldFact, toldFact } from "../model/text/timeline-words.ts";
 import type { CheckResult, TakenOut } from "./balancer-events.ts";
 import { ServerHealth } from "./server-health.ts";
 import {

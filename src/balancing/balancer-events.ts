@@ -1,9 +1,13 @@
 import type { Tick } from "../core/machine.ts";
-import type { ForwardingTable, ServiceForwarding } from "../model/forwarding.ts";
-import type { ServerCheck, ServerSettings, ServiceSettings } from "../model/service-definition.ts";
-import type { ServiceStanding } from "../model/service-standing.ts";
-import type { ServiceFact } from "../model/timeline-fact.ts";
-import type { ToldFact } from "../model/timeline-words.ts";
+import type {
+  ServerCheck,
+  ServerSettings,
+  ServiceSettings,
+} from "../model/definition/service-definition.ts";
+import type { ForwardingTable, ServiceForwarding } from "../model/network/forwarding.ts";
+import type { ServiceStanding } from "../model/network/service-health.ts";
+import type { ServiceFact } from "../model/reports/timeline-fact.ts";
+import type { ToldFact } from "../model/text/timeline-words.ts";
 
 /** `drain`: connections may end; `disable`: they are cut. */
 export type TakenOut = "drain" | "disable";

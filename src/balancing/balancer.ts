@@ -2,14 +2,14 @@ import type { Machine } from "../core/machine.ts";
 import { textHash } from "../core/text-hash.ts";
 import { earliest, Timers } from "../core/timers.ts";
 import type { Instant, Millis, WallTime } from "../core/units.ts";
-import type { ForwardedService, ServiceForwarding } from "../model/forwarding.ts";
 import {
   type ServerSettings,
   type ServiceSettings,
   serverId,
   serviceAttribute,
-} from "../model/service-definition.ts";
-import type { ServiceStanding } from "../model/service-standing.ts";
+} from "../model/definition/service-definition.ts";
+import type { ForwardedService, ServiceForwarding } from "../model/network/forwarding.ts";
+import type { ServiceStanding } from "../model/network/service-health.ts";
 import { BalancedService } from "./balanced-service.ts";
 import type { BalancerInput, BalancerOutput, TakenOut } from "./balancer-events.ts";
 import { ReachReports } from "./reach-reports.ts";

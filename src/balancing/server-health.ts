@@ -1,5 +1,5 @@
-import type { ServerCheck } from "../model/service-definition.ts";
-import type { ServerState } from "../model/service-standing.ts";
+import type { ServerCheck } from "../model/definition/service-definition.ts";
+import type { ServerState } from "../model/network/service-health.ts";
 import type { CheckResult } from "./balancer-events.ts";
 
 type Health = Exclude<ServerState, "maintenance">;

@@ -1,6 +1,10 @@
-import { type ForwardedServer, type ForwardedService, hasOwnClients } from "../model/forwarding.ts";
-import type { ServerSettings, ServiceSettings } from "../model/service-definition.ts";
-import type { ServerState } from "../model/service-standing.ts";
+import type { ServerSettings, ServiceSettings } from "../model/definition/service-definition.ts";
+import {
+  type ForwardedServer,
+  type ForwardedService,
+  hasOwnClients,
+} from "../model/network/forwarding.ts";
+import type { ServerState } from "../model/network/service-health.ts";
 
 /** What counts for a server's share. */
 export interface BalancedServer {

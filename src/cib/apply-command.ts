@@ -8,7 +8,7 @@ import type {
   FencingRecord,
   Override,
   TicketRecord,
-} from "../model/cib.ts";
+} from "../model/cluster/cib.ts";
 import { newNodes, presentMessage, presentNodes } from "./away-nodes.ts";
 import { keptHistory } from "./kept-history.ts";
 

@@ -1,6 +1,6 @@
-import type { AttributeRecord } from "../model/cib.ts";
-import type { PolicyDefinition, PolicyNode } from "../model/policy-definition.ts";
-import type { AttributeSet } from "../model/rule.ts";
+import type { AttributeRecord } from "../model/cluster/cib.ts";
+import type { PolicyDefinition, PolicyNode } from "../model/definition/policy-definition.ts";
+import type { AttributeSet } from "../model/definition/rule.ts";
 
 /** Above the definition's attributes, and below overrides. */
 const SCORE = 900_000;

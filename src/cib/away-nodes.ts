@@ -1,5 +1,5 @@
-import type { Cib, FencingRecord } from "../model/cib.ts";
-import type { LeftActive } from "../model/cluster-status.ts";
+import type { Cib, FencingRecord } from "../model/cluster/cib.ts";
+import type { LeftActive } from "../model/cluster/cluster-status.ts";
 
 /**
  * The nodes that the next definition removes, although they are not recorded as departed or off. The cluster

@@ -1,5 +1,5 @@
 import { isFields } from "../core/json-fields.ts";
-import type { Cib } from "../model/cib.ts";
+import type { Cib } from "../model/cluster/cib.ts";
 import { isCib } from "./cib-shape.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { has, isFlag, isInteger, isNumber, isText, listOf, optional } from "../core/json-fields.ts";
-import type { Cib } from "../model/cib.ts";
+import type { Cib } from "../model/cluster/cib.ts";
 
 /** The fields that every release's CIB must have. */
 const isVersion = has({

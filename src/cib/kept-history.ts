@@ -1,4 +1,4 @@
-import type { DefinitionVersion } from "../model/cib.ts";
+import type { DefinitionVersion } from "../model/cluster/cib.ts";
 
 /** Earlier definitions kept. */
 export const MAX_HISTORY = 50;

@@ -1,10 +1,10 @@
 import { didYouMean } from "../core/suggestion.ts";
 import type { WallTime } from "../core/units.ts";
-import { isServerOverride, type Override } from "../model/cib.ts";
-import type { Definition } from "../model/definition.ts";
-import type { Diagnostic } from "../model/diagnostic.ts";
-import { overrideId } from "../model/override-id.ts";
-import { serverIds } from "../model/service-definition.ts";
+import { isServerOverride, type Override } from "../model/cluster/cib.ts";
+import { overrideId } from "../model/cluster/override-id.ts";
+import type { Definition } from "../model/definition/definition.ts";
+import type { Diagnostic } from "../model/definition/diagnostic.ts";
+import { serverIds } from "../model/definition/service-definition.ts";
 import {
   type FoundResource,
   findResource,

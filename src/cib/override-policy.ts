@@ -1,15 +1,15 @@
 import { earliest } from "../core/timers.ts";
 import type { WallTime } from "../core/units.ts";
-import { isServerOverride, type Override } from "../model/cib.ts";
-import { overrideWords } from "../model/override-words.ts";
+import { isServerOverride, type Override } from "../model/cluster/cib.ts";
 import type {
   LocationConstraint,
   PolicyDefinition,
   PolicyNode,
   ResourceDefinition,
-} from "../model/policy-definition.ts";
-import type { AttributeSet } from "../model/rule.ts";
-import { INFINITY_SCORE } from "../model/score.ts";
+} from "../model/definition/policy-definition.ts";
+import type { AttributeSet } from "../model/definition/rule.ts";
+import { INFINITY_SCORE } from "../model/definition/score.ts";
+import { overrideWords } from "../model/text/override-words.ts";
 import { findResource } from "./override-target.ts";
 
 /** The definition as the overrides change it, for the policy engine. */

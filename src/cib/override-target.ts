@@ -1,5 +1,8 @@
 import { isTrue } from "../core/written-boolean.ts";
-import type { PolicyDefinition, ResourceDefinition } from "../model/policy-definition.ts";
+import type {
+  PolicyDefinition,
+  ResourceDefinition,
+} from "../model/definition/policy-definition.ts";
 
 /** A resource of the definition and its place among the others. */
 export interface FoundResource {

@@ -1,6 +1,6 @@
-import { runHelper } from "../helpers/run-helper.ts";
-import { connectControl } from "../io/control-client.ts";
-import type { AttributeAnswer, ControlRequest } from "../model/control.ts";
+import { runHelper } from "../crm-compat/run-helper.ts";
+import { connectControl } from "../io/control/control-client.ts";
+import type { AttributeAnswer, ControlRequest } from "../model/reports/control.ts";
 
 /**
  * `agent-helper.js COMMAND …`: a helper command as a process of its own, where the daemon can't be

@@ -1,24 +1,24 @@
 import { Command } from "commander";
 import { VERSION_WITH_COMMIT } from "../core/version.ts";
-import type { CliContext } from "./cli-context.ts";
-import { EXIT_CODE_HELP, type ExitCode } from "./cli-exit-codes.ts";
-import { commandMaker, prepareCommand } from "./command-maker.ts";
-import { addAgentCommands } from "./program-agent.ts";
-import { addAlertCommands } from "./program-alert.ts";
-import { addCheckCommands } from "./program-check.ts";
-import { addConfigCommands } from "./program-config.ts";
-import { addDrillCommand } from "./program-drill.ts";
-import { addFenceCommands } from "./program-fence.ts";
+import { addAgentCommands } from "./agent/program-agent.ts";
+import { addAlertCommands } from "./alert/program-alert.ts";
+import { addCheckCommands } from "./check/program-check.ts";
+import type { CliContext } from "./common/cli-context.ts";
+import { EXIT_CODE_HELP, type ExitCode } from "./common/cli-exit-codes.ts";
+import { commandMaker, prepareCommand } from "./common/command-maker.ts";
+import { addConfigCommands } from "./config/program-config.ts";
+import { addDrillCommand } from "./drill/program-drill.ts";
+import { addFenceCommands } from "./fence/program-fence.ts";
+import { addImportCommands } from "./import/program-import.ts";
+import { addNodeCommands } from "./node/program-node.ts";
 import { addHelpCommand, topicList } from "./program-help.ts";
-import { addImportCommands } from "./program-import.ts";
-import { addNodeCommands } from "./program-node.ts";
-import { addResourceCommands } from "./program-resource.ts";
-import { addServerCommands } from "./program-server.ts";
-import { addSetupCommands } from "./program-setup.ts";
-import { addSimulateCommands } from "./program-simulate.ts";
-import { addStatusCommands } from "./program-status.ts";
-import { addTicketCommands } from "./program-ticket.ts";
+import { addResourceCommands } from "./resource/program-resource.ts";
 import type { CliProcess, GlobalOptions } from "./run-cli.ts";
+import { addServerCommands } from "./server/program-server.ts";
+import { addSetupCommands } from "./setup/program-setup.ts";
+import { addSimulateCommands } from "./simulate/program-simulate.ts";
+import { addStatusCommands } from "./status/program-status.ts";
+import { addTicketCommands } from "./ticket/program-ticket.ts";
 
 export interface ProgramHost {
   readonly host: CliProcess;
@@ -26,7 +26,7 @@ export interface ProgramHost {
   readonly setExit: (code: ExitCode) => void;
 }
 
-/** The whole command line. Each verb's work is in src/cli/commands. */
+/** The whole command line. Each command family has its own folder. */
 export function buildProgram(programHost: ProgramHost): Command {
   const program = new Command("paceline")
     .description("Operates a paceline cluster.")

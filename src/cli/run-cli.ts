@@ -1,11 +1,11 @@
 import { CommanderError } from "commander";
-import type { Diagnostic } from "../model/diagnostic.ts";
-import { createPaint, plain } from "../views/paint.ts";
-import { type CliContext, printJson } from "./cli-context.ts";
-import { type ShownError, shownError } from "./cli-error.ts";
-import { EXIT } from "./cli-exit-codes.ts";
+import type { Diagnostic } from "../model/definition/diagnostic.ts";
+import { createPaint, plain } from "../views/format/paint.ts";
+import { type CliContext, printJson } from "./common/cli-context.ts";
+import { type ShownError, shownError } from "./common/cli-error.ts";
+import { EXIT } from "./common/cli-exit-codes.ts";
+import { withWholeWaits } from "./common/program-options.ts";
 import { buildProgram } from "./program.ts";
-import { withWholeWaits } from "./program-options.ts";
 
 /** The process around the CLI, so that tests can run it inside theirs. */
 export interface CliProcess {
@@ -65,7 +65,7 @@ function makeContext(host: CliProcess, globals: GlobalOptions): CliContext {
     err: host.err,
     ask: host.ask,
     connect: async () => {
-      const { connectControl } = await import("../io/control-client.ts");
+      const { connectControl } = await import("../io/control/control-client.ts");
       return await connectControl({ runDir });
     },
   };

@@ -1,5 +1,5 @@
 import { createInterface } from "node:readline/promises";
-import { wantsColor } from "../views/paint.ts";
+import { wantsColor } from "../views/format/paint.ts";
 import { runCli } from "./run-cli.ts";
 
 /** Writes that fail because the reader went away (`paceline status | head`) are no error. */

@@ -1,5 +1,5 @@
 import { isMap, isScalar, parseDocument, type YAMLMap } from "yaml";
-import type { Definition } from "../model/definition.ts";
+import type { Definition } from "../model/definition/definition.ts";
 import { loadDefinition } from "./load-definition.ts";
 
 /**

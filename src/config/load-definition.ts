@@ -1,17 +1,17 @@
 import { decodeWritten } from "../core/written-text.ts";
-import type { Definition } from "../model/definition.ts";
-import type { Diagnostic } from "../model/diagnostic.ts";
-import { withoutValues } from "../model/secret-mask.ts";
+import type { Definition } from "../model/definition/definition.ts";
+import type { Diagnostic } from "../model/definition/diagnostic.ts";
+import { withoutValues } from "../model/definition/secret-mask.ts";
 import { FIRST_LINES, readDefinition } from "./definition-reader.ts";
-import { DefinitionReport } from "./definition-report.ts";
-import { definitionSecrets } from "./definition-secrets.ts";
-import { type ForeignFile, foreignFile } from "./foreign-files.ts";
-import type { AgentUse } from "./load-context.ts";
-import { blameCharacters } from "./parser-blame.ts";
-import { SourceText } from "./source-text.ts";
-import { findStrangeCharacters, nameStrangeCharacters } from "./strange-characters.ts";
-import { checkText } from "./text-checks.ts";
-import { readYamlTree } from "./yaml-tree.ts";
+import type { AgentUse } from "./values/load-context.ts";
+import { DefinitionReport } from "./yaml/definition-report.ts";
+import { definitionSecrets } from "./yaml/definition-secrets.ts";
+import { type ForeignFile, foreignFile } from "./yaml/foreign-files.ts";
+import { findStrangeCharacters, nameStrangeCharacters } from "./yaml/lookalike-characters.ts";
+import { blameCharacters } from "./yaml/parser-error-causes.ts";
+import { SourceText } from "./yaml/source-text.ts";
+import { checkText } from "./yaml/text-checks.ts";
+import { readYamlTree } from "./yaml/yaml-tree.ts";
 
 export interface LoadOptions {
   /** For the diagnostics only. */

@@ -1,5 +1,5 @@
 import { type Fields, isCount, isFields, isFlag, isText } from "../core/json-fields.ts";
-import { LAST_CHANGE_KEY } from "../model/last-change.ts";
+import { LAST_CHANGE_KEY } from "../model/cluster/last-change.ts";
 import {
   type Entry,
   FIRST_POSITION,

@@ -1,5 +1,5 @@
-import type { QuorumSettings } from "../model/definition.ts";
-import { tieBreakerOf } from "../model/tie-breaker.ts";
+import type { QuorumSettings } from "../model/definition/definition.ts";
+import { tieBreakerOf } from "../model/definition/tie-breaker.ts";
 
 /**
  * The set of voters and its arithmetic.

@@ -1,15 +1,15 @@
+import { noteServices } from "./balancing/service-faults.ts";
+import type { CoordinatorOutput } from "./contracts/coordinator-ports.ts";
+import type { NodeMessage } from "./contracts/node-message.ts";
+import type { ThisNode } from "./contracts/this-node.ts";
+import { settled } from "./coordinator-role.ts";
 import { recordLeave } from "./fencing/departures.ts";
 import { dropUnwanted } from "./fencing/fencing-withdrawal.ts";
-import { fenceForPlan } from "./fencing/wanted-fencings.ts";
-import { settled } from "./leadership/coordinator-role.ts";
-import type { NodeMessage } from "./node-message.ts";
 import type { NodeParts } from "./node-parts.ts";
 import type { Coordinator } from "./planning/coordinator.ts";
-import type { CoordinatorOutput } from "./planning/coordinator-ports.ts";
-import { noteServices } from "./reports/service-faults.ts";
 import type { FailureRetries } from "./retries/failure-retries.ts";
 import { noteReleaseWait } from "./settle-grace.ts";
-import type { ThisNode } from "./this-node.ts";
+import { fenceForPlan } from "./wanted-fencings.ts";
 
 /** Performs what the coordinator asks for. */
 export function fromCoordinator(parts: NodeParts, outputs: readonly CoordinatorOutput[]): void {

@@ -1,12 +1,12 @@
 import type { Millis } from "../core/units.ts";
-import type { TransitionWait } from "../model/status-codes.ts";
-import type { NodeReport, StatusReport, StatusWarning } from "../model/status-report.ts";
-import { nodeWords } from "../model/status-words.ts";
-import { warning } from "../model/warning-words.ts";
+import type { TransitionWait } from "../model/reports/status-codes.ts";
+import type { NodeReport, StatusReport, StatusWarning } from "../model/reports/status-report.ts";
+import { nodeWords } from "../model/text/status-words.ts";
+import { warning } from "../model/text/warning-words.ts";
 import { quickness } from "../policy/quick-resources.ts";
+import { isDc } from "./contracts/node-facts.ts";
 import { releasedAt } from "./grace/grace.ts";
 import { isSpared, lostAt } from "./grace/silences.ts";
-import { isDc } from "./node-facts.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { TIMELINE_KEPT } from "./reports/timeline.ts";
 import { judges } from "./settle-grace.ts";

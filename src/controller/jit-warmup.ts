@@ -1,10 +1,10 @@
 import type { Instant, WallTime } from "../core/units.ts";
-import type { Definition } from "../model/definition.ts";
-import type { AgentCommand } from "../model/operation.ts";
-import type { AdvertBody, PeerEvent } from "../model/peer.ts";
+import type { AgentCommand } from "../model/agents/operation.ts";
+import type { AdvertBody, PeerEvent } from "../model/cluster/peer.ts";
+import type { Definition } from "../model/definition/definition.ts";
+import type { Planner, SlicedPlanner } from "./contracts/coordinator-ports.ts";
+import type { NodeInput, NodeOutput } from "./contracts/node-io.ts";
 import { NodeMachine } from "./node.ts";
-import type { NodeInput, NodeOutput } from "./node-io.ts";
-import type { Planner, SlicedPlanner } from "./planning/coordinator-ports.ts";
 
 /** Virtual milliseconds that a message, a disk and an agent take. */
 const HOP_MS = 1.07;

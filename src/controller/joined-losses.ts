@@ -1,5 +1,5 @@
-import type { PeerEvent } from "../model/peer.ts";
-import type { NodeInput } from "./node-io.ts";
+import type { PeerEvent } from "../model/cluster/peer.ts";
+import type { NodeInput } from "./contracts/node-io.ts";
 
 /**
  * Takes the next input out of the queue; losses that wait there in a row as one. A node that is cut off loses all

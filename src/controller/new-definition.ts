@@ -1,5 +1,5 @@
 import { note } from "../core/note.ts";
-import { isGraceAttribute } from "../model/grace-period.ts";
+import { isGraceAttribute } from "../model/definition/grace-period.ts";
 import { configureServices, takeOutServers } from "./balancing/node-services.ts";
 import {
   confirmDefinition,
@@ -7,24 +7,24 @@ import {
   stayDown,
   tellVotes,
   votersChanged,
-} from "./definition/cib-changes.ts";
+} from "./cib-changes.ts";
+import { isDc } from "./contracts/node-facts.ts";
+import type { NodeMessage } from "./contracts/node-message.ts";
+import type { ThisNode } from "./contracts/this-node.ts";
 import type { ClusterDefinition } from "./definition/cluster-definition.ts";
 import { tellOlder } from "./definition/definition-gossip.ts";
 import { settleMoved } from "./definition/moved-nodes.ts";
 import type { ReplicatedCibOutput } from "./definition/replicated-cib.ts";
 import { noteFencing, settleDepartures } from "./fencing/departures.ts";
-import { configureFencing } from "./fencing/fencer-settings.ts";
 import type { FencingState } from "./fencing/fencing-state.ts";
 import { type BootStarts, noteBootStarts } from "./host/boot-starts.ts";
 import { configureChecks } from "./leadership/clean-leave.ts";
-import { isDc } from "./node-facts.ts";
-import type { NodeMessage } from "./node-message.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { arbitrationSettings } from "./peers/tie-breaker-input.ts";
-import type { OrderExecutor } from "./planning/order-executor.ts";
 import { changeReason, changesByHand, definitionFact } from "./planning/replan-reasons.ts";
 import { configureStops } from "./planning/stop-plan.ts";
-import type { ThisNode } from "./this-node.ts";
+import { configureFencing } from "./settings/fencer-settings.ts";
+import type { OrderExecutor } from "./state/order-executor.ts";
 
 /** Does what the replicated CIB asks for. */
 export function fromCib(parts: NodeParts, outputs: readonly ReplicatedCibOutput[]): void {

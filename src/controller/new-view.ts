@@ -1,12 +1,12 @@
 import type { Note } from "../core/note.ts";
 import type { MembershipOutput } from "../membership/membership-io.ts";
 import type { LostNode, View } from "../membership/view.ts";
-import { toldFact } from "../model/timeline-words.ts";
+import { toldFact } from "../model/text/timeline-words.ts";
+import type { NodeFacts } from "./contracts/node-facts.ts";
 import { tellOlder } from "./definition/definition-gossip.ts";
 import { settleDepartures } from "./fencing/departures.ts";
 import { memberCame } from "./fencing/fencing-withdrawal.ts";
 import { peerGraceMs } from "./grace/grace-agreement.ts";
-import type { NodeFacts } from "./node-facts.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { noteTakeovers } from "./peers/release-time.ts";
 import { awaitReturn, excuseLoss, settleRestarts, unlessAnnounced } from "./peers/restart-grace.ts";

@@ -8,19 +8,19 @@ import type { ChecksInput } from "../lrm/health-checks.ts";
 import type { LocalInput } from "../lrm/local-events.ts";
 import type { MembershipInput } from "../membership/membership-io.ts";
 import type { ArbitrationInput } from "../membership/split-arbitration.ts";
-import type { CibCommand, CibResult } from "../model/cib.ts";
+import type { CibCommand, CibResult } from "../model/cluster/cib.ts";
+import type { CoordinatorInput } from "./contracts/coordinator-ports.ts";
 import { Proposals } from "./definition/proposals.ts";
 import type { CalmInput } from "./leadership/dc-choice.ts";
 import type { LeaveInput } from "./leadership/leave-sequence.ts";
 import type { DcRoleInput } from "./planning/coordinator-inputs.ts";
-import type { CoordinatorInput } from "./planning/coordinator-ports.ts";
-import type { MemberInput } from "./planning/order-executor.ts";
 import type { QuestionInput } from "./planning/what-if-plans.ts";
 import type { FailureInput } from "./requests/fail-requests.ts";
 import type { LogInput } from "./requests/log-requests.ts";
 import type { RequestInput } from "./requests/request-handler.ts";
 import type { RouterInput } from "./requests/request-router.ts";
 import type { RetryInput } from "./retries/retry-ports.ts";
+import type { MemberInput } from "./state/order-executor.ts";
 
 /** The machines of a node, and what each of them takes. */
 export interface MachineInputs {

@@ -1,23 +1,23 @@
 import { Balancer } from "../balancing/balancer.ts";
 import { LocalManager } from "../lrm/local-manager.ts";
-import { interfaceFaultName, readInterfaceFault } from "../model/interface-fault.ts";
+import { interfaceFaultName, readInterfaceFault } from "../model/network/interface-fault.ts";
+import type { CoordinatorContext } from "./contracts/coordinator-ports.ts";
+import { withSurplusAddressesFirst } from "./contracts/kept-resources.ts";
+import type { NodeOptions } from "./contracts/node-start.ts";
+import { ThisNode } from "./contracts/this-node.ts";
 import { ClusterDefinition } from "./definition/cluster-definition.ts";
 import { type FencingState, makeFencingState } from "./fencing/fencing-state.ts";
 import { unfencedAttributes } from "./fencing/node-unfencing.ts";
 import { Grace } from "./grace/grace.ts";
 import { Host } from "./host/node-host.ts";
 import { Leadership } from "./leadership/node-leadership.ts";
-import type { NodeOptions } from "./node-start.ts";
 import { maySoonBeQuorate } from "./peers/lost-quorum.ts";
 import { trustAttributes } from "./peers/node-trust.ts";
 import { Peers } from "./peers/peers.ts";
-import type { CoordinatorContext } from "./planning/coordinator-ports.ts";
+import { mustWait, policyNow } from "./peers/planning-gate.ts";
 import { withoutEarlyReturns } from "./planning/early-returns.ts";
-import { withSurplusAddressesFirst } from "./planning/kept-resources.ts";
 import { leftActiveOn } from "./planning/left-active.ts";
 import { Planning } from "./planning/node-planning.ts";
-import { OrderExecutor } from "./planning/order-executor.ts";
-import { mustWait, policyNow } from "./planning/planning-gate.ts";
 import { afterRunningStops } from "./planning/running-stops.ts";
 import { Reports } from "./reports/node-reports.ts";
 import { requestPorts, routerPorts } from "./request-ports.ts";
@@ -25,7 +25,7 @@ import { Requests } from "./requests/node-requests.ts";
 import { FailureRetries } from "./retries/failure-retries.ts";
 import { retryPorts } from "./retries/retry-ports.ts";
 import { StandingParts } from "./standing/standing-parts.ts";
-import { ThisNode } from "./this-node.ts";
+import { OrderExecutor } from "./state/order-executor.ts";
 
 export type { NodeOptions };
 

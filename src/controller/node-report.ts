@@ -1,35 +1,34 @@
 import type { Membership } from "../membership/membership.ts";
 import type { SplitArbitration } from "../membership/split-arbitration.ts";
-import type { ClusterStatus } from "../model/cluster-status.ts";
-import type { Plan } from "../model/plan.ts";
-import { quorumWords } from "../model/quorum-words.ts";
-import type { TransitionWait } from "../model/status-codes.ts";
+import type { ClusterStatus } from "../model/cluster/cluster-status.ts";
+import { tieBreakerWords } from "../model/cluster/tie-breaker-finding.ts";
+import type { Plan } from "../model/reports/plan.ts";
+import type { TransitionWait } from "../model/reports/status-codes.ts";
 import type {
   PendingOperation,
   StatusReport,
   StatusWarning,
   TransitionReport,
-} from "../model/status-report.ts";
-import { transitionWaitWords } from "../model/status-words.ts";
-import { tieBreakerWords } from "../model/tie-breaker-words.ts";
-import { warning } from "../model/warning-words.ts";
+} from "../model/reports/status-report.ts";
+import { quorumWords } from "../model/text/quorum-words.ts";
+import { transitionWaitWords } from "../model/text/status-words.ts";
+import { warning } from "../model/text/warning-words.ts";
+import type { Question } from "./contracts/coordinator-ports.ts";
+import { coordinatorOf, isQuorate, type NodeFacts } from "./contracts/node-facts.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
 import { newerElsewhere } from "./definition/definition-gossip.ts";
 import { stateWarnings } from "./definition/state-recovery.ts";
 import { unfencedAttributes } from "./fencing/node-unfencing.ts";
 import { graceWait, graceWarnings, withGrace } from "./grace-report.ts";
 import { bootWarnings } from "./host/boot-starts.ts";
-import { coordinatorOf, isQuorate, type NodeFacts } from "./node-facts.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { elsewhereWarnings, namesakeWarning } from "./peers/duplicate-name.ts";
 import { contactReport } from "./peers/node-contact.ts";
 import { distrustOf, trustWarnings } from "./peers/node-trust.ts";
 import type { Peers } from "./peers/peers.ts";
+import { noQuorumPolicyOf, policyNow } from "./peers/planning-gate.ts";
 import { nodesStillReleasing, type Takeovers } from "./peers/release-time.ts";
 import type { Restarts } from "./peers/restart-grace.ts";
-import type { CollectedStatus } from "./planning/collected-status.ts";
-import type { Question } from "./planning/coordinator-ports.ts";
-import { noQuorumPolicyOf, policyNow } from "./planning/planning-gate.ts";
 import { withAbsentNodes } from "./reports/absent-nodes.ts";
 import { alertWarnings } from "./reports/alert-reports.ts";
 import { failoverTimes, worstFailoverTimes } from "./reports/failover-times.ts";
@@ -39,7 +38,8 @@ import { leaveWarnings, leftActiveWarnings } from "./reports/leave-reports.ts";
 import { measuredTimes } from "./reports/measured-times.ts";
 import { buildReport } from "./reports/status-report-builder.ts";
 import { TIMELINE_KEPT } from "./reports/timeline.ts";
-import { placementsByPrimitive } from "./reports/unfinished-work.ts";
+import type { CollectedStatus } from "./state/collected-status.ts";
+import { placementsByPrimitive } from "./state/unfinished-work.ts";
 
 /** As many entries as are kept. */
 const TIMELINE_LOOK_BACK = 500;

@@ -1,6 +1,7 @@
-import type { ControlReply, ControlRequest } from "../model/control.ts";
+import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
+import { coordinatorOf, isDc, isQuorate } from "./contracts/node-facts.ts";
+import { ok } from "./contracts/replies.ts";
 import { recover } from "./definition/state-recovery.ts";
-import { coordinatorOf, isDc, isQuorate } from "./node-facts.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { asItStands, statusReport } from "./node-report.ts";
 import { lastRuns } from "./reports/last-runs.ts";
@@ -10,7 +11,6 @@ import { drillByHand } from "./requests/drill-requests.ts";
 import { failByHand } from "./requests/fail-requests.ts";
 import { fenceByHand } from "./requests/fence-requests.ts";
 import { readAtOnce } from "./requests/local-reads.ts";
-import { ok } from "./requests/replies.ts";
 import type { RequestPorts } from "./requests/request-handler.ts";
 import type { RouterPorts } from "./requests/request-router.ts";
 import { whatIfQuestion } from "./requests/what-if-requests.ts";

@@ -1,11 +1,11 @@
-import { resourceIdOf } from "../model/instance-id.ts";
+import { resourceIdOf } from "../model/definition/instance-id.ts";
 import { addressesNeedingQuorum } from "../policy/address-resources.ts";
 import { quickness } from "../policy/quick-resources.ts";
+import { isQuorate } from "./contracts/node-facts.ts";
 import type { AnnounceRight } from "./host/address-announcer.ts";
-import { isQuorate } from "./node-facts.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { propertyOf } from "./planning/cluster-properties.ts";
-import { mustWait, policyNow } from "./planning/planning-gate.ts";
+import { mustWait, policyNow } from "./peers/planning-gate.ts";
+import { propertyOf } from "./settings/cluster-properties.ts";
 
 /** Releases and announces the addresses of this node according to its right to them. Called at the end of each step. */
 export function settleAddressRights(parts: NodeParts): void {

@@ -1,19 +1,19 @@
 import { note } from "../core/note.ts";
 import { spanText } from "../core/span-text.ts";
 import type { Millis } from "../core/units.ts";
-import { GRACE_OVER } from "../model/grace-period.ts";
-import { toldFact } from "../model/timeline-words.ts";
+import { GRACE_OVER } from "../model/definition/grace-period.ts";
+import { toldFact } from "../model/text/timeline-words.ts";
 import { quickness } from "../policy/quick-resources.ts";
-import { watchdogWait } from "./fencing/fencer-settings.ts";
+import { isDc, isQuorate } from "./contracts/node-facts.ts";
+import type { ThisNode } from "./contracts/this-node.ts";
+import { listeningMs } from "./definition/listening.ts";
 import { summaryOf } from "./grace/grace.ts";
 import { isSpared, type Silence } from "./grace/silences.ts";
-import { isDc, isQuorate } from "./node-facts.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { listeningMs } from "./peers/listening.ts";
 import { nodesStillReleasing } from "./peers/release-time.ts";
 import { awaitsRestart } from "./peers/restart-grace.ts";
 import { isQuorateWithout } from "./requests/what-if-requests.ts";
-import type { ThisNode } from "./this-node.ts";
+import { watchdogWait } from "./settings/fencer-settings.ts";
 
 /** Carries out what follows from the grace period (`grace/grace.ts`). Called at the end of each step. */
 export function settleGrace(parts: NodeParts): void {

@@ -1,15 +1,16 @@
 import { fromBalancer } from "./balancing/node-services.ts";
+import { coordinatorOf, isDc } from "./contracts/node-facts.ts";
+import type { ThisNode } from "./contracts/this-node.ts";
 import { fromCoordinator } from "./coordinator-outputs.ts";
+import { fromRetries } from "./coordinator-role.ts";
 import { fromFencer } from "./fencing/cluster-fencing.ts";
 import { asTraced } from "./host/agent-tracing.ts";
 import { allStopped, fromChecks, leaveSteps, releaseHere } from "./leadership/clean-leave.ts";
-import { fromRetries } from "./leadership/coordinator-role.ts";
 import { handToIdle } from "./leadership/dc-choice.ts";
 import type { LeaveSequence } from "./leadership/leave-sequence.ts";
 import { fromCib } from "./new-definition.ts";
 import { fromMembership } from "./new-view.ts";
 import type { MachineInputs, NodeEvent, RestartInput } from "./node-events.ts";
-import { coordinatorOf, isDc } from "./node-facts.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { beginCutOff } from "./peers/cut-off.ts";
 import {
@@ -22,13 +23,12 @@ import {
 } from "./peers/restart-grace.ts";
 import { fromArbitration } from "./peers/tie-breaker-input.ts";
 import { stepCoordinator } from "./planning/coordinator-inputs.ts";
-import { foreseeLosses } from "./planning/loss-foresight.ts";
-import type { MemberOutput } from "./planning/order-executor.ts";
 import { keepCertain } from "./reports/timeline-rules.ts";
 import type { TimelineSync } from "./reports/timeline-sync.ts";
 import { fromFailing } from "./requests/fail-requests.ts";
 import { withCause } from "./standing/begun-starts.ts";
-import type { ThisNode } from "./this-node.ts";
+import { foreseeLosses } from "./standing/loss-foresight.ts";
+import type { MemberOutput } from "./state/order-executor.ts";
 
 /** Steps the machine that an event is for, and carries its outputs out. No other place does. */
 export function takeEvent(parts: NodeParts, event: NodeEvent): void {

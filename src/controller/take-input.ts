@@ -1,20 +1,20 @@
 import type { WallTime } from "../core/units.ts";
-import type { ControlReply, ControlRequest } from "../model/control.ts";
-import type { PeerEvent } from "../model/peer.ts";
-import { storeFailed } from "./definition/cib-changes.ts";
+import type { PeerEvent } from "../model/cluster/peer.ts";
+import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
+import { storeFailed } from "./cib-changes.ts";
+import type { NodeInput } from "./contracts/node-io.ts";
+import { decodeMessage } from "./contracts/node-message.ts";
 import { agentFacts, unfencedHere } from "./fencing/node-unfencing.ts";
 import { watchdogState } from "./fencing/watchdog-fencing.ts";
 import { noteBootStarts } from "./host/boot-starts.ts";
+import { hostLoad } from "./host/node-load.ts";
 import { beginLeave } from "./leadership/clean-leave.ts";
 import { receive } from "./message-dispatch.ts";
-import type { NodeInput } from "./node-io.ts";
-import { hostLoad } from "./node-load.ts";
-import { decodeMessage } from "./node-message.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { clockRead, diskWorks } from "./peers/node-trust.ts";
-import { peerEvent, peersLost } from "./peers/view-changes.ts";
 import { asOf, ownAttribute } from "./requests/attribute-requests.ts";
 import { isCutOff } from "./settle-grace.ts";
+import { peerEvent, peersLost } from "./view-changes.ts";
 
 /** Hands what the driver tells to the part that it is for. */
 export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "tick" }>): void {

@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import type { Logger } from "pino";
-import { primitivesIn } from "../config/imported-devices.ts";
 import type { NodeOptions } from "../controller/node-parts.ts";
-import { AgentExecutor } from "../io/agent-executor.ts";
-import { AGENT_PATHS, type AgentPaths, OWN_AGENT_DIR } from "../io/agent-lookup.ts";
-import { traceDirectory } from "../io/agent-traces.ts";
-import { Guardian } from "../io/guardian.ts";
-import type { Definition } from "../model/definition.ts";
+import { AGENT_PATHS, type AgentPaths, OWN_AGENT_DIR } from "../io/agents/agent-lookup.ts";
+import { traceDirectory } from "../io/agents/agent-traces.ts";
+import { AgentExecutor } from "../io/executor/agent-executor.ts";
+import { Guardian } from "../io/guardian/guardian.ts";
+import type { Definition } from "../model/definition/definition.ts";
+import { primitivesIn } from "../model/definition/policy-definition.ts";
 import type { Driver } from "./driver.ts";
 import { guardianGraceMs, type RealWorld } from "./real-world.ts";
 

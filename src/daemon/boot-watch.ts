@@ -1,7 +1,7 @@
 import { type FSWatcher, watch } from "node:fs";
 import type { Millis } from "../core/units.ts";
-import { bootServiceDirectories, readBootServices } from "../io/boot-service-reader.ts";
-import type { BootServices } from "../model/boot-services.ts";
+import { bootServiceDirectories, readBootServices } from "../io/host/boot-service-reader.ts";
+import type { BootServices } from "../model/agents/boot-services.ts";
 
 /** `systemctl enable` changes several links at once. */
 const CALM_MS: Millis = 500;

@@ -1,9 +1,9 @@
 import { Command, Option } from "commander";
 import { VERSION_WITH_COMMIT } from "../core/version.ts";
-import type { LogFormat, LogLevel } from "../io/log.ts";
-import { keepBytecode } from "../io/v8-flags.ts";
+import type { LogFormat, LogLevel } from "../io/log/log.ts";
+import { keepBytecode } from "../io/runtime/v8-flags.ts";
+import { DAEMON_EXIT } from "./common/exit-codes.ts";
 import { runDaemon } from "./daemon.ts";
-import { DAEMON_EXIT } from "./exit-codes.ts";
 
 const LEVELS: readonly LogLevel[] = ["error", "warn", "info", "debug"];
 const FORMATS: readonly LogFormat[] = ["text", "json"];
@@ -13,7 +13,7 @@ export async function runCommandLine(): Promise<void> {
   const options = readOptions();
   const log = { level: options.logLevel, format: options.logFormat };
   if (options.arbiter === true) {
-    const { runArbiter } = await import("./arbiter.ts");
+    const { runArbiter } = await import("./arbiter/arbiter.ts");
     keepBytecode();
     await runArbiter({
       listen: options.listen,

@@ -1,25 +1,25 @@
 import type { CheckResult, CheckRun } from "../balancing/balancer-events.ts";
+import type { NodeInput, NodeOutput, StoredWrite } from "../controller/contracts/node-io.ts";
 import { takeNext } from "../controller/joined-losses.ts";
-import type { NodeInput, NodeOutput, StoredWrite } from "../controller/node-io.ts";
 import type { Machine } from "../core/machine.ts";
 import type { Note } from "../core/note.ts";
 import type { Instant, Millis, WallTime } from "../core/units.ts";
 import type { DeviceCommand, DeviceOutcome } from "../fencing/fence-types.ts";
 import type { WatchdogOrder } from "../fencing/self-fence.ts";
 import type { ProbeResult } from "../lrm/health-checks.ts";
-import type { ControlEvent, ControlReply, TimelineEntry } from "../model/control.ts";
-import type { CheckSettings } from "../model/definition.ts";
-import type { PlannedDrill } from "../model/drill-result.ts";
-import type { ForwardingTable } from "../model/forwarding.ts";
-import type { GuardianHold } from "../model/grace-period.ts";
 import type {
   AgentCommand,
   AgentOutcome,
   GuardEntry,
   StartedResource,
-} from "../model/operation.ts";
-import type { MessagingCommand } from "../model/peer.ts";
-import type { TieBreakerAnswer, TieBreakerAsk } from "../model/vote-register.ts";
+} from "../model/agents/operation.ts";
+import type { MessagingCommand } from "../model/cluster/peer.ts";
+import type { TieBreakerAnswer, TieBreakerAsk } from "../model/cluster/vote-register.ts";
+import type { CheckSettings } from "../model/definition/definition.ts";
+import type { PlannedDrill } from "../model/definition/drill-result.ts";
+import type { GuardianHold } from "../model/definition/grace-period.ts";
+import type { ForwardingTable } from "../model/network/forwarding.ts";
+import type { ControlEvent, ControlReply, TimelineEntry } from "../model/reports/control.ts";
 
 /** The world as the driver sees it: one method for each kind of output. */
 export interface World {

@@ -1,10 +1,10 @@
 import type { Logger } from "pino";
-import type { Definition } from "../model/definition.ts";
+import type { Definition } from "../model/definition/definition.ts";
 import type { ClusterKey } from "../wire/cluster-key.ts";
-import { KeyWatch } from "./key-watch.ts";
+import { KeyWatch } from "./common/key-watch.ts";
+import { applyDefinition } from "./definition/reload.ts";
 import type { LocalTroubles } from "./local-troubles.ts";
 import type { RealWorld } from "./real-world.ts";
-import { applyDefinition } from "./reload.ts";
 
 export interface FileChangesOptions {
   readonly config: string;

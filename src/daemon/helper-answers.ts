@@ -1,8 +1,8 @@
 import type { Millis } from "../core/units.ts";
-import type { HelperContext } from "../helpers/helper-context.ts";
-import { runHelper } from "../helpers/run-helper.ts";
-import type { HelperAnswer, HelperCall } from "../io/helper-pipe.ts";
-import type { ControlReply, ControlRequest } from "../model/control.ts";
+import type { HelperContext } from "../crm-compat/helper-context.ts";
+import { runHelper } from "../crm-compat/run-helper.ts";
+import type { HelperAnswer, HelperCall } from "../io/agents/helper-pipe.ts";
+import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
 
 /** As long as a command of its own would wait for the daemon. */
 const PATIENCE_MS: Millis = 30_000;

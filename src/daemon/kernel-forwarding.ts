@@ -1,7 +1,7 @@
 import type { Logger } from "pino";
-import { Forwarder } from "../io/forwarder.ts";
-import type { Definition } from "../model/definition.ts";
-import { forwardingWords } from "../model/forwarding-words.ts";
+import { Forwarder } from "../io/forwarding/forwarder.ts";
+import type { Definition } from "../model/definition/definition.ts";
+import { forwardingWords } from "../model/text/forwarding-words.ts";
 import type { Driver } from "./driver.ts";
 import type { LocalTroubles } from "./local-troubles.ts";
 

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { ControlReply, ControlRequest } from "../model/control.ts";
-import type { PeerQuality } from "../model/peer.ts";
-import type { NodeReport, StatusReport } from "../model/status-report.ts";
+import type { PeerQuality } from "../model/cluster/peer.ts";
+import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
+import type { NodeReport, StatusReport } from "../model/reports/status-report.ts";
 
 type Handler = (request: ControlRequest) => Promise<ControlReply>;
 

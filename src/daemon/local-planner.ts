@@ -1,5 +1,5 @@
-import type { Planner, SlicedPlanner } from "../controller/planning/coordinator-ports.ts";
-import type { ClusterStatus } from "../model/cluster-status.ts";
+import type { Planner, SlicedPlanner } from "../controller/contracts/coordinator-ports.ts";
+import type { ClusterStatus } from "../model/cluster/cluster-status.ts";
 import { plan, planning } from "../policy/make-plan.ts";
 
 let zone: string | undefined;

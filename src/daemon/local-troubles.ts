@@ -1,15 +1,15 @@
-import { takenForOwn, takenForOwnWords } from "../config/own-network.ts";
+import { takenForOwn, takenForOwnWords } from "../config/checks/own-network.ts";
 import type { Note } from "../core/note.ts";
 import type { Millis, WallTime } from "../core/units.ts";
-import { HELPER_LOST, HELPER_RESTORED } from "../io/helper-watch.ts";
-import { ownInterfaces } from "../io/own-node.ts";
-import type { NodeSettings } from "../model/definition.ts";
-import type { Diagnostic } from "../model/diagnostic.ts";
-import { letPass } from "../model/firewall-words.ts";
-import type { ServiceForwarding } from "../model/forwarding.ts";
-import { forwardingWords } from "../model/forwarding-words.ts";
-import { GROUP_HINT, groupMissed } from "../model/group-words.ts";
-import type { StatusWarning } from "../model/status-report.ts";
+import { ownInterfaces } from "../io/host/own-node.ts";
+import { HELPER_LOST, HELPER_RESTORED } from "../io/process/helper-watch.ts";
+import type { NodeSettings } from "../model/definition/definition.ts";
+import type { Diagnostic } from "../model/definition/diagnostic.ts";
+import type { ServiceForwarding } from "../model/network/forwarding.ts";
+import type { StatusWarning } from "../model/reports/status-report.ts";
+import { letPass } from "../model/text/firewall-words.ts";
+import { forwardingWords } from "../model/text/forwarding-words.ts";
+import { GROUP_HINT, groupMissed } from "../model/text/multicast-words.ts";
 
 /** Dropped frames are reported once a minute while they arrive: after two minutes they have ceased. */
 const FRAMES_CEASE_MS: Millis = 2 * 60_000;

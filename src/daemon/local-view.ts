@@ -1,7 +1,7 @@
 import type { WallTime } from "../core/units.ts";
-import type { ControlReply, ControlRequest } from "../model/control.ts";
-import type { StatusReport, StatusWarning } from "../model/status-report.ts";
-import type { DefinitionFile } from "./definition-file.ts";
+import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
+import type { StatusReport, StatusWarning } from "../model/reports/status-report.ts";
+import type { DefinitionFile } from "./definition/definition-file.ts";
 import type { Driver } from "./driver.ts";
 import type { LocalTroubles } from "./local-troubles.ts";
 import type { RealWorld } from "./real-world.ts";

@@ -13,7 +13,7 @@
   const [major = 0, minor = 0] = node.split(".").map(Number);
   if (major > 20 || (major === 20 && minor >= 12)) {
     // In this order, so that V8 takes the bytecode of the modules of Node.js that the daemon imports.
-    void import("../io/v8-flags.ts")
+    void import("../io/runtime/v8-flags.ts")
       .then(({ forgetHeapSize }) => forgetHeapSize())
       .then(() => import("./start-daemon.ts"));
   } else {

@@ -5,31 +5,31 @@ import {
   type MetricsFormat,
   type WrittenMetrics,
   writeMetrics,
-} from "../io/metrics-text.ts";
+} from "../io/http/metrics-text.ts";
 import {
   type MonitoringProblem,
   type MonitoringRoute,
   MonitoringServer,
   send,
-} from "../io/monitoring-server.ts";
+} from "../io/http/monitoring-server.ts";
+import type { PeerQuality } from "../model/cluster/peer.ts";
+import type { Definition } from "../model/definition/definition.ts";
 import type {
   ControlMethod,
   ControlReply,
   ControlRequest,
   ControlResults,
   TimelineEntry,
-} from "../model/control.ts";
-import type { Definition } from "../model/definition.ts";
-import type { PeerQuality } from "../model/peer.ts";
-import type { StatusReport } from "../model/status-report.ts";
+} from "../model/reports/control.ts";
+import type { StatusReport } from "../model/reports/status-report.ts";
 import { clusterMetrics } from "../monitoring/cluster-metrics.ts";
 import type { EventCounts } from "../monitoring/event-counts.ts";
 import { healthProblems, type Observed } from "../monitoring/observed.ts";
 import { type AddressResource, addressResources } from "../policy/address-resources.ts";
-import { PageControl } from "./page-control.ts";
-import { PageQuestions } from "./page-questions.ts";
 import { monotonic } from "./real-world.ts";
-import { StatusPage } from "./status-page.ts";
+import { PageControl } from "./web/page-control.ts";
+import { PageQuestions } from "./web/page-queries.ts";
+import { StatusPage } from "./web/status-page.ts";
 
 export interface MonitoringOptions {
   readonly node: string;

@@ -1,5 +1,5 @@
-import { definitionSecrets } from "../config/definition-secrets.ts";
-import { SecretValues } from "../model/secret-values.ts";
+import { definitionSecrets } from "../config/yaml/definition-secrets.ts";
+import { SecretValues } from "../model/definition/secret-values.ts";
 
 /** Hides the secrets of the daemon's definitions in its log, replies, events and alerts. */
 export class OutputMask {

@@ -4,15 +4,15 @@ import { newerCib } from "../cib/cib-codec.ts";
 import { loadRaftState } from "../consensus/raft-codec.ts";
 import type { LoadedRaft } from "../consensus/raft-types.ts";
 import { INCARNATION_KEY } from "../controller/peers/outlived-node.ts";
-import { FileStorage } from "../io/file-storage.ts";
-import { readKeyFile } from "../io/key-file.ts";
-import { type Host, ownNode, thisHost } from "../io/own-node.ts";
-import type { Definition } from "../model/definition.ts";
-import type { Diagnostic } from "../model/diagnostic.ts";
+import { type Host, ownNode, thisHost } from "../io/host/own-node.ts";
+import { FileStorage } from "../io/storage/file-storage.ts";
+import { readKeyFile } from "../io/storage/key-file.ts";
+import type { Definition } from "../model/definition/definition.ts";
+import type { Diagnostic } from "../model/definition/diagnostic.ts";
 import type { ClusterKey } from "../wire/cluster-key.ts";
+import { DAEMON_EXIT } from "./common/exit-codes.ts";
 import type { DaemonCall } from "./daemon.ts";
-import { DefinitionFile } from "./definition-file.ts";
-import { DAEMON_EXIT } from "./exit-codes.ts";
+import { DefinitionFile } from "./definition/definition-file.ts";
 import { OutputMask } from "./output-mask.ts";
 
 /** A start that cannot succeed: the message is for a person, the code for systemd. */

@@ -1,57 +1,57 @@
 import type { Logger } from "pino";
 import type { CheckResult, CheckRun } from "../balancing/balancer-events.ts";
-import type { NodeOutput, StoredWrite } from "../controller/node-io.ts";
+import type { NodeOutput, StoredWrite } from "../controller/contracts/node-io.ts";
 import { ORDERS_HELD } from "../controller/standing/held-orders.ts";
 import type { Note } from "../core/note.ts";
 import type { Millis, WallTime } from "../core/units.ts";
 import { VERSION } from "../core/version.ts";
 import type { DeviceCommand, DeviceOutcome, FenceAgentFacts } from "../fencing/fence-types.ts";
 import type { WatchdogOrder } from "../fencing/self-fence.ts";
-import type { AgentExecutor } from "../io/agent-executor.ts";
-import type { AgentFileWatch } from "../io/agent-file-watch.ts";
-import { AlertSender } from "../io/alert-sender.ts";
-import type { ControlDoors } from "../io/control-doors.ts";
-import { beginDrill } from "../io/drill-process.ts";
-import { FenceDeviceRunner } from "../io/fence-device-runner.ts";
-import type { FileStorage } from "../io/file-storage.ts";
-import type { Forwarder } from "../io/forwarder.ts";
-import type { Guardian } from "../io/guardian.ts";
-import type { HelperPipe } from "../io/helper-pipe.ts";
-import type { HostLoad } from "../io/host-load.ts";
-import { logNote } from "../io/log.ts";
-import type { MessagingWorker } from "../io/messaging-worker.ts";
-import type { NetworkWatch } from "../io/network-watch.ts";
-import { readLog } from "../io/recent-log.ts";
-import type { ReturnPromise } from "../io/return-promise.ts";
-import type { StartedMemory } from "../io/started-memory.ts";
-import type { TimelineFile } from "../io/timeline-file.ts";
-import type { UnitWatch } from "../io/unit-watch.ts";
-import type { WatchdogDevice } from "../io/watchdog-device.ts";
+import type { AgentFileWatch } from "../io/agents/agent-file-watch.ts";
+import type { HelperPipe } from "../io/agents/helper-pipe.ts";
+import { AlertSender } from "../io/alerts/alert-sender.ts";
+import type { ControlDoors } from "../io/control/control-sockets.ts";
+import type { AgentExecutor } from "../io/executor/agent-executor.ts";
+import { FenceDeviceRunner } from "../io/fencing/fence-device-runner.ts";
+import type { WatchdogDevice } from "../io/fencing/watchdog-device.ts";
+import type { Forwarder } from "../io/forwarding/forwarder.ts";
+import type { Guardian } from "../io/guardian/guardian.ts";
+import type { ReturnPromise } from "../io/guardian/restart-deadline.ts";
+import type { StartedMemory } from "../io/guardian/started-resources-file.ts";
+import type { HostLoad } from "../io/host/host-load.ts";
+import type { NetworkWatch } from "../io/host/network-watch.ts";
+import type { UnitWatch } from "../io/host/unit-watch.ts";
+import { logNote } from "../io/log/log.ts";
+import { readLog } from "../io/log/recent-log.ts";
+import { beginDrill } from "../io/process/drill-process.ts";
+import type { FileStorage } from "../io/storage/file-storage.ts";
+import type { TimelineFile } from "../io/storage/timeline-file.ts";
+import type { MessagingWorker } from "../io/transport/messaging-worker.ts";
 import type { ProbeResult } from "../lrm/health-checks.ts";
-import { managedUnits } from "../model/boot-services.ts";
-import type { ControlEvent, ControlReply, TimelineEntry } from "../model/control.ts";
-import type { CheckSettings, Definition } from "../model/definition.ts";
-import type { PlannedDrill } from "../model/drill-result.ts";
-import type { ForwardingTable } from "../model/forwarding.ts";
-import type { GuardianHold } from "../model/grace-period.ts";
+import { managedUnits } from "../model/agents/boot-services.ts";
 import type {
   AgentCommand,
   AgentOutcome,
   GuardEntry,
   StartedResource,
-} from "../model/operation.ts";
-import type { MessagingCommand } from "../model/peer.ts";
-import type { TieBreakerAnswer, TieBreakerAsk } from "../model/vote-register.ts";
+} from "../model/agents/operation.ts";
+import type { MessagingCommand } from "../model/cluster/peer.ts";
+import type { TieBreakerAnswer, TieBreakerAsk } from "../model/cluster/vote-register.ts";
+import type { CheckSettings, Definition } from "../model/definition/definition.ts";
+import type { PlannedDrill } from "../model/definition/drill-result.ts";
+import type { GuardianHold } from "../model/definition/grace-period.ts";
+import type { ForwardingTable } from "../model/network/forwarding.ts";
+import type { ControlEvent, ControlReply, TimelineEntry } from "../model/reports/control.ts";
 import type { ClusterKey } from "../wire/cluster-key.ts";
-import type { DefinitionFile } from "./definition-file.ts";
-import { DefinitionSync } from "./definition-sync.ts";
+import type { TieBreakers } from "./arbiter/tie-breakers.ts";
+import { DAEMON_EXIT } from "./common/exit-codes.ts";
+import type { DefinitionFile } from "./definition/definition-file.ts";
+import { DefinitionSync } from "./definition/definition-sync.ts";
+import type { EditedFile } from "./definition/edited-file.ts";
 import type { World } from "./driver.ts";
-import type { EditedFile } from "./edited-file.ts";
-import { DAEMON_EXIT } from "./exit-codes.ts";
 import type { LocalTroubles } from "./local-troubles.ts";
-import type { MonitoringDoor } from "./monitoring-door.ts";
+import type { MonitoringDoor } from "./monitoring-loader.ts";
 import type { OutputMask } from "./output-mask.ts";
-import type { TieBreakers } from "./tie-breakers.ts";
 
 export interface RealParts {
   readonly runDir: string;
@@ -158,15 +158,15 @@ export class RealWorld implements World {
   }
   async probe(check: CheckSettings): Promise<ProbeResult> {
     if (check.kind === "command") {
-      const { complaintOf } = await import("../io/command-complaint.ts");
+      const { complaintOf } = await import("../io/probes/command-probe.ts");
       const complaint = await complaintOf(check.command, {}, check.timeoutMs);
       return complaint === undefined ? { passed: [""] } : { passed: [], complaint };
     }
-    const { probeWithReasons } = await import("../io/check-probe.ts");
+    const { probeWithReasons } = await import("../io/probes/check-probe.ts");
     return await probeWithReasons(check);
   }
   async checkServer(run: CheckRun): Promise<CheckResult> {
-    const { probeServer } = await import("../io/server-probe.ts");
+    const { probeServer } = await import("../io/probes/server-probe.ts");
     return await probeServer(run);
   }
   watchdog(order: WatchdogOrder): void {

@@ -1,6 +1,6 @@
-import { announceStart } from "../io/interim.ts";
-import { bundleFile, runPrecompiled } from "../io/precompiled.ts";
-import { bePrompt } from "./promptness.ts";
+import { announceStart } from "../io/guardian/interim-heartbeats.ts";
+import { bundleFile, runPrecompiled } from "../io/runtime/precompiled.ts";
+import { bePrompt } from "./daemon-priority.ts";
 
 /** Calls that run no node. */
 const NO_NODE = ["--arbiter", "--help", "-h", "--version", "-V"];

@@ -1,16 +1,16 @@
 import type { Logger } from "pino";
 import type { NodeMachine } from "../controller/node.ts";
-import { endInterim, Interim } from "../io/interim.ts";
-import { logNote } from "../io/log.ts";
-import { MessagingWorker } from "../io/messaging-worker.ts";
+import { endInterim, Interim } from "../io/guardian/interim-heartbeats.ts";
+import { logNote } from "../io/log/log.ts";
 import {
   allocateAllObjects,
   keepBytecode,
   keepYoungGeneration,
   optimizeSingly,
-} from "../io/v8-flags.ts";
+} from "../io/runtime/v8-flags.ts";
+import { MessagingWorker } from "../io/transport/messaging-worker.ts";
+import { DAEMON_EXIT } from "./common/exit-codes.ts";
 import type { Driver } from "./driver.ts";
-import { DAEMON_EXIT } from "./exit-codes.ts";
 import type { LocalTroubles } from "./local-troubles.ts";
 import type { Preparation } from "./preparation.ts";
 

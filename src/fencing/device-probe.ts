@@ -1,5 +1,5 @@
 import type { Instant } from "../core/units.ts";
-import { flawedDevice, flawText } from "../model/stock-fence-agents.ts";
+import { flawedDevice, flawText } from "../model/definition/stock-fence-agents.ts";
 import type { DeviceCaller } from "./device-task.ts";
 import { type DeviceUse, hostCheckOf, isRunnable, proofOf } from "./device-use.ts";
 import type { DeviceOutcome, ProbeAnswer } from "./fence-types.ts";

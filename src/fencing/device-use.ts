@@ -1,8 +1,8 @@
 import type { Random } from "../core/random.ts";
 import type { Millis } from "../core/units.ts";
 import { parseDuration } from "../core/written-duration.ts";
-import type { FencingDevice, FencingSettings } from "../model/definition.ts";
-import { flawOf, isPowerAgent } from "../model/stock-fence-agents.ts";
+import type { FencingDevice, FencingSettings } from "../model/definition/definition.ts";
+import { flawOf, isPowerAgent } from "../model/definition/stock-fence-agents.ts";
 import type { DeviceAction, DeviceCommand } from "./fence-types.ts";
 
 /** One device as it is used for one node. */

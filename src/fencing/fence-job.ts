@@ -1,6 +1,6 @@
 import { earliest } from "../core/timers.ts";
 import type { Instant, Millis } from "../core/units.ts";
-import { flawedDevice, flawText } from "../model/stock-fence-agents.ts";
+import { flawedDevice, flawText } from "../model/definition/stock-fence-agents.ts";
 import { type DeviceCaller, DeviceTask } from "./device-task.ts";
 import {
   type DeviceUse,

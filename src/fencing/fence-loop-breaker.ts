@@ -3,8 +3,8 @@ import {
   FENCING_LOOP_LIMIT_MAX,
   type FenceLoopLimits,
   fenceLoopLimits,
-} from "../model/fence-loop.ts";
-import type { FencingHold } from "../model/status-codes.ts";
+} from "../model/definition/fence-loop.ts";
+import type { FencingHold } from "../model/reports/status-codes.ts";
 
 /** Counts the fencings of each node, so that two nodes do not fence a third, or each other, forever. */
 export class FenceLoopBreaker {

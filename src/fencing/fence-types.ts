@@ -1,8 +1,8 @@
 import type { Tick } from "../core/machine.ts";
 import type { Note } from "../core/note.ts";
 import type { Millis } from "../core/units.ts";
-import type { FencingSettings } from "../model/definition.ts";
-import type { FenceLoopLimits } from "../model/fence-loop.ts";
+import type { FencingSettings } from "../model/definition/definition.ts";
+import type { FenceLoopLimits } from "../model/definition/fence-loop.ts";
 
 export type FenceOperation = "off" | "on" | "reboot";
 

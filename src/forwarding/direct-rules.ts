@@ -1,4 +1,4 @@
-import type { ForwardedServer, ForwardedService } from "../model/forwarding.ts";
+import type { ForwardedServer, ForwardedService } from "../model/network/forwarding.ts";
 import type { HostPaths } from "./host-paths.ts";
 import { addressType, familyOf, isQuotable, nftName, SYN } from "./nft-names.ts";
 import {

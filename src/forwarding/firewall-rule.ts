@@ -1,4 +1,4 @@
-import { isInNetwork } from "../model/ip-literal.ts";
+import { isInNetwork } from "../model/network/ip-literal.ts";
 
 /** The values that a packet can have, by nft selector. An absent selector is unknown; an empty list never matches. */
 export type Packet = Readonly<Record<string, readonly string[] | undefined>>;

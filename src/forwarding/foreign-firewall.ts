@@ -1,4 +1,4 @@
-import type { ForwardedServer, ForwardedService } from "../model/forwarding.ts";
+import type { ForwardedServer, ForwardedService } from "../model/network/forwarding.ts";
 import { type FirewallRule, type Packet, readFirewallRule } from "./firewall-rule.ts";
 import type { HostPaths } from "./host-paths.ts";
 import { NAT_TABLE } from "./nat-rules.ts";

@@ -1,4 +1,8 @@
-import type { ForwardedServer, ForwardedService, ForwardingTable } from "../model/forwarding.ts";
+import type {
+  ForwardedServer,
+  ForwardedService,
+  ForwardingTable,
+} from "../model/network/forwarding.ts";
 import { socketAddress } from "./nft-names.ts";
 
 /**

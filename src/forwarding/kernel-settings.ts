@@ -1,6 +1,6 @@
-import type { ForwardedService } from "../model/forwarding.ts";
+import type { ForwardedService } from "../model/network/forwarding.ts";
+import type { DividedTable } from "./forwarding-backends.ts";
 import type { HostPaths } from "./host-paths.ts";
-import type { DividedTable } from "./means.ts";
 import { familyOf } from "./nft-names.ts";
 
 /** A file below /proc/sys, and what must be in it. */

@@ -1,5 +1,5 @@
 import { textHash } from "../core/text-hash.ts";
-import type { ForwardedServer, ForwardedService } from "../model/forwarding.ts";
+import type { ForwardedServer, ForwardedService } from "../model/network/forwarding.ts";
 import { addressType, familyOf, nftName, socketAddress } from "./nft-names.ts";
 import { dynamicSet, type Named, type NftSet, staticSet } from "./nft-table.ts";
 import { hashedSlots, robinSlots } from "./server-slots.ts";

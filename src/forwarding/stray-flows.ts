@@ -1,4 +1,4 @@
-import type { ForwardedService } from "../model/forwarding.ts";
+import type { ForwardedService } from "../model/network/forwarding.ts";
 import { socketAddress } from "./nft-names.ts";
 import { openServers } from "./server-choice.ts";
 

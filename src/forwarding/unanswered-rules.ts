@@ -1,4 +1,8 @@
-import { type ForwardedServer, type ForwardedService, hasOwnClients } from "../model/forwarding.ts";
+import {
+  type ForwardedServer,
+  type ForwardedService,
+  hasOwnClients,
+} from "../model/network/forwarding.ts";
 import { addressType, familyOf, nftName, SYN } from "./nft-names.ts";
 import { dynamicSet, type NftParts } from "./nft-table.ts";
 import { openServers } from "./server-choice.ts";

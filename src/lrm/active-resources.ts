@@ -1,7 +1,7 @@
-import type { LeftActive } from "../model/cluster-status.ts";
-import { EXECUTION, isActiveCode, OCF } from "../model/exit-code.ts";
-import { formatIp, parseIp } from "../model/ip-literal.ts";
-import type { OperationRequest, StartedResource } from "../model/operation.ts";
+import { EXECUTION, isActiveCode, OCF } from "../model/agents/exit-code.ts";
+import type { OperationRequest, StartedResource } from "../model/agents/operation.ts";
+import type { LeftActive } from "../model/cluster/cluster-status.ts";
+import { formatIp, parseIp } from "../model/network/ip-literal.ts";
 import { asStarted, hasChanged, ownRequest } from "./as-started.ts";
 import { agentAddresses, GuardEntries, guardAddresses } from "./guard-entries.ts";
 import type { LocalOutput } from "./local-events.ts";

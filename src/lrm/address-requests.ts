@@ -1,7 +1,7 @@
 import { parseBoolean } from "../core/written-boolean.ts";
-import { ANNOUNCE_MODE, type AnnounceMode } from "../model/announcement.ts";
-import type { OperationRequest } from "../model/operation.ts";
-import { isLocalAddress } from "../model/vip-addresses.ts";
+import type { OperationRequest } from "../model/agents/operation.ts";
+import { isLocalAddress } from "../model/definition/vip-addresses.ts";
+import { ANNOUNCE_MODE, type AnnounceMode } from "../model/network/announcement.ts";
 import type { ActiveResources } from "./active-resources.ts";
 import { ownRequest } from "./as-started.ts";
 import type { InstanceTable } from "./instance-table.ts";

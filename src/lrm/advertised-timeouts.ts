@@ -1,6 +1,6 @@
 import { parseDuration } from "../core/written-duration.ts";
-import type { AgentMetaData } from "../model/agent-meta-data.ts";
-import type { AgentTimeouts } from "../model/operation.ts";
+import type { AgentMetaData } from "../model/agents/agent-meta-data.ts";
+import type { AgentTimeouts } from "../model/agents/operation.ts";
 
 /** No agent asks for more; one that does has made a mistake. */
 const TIMEOUT_MAX_MS = 24 * 3_600_000;

@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
-import type { AgentMetaData } from "../model/agent-meta-data.ts";
+import type { AgentMetaData } from "../model/agents/agent-meta-data.ts";
 import type {
   AgentCommand,
   AgentOutcome,
   AgentTimeouts,
   OperationRequest,
-} from "../model/operation.ts";
-import { digestText } from "../model/parameter-digest.ts";
-import type { AgentName } from "../model/policy-definition.ts";
+} from "../model/agents/operation.ts";
+import { digestText } from "../model/agents/parameter-digest.ts";
+import type { AgentName } from "../model/definition/policy-definition.ts";
 import { advertisedTimeouts, agentKey } from "./advertised-timeouts.ts";
 import { type AgentEnvironment, ocfEnvironment } from "./ocf-environment.ts";
 import { parseMetaData } from "./ocf-metadata.ts";

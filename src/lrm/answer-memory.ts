@@ -1,4 +1,4 @@
-import type { OperationResult } from "../model/operation.ts";
+import type { OperationResult } from "../model/agents/operation.ts";
 
 /**
  * The answers given last, so that a DC which asks again (its first question or our answer was lost

@@ -1,5 +1,5 @@
-import { OCF } from "../model/exit-code.ts";
-import type { OperationRequest } from "../model/operation.ts";
+import { OCF } from "../model/agents/exit-code.ts";
+import type { OperationRequest } from "../model/agents/operation.ts";
 
 /** Operations on what is active already: they concern what was started, whatever is defined by now. */
 const ON_ACTIVE: ReadonlySet<string> = new Set([

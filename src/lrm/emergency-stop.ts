@@ -1,5 +1,5 @@
-import { OCF } from "../model/exit-code.ts";
-import type { OperationRequest } from "../model/operation.ts";
+import { OCF } from "../model/agents/exit-code.ts";
+import type { OperationRequest } from "../model/agents/operation.ts";
 import type { ActiveResources } from "./active-resources.ts";
 import type { InstanceTable } from "./instance-table.ts";
 import type { LocalInstance } from "./local-instance.ts";

@@ -1,13 +1,13 @@
 import type { Instant } from "../core/units.ts";
-import { EXECUTION, OCF } from "../model/exit-code.ts";
-import type { OperationRequest } from "../model/operation.ts";
+import { EXECUTION, OCF } from "../model/agents/exit-code.ts";
+import type { OperationRequest } from "../model/agents/operation.ts";
 import type { ActiveResources } from "./active-resources.ts";
-import { type Answerer, DONE } from "./answerer.ts";
 import { ownRequest } from "./as-started.ts";
 import type { InstanceTable } from "./instance-table.ts";
 import type { LocalInput } from "./local-events.ts";
 import type { LocalRecords } from "./local-records.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
+import { type Answerer, DONE } from "./operation-replies.ts";
 import type { RecurringMonitors } from "./recurring-monitors.ts";
 import type { StepOutputs } from "./step-outputs.ts";
 

@@ -1,6 +1,6 @@
-import type { GuardCall, GuardEntry, StartedResource } from "../model/operation.ts";
-import type { AgentName } from "../model/policy-definition.ts";
-import { isLinkLocal, listedAddresses } from "../model/vip-addresses.ts";
+import type { GuardCall, GuardEntry, StartedResource } from "../model/agents/operation.ts";
+import type { AgentName } from "../model/definition/policy-definition.ts";
+import { isLinkLocal, listedAddresses } from "../model/definition/vip-addresses.ts";
 import { type AgentEnvironment, agentCommand } from "./ocf-environment.ts";
 import type { OwnStops } from "./own-stops.ts";
 

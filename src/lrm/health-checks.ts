@@ -2,9 +2,9 @@ import type { Tick } from "../core/machine.ts";
 import { type Note, note } from "../core/note.ts";
 import { Timers } from "../core/timers.ts";
 import type { Instant } from "../core/units.ts";
-import { checkFaultName } from "../model/check-fault.ts";
-import type { CheckSettings } from "../model/definition.ts";
-import { maskByForm } from "../model/secret-mask.ts";
+import { checkFaultName } from "../model/cluster/check-fault.ts";
+import type { CheckSettings } from "../model/definition/definition.ts";
+import { maskByForm } from "../model/definition/secret-mask.ts";
 
 export type ChecksInput =
   | Tick

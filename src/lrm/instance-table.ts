@@ -1,5 +1,5 @@
 import type { Instant } from "../core/units.ts";
-import type { OperationRequest } from "../model/operation.ts";
+import type { OperationRequest } from "../model/agents/operation.ts";
 import type { LocalLimits } from "./local-events.ts";
 import { LocalInstance } from "./local-instance.ts";
 

@@ -1,7 +1,7 @@
-import type { LastRun } from "../model/cluster-status.ts";
-import { isActiveCode } from "../model/exit-code.ts";
-import type { OperationRequest } from "../model/operation.ts";
-import { maskSecrets } from "../model/secret-mask.ts";
+import { isActiveCode } from "../model/agents/exit-code.ts";
+import type { OperationRequest } from "../model/agents/operation.ts";
+import type { LastRun } from "../model/cluster/cluster-status.ts";
+import { maskSecrets } from "../model/definition/secret-mask.ts";
 import { EXIT_REASON, isAboutLogging, type RecordedOutcome } from "./ocf-outcome.ts";
 
 /**

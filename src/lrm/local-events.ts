@@ -1,8 +1,7 @@
 import type { Tick } from "../core/machine.ts";
 import type { Note } from "../core/note.ts";
 import type { Millis, WallTime } from "../core/units.ts";
-import type { AnnounceMode } from "../model/announcement.ts";
-import type { UnitReport } from "../model/boot-services.ts";
+import type { UnitReport } from "../model/agents/boot-services.ts";
 import type {
   AgentCommand,
   AgentOutcome,
@@ -11,8 +10,9 @@ import type {
   OperationRequest,
   OperationResult,
   StartedResource,
-} from "../model/operation.ts";
-import type { ServiceStanding } from "../model/service-standing.ts";
+} from "../model/agents/operation.ts";
+import type { AnnounceMode } from "../model/network/announcement.ts";
+import type { ServiceStanding } from "../model/network/service-health.ts";
 import type { AgentEnvironment } from "./ocf-environment.ts";
 import type { StopPlan } from "./own-stops.ts";
 

@@ -1,16 +1,15 @@
 import type { Machine } from "../core/machine.ts";
 import type { Instant } from "../core/units.ts";
-import type { LeftActive } from "../model/cluster-status.ts";
-import { EXECUTION, OCF } from "../model/exit-code.ts";
+import { EXECUTION, OCF } from "../model/agents/exit-code.ts";
 import type {
   AgentCommand,
   AgentOutcome,
   LocalStatus,
   OperationRequest,
-} from "../model/operation.ts";
+} from "../model/agents/operation.ts";
+import type { LeftActive } from "../model/cluster/cluster-status.ts";
 import { type ActiveAddress, ActiveResources } from "./active-resources.ts";
 import { addressRequests } from "./address-requests.ts";
-import { Answerer, CANCELLED, DONE } from "./answerer.ts";
 import { EmergencyStop } from "./emergency-stop.ts";
 import { FailureInjection } from "./failure-injection.ts";
 import { InstanceTable } from "./instance-table.ts";
@@ -28,10 +27,11 @@ import {
   monitorLabel,
   type NextRun,
 } from "./local-instance.ts";
+import { Looks } from "./local-probes.ts";
 import { LocalRecords } from "./local-records.ts";
-import { Looks } from "./looks.ts";
 import { type AgentEnvironment, agentCommand } from "./ocf-environment.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
+import { Answerer, CANCELLED, DONE } from "./operation-replies.ts";
 import { outcomeNote, type RunEnd, repeatNote } from "./outcome-note.ts";
 import { RecurringMonitors } from "./recurring-monitors.ts";
 import { checkedOutcome, requestProblem } from "./request-check.ts";

@@ -1,13 +1,13 @@
 import { type Note, note } from "../core/note.ts";
 import type { WallTime } from "../core/units.ts";
-import type { OperationRecord } from "../model/cluster-status.ts";
 import type {
   AgentOutcome,
   LocalStatus,
   OperationRequest,
   OperationResult,
-} from "../model/operation.ts";
-import type { ServiceStanding } from "../model/service-standing.ts";
+} from "../model/agents/operation.ts";
+import type { OperationRecord } from "../model/cluster/cluster-status.ts";
+import type { ServiceStanding } from "../model/network/service-health.ts";
 import { AgentKnowledge } from "./agent-knowledge.ts";
 import {
   countsFailures,

@@ -1,6 +1,6 @@
 import { nodeNumber } from "../core/node-number.ts";
-import type { AgentCommand, OperationRequest } from "../model/operation.ts";
-import type { AgentName } from "../model/policy-definition.ts";
+import type { AgentCommand, OperationRequest } from "../model/agents/operation.ts";
+import type { AgentName } from "../model/definition/policy-definition.ts";
 
 /** What this installation tells every agent. */
 export interface AgentEnvironment {

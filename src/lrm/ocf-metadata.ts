@@ -1,5 +1,9 @@
 import { DOMParser, type Element, type Node } from "@xmldom/xmldom";
-import type { AgentAction, AgentMetaData, AgentParameter } from "../model/agent-meta-data.ts";
+import type {
+  AgentAction,
+  AgentMetaData,
+  AgentParameter,
+} from "../model/agents/agent-meta-data.ts";
 
 export type MetaDataResult =
   | { readonly ok: true; readonly metaData: AgentMetaData }

@@ -1,5 +1,5 @@
-import { EXECUTION, OCF } from "../model/exit-code.ts";
-import type { AgentOutcome } from "../model/operation.ts";
+import { EXECUTION, OCF } from "../model/agents/exit-code.ts";
+import type { AgentOutcome } from "../model/agents/operation.ts";
 
 /** What is recorded of a run. */
 export interface RecordedOutcome {

@@ -1,8 +1,8 @@
-import type { LastRun, OperationRecord, ResourceHistory } from "../model/cluster-status.ts";
-import { EXECUTION, isAsExpected, OCF } from "../model/exit-code.ts";
-import { lastFailureId } from "../model/last-failure.ts";
-import type { OperationRequest } from "../model/operation.ts";
-import type { AgentName } from "../model/policy-definition.ts";
+import { EXECUTION, isAsExpected, OCF } from "../model/agents/exit-code.ts";
+import { lastFailureId } from "../model/agents/last-failure.ts";
+import type { OperationRequest } from "../model/agents/operation.ts";
+import type { LastRun, OperationRecord, ResourceHistory } from "../model/cluster/cluster-status.ts";
+import type { AgentName } from "../model/definition/policy-definition.ts";
 import { lastRun } from "./last-run.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
 

@@ -1,9 +1,9 @@
 import { type Note, type NoteLevel, note } from "../core/note.ts";
-import { ANNOUNCE_MODE } from "../model/announcement.ts";
-import { describeExitCode, EXECUTION, isActiveCode, OCF } from "../model/exit-code.ts";
-import type { AgentOutcome, OperationRequest } from "../model/operation.ts";
-import { doneWords } from "../model/operation-words.ts";
-import { maskSecrets } from "../model/secret-mask.ts";
+import { describeExitCode, EXECUTION, isActiveCode, OCF } from "../model/agents/exit-code.ts";
+import type { AgentOutcome, OperationRequest } from "../model/agents/operation.ts";
+import { maskSecrets } from "../model/definition/secret-mask.ts";
+import { ANNOUNCE_MODE } from "../model/network/announcement.ts";
+import { doneWords } from "../model/text/operation-words.ts";
 import { EXIT_REASON, type RecordedOutcome } from "./ocf-outcome.ts";
 import { hasFailed } from "./operation-history.ts";
 

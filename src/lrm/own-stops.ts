@@ -1,5 +1,5 @@
-import { resourceIdOf } from "../model/instance-id.ts";
-import type { AgentTimeouts, OperationRequest, StopOrder } from "../model/operation.ts";
+import type { AgentTimeouts, OperationRequest, StopOrder } from "../model/agents/operation.ts";
+import { resourceIdOf } from "../model/definition/instance-id.ts";
 import { timeoutOf } from "./advertised-timeouts.ts";
 import { asStarted, ownRequest } from "./as-started.ts";
 

@@ -1,11 +1,11 @@
 import type { Instant, Millis } from "../core/units.ts";
-import { isActiveCode, isDegradedCode, OCF } from "../model/exit-code.ts";
-import type { OperationRequest } from "../model/operation.ts";
-import type { Answerer } from "./answerer.ts";
+import { isActiveCode, isDegradedCode, OCF } from "../model/agents/exit-code.ts";
+import type { OperationRequest } from "../model/agents/operation.ts";
 import { type AgentRun, type LocalInstance, monitorLabel } from "./local-instance.ts";
 import type { LocalRecords } from "./local-records.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
 import { hasFailed } from "./operation-history.ts";
+import type { Answerer } from "./operation-replies.ts";
 
 /** Until a monitor runs again whose result did not count. */
 const AGAIN_MS: Millis = 1_000;

@@ -1,6 +1,6 @@
-import { EXECUTION, OCF } from "../model/exit-code.ts";
-import type { AgentOutcome, OperationRequest } from "../model/operation.ts";
-import { maskSecrets } from "../model/secret-mask.ts";
+import { EXECUTION, OCF } from "../model/agents/exit-code.ts";
+import type { AgentOutcome, OperationRequest } from "../model/agents/operation.ts";
+import { maskSecrets } from "../model/definition/secret-mask.ts";
 import { type RecordedOutcome, recordedOutcome } from "./ocf-outcome.ts";
 
 /** setTimeout's limit; a timeout or interval beyond it (24 days) is surely a mistake. */

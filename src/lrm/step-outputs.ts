@@ -1,5 +1,5 @@
 import { type Note, type NoteLevel, note } from "../core/note.ts";
-import type { LocalStatus, OperationResult } from "../model/operation.ts";
+import type { LocalStatus, OperationResult } from "../model/agents/operation.ts";
 import type { LocalOutput } from "./local-events.ts";
 
 /**

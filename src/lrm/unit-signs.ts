@@ -1,6 +1,6 @@
 import type { Instant } from "../core/units.ts";
-import type { UnitReport } from "../model/boot-services.ts";
-import { resourceIdOf } from "../model/instance-id.ts";
+import type { UnitReport } from "../model/agents/boot-services.ts";
+import { resourceIdOf } from "../model/definition/instance-id.ts";
 import type { ActiveResources } from "./active-resources.ts";
 import type { InstanceTable } from "./instance-table.ts";
 import type { LocalRecords } from "./local-records.ts";

@@ -4,7 +4,7 @@ import {
   isRegisterState,
   type RegisterRequest,
   type RegisterState,
-} from "../model/vote-register.ts";
+} from "../model/cluster/vote-register.ts";
 
 /**
  * The vote register on a disk that all nodes share but that has no compare-and-swap: Disk Paxos

@@ -1,5 +1,5 @@
 import type { Instant, Millis } from "../core/units.ts";
-import type { AdvertBody } from "../model/peer.ts";
+import type { AdvertBody } from "../model/cluster/peer.ts";
 import { Hearing } from "./hearing.ts";
 import { type Pair, pairOf } from "./view-formation.ts";
 import type { ViewDecision } from "./view-id.ts";

@@ -1,8 +1,8 @@
 import type { Tick } from "../core/machine.ts";
 import type { Note } from "../core/note.ts";
 import type { Millis } from "../core/units.ts";
-import type { QuorumSettings } from "../model/definition.ts";
-import type { PeerEvent } from "../model/peer.ts";
+import type { PeerEvent } from "../model/cluster/peer.ts";
+import type { QuorumSettings } from "../model/definition/definition.ts";
 import type { TieBreakVerdict } from "./quorum.ts";
 import type { View } from "./view.ts";
 

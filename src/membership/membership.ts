@@ -1,8 +1,8 @@
 import type { Machine } from "../core/machine.ts";
 import { earliest, Timers } from "../core/timers.ts";
 import type { Instant, Millis } from "../core/units.ts";
-import type { QuorumSettings } from "../model/definition.ts";
-import { leavesOut, type PeerEvent } from "../model/peer.ts";
+import { leavesOut, type PeerEvent } from "../model/cluster/peer.ts";
+import type { QuorumSettings } from "../model/definition/definition.ts";
 import { heardElsewhere } from "./heard-elsewhere.ts";
 import { chooseDecision, latestDc } from "./hub-choice.ts";
 import { type HeardPeer, LinkMatrix } from "./link-matrix.ts";

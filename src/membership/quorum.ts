@@ -1,6 +1,6 @@
-import type { QuorumSettings } from "../model/definition.ts";
-import type { QuorumFacts } from "../model/quorum-words.ts";
-import { tieBreakerOf } from "../model/tie-breaker.ts";
+import type { QuorumSettings } from "../model/definition/definition.ts";
+import { tieBreakerOf } from "../model/definition/tie-breaker.ts";
+import type { QuorumFacts } from "../model/text/quorum-words.ts";
 
 /**
  * Vote arithmetic with the options of votequorum(5), as a pure function.

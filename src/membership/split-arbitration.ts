@@ -1,14 +1,14 @@
 import type { Machine, Tick } from "../core/machine.ts";
 import { type Note, note } from "../core/note.ts";
 import type { Instant, Millis } from "../core/units.ts";
-import type { TieBreakerFinding } from "../model/tie-breaker-words.ts";
+import type { TieBreakerFinding } from "../model/cluster/tie-breaker-finding.ts";
 import {
   isSameElectorate,
   type RegisterState,
   type TieBreakerAnswer,
   type TieBreakerAsk,
   type TieBreakerMeans,
-} from "../model/vote-register.ts";
+} from "../model/cluster/vote-register.ts";
 import type { TieBreakVerdict } from "./quorum.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { type Note, note } from "../core/note.ts";
-import { quorumWords } from "../model/quorum-words.ts";
+import { quorumWords } from "../model/text/quorum-words.ts";
 import type { LostNode, View } from "./view.ts";
 
 const LOST: Readonly<Record<LostNode["reason"], string>> = {

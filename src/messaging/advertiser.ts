@@ -1,6 +1,6 @@
 import { note } from "../core/note.ts";
 import type { Instant, Millis } from "../core/units.ts";
-import { type AdvertBody, saysTheSame } from "../model/peer.ts";
+import { type AdvertBody, saysTheSame } from "../model/cluster/peer.ts";
 import { AdvertWriter } from "../wire/advert-memory.ts";
 import type { Advert, Heard } from "../wire/message.ts";
 import type { Endpoint, MessagingContext } from "./peers/messaging-context.ts";

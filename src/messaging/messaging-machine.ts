@@ -2,7 +2,7 @@ import type { Machine, Tick } from "../core/machine.ts";
 import type { Random } from "../core/random.ts";
 import { earliest, Timers } from "../core/timers.ts";
 import type { Instant } from "../core/units.ts";
-import type { MessagingCommand, MessagingConfig } from "../model/peer.ts";
+import type { MessagingCommand, MessagingConfig } from "../model/cluster/peer.ts";
 import type { ClusterKey } from "../wire/cluster-key.ts";
 import {
   type DropReason,

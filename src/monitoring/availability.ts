@@ -1,10 +1,14 @@
 import type { Millis, WallTime } from "../core/units.ts";
-import type { TimelineEntry } from "../model/control.ts";
-import type { LastDrill } from "../model/drill-result.ts";
-import type { FencingDeviceReport, ResourceReport, StatusReport } from "../model/status-report.ts";
-import { toldOnce } from "./cut-off-stories.ts";
+import type { LastDrill } from "../model/definition/drill-result.ts";
+import type { TimelineEntry } from "../model/reports/control.ts";
+import type {
+  FencingDeviceReport,
+  ResourceReport,
+  StatusReport,
+} from "../model/reports/status-report.ts";
 import { type Incident, type IncidentPhase, incidentsOf } from "./incidents.ts";
 import { type Outage, serviceRecord } from "./outages.ts";
+import { toldOnce } from "./partition-incidents.ts";
 
 /** What `paceline report --json` prints: fields are added, never renamed. */
 export interface AvailabilityReport {

@@ -1,5 +1,5 @@
-import type { NodeState, StatusReport } from "../model/status-report.ts";
-import { isUnknown } from "../model/status-words.ts";
+import type { NodeState, StatusReport } from "../model/reports/status-report.ts";
+import { isUnknown } from "../model/text/status-words.ts";
 import { counter, gauge, type Metric, sample, single } from "./metric.ts";
 import { healthProblems, type Observed, wholeReport } from "./observed.ts";
 import { serviceMetrics } from "./service-metrics.ts";

@@ -1,8 +1,8 @@
 import type { WallTime } from "../core/units.ts";
-import type { TimelineEntry } from "../model/control.ts";
-import { isActiveCode, isAsExpected, OCF } from "../model/exit-code.ts";
-import type { AgentCommand, AgentOutcome } from "../model/operation.ts";
-import type { StatusReport } from "../model/status-report.ts";
+import { isActiveCode, isAsExpected, OCF } from "../model/agents/exit-code.ts";
+import type { AgentCommand, AgentOutcome } from "../model/agents/operation.ts";
+import type { TimelineEntry } from "../model/reports/control.ts";
+import type { StatusReport } from "../model/reports/status-report.ts";
 import { incidentsOf } from "./incidents.ts";
 import { Counts, DurationSums, gauge, type Metric, single } from "./metric.ts";
 

@@ -1,4 +1,4 @@
-import type { TimelineEntry } from "../model/control.ts";
+import type { TimelineEntry } from "../model/reports/control.ts";
 
 /** After these a resource serves where it did not before. */
 const BEGINNINGS: readonly (string | undefined)[] = ["start", "promote"];

@@ -1,7 +1,7 @@
 import type { WallTime } from "../core/units.ts";
-import type { TimelineEntry } from "../model/control.ts";
-import { onsetOf, type ShownPhase, shownPhase } from "../model/incident-times.ts";
-import { toldOnce } from "./cut-off-stories.ts";
+import type { TimelineEntry } from "../model/reports/control.ts";
+import { onsetOf, type ShownPhase, shownPhase } from "../model/reports/incident-times.ts";
+import { toldOnce } from "./partition-incidents.ts";
 
 /** A phase of an incident: it ends with its own entry, and begins with the one before. */
 export interface IncidentPhase {

@@ -1,6 +1,6 @@
 import type { Millis } from "../core/units.ts";
-import type { PeerQuality } from "../model/peer.ts";
-import type { StatusReport } from "../model/status-report.ts";
+import type { PeerQuality } from "../model/cluster/peer.ts";
+import type { StatusReport } from "../model/reports/status-report.ts";
 
 /** What a daemon knows at the moment when it is asked. */
 export interface Observed {

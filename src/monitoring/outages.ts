@@ -1,8 +1,8 @@
 import type { Millis, WallTime } from "../core/units.ts";
-import type { TimelineEntry } from "../model/control.ts";
-import { onsetOf } from "../model/incident-times.ts";
-import type { ResourceReport } from "../model/status-report.ts";
-import { isUnknown } from "../model/status-words.ts";
+import type { TimelineEntry } from "../model/reports/control.ts";
+import { onsetOf } from "../model/reports/incident-times.ts";
+import type { ResourceReport } from "../model/reports/status-report.ts";
+import { isUnknown } from "../model/text/status-words.ts";
 import { harmlessCrashes } from "./harmless-crashes.ts";
 
 /** A time in which a service was to be had nowhere. */

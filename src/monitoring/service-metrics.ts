@@ -1,6 +1,6 @@
-import { hasQuorum, type ServerReport } from "../model/service-report.ts";
-import type { ServerState } from "../model/service-standing.ts";
-import type { StatusReport } from "../model/status-report.ts";
+import type { ServerState } from "../model/network/service-health.ts";
+import { hasQuorum, type ServerReport } from "../model/reports/service-report.ts";
+import type { StatusReport } from "../model/reports/status-report.ts";
 import { gauge, type Metric, sample } from "./metric.ts";
 
 const STATES: readonly ServerState[] = ["up", "suspected", "down", "maintenance", "unknown"];

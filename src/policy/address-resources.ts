@@ -5,8 +5,8 @@ import type {
   AgentName,
   PolicyDefinition,
   ResourceDefinition,
-} from "../model/policy-definition.ts";
-import { isLocalAddress, listedAddresses } from "../model/vip-addresses.ts";
+} from "../model/definition/policy-definition.ts";
+import { isLocalAddress, listedAddresses } from "../model/definition/vip-addresses.ts";
 import { followersOfInterfaceMakers } from "./interface-makers.ts";
 import type { Resource } from "./state/entities.ts";
 import { topOf } from "./state/resource-state.ts";

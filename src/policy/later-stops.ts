@@ -1,4 +1,4 @@
-import type { PolicyDefinition } from "../model/policy-definition.ts";
+import type { PolicyDefinition } from "../model/definition/policy-definition.ts";
 import { readOrder } from "./start-order.ts";
 import { stopOrders } from "./stop-order.ts";
 

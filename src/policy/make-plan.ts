@@ -1,8 +1,8 @@
 import type { WallTime } from "../core/units.ts";
-import type { ClusterStatus } from "../model/cluster-status.ts";
-import type { Failback } from "../model/failback.ts";
-import type { Plan } from "../model/plan.ts";
-import type { PolicyDefinition } from "../model/policy-definition.ts";
+import type { ClusterStatus } from "../model/cluster/cluster-status.ts";
+import type { Failback } from "../model/definition/failback.ts";
+import type { PolicyDefinition } from "../model/definition/policy-definition.ts";
+import type { Plan } from "../model/reports/plan.ts";
 import { clearFailcount, clearHistory, clearOrphanFailcounts } from "./actions/cleanup.ts";
 import { fenceAction } from "./actions/fence-action.ts";
 import { scheduleFencingAndShutdowns } from "./actions/fencing.ts";

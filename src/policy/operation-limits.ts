@@ -1,5 +1,5 @@
 import type { Millis } from "../core/units.ts";
-import type { AgentName, PolicyDefinition } from "../model/policy-definition.ts";
+import type { AgentName, PolicyDefinition } from "../model/definition/policy-definition.ts";
 import type { Resource } from "./state/entities.ts";
 import { finish } from "./state/work.ts";
 import { WorkingSet } from "./state/working-set.ts";

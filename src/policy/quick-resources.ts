@@ -1,9 +1,12 @@
 import type { Millis } from "../core/units.ts";
 import { parseBoolean } from "../core/written-boolean.ts";
-import type { Definition } from "../model/definition.ts";
-import { configuredGraceMs, type GraceReason } from "../model/grace-period.ts";
-import { plainValue } from "../model/plain-value.ts";
-import type { PrimitiveDefinition, ResourceDefinition } from "../model/policy-definition.ts";
+import type { Definition } from "../model/definition/definition.ts";
+import { configuredGraceMs, type GraceReason } from "../model/definition/grace-period.ts";
+import { plainValue } from "../model/definition/plain-value.ts";
+import type {
+  PrimitiveDefinition,
+  ResourceDefinition,
+} from "../model/definition/policy-definition.ts";
 import { operationLimits } from "./operation-limits.ts";
 import { leavesOf, tiedFamilies } from "./resource-ties.ts";
 

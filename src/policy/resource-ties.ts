@@ -1,11 +1,11 @@
-import type { TicketRecord } from "../model/cib.ts";
+import type { TicketRecord } from "../model/cluster/cib.ts";
 import type {
   Constraint,
   PolicyDefinition,
   PrimitiveDefinition,
   ResourceDefinition,
-} from "../model/policy-definition.ts";
-import { INFINITY_SCORE, parseScore } from "../model/score.ts";
+} from "../model/definition/policy-definition.ts";
+import { INFINITY_SCORE, parseScore } from "../model/definition/score.ts";
 import { isMandatory } from "./start-order.ts";
 
 /** Returns the primitives of a resource. */

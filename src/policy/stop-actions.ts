@@ -1,6 +1,6 @@
 import type { WallTime } from "../core/units.ts";
-import type { PlanAction } from "../model/plan.ts";
-import type { PolicyDefinition } from "../model/policy-definition.ts";
+import type { PolicyDefinition } from "../model/definition/policy-definition.ts";
+import type { PlanAction } from "../model/reports/plan.ts";
 import { AgentCalls, type Draft } from "./graph/agent-call.ts";
 import { resourceAction } from "./state/action-index.ts";
 import type { Resource } from "./state/entities.ts";

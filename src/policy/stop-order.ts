@@ -1,6 +1,6 @@
 import { parseBoolean } from "../core/written-boolean.ts";
-import type { StopOrder } from "../model/operation.ts";
-import type { OrderConstraint, PolicyDefinition } from "../model/policy-definition.ts";
+import type { StopOrder } from "../model/agents/operation.ts";
+import type { OrderConstraint, PolicyDefinition } from "../model/definition/policy-definition.ts";
 import { leavesOf } from "./resource-ties.ts";
 import { type Direction, readOrder } from "./start-order.ts";
 

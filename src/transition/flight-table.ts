@@ -1,6 +1,6 @@
 import type { Instant } from "../core/units.ts";
-import { resourceIdOf } from "../model/instance-id.ts";
-import type { PlanAction } from "../model/plan.ts";
+import { resourceIdOf } from "../model/definition/instance-id.ts";
+import type { PlanAction } from "../model/reports/plan.ts";
 import { isLight, LIGHT_PER_HEAVY, laneOf } from "./light-action.ts";
 import type { InFlightAction, TransitionLimits } from "./transition-events.ts";
 

@@ -1,5 +1,5 @@
 import { assert } from "../core/assert.ts";
-import type { PlanAction } from "../model/plan.ts";
+import type { PlanAction } from "../model/reports/plan.ts";
 import { laneOf } from "./light-action.ts";
 
 type ActionState = "waiting" | "ready" | "running" | "done" | "failed";

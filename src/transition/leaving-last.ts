@@ -1,4 +1,4 @@
-import type { PlanAction } from "../model/plan.ts";
+import type { PlanAction } from "../model/reports/plan.ts";
 
 /**
  * Orders each shutdown after all other resource actions on its node, because a node that has left

@@ -1,5 +1,5 @@
 import { parseBoolean } from "../core/written-boolean.ts";
-import type { PlanAction } from "../model/plan.ts";
+import type { PlanAction } from "../model/reports/plan.ts";
 
 /**
  * The number of light actions allowed in place of one agent run. It is limited because each needs a

@@ -1,4 +1,8 @@
-import type { ClusterStatus, NodeStatus, ResourceHistory } from "../model/cluster-status.ts";
+import type {
+  ClusterStatus,
+  NodeStatus,
+  ResourceHistory,
+} from "../model/cluster/cluster-status.ts";
 import { migrationEnd } from "./flight-table.ts";
 import type { InFlightAction } from "./transition-events.ts";
 

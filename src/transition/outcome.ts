@@ -1,6 +1,6 @@
-import type { OperationRecord } from "../model/cluster-status.ts";
-import { describeExitCode, EXECUTION, isActiveCode } from "../model/exit-code.ts";
-import type { PlanAction } from "../model/plan.ts";
+import { describeExitCode, EXECUTION, isActiveCode } from "../model/agents/exit-code.ts";
+import type { OperationRecord } from "../model/cluster/cluster-status.ts";
+import type { PlanAction } from "../model/reports/plan.ts";
 
 /**
  * Whether the result is the one that the graph expects. A probe with an unexpected result fails in

@@ -1,11 +1,11 @@
+import { EXECUTION, OCF } from "../model/agents/exit-code.ts";
 import type {
   ClusterStatus,
   NodeStatus,
   OperationRecord,
   ResourceHistory,
-} from "../model/cluster-status.ts";
-import { EXECUTION, OCF } from "../model/exit-code.ts";
-import type { Plan, PlanAction } from "../model/plan.ts";
+} from "../model/cluster/cluster-status.ts";
+import type { Plan, PlanAction } from "../model/reports/plan.ts";
 import { migrationEnd } from "./flight-table.ts";
 import { viewMigrations } from "./migration-view.ts";
 import type { InFlightAction } from "./transition-events.ts";

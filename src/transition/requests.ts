@@ -1,6 +1,6 @@
 import type { Millis } from "../core/units.ts";
-import type { OperationRequest } from "../model/operation.ts";
-import type { PlanAction } from "../model/plan.ts";
+import type { OperationRequest } from "../model/agents/operation.ts";
+import type { PlanAction } from "../model/reports/plan.ts";
 import type { NodeCommand } from "./transition-events.ts";
 
 export interface RequestContext {

@@ -1,5 +1,5 @@
 import type { Millis } from "../core/units.ts";
-import type { PlanAction } from "../model/plan.ts";
+import type { PlanAction } from "../model/reports/plan.ts";
 
 export interface RunnerOptions {
   /** Added to an action's timeout to cover the round trip and queueing at the LRM. */

@@ -1,8 +1,8 @@
 import type { Machine } from "../core/machine.ts";
 import { type NoteLevel, note } from "../core/note.ts";
 import type { Instant } from "../core/units.ts";
-import type { OperationResult } from "../model/operation.ts";
-import type { PlanAction } from "../model/plan.ts";
+import type { OperationResult } from "../model/agents/operation.ts";
+import type { PlanAction } from "../model/reports/plan.ts";
 import { type Flight, FlightTable } from "./flight-table.ts";
 import { describeAction, describeOutcome, isSuccess, whyAborted } from "./outcome.ts";
 import { buildCommand, expectsReply, fenceOrder, operationKey, resultTimeout } from "./requests.ts";

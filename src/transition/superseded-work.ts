@@ -1,4 +1,4 @@
-import type { PlanAction } from "../model/plan.ts";
+import type { PlanAction } from "../model/reports/plan.ts";
 import type { Flight } from "./flight-table.ts";
 import { CHANGES_NOTHING, outlivesAbort, type Transition } from "./transition.ts";
 

@@ -1,8 +1,8 @@
 import type { Tick } from "../core/machine.ts";
 import type { Note } from "../core/note.ts";
 import type { Instant, Millis } from "../core/units.ts";
-import type { OperationRequest, OperationResult } from "../model/operation.ts";
-import type { Plan, PlanAction } from "../model/plan.ts";
+import type { OperationRequest, OperationResult } from "../model/agents/operation.ts";
+import type { Plan, PlanAction } from "../model/reports/plan.ts";
 
 /** Concurrency limits. Zero means unlimited. */
 export interface TransitionLimits {

@@ -1,5 +1,5 @@
-import type { PlanAction } from "../model/plan.ts";
-import { INFINITY_SCORE } from "../model/score.ts";
+import { INFINITY_SCORE } from "../model/definition/score.ts";
+import type { PlanAction } from "../model/reports/plan.ts";
 import { migrationEnd, UNLIMITED } from "./flight-table.ts";
 import { GraphWalk } from "./graph-walk.ts";
 import { orderShutdownsLast } from "./leaving-last.ts";

@@ -4,7 +4,7 @@ import {
   isRegisterState,
   type RegisterRequest,
   type RegisterState,
-} from "../model/vote-register.ts";
+} from "../model/cluster/vote-register.ts";
 import type { ClusterKey } from "./cluster-key.ts";
 import { aesCipher, CLUSTER_ID_BYTES, clusterIdOf, type FrameKey, TAG_BYTES } from "./seal.ts";
 

@@ -4,7 +4,7 @@ import type {
   ControlFailure,
   ControlReply,
   ControlRequest,
-} from "../model/control.ts";
+} from "../model/reports/control.ts";
 import { checkControlRequest } from "./control-request.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { type Fields, isFields } from "../core/json-fields.ts";
-import type { ControlFailure, ControlMethod, ControlRequest } from "../model/control.ts";
+import type { ControlFailure, ControlMethod, ControlRequest } from "../model/reports/control.ts";
 
 /** Validates the field types of a control request. The handler checks names and values. */
 export function checkControlRequest(

@@ -1,4 +1,4 @@
-import { MAX_FRAME_BYTES } from "../model/peer.ts";
+import { MAX_FRAME_BYTES } from "../model/cluster/peer.ts";
 import type { ClusterKey } from "./cluster-key.ts";
 import {
   encodeHeader,

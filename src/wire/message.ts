@@ -1,5 +1,5 @@
 import type { Millis } from "../core/units.ts";
-import type { AdvertBody } from "../model/peer.ts";
+import type { AdvertBody } from "../model/cluster/peer.ts";
 
 /** A peer that the sender of an advertisement hears directly. */
 export interface Heard {

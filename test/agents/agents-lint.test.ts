@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
 import { expect, test } from "vitest";
-import { OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
+import { OWN_AGENT_DIR } from "../../src/io/agents/agent-lookup.ts";
 import { lacks } from "../support/prerequisites.ts";
 
 const scripts = [OWN_AGENT_DIR, `${OWN_AGENT_DIR}/lib`, `${OWN_AGENT_DIR}/helpers`].flatMap((dir) =>

@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { AGENT_PATHS, OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
-import { guardWords, parseGuardList, quoted } from "../../src/io/guardian-lines.ts";
+import { AGENT_PATHS, OWN_AGENT_DIR } from "../../src/io/agents/agent-lookup.ts";
+import { guardWords, parseGuardList, quoted } from "../../src/io/guardian/guardian-lines.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { ip, standInIp } from "./sandbox.ts";
 import { VipLab } from "./vip-lab.ts";

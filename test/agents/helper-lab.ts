@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach } from "vitest";
-import { fail, ok } from "../../src/controller/requests/replies.ts";
+import { fail, ok } from "../../src/controller/contracts/replies.ts";
 import { helperAnswers } from "../../src/daemon/helper-answers.ts";
-import { OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
-import { type ControlServer, startControlServer } from "../../src/io/control-server.ts";
-import { HelperPipe } from "../../src/io/helper-pipe.ts";
-import type { ControlReply, ControlRequest } from "../../src/model/control.ts";
+import { OWN_AGENT_DIR } from "../../src/io/agents/agent-lookup.ts";
+import { HelperPipe } from "../../src/io/agents/helper-pipe.ts";
+import { type ControlServer, startControlServer } from "../../src/io/control/control-server.ts";
+import type { ControlReply, ControlRequest } from "../../src/model/reports/control.ts";
 
 export const HELPERS = join(OWN_AGENT_DIR, "helpers");
 

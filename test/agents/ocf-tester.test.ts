@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { afterAll, expect, test } from "vitest";
-import { OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
+import { OWN_AGENT_DIR } from "../../src/io/agents/agent-lookup.ts";
 import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 

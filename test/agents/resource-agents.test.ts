@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { AgentExecutor } from "../../src/io/agent-executor.ts";
+import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
 import { ocfEnvironment } from "../../src/lrm/ocf-environment.ts";
-import type { AgentOutcome } from "../../src/model/operation.ts";
+import type { AgentOutcome } from "../../src/model/agents/operation.ts";
 import { lacks } from "../support/prerequisites.ts";
 
 const OCF_ROOT = "/usr/lib/ocf";

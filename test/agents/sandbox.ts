@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
+import { OWN_AGENT_DIR } from "../../src/io/agents/agent-lookup.ts";
 
 export interface ActionResult {
   readonly rc: number;

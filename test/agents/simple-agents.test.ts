@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
+import { OWN_AGENT_DIR } from "../../src/io/agents/agent-lookup.ts";
 import { lacks, optional, ROOT_USER } from "../support/prerequisites.ts";
 import { Sandbox, until } from "./sandbox.ts";
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { COLLECT_ALONE } from "../../src/io/thread-priority.ts";
+import { COLLECT_ALONE } from "../../src/io/runtime/thread-priority.ts";
 import { spawnBound } from "../../src/tools/lab/at-end.ts";
 
 const SLEEP_MS = 10;

@@ -7,7 +7,7 @@ import {
   MAX_FENCING,
 } from "../../src/cib/apply-command.ts";
 import { cibDigest, decodeCib, encodeCib } from "../../src/cib/cib-codec.ts";
-import type { Cib, CibCommand, FencingRecord, Override } from "../../src/model/cib.ts";
+import type { Cib, CibCommand, FencingRecord, Override } from "../../src/model/cluster/cib.ts";
 
 function run(commands: readonly CibCommand[], from: Cib = emptyCib()) {
   let cib = from;

@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { applyCommand, emptyCib } from "../../src/cib/apply-command.ts";
 import { encodeCib } from "../../src/cib/cib-codec.ts";
 import { MAX_HISTORY } from "../../src/cib/kept-history.ts";
-import { encodeMessage } from "../../src/controller/node-message.ts";
+import { encodeMessage } from "../../src/controller/contracts/node-message.ts";
 import { MAX_MESSAGE_BYTES } from "../../src/messaging/channel/channel-sender.ts";
-import type { Cib } from "../../src/model/cib.ts";
+import type { Cib } from "../../src/model/cluster/cib.ts";
 
 /** After so many edits of a definition with that content. */
 function edited(times: number, content: string): Cib {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { checkOverride } from "../../src/cib/override-check.ts";
-import type { Override } from "../../src/model/cib.ts";
+import type { Override } from "../../src/model/cluster/cib.ts";
 import { DEFINITION, override } from "./override-fixture.ts";
 
 const NOW = 5000;

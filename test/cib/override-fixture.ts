@@ -1,12 +1,12 @@
-import type { Override } from "../../src/model/cib.ts";
-import type { Definition } from "../../src/model/definition.ts";
-import { overrideId } from "../../src/model/override-id.ts";
+import type { Override } from "../../src/model/cluster/cib.ts";
+import { overrideId } from "../../src/model/cluster/override-id.ts";
+import type { Definition } from "../../src/model/definition/definition.ts";
 import type {
   PolicyDefinition,
   PrimitiveDefinition,
   ResourceDefinition,
-} from "../../src/model/policy-definition.ts";
-import type { AttributeSet } from "../../src/model/rule.ts";
+} from "../../src/model/definition/policy-definition.ts";
+import type { AttributeSet } from "../../src/model/definition/rule.ts";
 
 export function set(id: string, values: Record<string, string>): AttributeSet {
   return { id, score: 0, values: new Map(Object.entries(values)) };

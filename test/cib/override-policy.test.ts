@@ -1,8 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { applyOverrides } from "../../src/cib/override-policy.ts";
-import type { Override } from "../../src/model/cib.ts";
-import type { PolicyDefinition, ResourceDefinition } from "../../src/model/policy-definition.ts";
-import type { AttributeSet } from "../../src/model/rule.ts";
+import type { Override } from "../../src/model/cluster/cib.ts";
+import type {
+  PolicyDefinition,
+  ResourceDefinition,
+} from "../../src/model/definition/policy-definition.ts";
+import type { AttributeSet } from "../../src/model/definition/rule.ts";
 import { override, POLICY, set } from "./override-fixture.ts";
 
 const NOW = 5000;

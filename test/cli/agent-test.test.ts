@@ -2,7 +2,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { testedResource } from "../../src/cli/commands/tested-resource.ts";
+import { testedResource } from "../../src/cli/agent/tested-resource.ts";
 import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
 import { lacks } from "../support/prerequisites.ts";
 import { capture } from "./captured-context.ts";

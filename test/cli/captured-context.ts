@@ -1,5 +1,5 @@
-import type { CliContext } from "../../src/cli/cli-context.ts";
-import { createPaint } from "../../src/views/paint.ts";
+import type { CliContext } from "../../src/cli/common/cli-context.ts";
+import { createPaint } from "../../src/views/format/paint.ts";
 
 /** A context that keeps what is printed. */
 export function capture(more: Partial<CliContext> = {}) {

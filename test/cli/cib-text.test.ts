@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { readCibText } from "../../src/cli/commands/cib-text.ts";
+import { readCibText } from "../../src/cli/simulate/cib-text.ts";
 import { lacks } from "../support/prerequisites.ts";
 
 const CIB = '<cib description="Küche"/>\n';

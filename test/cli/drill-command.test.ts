@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { SummaryRow } from "../../src/model/plan.ts";
+import type { SummaryRow } from "../../src/model/reports/plan.ts";
 import { fakeDaemon } from "./fake-daemon.ts";
 import { NOW, node, report, resource } from "./report-fixture.ts";
 

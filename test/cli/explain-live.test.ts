@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import { explainCommand } from "../../src/cli/commands/explain-command.ts";
-import type { ControlClient } from "../../src/io/control-client.ts";
-import type { ControlReply, ControlRequest } from "../../src/model/control.ts";
+import { explainCommand } from "../../src/cli/status/explain-command.ts";
+import type { ControlClient } from "../../src/io/control/control-client.ts";
+import type { ControlReply, ControlRequest } from "../../src/model/reports/control.ts";
 import type { SimulatedCluster } from "../sim/simulated-cluster.ts";
 import { dcOf, profileOf, smallCluster, smallDefinition } from "../sim/small-cluster.ts";
 import { capture } from "./captured-context.ts";

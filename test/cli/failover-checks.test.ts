@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { checkFailovers } from "../../src/cli/commands/failover-checks.ts";
+import { checkFailovers } from "../../src/cli/config/failover-checks.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import type { WallTime } from "../../src/core/units.ts";
 

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach } from "vitest";
 import { runCli } from "../../src/cli/run-cli.ts";
-import { type ControlServer, startControlServer } from "../../src/io/control-server.ts";
-import type { ControlReply, ControlRequest } from "../../src/model/control.ts";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import { type ControlServer, startControlServer } from "../../src/io/control/control-server.ts";
+import type { ControlReply, ControlRequest } from "../../src/model/reports/control.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { NOW, report } from "./report-fixture.ts";
 
 /** A daemon that every test of a file finds new, and command lines to it as people type them. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { FencingRecord } from "../../src/model/cib.ts";
+import type { FencingRecord } from "../../src/model/cluster/cib.ts";
 import { fakeDaemon } from "./fake-daemon.ts";
 import { NOW, report } from "./report-fixture.ts";
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { helpTopics } from "../../src/cli/help-topics.ts";
+import { helpTopics } from "../../src/cli/common/help-topics.ts";
 import { runCli } from "../../src/cli/run-cli.ts";
-import { manualText } from "../../src/views/manual-text.ts";
-import { createPaint } from "../../src/views/paint.ts";
+import { manualText } from "../../src/views/format/manual-text.ts";
+import { createPaint } from "../../src/views/format/paint.ts";
 
 async function help(...args: string[]): Promise<{ code: number; out: string; err: string }> {
   let out = "";

@@ -16,7 +16,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { packageRoot } from "../../src/cli/commands/install-steps.ts";
+import { packageRoot } from "../../src/cli/setup/install-steps.ts";
 import { lacks } from "../support/prerequisites.ts";
 import { paceline } from "./fake-daemon.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { type CheckedLink, findingsOf } from "../../src/cli/network-findings.ts";
-import type { Attempt } from "../../src/io/network-trial.ts";
+import { type CheckedLink, findingsOf } from "../../src/cli/node/network-findings.ts";
+import type { Attempt } from "../../src/io/transport/network-trial.ts";
 
 const NONE: Attempt = { isBack: false, isUnreadable: false };
 const HEARD = { node: "node2", offsetMs: 3, knows: true };

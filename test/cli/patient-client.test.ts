@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { patient } from "../../src/cli/patient-client.ts";
-import { type ControlClient, ControlError } from "../../src/io/control-client.ts";
+import { patient } from "../../src/cli/common/retrying-client.ts";
+import { type ControlClient, ControlError } from "../../src/io/control/control-client.ts";
 
 /** Refuses with these codes, one after the other, and then answers. */
 function refusing(...codes: string[]): ControlClient {

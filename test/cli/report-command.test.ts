@@ -3,8 +3,8 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { TimelineEntry } from "../../src/model/control.ts";
-import { shareText } from "../../src/views/availability-view.ts";
+import type { TimelineEntry } from "../../src/model/reports/control.ts";
+import { shareText } from "../../src/views/reports/availability-view.ts";
 import { fakeDaemon, paceline } from "./fake-daemon.ts";
 import { NOW, node, report, resource } from "./report-fixture.ts";
 

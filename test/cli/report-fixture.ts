@@ -1,4 +1,8 @@
-import type { NodeReport, ResourceReport, StatusReport } from "../../src/model/status-report.ts";
+import type {
+  NodeReport,
+  ResourceReport,
+  StatusReport,
+} from "../../src/model/reports/status-report.ts";
 
 /** 2026-11-21 03:12:45 UTC: the hour for which the status view is made. */
 export const NOW = Date.UTC(2026, 10, 21, 3, 12, 45);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { ServerReport, ServiceReport } from "../../src/model/service-report.ts";
+import type { ServerReport, ServiceReport } from "../../src/model/reports/service-report.ts";
 import { fakeDaemon } from "./fake-daemon.ts";
 import { NOW, report } from "./report-fixture.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { EXIT } from "../../src/cli/cli-exit-codes.ts";
-import { notQuorate } from "../../src/controller/requests/replies.ts";
+import { EXIT } from "../../src/cli/common/cli-exit-codes.ts";
+import { notQuorate } from "../../src/controller/contracts/replies.ts";
 import { fakeDaemon } from "./fake-daemon.ts";
 
 const { daemon, run } = fakeDaemon();

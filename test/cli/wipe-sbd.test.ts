@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { SharedDisk } from "../../src/daemon/shared-disk.ts";
+import { SharedDisk } from "../../src/daemon/arbiter/shared-disk.ts";
 import { fakeDaemon } from "./fake-daemon.ts";
 
 const { run } = fakeDaemon();

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { checkPresence } from "../../src/config/agent-presence-checks.ts";
+import { checkPresence } from "../../src/config/checks/agent-presence-checks.ts";
+import { checkNotify } from "../../src/config/checks/notify-checks.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { checkNotify } from "../../src/config/notify-checks.ts";
-import { SourceText } from "../../src/config/source-text.ts";
+import { SourceText } from "../../src/config/yaml/source-text.ts";
 import { parseMetaData } from "../../src/lrm/ocf-metadata.ts";
-import { formatAgentName } from "../../src/model/agent-name.ts";
+import { formatAgentName } from "../../src/model/agents/agent-name.ts";
 
 const INSTALLED = ["ocf:heartbeat:pgsql", "ocf:heartbeat:redis", "ocf:pacemaker:ping"];
 

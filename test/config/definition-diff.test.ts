@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { diffDefinitions } from "../../src/config/diff-definitions.ts";
+import { diffDefinitions } from "../../src/config/diff/diff-definitions.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 
 const full = readFileSync(join(import.meta.dirname, "../../etc/full.yaml"), "utf8");

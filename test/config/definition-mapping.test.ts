@@ -1,7 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { type LoadOptions, loadDefinition } from "../../src/config/load-definition.ts";
-import type { Definition } from "../../src/model/definition.ts";
-import type { PrimitiveDefinition, ResourceDefinition } from "../../src/model/policy-definition.ts";
+import type { Definition } from "../../src/model/definition/definition.ts";
+import type {
+  PrimitiveDefinition,
+  ResourceDefinition,
+} from "../../src/model/definition/policy-definition.ts";
 
 const HEAD = "cluster: c\nnodes: { a: 10.0.0.1 }\n";
 

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { definitionSecrets, maskDefinition } from "../../src/config/definition-secrets.ts";
-import { diffDefinitions } from "../../src/config/diff-definitions.ts";
+import { diffDefinitions } from "../../src/config/diff/diff-definitions.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { renderDiagnostics } from "../../src/config/render-diagnostics.ts";
-import { textDiff } from "../../src/views/text-diff.ts";
+import { definitionSecrets, maskDefinition } from "../../src/config/yaml/definition-secrets.ts";
+import { renderDiagnostics } from "../../src/config/yaml/render-diagnostics.ts";
+import { textDiff } from "../../src/views/format/text-diff.ts";
 import { MARKER, markedDefinition } from "../support/marked-secrets.ts";
 
 const HEAD = "cluster: x\nnodes: { node1: 10.0.0.1 }";

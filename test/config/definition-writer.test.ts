@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { writeDefinition } from "../../src/config/definition-writer.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import type { Definition } from "../../src/model/definition.ts";
-import type { PolicyDefinition } from "../../src/model/policy-definition.ts";
+import { writeDefinition } from "../../src/config/write/definition-writer.ts";
+import type { Definition } from "../../src/model/definition/definition.ts";
+import type { PolicyDefinition } from "../../src/model/definition/policy-definition.ts";
 
 const ETC = join(import.meta.dirname, "../../etc");
 

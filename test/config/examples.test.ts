@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { type InitAnswers, initTemplate } from "../../src/config/init-template.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import type { ClusterStatus } from "../../src/model/cluster-status.ts";
-import type { Definition } from "../../src/model/definition.ts";
+import { type InitAnswers, initTemplate } from "../../src/config/write/init-template.ts";
+import type { ClusterStatus } from "../../src/model/cluster/cluster-status.ts";
+import type { Definition } from "../../src/model/definition/definition.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 
 const ETC = join(import.meta.dirname, "../../etc");

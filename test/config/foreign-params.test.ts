@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { checkForeignParams } from "../../src/config/foreign-params.ts";
+import { checkForeignParams } from "../../src/config/checks/agent-param-checks.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { SourceText } from "../../src/config/source-text.ts";
+import { SourceText } from "../../src/config/yaml/source-text.ts";
 import { parseMetaData } from "../../src/lrm/ocf-metadata.ts";
 
 const parameter = (name: string, attributes = "", content = 'type="string"', options = "") =>

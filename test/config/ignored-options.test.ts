@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { CLUSTER_OPTIONS } from "../../src/config/cluster-options.ts";
-import { importIgnored } from "../../src/config/imported-ignored.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { OPERATION_OPTIONS, RESOURCE_DEFAULTS } from "../../src/config/resource-options.ts";
-import { plainValue } from "../../src/model/plain-value.ts";
+import { CLUSTER_OPTIONS } from "../../src/config/values/cluster-options.ts";
+import { OPERATION_OPTIONS, RESOURCE_DEFAULTS } from "../../src/config/values/resource-options.ts";
+import { importIgnored } from "../../src/interop/convert/imported-ignored.ts";
+import { plainValue } from "../../src/model/definition/plain-value.ts";
 
 const SOURCE = join(import.meta.dirname, "../../src");
 
@@ -18,9 +18,11 @@ function codeOf(files: RegExp): string {
     .replace(/\/\*.*?\*\/|\/\/[^\n]*/gs, "");
 }
 
-const RUNTIME = codeOf(/^(policy|controller|transition|lrm)\/|^model\/(fence-loop|grace-period)/);
+const RUNTIME = codeOf(
+  /^(policy|controller|transition|lrm)\/|^model\/definition\/(fence-loop|grace-period)/,
+);
 const OPERATIONS = codeOf(
-  /^policy\/unpack\/(operation-config|resources)|^config\/operations-block/,
+  /^policy\/unpack\/(operation-config|resources)|^config\/resources\/operations-block/,
 );
 
 test.each([

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import type { Diagnostic } from "../../src/model/diagnostic.ts";
+import type { Diagnostic } from "../../src/model/definition/diagnostic.ts";
 
 const HEAD = "cluster: c\nnodes: { a: 10.0.0.1, b: 10.0.0.2, c: 10.0.0.3 }\n";
 const WEB = "services: { web: { listen: '10.0.0.9:80', servers: [10.0.0.11] } }\n";

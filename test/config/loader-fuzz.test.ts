@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { diffDefinitions } from "../../src/config/diff-definitions.ts";
+import { diffDefinitions } from "../../src/config/diff/diff-definitions.ts";
 import { decodeDefinition, loadDefinition } from "../../src/config/load-definition.ts";
-import { renderDiagnostics } from "../../src/config/render-diagnostics.ts";
+import { renderDiagnostics } from "../../src/config/yaml/render-diagnostics.ts";
 
 const ETC = join(import.meta.dirname, "../../etc");
 const EXAMPLES = ["cluster.yaml", "full.yaml", "two-nodes.yaml"].map((name) =>

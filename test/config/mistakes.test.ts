@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { countDiagnostics, renderDiagnostics } from "../../src/config/render-diagnostics.ts";
-import type { Diagnostic } from "../../src/model/diagnostic.ts";
+import { countDiagnostics, renderDiagnostics } from "../../src/config/yaml/render-diagnostics.ts";
+import type { Diagnostic } from "../../src/model/definition/diagnostic.ts";
 
 const DIRECTORY = join(import.meta.dirname, "../scenarios/config");
 const SEPARATOR = "----\n";

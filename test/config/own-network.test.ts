@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { takenForOwn, takenForOwnWords } from "../../src/config/own-network.ts";
+import { takenForOwn, takenForOwnWords } from "../../src/config/checks/own-network.ts";
 
 const OTHERS = new Map([
   ["node2", ["10.0.0.2", "fd00::2"]],

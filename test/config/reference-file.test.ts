@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { CLUSTER_OPTIONS } from "../../src/config/cluster-options.ts";
-import { DEVICE_OPTIONS, IPMI_PARAMS } from "../../src/config/fencing-options.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { CLONE_META, OPERATION_OPTIONS } from "../../src/config/resource-options.ts";
+import { CLUSTER_OPTIONS } from "../../src/config/values/cluster-options.ts";
+import { DEVICE_OPTIONS, IPMI_PARAMS } from "../../src/config/values/fencing-options.ts";
+import { CLONE_META, OPERATION_OPTIONS } from "../../src/config/values/resource-options.ts";
 
 const TEXT = readFileSync(join(import.meta.dirname, "../../etc/reference.yaml"), "utf8");
 

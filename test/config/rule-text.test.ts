@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import type { LocationConstraint } from "../../src/model/policy-definition.ts";
-import type { Expression, Rule } from "../../src/model/rule.ts";
+import type { LocationConstraint } from "../../src/model/definition/policy-definition.ts";
+import type { Expression, Rule } from "../../src/model/definition/rule.ts";
 
 /** Reads the rule as one of a location constraint with the score 7. */
 function read(rule: string): Rule {

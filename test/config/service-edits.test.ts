@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { keepAddressNames } from "../../src/config/address-names.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { moveLimits } from "../../src/model/service-limits.ts";
+import { moveLimits } from "../../src/model/network/service-limits.ts";
 
 const HEAD =
   "cluster: c\nnodes: { n1: 10.0.0.1, n2: 10.0.0.2 }\nproperties: { no-quorum-policy: ignore }\n";

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { diffDefinitions } from "../../src/config/diff-definitions.ts";
+import { diffDefinitions } from "../../src/config/diff/diff-definitions.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import type { Definition } from "../../src/model/definition.ts";
-import { formatIp, parseIp } from "../../src/model/ip-literal.ts";
+import type { Definition } from "../../src/model/definition/definition.ts";
+import { formatIp, parseIp } from "../../src/model/network/ip-literal.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 
 const HEAD =

@@ -1,11 +1,11 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { OWN_PARAMS } from "../../src/config/own-params.ts";
+import { OWN_PARAMS } from "../../src/config/resources/builtin-agent-params.ts";
 import { closest, editDistance } from "../../src/core/suggestion.ts";
 import { formatDuration, parseDuration, plainDuration } from "../../src/core/written-duration.ts";
 import { parseMetaData } from "../../src/lrm/ocf-metadata.ts";
-import { canonicalIp, parseIp, parseIpWithPrefix } from "../../src/model/ip-literal.ts";
+import { canonicalIp, parseIp, parseIpWithPrefix } from "../../src/model/network/ip-literal.ts";
 import { parseInterval } from "../../src/policy/rules/interval.ts";
 
 describe("durations", () => {

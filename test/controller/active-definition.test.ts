@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { emptyCib } from "../../src/cib/apply-command.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { ActiveDefinition } from "../../src/controller/definition/active-definition.ts";
-import type { Cib } from "../../src/model/cib.ts";
+import type { Cib } from "../../src/model/cluster/cib.ts";
 
 /** A definition of these nodes, as text. */
 function textOf(names: readonly string[], cluster = "c"): string {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { interfaceFault } from "../../src/controller/host/address-place.ts";
 import { AddressWatch } from "../../src/controller/host/address-watch.ts";
-import type { InterfaceState, NetworkState } from "../../src/model/network-state.ts";
+import type { InterfaceState, NetworkState } from "../../src/model/network/network-state.ts";
 import type { AddressResource } from "../../src/policy/address-resources.ts";
 
 const VIP: AddressResource = {

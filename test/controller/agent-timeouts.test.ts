@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { CollectedStatus } from "../../src/controller/planning/collected-status.ts";
-import { applyDelta, statusDelta } from "../../src/controller/planning/status-delta.ts";
+import { applyDelta, statusDelta } from "../../src/controller/contracts/status-delta.ts";
+import { CollectedStatus } from "../../src/controller/state/collected-status.ts";
 import type { LocalInput, LocalOutput } from "../../src/lrm/local-events.ts";
 import { LocalManager } from "../../src/lrm/local-manager.ts";
-import type { OperationRequest } from "../../src/model/operation.ts";
+import type { OperationRequest } from "../../src/model/agents/operation.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { agentMeta } from "../../src/transition/requests.ts";
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { AgentCommand } from "../../src/model/operation.ts";
+import type { AgentCommand } from "../../src/model/agents/operation.ts";
 import { NodePair } from "./node-pair.ts";
 
 const NAMES = ["a", "b", "c", "d"];

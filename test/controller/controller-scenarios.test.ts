@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { describe } from "vitest";
-import type { Override } from "../../src/model/cib.ts";
+import type { Override } from "../../src/model/cluster/cib.ts";
 import type { DeviceMood } from "../sim/power-plant.ts";
 import { bmcOf } from "../sim/power-plant.ts";
 import { powerControllers } from "../sim/small-cluster.ts";

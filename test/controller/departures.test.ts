@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { emptyCib } from "../../src/cib/apply-command.ts";
+import type { ThisNode } from "../../src/controller/contracts/this-node.ts";
 import { settleDepartures } from "../../src/controller/fencing/departures.ts";
 import type { FencingState } from "../../src/controller/fencing/fencing-state.ts";
-import { CollectedStatus } from "../../src/controller/planning/collected-status.ts";
-import type { ThisNode } from "../../src/controller/this-node.ts";
-import type { Cib, FencingRecord } from "../../src/model/cib.ts";
+import { CollectedStatus } from "../../src/controller/state/collected-status.ts";
+import type { Cib, FencingRecord } from "../../src/model/cluster/cib.ts";
 
 /** A node that is no coordinator, with one other in its view, and reads in the CIB how c went. */
 function bystander() {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { FailbackMemory } from "../../src/controller/planning/failback-memory.ts";
-import type { Placement } from "../../src/model/plan.ts";
+import type { Placement } from "../../src/model/reports/plan.ts";
 
 const FAILBACK = { node: "node1", since: 1_000, at: 301_000 };
 const MEMBERS = new Map([

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { failedResources } from "../../src/controller/retries/failed-resources.ts";
-import type { OperationRecord } from "../../src/model/cluster-status.ts";
-import type { Plan } from "../../src/model/plan.ts";
+import { failedResources } from "../../src/controller/state/failed-resources.ts";
+import type { OperationRecord } from "../../src/model/cluster/cluster-status.ts";
+import type { Plan } from "../../src/model/reports/plan.ts";
 
 const { policy } = loadDefinition(`cluster: one
 nodes: { node1: 10.0.0.1 }

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { failoverTimes, UNMEASURED } from "../../src/controller/reports/failover-times.ts";
 import { measuredTimes } from "../../src/controller/reports/measured-times.ts";
-import type { LocalStatus } from "../../src/model/operation.ts";
+import type { LocalStatus } from "../../src/model/agents/operation.ts";
 import { startOrder } from "../../src/policy/start-order.ts";
 
 const times = { start: { timeout: "30s" }, stop: { timeout: "10s" } };

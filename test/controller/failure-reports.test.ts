@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { failuresOf } from "../../src/controller/reports/failure-reports.ts";
-import type { OperationRecord } from "../../src/model/cluster-status.ts";
+import { failuresOf } from "../../src/controller/state/failure-reports.ts";
+import type { OperationRecord } from "../../src/model/cluster/cluster-status.ts";
 
 /** The failures reported where node1 has this record of `web`, which is defined so. */
 function failures(record: Partial<OperationRecord>, definition: string) {

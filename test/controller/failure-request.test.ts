@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { FEATURES } from "../../src/model/feature.ts";
-import type { AgentCommand } from "../../src/model/operation.ts";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import type { AgentCommand } from "../../src/model/agents/operation.ts";
+import { FEATURES } from "../../src/model/cluster/feature.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { NodePair } from "./node-pair.ts";
 
 /** What starts and stops, of a cluster of two whose definition has that resource. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { AgentCommand } from "../../src/model/operation.ts";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import type { AgentCommand } from "../../src/model/agents/operation.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { NodePair } from "./node-pair.ts";
 
 const OCF_NOT_RUNNING = 7;

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { IncidentRecorder } from "../../src/controller/reports/incident-recorder.ts";
-import { leftUndone } from "../../src/controller/reports/unfinished-work.ts";
-import type { TimelineEntry } from "../../src/model/control.ts";
-import type { OperationResult } from "../../src/model/operation.ts";
-import { undoneWords } from "../../src/model/timeline-words.ts";
+import { leftUndone } from "../../src/controller/state/unfinished-work.ts";
+import type { OperationResult } from "../../src/model/agents/operation.ts";
+import type { TimelineEntry } from "../../src/model/reports/control.ts";
+import { undoneWords } from "../../src/model/text/timeline-words.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { NOW_SECONDS, SmallCluster } from "../policy/planned-cluster.ts";
 

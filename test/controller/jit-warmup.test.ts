@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { rehearsal } from "../../src/controller/jit-warmup.ts";
-import type { Plan } from "../../src/model/plan.ts";
+import type { Plan } from "../../src/model/reports/plan.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 
 interface Played {

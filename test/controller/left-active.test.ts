@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { emptyCib } from "../../src/cib/apply-command.ts";
-import type { NodeFacts } from "../../src/controller/node-facts.ts";
-import { CollectedStatus } from "../../src/controller/planning/collected-status.ts";
+import type { NodeFacts } from "../../src/controller/contracts/node-facts.ts";
 import { leftActiveOn } from "../../src/controller/planning/left-active.ts";
-import type { LeftActive } from "../../src/model/cluster-status.ts";
+import { CollectedStatus } from "../../src/controller/state/collected-status.ts";
+import type { LeftActive } from "../../src/model/cluster/cluster-status.ts";
 
 /** What counts as active on node5, which has left; the coordinator had recorded `recorded`. */
 function leftOn5(recorded: readonly string[], own: readonly string[]): string[] {

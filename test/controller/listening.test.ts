@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import type { NodeInput } from "../../src/controller/contracts/node-io.ts";
 import type { NodeMachine } from "../../src/controller/node.ts";
-import type { NodeInput } from "../../src/controller/node-io.ts";
 import { newNodeMachine } from "./new-node-machine.ts";
 
 function startedNode(nodes: string, quorum = ""): NodeMachine {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { emptyCib } from "../../src/cib/apply-command.ts";
+import type { CoordinatorOutput } from "../../src/controller/contracts/coordinator-ports.ts";
 import { Coordinator } from "../../src/controller/planning/coordinator.ts";
-import type { CoordinatorOutput } from "../../src/controller/planning/coordinator-ports.ts";
 import type { WallTime } from "../../src/core/units.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { NOW_SECONDS } from "../policy/planned-cluster.ts";

@@ -3,7 +3,7 @@ import { loadDefinition } from "../../src/config/load-definition.ts";
 import type { LoadedRaft, Snapshot } from "../../src/consensus/raft-types.ts";
 import { NodeMachine, type NodeOptions } from "../../src/controller/node.ts";
 import type { Instant } from "../../src/core/units.ts";
-import type { Cib } from "../../src/model/cib.ts";
+import type { Cib } from "../../src/model/cluster/cib.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 
 interface NodeExtras {

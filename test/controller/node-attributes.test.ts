@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { CollectedStatus } from "../../src/controller/planning/collected-status.ts";
-import type { OrderExecutor } from "../../src/controller/planning/order-executor.ts";
+import type { ThisNode } from "../../src/controller/contracts/this-node.ts";
 import { coordinatorAttribute } from "../../src/controller/requests/attribute-requests.ts";
-import type { ThisNode } from "../../src/controller/this-node.ts";
-import type { AttributeRequest, ControlReply } from "../../src/model/control.ts";
+import { CollectedStatus } from "../../src/controller/state/collected-status.ts";
+import type { OrderExecutor } from "../../src/controller/state/order-executor.ts";
+import type { AttributeRequest, ControlReply } from "../../src/model/reports/control.ts";
 import { newNodeMachine } from "./new-node-machine.ts";
 
 const TEXT = `cluster: attributes

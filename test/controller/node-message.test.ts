@@ -3,7 +3,7 @@ import {
   decodeMessage,
   encodeMessage,
   type NodeMessage,
-} from "../../src/controller/node-message.ts";
+} from "../../src/controller/contracts/node-message.ts";
 
 const by = { term: 3, acting: false };
 const record = { id: "db_last_0", operation: "start", intervalMs: 0, callId: 4, rc: 0, status: 0 };

@@ -1,10 +1,10 @@
+import type { NodeInput } from "../../src/controller/contracts/node-io.ts";
+import { decodeMessage, type NodeMessage } from "../../src/controller/contracts/node-message.ts";
 import type { NodeMachine } from "../../src/controller/node.ts";
-import type { NodeInput } from "../../src/controller/node-io.ts";
-import { decodeMessage, type NodeMessage } from "../../src/controller/node-message.ts";
-import type { Cib } from "../../src/model/cib.ts";
-import type { ControlReply, ControlRequest } from "../../src/model/control.ts";
-import type { AgentCommand } from "../../src/model/operation.ts";
-import type { AdvertBody } from "../../src/model/peer.ts";
+import type { AgentCommand } from "../../src/model/agents/operation.ts";
+import type { Cib } from "../../src/model/cluster/cib.ts";
+import type { AdvertBody } from "../../src/model/cluster/peer.ts";
+import type { ControlReply, ControlRequest } from "../../src/model/reports/control.ts";
 import { newNodeMachine } from "./new-node-machine.ts";
 
 /** OCF 1.1, exit codes. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { encodeMessage } from "../../src/controller/node-message.ts";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import { encodeMessage } from "../../src/controller/contracts/node-message.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { NodePair } from "./node-pair.ts";
 
 const TEXT = `cluster: two

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { NodeOrder } from "../../src/controller/node-message.ts";
-import { OrderExecutor } from "../../src/controller/planning/order-executor.ts";
+import type { NodeOrder } from "../../src/controller/contracts/node-message.ts";
+import { OrderExecutor } from "../../src/controller/state/order-executor.ts";
 import { Bench } from "../lrm/bench.ts";
 
 test("an order of a later release is told and does no harm", () => {

@@ -1,7 +1,7 @@
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { AddressWatch } from "../../src/controller/host/address-watch.ts";
 import { LocalManager } from "../../src/lrm/local-manager.ts";
-import type { NetworkState } from "../../src/model/network-state.ts";
+import type { NetworkState } from "../../src/model/network/network-state.ts";
 import { newNodeMachine } from "./new-node-machine.ts";
 
 const DEFINITION = `cluster: c

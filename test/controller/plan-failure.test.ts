@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
-import { Coordinator } from "../../src/controller/planning/coordinator.ts";
 import type {
   CoordinatorOutput,
   Planner,
-} from "../../src/controller/planning/coordinator-ports.ts";
+} from "../../src/controller/contracts/coordinator-ports.ts";
+import { Coordinator } from "../../src/controller/planning/coordinator.ts";
 import { WhatIfPlans } from "../../src/controller/planning/what-if-plans.ts";
-import type { Cib } from "../../src/model/cib.ts";
-import type { LocalStatus } from "../../src/model/operation.ts";
-import type { Plan } from "../../src/model/plan.ts";
-import type { PolicyDefinition } from "../../src/model/policy-definition.ts";
+import type { LocalStatus } from "../../src/model/agents/operation.ts";
+import type { Cib } from "../../src/model/cluster/cib.ts";
+import type { PolicyDefinition } from "../../src/model/definition/policy-definition.ts";
+import type { Plan } from "../../src/model/reports/plan.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 
 const POLICY: PolicyDefinition = await import("../../src/config/load-definition.ts").then(

@@ -7,7 +7,7 @@ import {
   changesByHand,
 } from "../../src/controller/planning/replan-reasons.ts";
 import { note } from "../../src/core/note.ts";
-import type { Cib, CibCommand, Override } from "../../src/model/cib.ts";
+import type { Cib, CibCommand, Override } from "../../src/model/cluster/cib.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { NOW_SECONDS, SmallCluster } from "../policy/planned-cluster.ts";
 

@@ -1,4 +1,4 @@
-import type { LocalStatus } from "../../src/model/operation.ts";
+import type { LocalStatus } from "../../src/model/agents/operation.ts";
 import { SmallCluster } from "../policy/planned-cluster.ts";
 
 /** The cluster that these lines describe. */

@@ -4,8 +4,8 @@ import {
   type ResourceSource,
   resourceReports,
 } from "../../src/controller/reports/resource-reports.ts";
-import { placementsByPrimitive } from "../../src/controller/reports/unfinished-work.ts";
-import type { NodeStatus } from "../../src/model/cluster-status.ts";
+import { placementsByPrimitive } from "../../src/controller/state/unfinished-work.ts";
+import type { NodeStatus } from "../../src/model/cluster/cluster-status.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 
 function source(

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { type TroubleSource, troubleOf } from "../../src/controller/reports/resource-troubles.ts";
-import type { OperationRecord } from "../../src/model/cluster-status.ts";
+import type { OperationRecord } from "../../src/model/cluster/cluster-status.ts";
 import { resource } from "../cli/report-fixture.ts";
 
 const NOW = 1_800_000_000_000;

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import type { NodeInput, NodeOutput } from "../../src/controller/node-io.ts";
+import type { NodeInput, NodeOutput } from "../../src/controller/contracts/node-io.ts";
 import {
   decodeMessage,
   encodeMessage,
   type NodeMessage,
-} from "../../src/controller/node-message.ts";
+} from "../../src/controller/contracts/node-message.ts";
 import { newNodeMachine } from "./new-node-machine.ts";
 
 const TEXT = `cluster: restarts

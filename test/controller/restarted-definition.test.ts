@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { loadRaftState } from "../../src/consensus/raft-codec.ts";
+import type { NodeInput, NodeOutput } from "../../src/controller/contracts/node-io.ts";
 import type { NodeMachine } from "../../src/controller/node.ts";
-import type { NodeInput, NodeOutput } from "../../src/controller/node-io.ts";
 import { newNodeMachine } from "./new-node-machine.ts";
 
 /** A node of its own with a disk that outlives its daemon. */

@@ -1,4 +1,4 @@
-import type { SlicedPlanner } from "../../src/controller/planning/coordinator-ports.ts";
+import type { SlicedPlanner } from "../../src/controller/contracts/coordinator-ports.ts";
 import { planning } from "../../src/policy/make-plan.ts";
 import type { Work } from "../../src/policy/state/work.ts";
 

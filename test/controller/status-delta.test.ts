@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { applyDelta, statusDelta } from "../../src/controller/planning/status-delta.ts";
-import type { LocalStatus } from "../../src/model/operation.ts";
+import { applyDelta, statusDelta } from "../../src/controller/contracts/status-delta.ts";
+import type { LocalStatus } from "../../src/model/agents/operation.ts";
 
 function status(revision: number, attributes: readonly string[], resources: readonly string[]) {
   const local: LocalStatus = {

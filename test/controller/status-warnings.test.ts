@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { newNodeMachine } from "./new-node-machine.ts";
 
 test.each([

@@ -5,8 +5,8 @@ import {
   type RequestPorts,
 } from "../../src/controller/requests/request-handler.ts";
 import { changedTicket, ticketsKnown } from "../../src/controller/requests/ticket-requests.ts";
-import type { CibCommand, CibResult, TicketRecord } from "../../src/model/cib.ts";
-import type { ControlReply, TicketRequest } from "../../src/model/control.ts";
+import type { CibCommand, CibResult, TicketRecord } from "../../src/model/cluster/cib.ts";
+import type { ControlReply, TicketRequest } from "../../src/model/reports/control.ts";
 
 const DEFINITION = `cluster: c
 nodes: { node1: 10.0.0.1, node2: 10.0.0.2, node3: 10.0.0.3 }

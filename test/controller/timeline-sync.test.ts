@@ -2,9 +2,9 @@ import { describe, expect, test } from "vitest";
 import { IncidentRecorder } from "../../src/controller/reports/incident-recorder.ts";
 import { Timeline } from "../../src/controller/reports/timeline.ts";
 import { TimelineSync } from "../../src/controller/reports/timeline-sync.ts";
-import type { TimelineEntry } from "../../src/model/control.ts";
-import type { TimelineFact } from "../../src/model/timeline-fact.ts";
-import { readEntries } from "../../src/model/timeline-reader.ts";
+import type { TimelineEntry } from "../../src/model/reports/control.ts";
+import type { TimelineFact } from "../../src/model/reports/timeline-fact.ts";
+import { readEntries } from "../../src/model/reports/timeline-reader.ts";
 
 const MEMBERS = new Map([
   ["a", 1],

@@ -1,7 +1,7 @@
 import type { Millis } from "../../src/core/units.ts";
 import type { DeviceCommand } from "../../src/fencing/fence-types.ts";
-import type { ControlRequest } from "../../src/model/control.ts";
-import type { AgentCommand, AgentOutcome, GuardEntry } from "../../src/model/operation.ts";
+import type { AgentCommand, AgentOutcome, GuardEntry } from "../../src/model/agents/operation.ts";
+import type { ControlRequest } from "../../src/model/reports/control.ts";
 import type { Checker, NodeObservation } from "../sim/checkers/checker.ts";
 import { whatIsMissing } from "../sim/checkers/convergence.ts";
 import type { SimulatedCluster } from "../sim/simulated-cluster.ts";

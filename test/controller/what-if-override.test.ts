@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { WhatIfReport } from "../../src/model/control.ts";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import type { WhatIfReport } from "../../src/model/reports/control.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { NodePair } from "./node-pair.ts";
 
 const TEXT = `cluster: two

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import type { NodeInput } from "../../src/controller/node-io.ts";
+import type { NodeInput } from "../../src/controller/contracts/node-io.ts";
 import { type QuestionInput, WhatIfPlans } from "../../src/controller/planning/what-if-plans.ts";
 import {
   RequestHandler,
   type RequestPorts,
 } from "../../src/controller/requests/request-handler.ts";
-import type { ControlReply, ControlRequest } from "../../src/model/control.ts";
-import type { Plan } from "../../src/model/plan.ts";
+import type { ControlReply, ControlRequest } from "../../src/model/reports/control.ts";
+import type { Plan } from "../../src/model/reports/plan.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { NOW_SECONDS, SmallCluster } from "../policy/planned-cluster.ts";
 import { newNodeMachine } from "./new-node-machine.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { partFor, WorkLimits } from "../../src/controller/work-limits.ts";
-import { HostLoad } from "../../src/io/host-load.ts";
+import { partFor, WorkLimits } from "../../src/controller/settings/work-limits.ts";
+import { HostLoad } from "../../src/io/host/host-load.ts";
 import { TransitionRunner } from "../../src/transition/runner.ts";
 import { parseAction, planOf } from "../transition/runner-scenario.ts";
 import { NodePair } from "./node-pair.ts";

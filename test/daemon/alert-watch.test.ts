@@ -3,15 +3,19 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import type { NodeInput, NodeOutput } from "../../src/controller/node-io.ts";
-import { keptNote } from "../../src/controller/planning/kept-resources.ts";
+import { keptNote } from "../../src/controller/contracts/kept-resources.ts";
+import type { NodeInput, NodeOutput } from "../../src/controller/contracts/node-io.ts";
 import { note } from "../../src/core/note.ts";
-import { type AlertEvent, AlertWatch, type WatchedNode } from "../../src/daemon/alert-watch.ts";
+import {
+  type AlertEvent,
+  AlertWatch,
+  type WatchedNode,
+} from "../../src/daemon/alerts/alert-watch.ts";
 import { REPEATED } from "../../src/lrm/outcome-note.ts";
-import { TURNS } from "../../src/model/alert-selection.ts";
-import type { AttributeRecord, Cib, FencingRecord } from "../../src/model/cib.ts";
-import type { AlertSettings } from "../../src/model/definition.ts";
-import type { AgentOutcome } from "../../src/model/operation.ts";
+import type { AgentOutcome } from "../../src/model/agents/operation.ts";
+import type { AttributeRecord, Cib, FencingRecord } from "../../src/model/cluster/cib.ts";
+import { TURNS } from "../../src/model/definition/alert-selection.ts";
+import type { AlertSettings } from "../../src/model/definition/definition.ts";
 
 const TELL: AlertSettings = { name: "tell", command: "true", options: new Map() };
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { ArbiterDesk } from "../../src/daemon/arbiter-desk.ts";
-import type { RegisterRequest, RegisterState } from "../../src/model/vote-register.ts";
+import { ArbiterDesk } from "../../src/daemon/arbiter/arbiter-server.ts";
+import type { RegisterRequest, RegisterState } from "../../src/model/cluster/vote-register.ts";
 import {
   ArbiterSealer,
   openArbiterFrame,

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { programFiles } from "../../src/cli/commands/install-steps.ts";
+import { programFiles } from "../../src/cli/setup/install-steps.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { nodeFlagsOf } from "../../src/tools/node-flags.ts";
 import { withOwnBytecode } from "../../src/tools/package/bytecode.ts";
@@ -61,8 +61,8 @@ test("so does its messaging thread, for which other flags are set", () => {
     `require("./witness.cjs"); require("./dist/bundle/messaging-thread-start.cjs");`,
   );
   const script = `
-    import { MessagingWorker } from "${ROOT}/dist/io/messaging-worker.js";
-    import { forgetHeapSize } from "${ROOT}/dist/io/v8-flags.js";
+    import { MessagingWorker } from "${ROOT}/dist/io/transport/messaging-worker.js";
+    import { forgetHeapSize } from "${ROOT}/dist/io/runtime/v8-flags.js";
     forgetHeapSize();
     const nodes = [{ name: "a", addresses: [] }];
     new MessagingWorker({
@@ -121,8 +121,8 @@ test("with source maps Node.js loads it itself", () => {
   expect(version("--enable-source-maps")).toMatch(/^\d+\.\d+\.\d+ \(.+\)\n$/);
 });
 
-test("a running daemon of the release before finds what it loads on demand", () => {
-  const script = `console.log(typeof (await import("${home}/dist/bundle/check-probe.js")).probe)`;
+test.each(["bundle", "io"])("an older daemon can still load %s/check-probe.js", (folder) => {
+  const script = `console.log(typeof (await import("${home}/dist/${folder}/check-probe.js")).probe)`;
   expect(`${execFileSync(process.execPath, ["--input-type=module", "-e", script])}`).toBe(
     "function\n",
   );

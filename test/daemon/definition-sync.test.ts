@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { DefinitionFile } from "../../src/daemon/definition-file.ts";
-import { DefinitionSync } from "../../src/daemon/definition-sync.ts";
+import { DefinitionFile } from "../../src/daemon/definition/definition-file.ts";
+import { DefinitionSync } from "../../src/daemon/definition/definition-sync.ts";
 
 const [OLD, NEW, EDITED] = ["cluster: a\n", "cluster: a # new\n", "cluster: a # edited\n"];
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { NodeInput } from "../../src/controller/node-io.ts";
+import type { NodeInput } from "../../src/controller/contracts/node-io.ts";
 import { Driver, type World } from "../../src/daemon/driver.ts";
-import type { PeerEvent } from "../../src/model/peer.ts";
+import type { PeerEvent } from "../../src/model/cluster/peer.ts";
 
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());

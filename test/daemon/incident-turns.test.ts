@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { IncidentTurns } from "../../src/daemon/incident-turns.ts";
-import type { TimelineEntry } from "../../src/model/control.ts";
+import { IncidentTurns } from "../../src/daemon/alerts/incident-boundaries.ts";
+import type { TimelineEntry } from "../../src/model/reports/control.ts";
 
 /** What is told, by the phases and numbers of the entries. */
 function told(...entries: readonly (readonly [incident: string | undefined, phase: string])[]) {

@@ -13,12 +13,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { note } from "../../src/core/note.ts";
-import { DefinitionFile } from "../../src/daemon/definition-file.ts";
+import { DefinitionFile } from "../../src/daemon/definition/definition-file.ts";
 import { LocalTroubles } from "../../src/daemon/local-troubles.ts";
 import { withLocalView } from "../../src/daemon/local-view.ts";
-import type { ControlReply } from "../../src/model/control.ts";
-import type { Diagnostic } from "../../src/model/diagnostic.ts";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import type { Diagnostic } from "../../src/model/definition/diagnostic.ts";
+import type { ControlReply } from "../../src/model/reports/control.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { NOW, report } from "../cli/report-fixture.ts";
 
 let dir: string;

@@ -3,12 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { CIB_FORMAT } from "../../src/cib/cib-codec.ts";
-import { DEFINITION_FORMAT } from "../../src/config/definition-format.ts";
+import { DEFINITION_FORMAT } from "../../src/config/sections/definition-format.ts";
 import { hardWrite, snapshotWrite } from "../../src/consensus/raft-codec.ts";
 import { prepare } from "../../src/daemon/preparation.ts";
-import { FileStorage } from "../../src/io/file-storage.ts";
-import { openRegisterFile, REGISTER_FORMAT } from "../../src/io/register-file.ts";
-import { readJournal, STATE_FORMAT } from "../../src/io/state-journal.ts";
+import { FileStorage } from "../../src/io/storage/file-storage.ts";
+import { openRegisterFile, REGISTER_FORMAT } from "../../src/io/storage/register-file.ts";
+import { readJournal, STATE_FORMAT } from "../../src/io/storage/state-journal.ts";
 import {
   CONTROL_VERSION,
   decodeClientLine,

@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import type { NodeInput, NodeOutput } from "../../src/controller/node-io.ts";
-import { keptNote } from "../../src/controller/planning/kept-resources.ts";
+import { keptNote } from "../../src/controller/contracts/kept-resources.ts";
+import type { NodeInput, NodeOutput } from "../../src/controller/contracts/node-io.ts";
 import { note } from "../../src/core/note.ts";
-import type { WatchedNode } from "../../src/daemon/alert-watch.ts";
-import { NotifyWatch } from "../../src/daemon/notify-watch.ts";
+import type { WatchedNode } from "../../src/daemon/alerts/alert-watch.ts";
+import { NotifyWatch } from "../../src/daemon/alerts/notify-watch.ts";
 import { REPEATED } from "../../src/lrm/outcome-note.ts";
-import type { Definition } from "../../src/model/definition.ts";
-import { type NotifyState, notifyArguments } from "../../src/model/notify-settings.ts";
-import type { AgentOutcome } from "../../src/model/operation.ts";
+import type { AgentOutcome } from "../../src/model/agents/operation.ts";
+import type { Definition } from "../../src/model/definition/definition.ts";
+import { type NotifyState, notifyArguments } from "../../src/model/definition/notify-settings.ts";
 
 function definition(resources: string): Definition {
   const text = `cluster: edge

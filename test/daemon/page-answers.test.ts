@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { foretell } from "../../src/daemon/page-answers.ts";
-import { PageQuestions } from "../../src/daemon/page-questions.ts";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import { foretell } from "../../src/daemon/web/page-answers.ts";
+import { PageQuestions } from "../../src/daemon/web/page-queries.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { sampleReport } from "../monitoring/sample-report.ts";
 
 test("a DC that can't foretell anything is not asked, and the page says what helps", async () => {

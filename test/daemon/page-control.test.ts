@@ -4,10 +4,10 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { PageControl } from "../../src/daemon/page-control.ts";
-import { PageQuestions } from "../../src/daemon/page-questions.ts";
-import { type MonitoringProblem, MonitoringServer } from "../../src/io/monitoring-server.ts";
-import type { ControlReply, ControlRequest } from "../../src/model/control.ts";
+import { PageControl } from "../../src/daemon/web/page-control.ts";
+import { PageQuestions } from "../../src/daemon/web/page-queries.ts";
+import { type MonitoringProblem, MonitoringServer } from "../../src/io/http/monitoring-server.ts";
+import type { ControlReply, ControlRequest } from "../../src/model/reports/control.ts";
 import { sampleReport } from "../monitoring/sample-report.ts";
 import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 

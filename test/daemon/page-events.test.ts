@@ -1,9 +1,9 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
-import { PageQuestions } from "../../src/daemon/page-questions.ts";
-import type { PageSource } from "../../src/daemon/page-state.ts";
-import { StatusPage } from "../../src/daemon/status-page.ts";
+import { PageQuestions } from "../../src/daemon/web/page-queries.ts";
+import type { PageSource } from "../../src/daemon/web/page-state.ts";
+import { StatusPage } from "../../src/daemon/web/status-page.ts";
 import { sampleReport } from "../monitoring/sample-report.ts";
 
 const SOURCE: PageSource = {

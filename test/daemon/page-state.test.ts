@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type PageSource, pageState } from "../../src/daemon/page-state.ts";
+import { type PageSource, pageState } from "../../src/daemon/web/page-state.ts";
 import { sampleReport, sampleResource } from "../monitoring/sample-report.ts";
 
 const AT = 1_800_000_000_000;

@@ -1,7 +1,7 @@
 import { pino } from "pino";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { rehearseSoon } from "../../src/daemon/rehearsing.ts";
+import { rehearseSoon } from "../../src/daemon/warmup-schedule.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 
 function definitionOf(count: number) {

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { buildProgram } from "../../src/cli/program.ts";
 import type { CliProcess } from "../../src/cli/run-cli.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { run, until } from "../../src/tools/lab/lab-commands.ts";
 import { lacks } from "../support/prerequisites.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { NodeInput, NodeOutput } from "../../src/controller/node-io.ts";
+import type { NodeInput, NodeOutput } from "../../src/controller/contracts/node-io.ts";
 import type { Machine } from "../../src/core/machine.ts";
-import { RunWatch } from "../../src/daemon/run-watch.ts";
+import { RunWatch } from "../../src/daemon/alerts/run-watch.ts";
 import { LocalManager } from "../../src/lrm/local-manager.ts";
 import { EventCounts } from "../../src/monitoring/event-counts.ts";
 import { request } from "../lrm/bench.ts";

@@ -10,8 +10,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { SharedDisk, slotOf } from "../../src/daemon/shared-disk.ts";
-import type { RegisterRequest, TieBreakerAnswer } from "../../src/model/vote-register.ts";
+import { SharedDisk, slotOf } from "../../src/daemon/arbiter/shared-disk.ts";
+import type { RegisterRequest, TieBreakerAnswer } from "../../src/model/cluster/vote-register.ts";
 import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 
 const KEY = { id: 1, secret: new Uint8Array(32).fill(5) };

@@ -1,5 +1,5 @@
-import { attribute, child, children, type XmlElement } from "../../src/interop/xml-element.ts";
-import type { PlanAction } from "../../src/model/plan.ts";
+import { attribute, child, children, type XmlElement } from "../../src/interop/xml/xml-element.ts";
+import type { PlanAction } from "../../src/model/reports/plan.ts";
 
 /** One action of a transition graph; without a label it is a mark that only joins others. */
 export interface GraphAction {

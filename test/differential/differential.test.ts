@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { readCib } from "../../src/interop/cib-reader.ts";
+import { readCib } from "../../src/interop/cib/cib-reader.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { simulate } from "../../src/policy/outcome/simulation.ts";
 import { lacks } from "../support/prerequisites.ts";

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
-import { readCib } from "../../src/interop/cib-reader.ts";
+import { readCib } from "../../src/interop/cib/cib-reader.ts";
 import { ocfEnvironment } from "../../src/lrm/ocf-environment.ts";
-import type { PlanAction } from "../../src/model/plan.ts";
+import type { PlanAction } from "../../src/model/reports/plan.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { agentMeta } from "../../src/transition/requests.ts";
 import { lacks, sharedData } from "../support/prerequisites.ts";

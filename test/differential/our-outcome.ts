@@ -1,4 +1,4 @@
-import { readCib } from "../../src/interop/cib-reader.ts";
+import { readCib } from "../../src/interop/cib/cib-reader.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import type { ClusterReport } from "../../src/policy/outcome/report.ts";
 import { simulate } from "../../src/policy/outcome/simulation.ts";

@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
-import { knownNames } from "../../src/cli/commands/known-names.ts";
-import { parseWhatIfs, type WhatIfOptions } from "../../src/cli/commands/what-if-options.ts";
-import { readCib } from "../../src/interop/cib-reader.ts";
-import type { ClusterStatus } from "../../src/model/cluster-status.ts";
-import type { PolicyDefinition } from "../../src/model/policy-definition.ts";
+import { knownNames } from "../../src/cli/simulate/known-names.ts";
+import { parseWhatIfs, type WhatIfOptions } from "../../src/cli/simulate/what-if-options.ts";
+import { readCib } from "../../src/interop/cib/cib-reader.ts";
+import type { ClusterStatus } from "../../src/model/cluster/cluster-status.ts";
+import type { PolicyDefinition } from "../../src/model/definition/policy-definition.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { simulate } from "../../src/policy/outcome/simulation.ts";
 import { applyWhatIfs } from "../../src/policy/outcome/what-if.ts";

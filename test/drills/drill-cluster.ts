@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import type { Random } from "../../src/core/random.ts";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { installHolder, type TakenLock, takenLocks } from "../support/holder-agent.ts";

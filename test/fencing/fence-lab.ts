@@ -8,8 +8,8 @@ import type {
   FencerOutput,
 } from "../../src/fencing/fence-types.ts";
 import { Fencer, type FencerOptions } from "../../src/fencing/fencer.ts";
-import type { FencingDevice, FencingSettings } from "../../src/model/definition.ts";
-import { type FenceLoopLimits, fenceLoopLimits } from "../../src/model/fence-loop.ts";
+import type { FencingDevice, FencingSettings } from "../../src/model/definition/definition.ts";
+import { type FenceLoopLimits, fenceLoopLimits } from "../../src/model/definition/fence-loop.ts";
 
 /** What a device of the lab does with a call: an answer after some time, or none at all. */
 export type Behaviour = (

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { fencingHoldWords } from "../../src/model/status-words.ts";
+import { fencingHoldWords } from "../../src/model/text/status-words.ts";
 import { BMC, device, FenceLab, SUPPLIES, settings, unreachable } from "./fence-lab.ts";
 
 describe("several at once", () => {

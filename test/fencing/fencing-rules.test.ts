@@ -1,19 +1,19 @@
 import { describe, expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import {
-  reasonNotToFence,
-  splitDelay,
-  untilFenced,
-} from "../../src/controller/fencing/fencing-priority.ts";
-import {
   countsAsFenced,
   fencingsOver,
   recentFencings,
   requesterOf,
 } from "../../src/controller/fencing/fencing-records.ts";
+import {
+  reasonNotToFence,
+  splitDelay,
+  untilFenced,
+} from "../../src/controller/settings/fencing-priority.ts";
 import type { View } from "../../src/membership/view.ts";
-import type { FencingRecord } from "../../src/model/cib.ts";
-import type { Definition } from "../../src/model/definition.ts";
+import type { FencingRecord } from "../../src/model/cluster/cib.ts";
+import type { Definition } from "../../src/model/definition/definition.ts";
 
 function record(changes: Partial<FencingRecord> = {}): FencingRecord {
   return {

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe } from "vitest";
 import type { FenceOperation } from "../../src/fencing/fence-types.ts";
-import type { FencingDevice } from "../../src/model/definition.ts";
+import type { FencingDevice } from "../../src/model/definition/definition.ts";
 import { type ScenarioCommand, testScenarios } from "../support/scenario-file.ts";
 import { type Behaviour, device, FenceLab, honest, settings, unreachable } from "./fence-lab.ts";
 

@@ -6,7 +6,7 @@ import {
   leastWatchdogWait,
   lossBound,
   watchdogTimes,
-} from "../../src/model/watchdog-times.ts";
+} from "../../src/model/cluster/watchdog-times.ts";
 
 const facts = (quorate: boolean, idle: boolean, fireMs: number | undefined = 4_000) =>
   ({ kind: "facts", fireMs, quorate, idle }) as const;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { FencingSettings } from "../../src/model/definition.ts";
+import type { FencingSettings } from "../../src/model/definition/definition.ts";
 import { type Behaviour, device, FenceLab } from "./fence-lab.ts";
 
 const GATE = { provides: "unfencing" };

@@ -1,8 +1,8 @@
 import { resolve } from "node:path";
 import { syncSteps } from "../../src/forwarding/connection-sync.ts";
 import { directRules } from "../../src/forwarding/direct-rules.ts";
+import { divide } from "../../src/forwarding/forwarding-backends.ts";
 import { ipvsCommands, serviceKey } from "../../src/forwarding/ipvs-commands.ts";
-import { divide } from "../../src/forwarding/means.ts";
 import { natRules } from "../../src/forwarding/nat-rules.ts";
 import {
   EMPTY_TABLE,
@@ -10,8 +10,8 @@ import {
   type NftParts,
   tableChanges,
 } from "../../src/forwarding/nft-table.ts";
-import type { ForwardedServer, ForwardedService } from "../../src/model/forwarding.ts";
-import { forwardingWords } from "../../src/model/forwarding-words.ts";
+import type { ForwardedServer, ForwardedService } from "../../src/model/network/forwarding.ts";
+import { forwardingWords } from "../../src/model/text/forwarding-words.ts";
 import {
   type ScenarioCommand,
   type ScenarioRunner,

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
-import { readCib } from "../../src/interop/cib-reader.ts";
+import { readCib } from "../../src/interop/cib/cib-reader.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { lacks, sharedData } from "../support/prerequisites.ts";
 import { block, type CibParts, cibText, member } from "./cib-parts.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { readCib } from "../../src/interop/cib-reader.ts";
-import type { PrimitiveDefinition } from "../../src/model/policy-definition.ts";
+import { readCib } from "../../src/interop/cib/cib-reader.ts";
+import type { PrimitiveDefinition } from "../../src/model/definition/policy-definition.ts";
 import { block, cibText, member } from "./cib-parts.ts";
 
 const DUMMY = `class="ocf" provider="heartbeat" type="Dummy"`;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { importCibCommand } from "../../src/cli/commands/import-cib.ts";
-import { importCorosyncCommand } from "../../src/cli/commands/import-corosync.ts";
+import { importCibCommand } from "../../src/cli/import/import-cib.ts";
+import { importCorosyncCommand } from "../../src/cli/import/import-corosync.ts";
 import { CIB, COROSYNC } from "./foreign-texts.ts";
 import { ADDRESSES, type Import, imported, withoutRemarks } from "./import-trial.ts";
 import { inputFiles } from "./input-files.ts";

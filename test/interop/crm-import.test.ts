@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { importCrmCommand } from "../../src/cli/commands/import-text.ts";
+import { importCrmCommand } from "../../src/cli/import/import-text.ts";
 import { CRM } from "./foreign-texts.ts";
 import { ADDRESSES, imported } from "./import-trial.ts";
 import { inputFiles } from "./input-files.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { writeDefinition } from "../../src/config/definition-writer.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
+import { writeDefinition } from "../../src/config/write/definition-writer.ts";
 import { SeededRandom } from "../../src/core/random.ts";
-import { readCib } from "../../src/interop/cib-reader.ts";
+import { readCib } from "../../src/interop/cib/cib-reader.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { simulate } from "../../src/policy/outcome/simulation.ts";
 import { randomCib } from "../differential/random-cib.ts";

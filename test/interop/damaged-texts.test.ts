@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import type { ForeignCib } from "../../src/interop/cib-builder.ts";
-import { readCibElement } from "../../src/interop/cib-reader.ts";
-import { CibSource } from "../../src/interop/cib-source.ts";
-import { readCorosyncConf } from "../../src/interop/corosync-conf.ts";
-import { readCrmConfigure } from "../../src/interop/crm-configure.ts";
-import { readHaCf } from "../../src/interop/ha-cf.ts";
-import { readHaresources } from "../../src/interop/haresources.ts";
-import { readPcsConfig } from "../../src/interop/pcs-config.ts";
-import { readPcsJson } from "../../src/interop/pcs-json.ts";
+import type { ForeignCib } from "../../src/interop/cib/cib-builder.ts";
+import { readCibElement } from "../../src/interop/cib/cib-reader.ts";
+import { CibSource } from "../../src/interop/cib/cib-source.ts";
+import { readCorosyncConf } from "../../src/interop/corosync/corosync-conf.ts";
+import { readCrmConfigure } from "../../src/interop/crm/crm-configure.ts";
+import { readHaCf } from "../../src/interop/heartbeat/ha-cf.ts";
+import { readHaresources } from "../../src/interop/heartbeat/haresources.ts";
+import { readPcsConfig } from "../../src/interop/pcs/pcs-config.ts";
+import { readPcsJson } from "../../src/interop/pcs/pcs-json.ts";
 import { processorMs } from "../support/processor-time.ts";
 import { COROSYNC, CRM, PCS, PCS_FORMER, PCS_JSON } from "./foreign-texts.ts";
 

@@ -1,12 +1,12 @@
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
-import { importCibCommand } from "../../src/cli/commands/import-cib.ts";
-import { importCorosyncCommand } from "../../src/cli/commands/import-corosync.ts";
+import { importCibCommand } from "../../src/cli/import/import-cib.ts";
+import { importCorosyncCommand } from "../../src/cli/import/import-corosync.ts";
 import {
   importCrmCommand,
   importHaresourcesCommand,
   importPcsCommand,
-} from "../../src/cli/commands/import-text.ts";
+} from "../../src/cli/import/import-text.ts";
 import { capture } from "../cli/captured-context.ts";
 import { CIB, COROSYNC, CRM, PCS, PCS_FORMER, PCS_JSON } from "./foreign-texts.ts";
 import { type Import, imported, withoutRemarks } from "./import-trial.ts";

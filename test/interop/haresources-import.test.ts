@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { importHaresourcesCommand } from "../../src/cli/commands/import-text.ts";
+import { importHaresourcesCommand } from "../../src/cli/import/import-text.ts";
 import { ADDRESSES, imported } from "./import-trial.ts";
 import { inputFiles } from "./input-files.ts";
 

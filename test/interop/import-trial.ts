@@ -1,6 +1,6 @@
 import { expect } from "vitest";
-import type { CliContext } from "../../src/cli/cli-context.ts";
-import type { ImportOptions } from "../../src/cli/commands/imported-cluster.ts";
+import type { CliContext } from "../../src/cli/common/cli-context.ts";
+import type { ImportOptions } from "../../src/cli/import/imported-cluster.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { capture } from "../cli/captured-context.ts";
 

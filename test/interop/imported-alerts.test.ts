@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { writeDefinition } from "../../src/config/definition-writer.ts";
-import { importAlerts } from "../../src/config/imported-alerts.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { readCib } from "../../src/interop/cib-reader.ts";
+import { writeDefinition } from "../../src/config/write/definition-writer.ts";
+import { readCib } from "../../src/interop/cib/cib-reader.ts";
+import { importAlerts } from "../../src/interop/convert/imported-alerts.ts";
 import { block, cibText } from "./cib-parts.ts";
 
 /** Reads the alerts of a CIB, writes our definition for them, and loads that as a daemon does. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { readCorosyncConf } from "../../src/interop/corosync-conf.ts";
-import { readHaCf } from "../../src/interop/ha-cf.ts";
+import { readCorosyncConf } from "../../src/interop/corosync/corosync-conf.ts";
+import { readHaCf } from "../../src/interop/heartbeat/ha-cf.ts";
 
 // corosync.conf(5): the timeout is token + (nodes - 2) * token_coefficient.
 test.each([

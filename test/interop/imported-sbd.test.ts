@@ -3,12 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
-import { importCibCommand } from "../../src/cli/commands/import-cib.ts";
+import { importCibCommand } from "../../src/cli/import/import-cib.ts";
 import {
   importCrmCommand,
   importHaresourcesCommand,
   importPcsCommand,
-} from "../../src/cli/commands/import-text.ts";
+} from "../../src/cli/import/import-text.ts";
 import { ADDRESSES, type Import, imported } from "./import-trial.ts";
 import { sbdCib, sbdPrimitive } from "./sbd-cib.ts";
 

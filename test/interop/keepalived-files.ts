@@ -2,9 +2,9 @@ import { expect } from "vitest";
 import {
   type ImportKeepalivedOptions,
   importKeepalivedCommand,
-} from "../../src/cli/commands/import-keepalived.ts";
+} from "../../src/cli/import/import-keepalived.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import type { Definition } from "../../src/model/definition.ts";
+import type { Definition } from "../../src/model/definition/definition.ts";
 import { capture } from "../cli/captured-context.ts";
 import { INPUT_DIRECTORY } from "./input-files.ts";
 

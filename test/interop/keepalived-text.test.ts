@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { importKeepalivedCommand } from "../../src/cli/commands/import-keepalived.ts";
+import { importKeepalivedCommand } from "../../src/cli/import/import-keepalived.ts";
 import { capture } from "../cli/captured-context.ts";
 import { inputFiles } from "./input-files.ts";
 import { ADDRESS, ADDRESSES, imported, instance } from "./keepalived-files.ts";

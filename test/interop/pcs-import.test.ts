@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { importPcsCommand } from "../../src/cli/commands/import-text.ts";
+import { importPcsCommand } from "../../src/cli/import/import-text.ts";
 import { capture } from "../cli/captured-context.ts";
 import { PCS, PCS_FORMER, PCS_JSON } from "./foreign-texts.ts";
 import { ADDRESSES, imported } from "./import-trial.ts";

@@ -2,8 +2,8 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { findAgent, listAgents, readMetaData } from "../../src/io/agent-catalog.ts";
-import { OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
+import { OWN_AGENT_DIR } from "../../src/io/agents/agent-lookup.ts";
+import { findAgent, listAgents, readMetaData } from "../../src/io/executor/agent-catalog.ts";
 import { parseMetaData } from "../../src/lrm/ocf-metadata.ts";
 import { lacks } from "../support/prerequisites.ts";
 

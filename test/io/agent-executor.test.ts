@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { AgentExecutor } from "../../src/io/agent-executor.ts";
-import { OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
-import type { AgentOutcome } from "../../src/model/operation.ts";
+import { OWN_AGENT_DIR } from "../../src/io/agents/agent-lookup.ts";
+import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
+import type { AgentOutcome } from "../../src/model/agents/operation.ts";
 import { lacks } from "../support/prerequisites.ts";
 import { ExecutorLab } from "./executor-lab.ts";
 

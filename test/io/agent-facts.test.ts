@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { readAgentFacts } from "../../src/io/agent-facts.ts";
+import { readAgentFacts } from "../../src/io/executor/agent-facts.ts";
 
 let root: string;
 

@@ -2,9 +2,9 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { AgentFileWatch } from "../../src/io/agent-file-watch.ts";
-import { AGENT_PATHS } from "../../src/io/agent-lookup.ts";
-import type { AgentCommand, AgentOutcome } from "../../src/model/operation.ts";
+import { AgentFileWatch } from "../../src/io/agents/agent-file-watch.ts";
+import { AGENT_PATHS } from "../../src/io/agents/agent-lookup.ts";
+import type { AgentCommand, AgentOutcome } from "../../src/model/agents/operation.ts";
 
 let directory: string;
 let changes: number;

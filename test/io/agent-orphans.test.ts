@@ -3,9 +3,9 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { AgentExecutor } from "../../src/io/agent-executor.ts";
-import { findOrphans, settleOrphans } from "../../src/io/agent-orphans.ts";
-import type { AgentOutcome } from "../../src/model/operation.ts";
+import { findOrphans, settleOrphans } from "../../src/io/agents/agent-orphans.ts";
+import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
+import type { AgentOutcome } from "../../src/model/agents/operation.ts";
 
 let dir: string;
 beforeEach(() => {

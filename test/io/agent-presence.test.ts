@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { isInstalled } from "../../src/io/agent-presence.ts";
+import { isInstalled } from "../../src/io/executor/agent-presence.ts";
 
 let root: string;
 beforeEach(() => {

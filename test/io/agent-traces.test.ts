@@ -8,8 +8,8 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { AgentExecutor } from "../../src/io/agent-executor.ts";
-import type { AgentCommand, AgentOutcome } from "../../src/model/operation.ts";
+import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
+import type { AgentCommand, AgentOutcome } from "../../src/model/agents/operation.ts";
 import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
 import { lacks } from "../support/prerequisites.ts";
 

@@ -4,10 +4,10 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { type Alert, deliver } from "../../src/io/alert-delivery.ts";
-import { AlertSender } from "../../src/io/alert-sender.ts";
-import { TURNS } from "../../src/model/alert-selection.ts";
-import type { AlertSettings } from "../../src/model/definition.ts";
+import { type Alert, deliver } from "../../src/io/alerts/alert-delivery.ts";
+import { AlertSender } from "../../src/io/alerts/alert-sender.ts";
+import { TURNS } from "../../src/model/definition/alert-selection.ts";
+import type { AlertSettings } from "../../src/model/definition/definition.ts";
 
 let dir: string;
 let warnings: string[];

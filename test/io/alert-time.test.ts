@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { alertTime } from "../../src/io/alert-time.ts";
+import { alertTime } from "../../src/io/alerts/alert-time.ts";
 
 const AT = Date.UTC(2026, 6, 4, 1, 2, 3) + 45.678;
 let zone: string | undefined;

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { bootServiceDirectories, readBootServices } from "../../src/io/boot-service-reader.ts";
+import { bootServiceDirectories, readBootServices } from "../../src/io/host/boot-service-reader.ts";
 
 let root = "";
 beforeEach(() => {

@@ -1,8 +1,8 @@
 import { createServer as createHttp } from "node:http";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, test } from "vitest";
-import { probe } from "../../src/io/check-probe.ts";
-import type { CheckSettings } from "../../src/model/definition.ts";
+import { probe } from "../../src/io/probes/check-probe.ts";
+import type { CheckSettings } from "../../src/model/definition/definition.ts";
 
 const COMMON = {
   name: "c",

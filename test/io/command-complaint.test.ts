@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import { complaintOf } from "../../src/io/command-complaint.ts";
+import { complaintOf } from "../../src/io/probes/command-probe.ts";
 
 test.each([
   ["true", 30_000, undefined],

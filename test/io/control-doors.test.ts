@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { maskDefinition } from "../../src/config/definition-secrets.ts";
-import { connectControl } from "../../src/io/control-client.ts";
-import { ControlDoors } from "../../src/io/control-doors.ts";
-import type { ControlRequest } from "../../src/model/control.ts";
+import { maskDefinition } from "../../src/config/yaml/definition-secrets.ts";
+import { connectControl } from "../../src/io/control/control-client.ts";
+import { ControlDoors } from "../../src/io/control/control-sockets.ts";
+import type { ControlRequest } from "../../src/model/reports/control.ts";
 import { CONTROL_SOCKET, READ_SOCKET } from "../../src/wire/control-frame.ts";
 import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 
@@ -46,7 +46,7 @@ afterEach(async () => {
 /** `paceline config show` and `cleanup` as a user of that group, whoever he is else. */
 async function as(group: string): Promise<string[]> {
   const script = `
-    const { connectControl } = await import(${JSON.stringify(new URL("../../dist/io/control-client.js", import.meta.url).href)});
+    const { connectControl } = await import(${JSON.stringify(new URL("../../dist/io/control/control-client.js", import.meta.url).href)});
     for (const method of ["config-show", "cleanup"]) {
       try {
         const client = await connectControl({ runDir: ${JSON.stringify(runDir)} });

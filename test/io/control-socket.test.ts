@@ -4,14 +4,18 @@ import { connect, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { ControlError, connectControl } from "../../src/io/control-client.ts";
+import { ControlError, connectControl } from "../../src/io/control/control-client.ts";
 import {
   type ControlServer,
   type ControlServerOptions,
   ControlSocketInUse,
   startControlServer,
-} from "../../src/io/control-server.ts";
-import type { ControlEvent, ControlReply, ControlRequest } from "../../src/model/control.ts";
+} from "../../src/io/control/control-server.ts";
+import type {
+  ControlEvent,
+  ControlReply,
+  ControlRequest,
+} from "../../src/model/reports/control.ts";
 
 let runDir: string;
 let server: ControlServer | undefined;

@@ -2,8 +2,8 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { vi } from "vitest";
-import { AgentExecutor } from "../../src/io/agent-executor.ts";
-import type { AgentCommand, AgentOutcome } from "../../src/model/operation.ts";
+import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
+import type { AgentCommand, AgentOutcome } from "../../src/model/agents/operation.ts";
 
 export interface Trial {
   readonly outcome: Promise<AgentOutcome>;

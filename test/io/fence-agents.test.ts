@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { DeviceCommand } from "../../src/fencing/fence-types.ts";
-import { FenceDeviceRunner, readMetadata } from "../../src/io/fence-device-runner.ts";
+import { FenceDeviceRunner, readMetadata } from "../../src/io/fencing/fence-device-runner.ts";
 import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
 import { run, until } from "../../src/tools/lab/lab-commands.ts";
 import { IPMI_PASSWORD } from "../support/ipmi-sim.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { DeviceCommand } from "../../src/fencing/fence-types.ts";
-import { FenceDeviceRunner } from "../../src/io/fence-device-runner.ts";
+import { FenceDeviceRunner } from "../../src/io/fencing/fence-device-runner.ts";
 import { IPMI_PASSWORD } from "../support/ipmi-sim.ts";
 import { loopbackSim } from "../support/loopback-sim.ts";
 import { IPMI, lacks } from "../support/prerequisites.ts";

@@ -14,14 +14,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { FileStorage, type FileStorageOptions } from "../../src/io/file-storage.ts";
+import { FileStorage, type FileStorageOptions } from "../../src/io/storage/file-storage.ts";
 import {
   CHUNK_BYTES,
   encodeHeader,
   encodeRecord,
   readJournal,
-} from "../../src/io/state-journal.ts";
-import type { Diagnostic } from "../../src/model/diagnostic.ts";
+} from "../../src/io/storage/state-journal.ts";
+import type { Diagnostic } from "../../src/model/definition/diagnostic.ts";
 import { lacks, optional, required } from "../support/prerequisites.ts";
 
 const LOSS_MARK = { "last-change": " ".repeat(64) };

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { ForwardingTable, ServiceForwarding } from "../../src/model/forwarding.ts";
+import type { ForwardingTable, ServiceForwarding } from "../../src/model/network/forwarding.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
 import { Answerer } from "../support/line-answerer.ts";

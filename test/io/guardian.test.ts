@@ -6,15 +6,20 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { AgentExecutor } from "../../src/io/agent-executor.ts";
-import { AGENT_PATHS } from "../../src/io/agent-lookup.ts";
-import { Guardian } from "../../src/io/guardian.ts";
-import { guardWords, parseGuardList, quoted } from "../../src/io/guardian-lines.ts";
-import { GuardianTold } from "../../src/io/guardian-told.ts";
-import { announceStart, endInterim, leaveInterim, removeInterim } from "../../src/io/interim.ts";
-import { readProc } from "../../src/io/proc-files.ts";
-import { STANDARD_PATH } from "../../src/io/process-environment.ts";
-import type { GuardEntry } from "../../src/model/operation.ts";
+import { AGENT_PATHS } from "../../src/io/agents/agent-lookup.ts";
+import { STANDARD_PATH } from "../../src/io/agents/process-environment.ts";
+import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
+import { Guardian } from "../../src/io/guardian/guardian.ts";
+import { guardWords, parseGuardList, quoted } from "../../src/io/guardian/guardian-lines.ts";
+import { GuardianTold } from "../../src/io/guardian/guardian-sync.ts";
+import {
+  announceStart,
+  endInterim,
+  leaveInterim,
+  removeInterim,
+} from "../../src/io/guardian/interim-heartbeats.ts";
+import { readProc } from "../../src/io/process/proc-files.ts";
+import type { GuardEntry } from "../../src/model/agents/operation.ts";
 
 const SCRIPT = new URL("../../agents/lib/guardian", import.meta.url).pathname;
 let dir: string;

@@ -2,7 +2,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { networkInterfaces } from "node:os";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { HostProber } from "../../src/io/host-knocker.ts";
+import { HostProber } from "../../src/io/transport/host-prober.ts";
 
 const hasIpv6 = Object.values(networkInterfaces()).some((entries) =>
   entries?.some(({ address }) => address === "::1"),

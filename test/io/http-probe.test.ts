@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { probeWithReasons } from "../../src/io/check-probe.ts";
-import { probeServer } from "../../src/io/server-probe.ts";
+import { probeWithReasons } from "../../src/io/probes/check-probe.ts";
+import { probeServer } from "../../src/io/probes/server-probe.ts";
 import { HealthChecks } from "../../src/lrm/health-checks.ts";
-import { DEFAULT_STATUS } from "../../src/model/service-definition.ts";
+import { DEFAULT_STATUS } from "../../src/model/definition/service-definition.ts";
 
 const PACE = { kind: "http", intervalMs: 20_000, timeoutMs: 20_000, rise: 1, fall: 1 } as const;
 const NODE_CHECK = { ...PACE, name: "c", attribute: "c", weight: 1 };

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { inPauses } from "../../src/io/in-pauses.ts";
+import { inPauses } from "../../src/io/runtime/idle-work.ts";
 
 const AT_ONCE = { beginMs: 0, sliceMs: 1, pauseMs: 0, totalMs: 10_000, load: () => 0 };
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { InterimSealer } from "../../src/io/interim-sealer.ts";
+import { InterimSealer } from "../../src/io/guardian/interim-sealer.ts";
 
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());

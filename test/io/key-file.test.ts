@@ -10,7 +10,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { createKeyFile, readKeyFile } from "../../src/io/key-file.ts";
+import { createKeyFile, readKeyFile } from "../../src/io/storage/key-file.ts";
 import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 
 const HEX = "0123456789abcdef".repeat(4);

@@ -4,7 +4,7 @@ import { closeSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
-const LOG = join(import.meta.dirname, "../../dist/io/log.js");
+const LOG = join(import.meta.dirname, "../../dist/io/log/log.js");
 
 /** Writes so many lines of 1000 characters, says on standard error that it goes on, and then one more each 10 ms. */
 const SPEAKER = `

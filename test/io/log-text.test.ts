@@ -2,8 +2,8 @@ import { fstatSync } from "node:fs";
 import type { Logger } from "pino";
 import { describe, expect, test, vi } from "vitest";
 import { note } from "../../src/core/note.ts";
-import { logNote } from "../../src/io/log.ts";
-import { logText, writesToJournal } from "../../src/io/log-text.ts";
+import { logNote } from "../../src/io/log/log.ts";
+import { logText, writesToJournal } from "../../src/io/log/log-text.ts";
 
 const ENTRY = {
   level: "warn",

@@ -2,9 +2,9 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { deflateRawSync } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { MessagePacker } from "../../src/io/message-packer.ts";
-import { MAX_PACK_BYTES, packed, unpacked } from "../../src/io/message-packs.ts";
-import type { MessagingCommand } from "../../src/model/peer.ts";
+import { MessagePacker } from "../../src/io/transport/message-packer.ts";
+import { MAX_PACK_BYTES, packed, unpacked } from "../../src/io/transport/message-packs.ts";
+import type { MessagingCommand } from "../../src/model/cluster/peer.ts";
 import { body } from "../messaging/messaging-net.ts";
 
 const bytes = (value: unknown) => Buffer.from(JSON.stringify(value));

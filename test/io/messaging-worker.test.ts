@@ -2,9 +2,9 @@ import { getPriority } from "node:os";
 import { fileURLToPath } from "node:url";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import type { Note } from "../../src/core/note.ts";
-import { MessagingWorker } from "../../src/io/messaging-worker.ts";
-import { COLLECT_ALONE } from "../../src/io/thread-priority.ts";
-import type { MessagingConfig, PeerEvent } from "../../src/model/peer.ts";
+import { COLLECT_ALONE } from "../../src/io/runtime/thread-priority.ts";
+import { MessagingWorker } from "../../src/io/transport/messaging-worker.ts";
+import type { MessagingConfig, PeerEvent } from "../../src/model/cluster/peer.ts";
 import { nodeFlagsOf } from "../../src/tools/node-flags.ts";
 import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { formatFor, writeMetrics } from "../../src/io/metrics-text.ts";
+import { formatFor, writeMetrics } from "../../src/io/http/metrics-text.ts";
 import { counter, DurationSums, gauge, sample } from "../../src/monitoring/metric.ts";
 
 const SUMS = new DurationSums();

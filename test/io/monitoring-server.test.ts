@@ -5,7 +5,11 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
-import { type MonitoringProblem, MonitoringServer, send } from "../../src/io/monitoring-server.ts";
+import {
+  type MonitoringProblem,
+  MonitoringServer,
+  send,
+} from "../../src/io/http/monitoring-server.ts";
 
 const closing: (() => void)[] = [];
 afterEach(() => {

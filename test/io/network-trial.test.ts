@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, test } from "vitest";
-import { tryLink } from "../../src/io/network-trial.ts";
-import { TrialAnswerer } from "../../src/io/trial-answerer.ts";
-import { UdpTransport } from "../../src/io/udp-transport.ts";
-import type { MessagingConfig } from "../../src/model/peer.ts";
+import { tryLink } from "../../src/io/transport/network-trial.ts";
+import { TrialAnswerer } from "../../src/io/transport/trial-responder.ts";
+import { UdpTransport } from "../../src/io/transport/udp-transport.ts";
+import type { MessagingConfig } from "../../src/model/cluster/peer.ts";
 
 const KEY = { id: 1, secret: new Uint8Array(32).fill(7) };
 const OTHER = { id: 1, secret: new Uint8Array(32).fill(8) };

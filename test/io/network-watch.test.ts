@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { InterfaceTable, readIpLine } from "../../src/io/ip-lines.ts";
-import { readIpv4Routes, readIpv6Routes } from "../../src/io/route-files.ts";
-import type { NetworkState } from "../../src/model/network-state.ts";
+import { InterfaceTable, readIpLine } from "../../src/io/host/ip-lines.ts";
+import { readIpv4Routes, readIpv6Routes } from "../../src/io/host/route-files.ts";
+import type { NetworkState } from "../../src/model/network/network-state.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { ip, pidsIn, removeNamespace, until } from "../../src/tools/lab/lab-commands.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { NotifyRunner } from "../../src/io/notify-runner.ts";
-import type { NotifyCommands, NotifySettings } from "../../src/model/notify-settings.ts";
+import { NotifyRunner } from "../../src/io/alerts/notify-runner.ts";
+import type { NotifyCommands, NotifySettings } from "../../src/model/definition/notify-settings.ts";
 
 let directory = "";
 let warnings: string[] = [];

@@ -1,7 +1,7 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
-import { OutageProbe, type ProbeTarget } from "../../src/io/outage-probe.ts";
+import { OutageProbe, type ProbeTarget } from "../../src/io/probes/outage-probe.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 
 /** A server that answers with this status, by both kinds of probe. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { ownNode } from "../../src/io/own-node.ts";
+import { ownNode } from "../../src/io/host/own-node.ts";
 
 /** Which of these nodes a host is. */
 function found(nodes: readonly string[], name: string, addresses: readonly string[] = []) {

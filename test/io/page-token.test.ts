@@ -3,7 +3,7 @@ import { chmodSync, chownSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { isToken, readPageToken } from "../../src/io/page-token.ts";
+import { isToken, readPageToken } from "../../src/io/http/page-token.ts";
 import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 
 const TOKEN = "c2l4dGVlbi1sZXR0ZXJz";

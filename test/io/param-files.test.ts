@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { AgentExecutor } from "../../src/io/agent-executor.ts";
-import type { AgentCommand, AgentOutcome } from "../../src/model/operation.ts";
+import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
+import type { AgentCommand, AgentOutcome } from "../../src/model/agents/operation.ts";
 
 let dir: string;
 

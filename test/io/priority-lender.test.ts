@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Note } from "../../src/core/note.ts";
-import { PriorityLender } from "../../src/io/priority-lender.ts";
+import { PriorityLender } from "../../src/io/runtime/priority-lender.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { spawnBound } from "../../src/tools/lab/at-end.ts";
 import { lacks, REAL_TIME } from "../support/prerequisites.ts";
@@ -11,8 +11,8 @@ import { realTimePriorityIn, realTimePriorityOf } from "../support/real-time.ts"
 
 const THREAD = `
   import { parentPort } from "node:worker_threads";
-  import { PriorityLender } from "file://${ROOT}/dist/io/priority-lender.js";
-  import { ownThreadId } from "file://${ROOT}/dist/io/thread-priority.js";
+  import { PriorityLender } from "file://${ROOT}/dist/io/runtime/priority-lender.js";
+  import { ownThreadId } from "file://${ROOT}/dist/io/runtime/thread-priority.js";
   const lender = new PriorityLender(({ message }) => parentPort.postMessage(message));
   parentPort.on("message", () => lender.borrow());
   parentPort.postMessage(ownThreadId());`;

@@ -2,8 +2,8 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { getPriority, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { AgentExecutor } from "../../src/io/agent-executor.ts";
-import { runShell } from "../../src/io/shell-command.ts";
+import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
+import { runShell } from "../../src/io/process/shell-command.ts";
 import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 
 const isRoot = process.getuid?.() === 0;

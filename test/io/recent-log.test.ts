@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { takeApart } from "../../src/io/log-lines.ts";
-import { RecentLog, readLog } from "../../src/io/recent-log.ts";
+import { takeApart } from "../../src/io/log/log-lines.ts";
+import { RecentLog, readLog } from "../../src/io/log/recent-log.ts";
 
 let runDir: string;
 beforeEach(() => {

@@ -12,7 +12,7 @@ import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { RunFiles } from "../../src/io/run-files.ts";
+import { RunFiles } from "../../src/io/storage/run-files.ts";
 
 function openFiles(): string[] {
   return readdirSync("/proc/self/fd").flatMap((fd) => {

@@ -2,8 +2,8 @@ import { createSocket } from "node:dgram";
 import { createServer as createHttp } from "node:http";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { afterEach, expect, test } from "vitest";
-import { probeServer } from "../../src/io/server-probe.ts";
-import type { HttpQuestion, ServerCheck } from "../../src/model/service-definition.ts";
+import { probeServer } from "../../src/io/probes/server-probe.ts";
+import type { HttpQuestion, ServerCheck } from "../../src/model/definition/service-definition.ts";
 
 const PACE = { intervalMs: 1_000, timeoutMs: 3_000, rise: 1, fall: 1 };
 const open: { close(): unknown }[] = [];

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { hasRestart, unitIn } from "../../src/io/service-job.ts";
+import { hasRestart, unitIn } from "../../src/io/host/service-job.ts";
 
 test.each([
   ["0::/system.slice/paceline.service\n", "paceline.service"],

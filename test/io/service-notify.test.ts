@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { createServiceNotifier } from "../../src/io/service-notify.ts";
+import { createServiceNotifier } from "../../src/io/host/service-notify.ts";
 
 let dir: string;
 

@@ -3,11 +3,11 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } fr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { guardWords } from "../../src/io/guardian-lines.ts";
-import { StartedMemory } from "../../src/io/started-memory.ts";
+import { guardWords } from "../../src/io/guardian/guardian-lines.ts";
+import { StartedMemory } from "../../src/io/guardian/started-resources-file.ts";
 import { ActiveResources } from "../../src/lrm/active-resources.ts";
-import type { OperationRequest } from "../../src/model/operation.ts";
-import { digestText } from "../../src/model/parameter-digest.ts";
+import type { OperationRequest } from "../../src/model/agents/operation.ts";
+import { digestText } from "../../src/model/agents/parameter-digest.ts";
 import { request } from "../lrm/bench.ts";
 import { PlannedNode } from "../lrm/planned-node.ts";
 

@@ -1,6 +1,6 @@
 import { getPriority, setPriority } from "node:os";
 import { expect, test } from "vitest";
-import { TakeoverPriority } from "../../src/io/takeover-priority.ts";
+import { TakeoverPriority } from "../../src/io/runtime/takeover-priority.ts";
 import { lacks, required } from "../support/prerequisites.ts";
 
 /** It takes CAP_SYS_NICE (setpriority(2)), which not every root has. */

@@ -35,7 +35,7 @@ test.each([
   );
   // The process ends by itself: the thread's error can arrive before the message that it has started.
   const script = `
-    import { MessagingWorker } from "${ROOT}/dist/io/messaging-worker.js";
+    import { MessagingWorker } from "${ROOT}/dist/io/transport/messaging-worker.js";
     const nodes = [{ name: "a", addresses: [] }];
     new MessagingWorker({
       config: { cluster: "c", self: "a", nodes, transport: "unicast", advertIntervalMs: ${advertIntervalMs}, stuckAfterMs: 10000 },
@@ -51,7 +51,7 @@ test.each([
 
 test("it follows an interval that is changed", () => {
   const script = `
-    import { ThreadOptimizer } from "${ROOT}/dist/io/thread-optimizer.js";
+    import { ThreadOptimizer } from "${ROOT}/dist/io/runtime/thread-optimizer.js";
     const optimizer = new ThreadOptimizer();
     optimizer.follow(100);
     ${hot("hotAtFirst")}

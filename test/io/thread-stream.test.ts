@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
-import { ThreadReader, ThreadWriter, threadMemory } from "../../src/io/thread-stream.ts";
+import { ThreadReader, ThreadWriter, threadMemory } from "../../src/io/runtime/thread-stream.ts";
 
 test("messages arrive whole and in their order, also those larger than the memory", async () => {
   const sizes = fc.array(fc.oneof(fc.nat(100), fc.nat(300_000), fc.nat(900_000)), {

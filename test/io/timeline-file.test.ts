@@ -11,8 +11,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { TimelineFile } from "../../src/io/timeline-file.ts";
-import type { TimelineEntry } from "../../src/model/control.ts";
+import { TimelineFile } from "../../src/io/storage/timeline-file.ts";
+import type { TimelineEntry } from "../../src/model/reports/control.ts";
 
 let directory: string;
 let path: string;

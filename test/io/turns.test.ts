@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Turns, type Weight } from "../../src/io/turns.ts";
+import { Turns, type Weight } from "../../src/io/executor/turn-queue.ts";
 
 function noting<Mark>(begun: Mark[], mark: Mark, weight: Weight = "heavy"): () => Weight {
   return () => {

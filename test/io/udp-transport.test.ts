@@ -2,9 +2,9 @@ import { createSocket } from "node:dgram";
 import { networkInterfaces } from "node:os";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import type { Note } from "../../src/core/note.ts";
-import { groupOn, interfaceOf } from "../../src/io/udp-link.ts";
-import { UdpTransport } from "../../src/io/udp-transport.ts";
-import type { MessagingConfig } from "../../src/model/peer.ts";
+import { groupOn, interfaceOf } from "../../src/io/transport/udp-link.ts";
+import { UdpTransport } from "../../src/io/transport/udp-transport.ts";
+import type { MessagingConfig } from "../../src/model/cluster/peer.ts";
 
 interface Arrived {
   readonly link: number;

@@ -4,7 +4,7 @@ import { ROOT } from "../../src/tools/build/checkout.ts";
 import { lacks, optional } from "../support/prerequisites.ts";
 
 test("this Node.js knows the flag that makes it optimize functions singly", () => {
-  const script = `(await import("${ROOT}/dist/io/v8-flags.js")).optimizeSingly()`;
+  const script = `(await import("${ROOT}/dist/io/runtime/v8-flags.js")).optimizeSingly()`;
   const { status, stderr } = spawnSync(process.execPath, ["--input-type=module", "-e", script]);
   expect([status, `${stderr}`]).toEqual([0, ""]);
 });
@@ -15,7 +15,7 @@ test.each([
 ])(
   "after $call, discarding optimized code makes objects: $makesObjects",
   ({ call, makesObjects }) => {
-    const script = `import { allocateAllObjects } from "${ROOT}/dist/io/v8-flags.js";
+    const script = `import { allocateAllObjects } from "${ROOT}/dist/io/runtime/v8-flags.js";
     ${call};
     function hot(x) { const kept = { x }; const next = x + 1; return kept.x + next; }
     %PrepareFunctionForOptimization(hot);
@@ -41,7 +41,7 @@ test.skipIf(lacks(optional("Node.js 20", () => process.versions.node.startsWith(
   { call: "keepYoungGeneration()", shrinks: false },
 ])("after $call, a collection gives young memory back: $shrinks", ({ call, shrinks }) => {
   const script = `import { getHeapSpaceStatistics } from "node:v8";
-    import { keepYoungGeneration } from "${ROOT}/dist/io/v8-flags.js";
+    import { keepYoungGeneration } from "${ROOT}/dist/io/runtime/v8-flags.js";
     ${call};
     const size = () => getHeapSpaceStatistics().find((space) => space.space_name === "new_space").space_size;
     let least = Infinity;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { readVipParams } from "../../src/io/addresses/vip-params.ts";
-import { isLinkLocal } from "../../src/model/vip-addresses.ts";
+import { isLinkLocal } from "../../src/model/definition/vip-addresses.ts";
 
 function read(params: Readonly<Record<string, string>>) {
   const given = Object.entries(params).map(([name, value]) => [`OCF_RESKEY_${name}`, value]);

@@ -3,9 +3,9 @@ import { once } from "node:events";
 import { readdirSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { AgentExecutor } from "../../src/io/agent-executor.ts";
-import { OutputTail } from "../../src/io/output-tail.ts";
-import { RunnerPool } from "../../src/io/runner-pool.ts";
+import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
+import { RunnerPool } from "../../src/io/executor/runner-pool.ts";
+import { OutputTail } from "../../src/io/process/output-tail.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { lacks } from "../support/prerequisites.ts";
 import { ExecutorLab } from "./executor-lab.ts";
@@ -162,7 +162,7 @@ describe("shells that wait", () => {
 
   test("they end with a daemon that is killed", async () => {
     const directory = join(lab.dir, "of-a-daemon");
-    const program = `import { RunnerPool } from ${JSON.stringify(join(ROOT, "dist/io/runner-pool.js"))};
+    const program = `import { RunnerPool } from ${JSON.stringify(join(ROOT, "dist/io/executor/runner-pool.js"))};
       const pool = new RunnerPool(${JSON.stringify(directory)});
       setInterval(() => pool.readyCount === 2 && process.stdout.write("ready"), 10);`;
     const daemon = spawn(process.execPath, ["--input-type=module", "--eval", program]);

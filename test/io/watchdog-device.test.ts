@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { WatchdogDevice } from "../../src/io/watchdog-device.ts";
-import type { WatchdogState } from "../../src/model/watchdog.ts";
+import { WatchdogDevice } from "../../src/io/fencing/watchdog-device.ts";
+import type { WatchdogState } from "../../src/model/cluster/watchdog.ts";
 
 let directory: string;
 beforeEach(() => {

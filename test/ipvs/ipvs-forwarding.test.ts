@@ -4,7 +4,7 @@ import type {
   ForwardedServer,
   ForwardedService,
   ForwardingTable,
-} from "../../src/model/forwarding.ts";
+} from "../../src/model/network/forwarding.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { BalanceLab, VIP, VIP6 } from "../support/balance-lab.ts";

@@ -1,6 +1,6 @@
 import type { LocalInput, LocalManagerOptions, LocalOutput } from "../../src/lrm/local-events.ts";
 import { LocalManager } from "../../src/lrm/local-manager.ts";
-import type { AgentOutcome, OperationRequest } from "../../src/model/operation.ts";
+import type { AgentOutcome, OperationRequest } from "../../src/model/agents/operation.ts";
 
 const EPOCH = 1_000_000_000;
 

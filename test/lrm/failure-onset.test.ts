@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { OCF } from "../../src/model/exit-code.ts";
+import { OCF } from "../../src/model/agents/exit-code.ts";
 import { Bench } from "./bench.ts";
 
 function monitored(): Bench {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { type ChecksOutput, HealthChecks } from "../../src/lrm/health-checks.ts";
-import type { CheckSettings } from "../../src/model/definition.ts";
+import type { CheckSettings } from "../../src/model/definition/definition.ts";
 
 const GATEWAY: CheckSettings = {
   name: "gateway",

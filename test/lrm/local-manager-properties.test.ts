@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LocalInput, LocalOutput } from "../../src/lrm/local-events.ts";
 import { LocalManager } from "../../src/lrm/local-manager.ts";
-import type { AgentOutcome, OperationRequest } from "../../src/model/operation.ts";
+import type { AgentOutcome, OperationRequest } from "../../src/model/agents/operation.ts";
 import { request } from "./bench.ts";
 
 /** What may happen to a manager; agent ends pick one of the runs in progress. */

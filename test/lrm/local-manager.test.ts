@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { LocalStatus } from "../../src/model/operation.ts";
+import type { LocalStatus } from "../../src/model/agents/operation.ts";
 import { Bench, request } from "./bench.ts";
 
 describe("one operation at a time per instance", () => {

@@ -2,9 +2,9 @@ import { describe, expect, test } from "vitest";
 import { GuardEntries, guardAddresses } from "../../src/lrm/guard-entries.ts";
 import { ocfEnvironment } from "../../src/lrm/ocf-environment.ts";
 import { OwnStops } from "../../src/lrm/own-stops.ts";
-import { describeExitCode, isActiveCode } from "../../src/model/exit-code.ts";
-import type { OperationRequest } from "../../src/model/operation.ts";
-import { maskSecrets } from "../../src/model/secret-mask.ts";
+import { describeExitCode, isActiveCode } from "../../src/model/agents/exit-code.ts";
+import type { OperationRequest } from "../../src/model/agents/operation.ts";
+import { maskSecrets } from "../../src/model/definition/secret-mask.ts";
 
 const INSTALLATION = {
   node: "node1",

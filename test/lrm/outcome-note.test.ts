@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { outcomeNote } from "../../src/lrm/outcome-note.ts";
 import { checkedOutcome } from "../../src/lrm/request-check.ts";
-import type { AgentOutcome, OperationRequest } from "../../src/model/operation.ts";
+import type { AgentOutcome, OperationRequest } from "../../src/model/agents/operation.ts";
 
 const REQUEST: OperationRequest = {
   ...{ key: "k", term: 1, resource: "db", agent: { class: "ocf", provider: "x", type: "db" } },

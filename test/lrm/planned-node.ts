@@ -1,10 +1,10 @@
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import type { LocalInput, LocalOutput } from "../../src/lrm/local-events.ts";
 import { LocalManager } from "../../src/lrm/local-manager.ts";
-import type { ClusterStatus } from "../../src/model/cluster-status.ts";
-import { OCF } from "../../src/model/exit-code.ts";
-import type { AgentCommand, StartedResource } from "../../src/model/operation.ts";
-import type { Plan, PlanAction } from "../../src/model/plan.ts";
+import { OCF } from "../../src/model/agents/exit-code.ts";
+import type { AgentCommand, StartedResource } from "../../src/model/agents/operation.ts";
+import type { ClusterStatus } from "../../src/model/cluster/cluster-status.ts";
+import type { Plan, PlanAction } from "../../src/model/reports/plan.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { buildCommand } from "../../src/transition/requests.ts";
 

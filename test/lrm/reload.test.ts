@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
 import type { LocalOutput } from "../../src/lrm/local-events.ts";
 import { LocalManager } from "../../src/lrm/local-manager.ts";
-import type { OperationRecord } from "../../src/model/cluster-status.ts";
-import { OCF } from "../../src/model/exit-code.ts";
-import type { OperationRequest } from "../../src/model/operation.ts";
-import type { Plan, PlanAction } from "../../src/model/plan.ts";
-import type { PolicyDefinition } from "../../src/model/policy-definition.ts";
+import { OCF } from "../../src/model/agents/exit-code.ts";
+import type { OperationRequest } from "../../src/model/agents/operation.ts";
+import type { OperationRecord } from "../../src/model/cluster/cluster-status.ts";
+import type { PolicyDefinition } from "../../src/model/definition/policy-definition.ts";
+import type { Plan, PlanAction } from "../../src/model/reports/plan.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { buildCommand } from "../../src/transition/requests.ts";
 import { statusOf } from "./planned-node.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { PeerEvent } from "../../src/model/peer.ts";
+import type { PeerEvent } from "../../src/model/cluster/peer.ts";
 import { ViewLab } from "./view-lab.ts";
 
 function formed(): ViewLab {

@@ -7,7 +7,7 @@ import {
   type DiskSlot,
   isDiskSlot,
 } from "../../src/membership/disk-register.ts";
-import type { RegisterRequest, RegisterState } from "../../src/model/vote-register.ts";
+import type { RegisterRequest, RegisterState } from "../../src/model/cluster/vote-register.ts";
 
 const NODES = ["a", "b", "c"];
 

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { judgeQuorum, type QuorumQuestion } from "../../src/membership/quorum.ts";
-import type { QuorumSettings } from "../../src/model/definition.ts";
-import { quorumWords } from "../../src/model/quorum-words.ts";
+import type { QuorumSettings } from "../../src/model/definition/definition.ts";
+import { quorumWords } from "../../src/model/text/quorum-words.ts";
 
 const PLAIN: QuorumSettings = {
   twoNode: false,

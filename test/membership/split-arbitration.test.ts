@@ -9,7 +9,7 @@ import {
   type RegisterState,
   type TieBreakerAsk,
   type TieBreakerMeans,
-} from "../../src/model/vote-register.ts";
+} from "../../src/model/cluster/vote-register.ts";
 
 /** A node's arbitration and a register that it may share with others. */
 class Side {

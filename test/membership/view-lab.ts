@@ -1,8 +1,8 @@
 import { Membership } from "../../src/membership/membership.ts";
 import type { MembershipOutput } from "../../src/membership/membership-io.ts";
-import type { QuorumSettings } from "../../src/model/definition.ts";
-import type { AdvertBody } from "../../src/model/peer.ts";
-import { quorumWords } from "../../src/model/quorum-words.ts";
+import type { AdvertBody } from "../../src/model/cluster/peer.ts";
+import type { QuorumSettings } from "../../src/model/definition/definition.ts";
+import { quorumWords } from "../../src/model/text/quorum-words.ts";
 
 const INTERVAL = 100;
 const SILENCE = 300;

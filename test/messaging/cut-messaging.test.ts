@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Machine } from "../../src/core/machine.ts";
-import { CutMessaging } from "../../src/messaging/cut-messaging.ts";
+import { CutMessaging } from "../../src/messaging/isolatable-messaging.ts";
 import type { MessagingInput } from "../../src/messaging/messaging-machine.ts";
 import type { MessagingOutput } from "../../src/messaging/peers/messaging-context.ts";
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { frameRehearsal } from "../../src/messaging/frame-rehearsal.ts";
-import type { MessagingConfig } from "../../src/model/peer.ts";
+import { frameRehearsal } from "../../src/messaging/messaging-warmup.ts";
+import type { MessagingConfig } from "../../src/model/cluster/peer.ts";
 import { MessagingNet } from "./messaging-net.ts";
 
 function stepsOf(config: MessagingConfig, intervals: number): number {

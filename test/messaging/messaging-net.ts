@@ -9,7 +9,7 @@ import type {
   MessagingCommand,
   MessagingConfig,
   PeerEvent,
-} from "../../src/model/peer.ts";
+} from "../../src/model/cluster/peer.ts";
 
 /** One secret for all tests. */
 export const KEY = { id: 1, secret: new Uint8Array(32).fill(7) };

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { disableCommand, startedAtBoot } from "../../src/model/boot-services.ts";
+import { disableCommand, startedAtBoot } from "../../src/model/agents/boot-services.ts";
 
 const TEXT = `cluster: c
 nodes: { a: 10.0.0.1 }

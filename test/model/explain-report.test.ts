@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { explainReport } from "../../src/model/explain-report.ts";
+import { explainReport } from "../../src/model/reports/explain-report.ts";
 import { planOf } from "../policy/plan-scenario.ts";
 import { SmallCluster } from "../policy/planned-cluster.ts";
 

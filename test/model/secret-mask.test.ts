@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { renderDiagnostics } from "../../src/config/render-diagnostics.ts";
-import { isSecretName, maskByForm, maskLine } from "../../src/model/secret-mask.ts";
+import { renderDiagnostics } from "../../src/config/yaml/render-diagnostics.ts";
+import { isSecretName, maskByForm, maskLine } from "../../src/model/definition/secret-mask.ts";
 import { processorMs } from "../support/processor-time.ts";
 
 test.each([

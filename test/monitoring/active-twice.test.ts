@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { TimelineEntry } from "../../src/model/control.ts";
+import type { TimelineEntry } from "../../src/model/reports/control.ts";
 import {
   availabilityReport,
   type ResourceAvailability,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import type { TimelineEntry } from "../../src/model/control.ts";
-import type { ResourceReport } from "../../src/model/status-report.ts";
-import type { Undone } from "../../src/model/timeline-fact.ts";
+import type { TimelineEntry } from "../../src/model/reports/control.ts";
+import type { ResourceReport } from "../../src/model/reports/status-report.ts";
+import type { Undone } from "../../src/model/reports/timeline-fact.ts";
 import { availabilityReport } from "../../src/monitoring/availability.ts";
 import { sampleReport, sampleResource } from "./sample-report.ts";
 

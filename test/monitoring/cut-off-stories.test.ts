@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { TimelineEntry } from "../../src/model/control.ts";
-import { toldOnce } from "../../src/monitoring/cut-off-stories.ts";
+import type { TimelineEntry } from "../../src/model/reports/control.ts";
+import { toldOnce } from "../../src/monitoring/partition-incidents.ts";
 
 /** A node tells that another one is lost, and that it can do nothing more. */
 function story(teller: string, at: number, lost: string, lacksQuorum: boolean): TimelineEntry[] {

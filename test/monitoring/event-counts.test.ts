@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { TimelineEntry } from "../../src/model/control.ts";
-import type { AgentCommand, AgentOutcome } from "../../src/model/operation.ts";
+import type { AgentCommand, AgentOutcome } from "../../src/model/agents/operation.ts";
+import type { TimelineEntry } from "../../src/model/reports/control.ts";
 import { EventCounts } from "../../src/monitoring/event-counts.ts";
 import { incidentsOf } from "../../src/monitoring/incidents.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Override } from "../../src/model/cib.ts";
-import { changeFor, pageOffers, readWish } from "../../src/monitoring/page-wishes.ts";
+import type { Override } from "../../src/model/cluster/cib.ts";
+import { changeFor, pageOffers, readWish } from "../../src/monitoring/page-commands.ts";
 import { sampleReport, sampleResource } from "./sample-report.ts";
 
 const AUTHOR = "page 10.0.0.9";

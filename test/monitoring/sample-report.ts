@@ -1,5 +1,5 @@
-import { FEATURES } from "../../src/model/feature.ts";
-import type { ResourceReport, StatusReport } from "../../src/model/status-report.ts";
+import { FEATURES } from "../../src/model/cluster/feature.ts";
+import type { ResourceReport, StatusReport } from "../../src/model/reports/status-report.ts";
 
 const AT = 1_800_000_000_000;
 

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { ExplainReport } from "../../src/model/control.ts";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import type { ExplainReport } from "../../src/model/reports/control.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { OWN_AGENT_DIR } from "../../src/io/agent-lookup.ts";
+import { OWN_AGENT_DIR } from "../../src/io/agents/agent-lookup.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { ServiceReport } from "../../src/model/service-report.ts";
+import type { ServiceReport } from "../../src/model/reports/service-report.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import type { ForwardedService, ForwardingTable } from "../../src/model/forwarding.ts";
+import type { ForwardedService, ForwardingTable } from "../../src/model/network/forwarding.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { ip, run, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { readProc } from "../../src/io/proc-files.ts";
+import { readProc } from "../../src/io/process/proc-files.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { pidsIn, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";

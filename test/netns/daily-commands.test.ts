@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { DrillLegs } from "../../src/cli/commands/drill-run.ts";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import type { DrillLegs } from "../../src/cli/drill/drill-run.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";

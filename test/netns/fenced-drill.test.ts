@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { DrillLegs } from "../../src/cli/commands/drill-run.ts";
+import type { DrillLegs } from "../../src/cli/drill/drill-run.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { IpmiLab } from "../support/ipmi-lab.ts";
 import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { ForwardedService } from "../../src/model/forwarding.ts";
+import type { ForwardedService } from "../../src/model/network/forwarding.ts";
 import { ip, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { BalanceLab, VIP, VIP6 } from "../support/balance-lab.ts";

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { TimelineEntry } from "../../src/model/control.ts";
+import type { TimelineEntry } from "../../src/model/reports/control.ts";
 import type { AvailabilityReport } from "../../src/monitoring/availability.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { afterEach, expect, test } from "vitest";
 import { INCARNATION_KEY } from "../../src/controller/peers/outlived-node.ts";
-import { FileStorage } from "../../src/io/file-storage.ts";
+import { FileStorage } from "../../src/io/storage/file-storage.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";

@@ -50,7 +50,7 @@ describe.skipIf(lacks(NAMESPACES))("frames for addresses that do not resolve", (
       const config = { ...lab.config("a"), port: 7800, nodes };
       const gone = Array.from({ length: 10 }, (_, i) => `${own}${i}`);
       const to = isForGroup ? "group" : { address: own, port: config.port };
-      const file = join(ROOT, "dist/io/udp-transport.js");
+      const file = join(ROOT, "dist/io/transport/udp-transport.js");
       const sender = lab.run("a", SCRIPT, JSON.stringify([file, config, gone, to]));
       expect(await once(sender, "exit")).toEqual([0, null]);
     },

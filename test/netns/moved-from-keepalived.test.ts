@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { importKeepalivedCommand } from "../../src/cli/commands/import-keepalived.ts";
+import { importKeepalivedCommand } from "../../src/cli/import/import-keepalived.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { BRIDGE_FILTER, lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { QuorumLab } from "../support/quorum-lab.ts";
 

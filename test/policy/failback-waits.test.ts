@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Failback } from "../../src/model/failback.ts";
-import type { Plan } from "../../src/model/plan.ts";
+import type { Failback } from "../../src/model/definition/failback.ts";
+import type { Plan } from "../../src/model/reports/plan.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { NOW_SECONDS, SmallCluster } from "./planned-cluster.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Plan } from "../../src/model/plan.ts";
-import type { Constraint, ResourceSet } from "../../src/model/policy-definition.ts";
+import type { Constraint, ResourceSet } from "../../src/model/definition/policy-definition.ts";
+import type { Plan } from "../../src/model/reports/plan.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { NOW_SECONDS, SmallCluster } from "./planned-cluster.ts";
 

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
-import type { ClusterStatus } from "../../src/model/cluster-status.ts";
-import type { Plan, PlanAction } from "../../src/model/plan.ts";
-import { addScores } from "../../src/model/score.ts";
+import type { ClusterStatus } from "../../src/model/cluster/cluster-status.ts";
+import { addScores } from "../../src/model/definition/score.ts";
+import type { Plan, PlanAction } from "../../src/model/reports/plan.ts";
 
 /** What must hold of any plan. `lines` say what the cluster is like, and what a failure is told with. */
 export function checkPlan(plan: Plan, status: ClusterStatus, lines: readonly string[]): void {

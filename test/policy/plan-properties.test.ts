@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { SeededRandom } from "../../src/core/random.ts";
 import type { WallTime } from "../../src/core/units.ts";
-import type { ClusterStatus, ResourceHistory } from "../../src/model/cluster-status.ts";
-import type { Placement, Plan, PlanAction } from "../../src/model/plan.ts";
-import type { Constraint, PolicyDefinition } from "../../src/model/policy-definition.ts";
+import type { ClusterStatus, ResourceHistory } from "../../src/model/cluster/cluster-status.ts";
+import type { Constraint, PolicyDefinition } from "../../src/model/definition/policy-definition.ts";
+import type { Placement, Plan, PlanAction } from "../../src/model/reports/plan.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { simulate } from "../../src/policy/outcome/simulation.ts";
 import { checkPlan, described } from "./plan-checks.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { readCib } from "../../src/interop/cib-reader.ts";
-import type { Plan } from "../../src/model/plan.ts";
+import { readCib } from "../../src/interop/cib/cib-reader.ts";
+import type { Plan } from "../../src/model/reports/plan.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { richCib, wideCib } from "../differential/rich-cib.ts";
 import { planOf } from "./plan-scenario.ts";

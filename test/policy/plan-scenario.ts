@@ -1,6 +1,6 @@
 import type { WallTime } from "../../src/core/units.ts";
-import type { Plan, PlanAction, SummaryRow } from "../../src/model/plan.ts";
-import { formatScore } from "../../src/model/score.ts";
+import { formatScore } from "../../src/model/definition/score.ts";
+import type { Plan, PlanAction, SummaryRow } from "../../src/model/reports/plan.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import type { ScenarioCommand, ScenarioRunner } from "../support/scenario-file.ts";
 import { NOW_SECONDS, SmallCluster } from "./planned-cluster.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readCib } from "../../src/interop/cib-reader.ts";
+import { readCib } from "../../src/interop/cib/cib-reader.ts";
 import { plan, planning } from "../../src/policy/make-plan.ts";
 import { applyPlan } from "../../src/policy/outcome/apply-plan.ts";
 import { doSlice } from "../../src/policy/state/work.ts";

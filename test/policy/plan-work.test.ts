@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Constraint, ResourceSet } from "../../src/model/policy-definition.ts";
+import type { Constraint, ResourceSet } from "../../src/model/definition/policy-definition.ts";
 import { plan, planning } from "../../src/policy/make-plan.ts";
 import { doSlice } from "../../src/policy/state/work.ts";
 import { workOf } from "../support/work-count.ts";

@@ -4,9 +4,9 @@ import type {
   LocationConstraint,
   PrimitiveDefinition,
   ResourceSet,
-} from "../../src/model/policy-definition.ts";
-import type { AttributeSet, Rule } from "../../src/model/rule.ts";
-import { parseScore } from "../../src/model/score.ts";
+} from "../../src/model/definition/policy-definition.ts";
+import type { AttributeSet, Rule } from "../../src/model/definition/rule.ts";
+import { parseScore } from "../../src/model/definition/score.ts";
 
 /** What lines of a small cluster say, in the terms of a definition. */
 

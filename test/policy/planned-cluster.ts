@@ -3,7 +3,7 @@ import type {
   LeftActive,
   NodeStatus,
   OperationRecord,
-} from "../../src/model/cluster-status.ts";
+} from "../../src/model/cluster/cluster-status.ts";
 import type {
   AgentName,
   CloneDefinition,
@@ -13,9 +13,9 @@ import type {
   PolicyNode,
   PrimitiveDefinition,
   ResourceDefinition,
-} from "../../src/model/policy-definition.ts";
-import type { AttributeSet, Rule } from "../../src/model/rule.ts";
-import { parseScore } from "../../src/model/score.ts";
+} from "../../src/model/definition/policy-definition.ts";
+import type { AttributeSet, Rule } from "../../src/model/definition/rule.ts";
+import { parseScore } from "../../src/model/definition/score.ts";
 import {
   location,
   primitive,

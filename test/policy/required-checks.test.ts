@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import type { WallTime } from "../../src/core/units.ts";
-import type { ClusterStatus } from "../../src/model/cluster-status.ts";
-import { placementWords } from "../../src/model/placement-words.ts";
+import type { ClusterStatus } from "../../src/model/cluster/cluster-status.ts";
+import { placementWords } from "../../src/model/text/placement-words.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 
 /** Where vip goes and why, with this result of its check on each node; undefined: none yet. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readCib } from "../../src/interop/cib-reader.ts";
+import { readCib } from "../../src/interop/cib/cib-reader.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { block, cibText } from "../interop/cib-parts.ts";
 import { NOW, options } from "./unpack/unpacked.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { NodeInput } from "../../src/controller/node-io.ts";
+import type { NodeInput } from "../../src/controller/contracts/node-io.ts";
 import type { Checker } from "./checkers/checker.ts";
 import type { NodeLayer } from "./composed-daemon.ts";
 import { isolate } from "./grace-cluster.ts";

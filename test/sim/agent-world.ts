@@ -1,8 +1,8 @@
 import type { Random } from "../../src/core/random.ts";
 import type { Instant, Millis } from "../../src/core/units.ts";
-import { ANNOUNCE_MODE } from "../../src/model/announcement.ts";
-import type { AgentCommand, AgentOutcome, GuardEntry } from "../../src/model/operation.ts";
-import type { AgentName } from "../../src/model/policy-definition.ts";
+import type { AgentCommand, AgentOutcome, GuardEntry } from "../../src/model/agents/operation.ts";
+import type { AgentName } from "../../src/model/definition/policy-definition.ts";
+import { ANNOUNCE_MODE } from "../../src/model/network/announcement.ts";
 import type { EventQueue } from "./event-queue.ts";
 import { addressIn, thingOf } from "./things.ts";
 

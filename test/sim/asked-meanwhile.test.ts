@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import type { ControlReply, ControlRequest } from "../../src/model/control.ts";
-import type { StatusReport } from "../../src/model/status-report.ts";
-import { createPaint } from "../../src/views/paint.ts";
-import { statusView } from "../../src/views/status-view.ts";
+import type { ControlReply, ControlRequest } from "../../src/model/reports/control.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
+import { createPaint } from "../../src/views/format/paint.ts";
+import { statusView } from "../../src/views/status/status-view.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import type { SimulatedHost } from "./simulated-host.ts";
 import { busyHostOf, clusterAtHome, clusterStarting, dcOf, HOME } from "./small-cluster.ts";

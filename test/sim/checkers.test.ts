@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { FencingRecord } from "../../src/model/cib.ts";
-import type { AgentCommand } from "../../src/model/operation.ts";
+import type { AgentCommand } from "../../src/model/agents/operation.ts";
+import type { FencingRecord } from "../../src/model/cluster/cib.ts";
 import type { NodeObservation } from "./checkers/checker.ts";
 import { LeftIsNotFenced } from "./checkers/left-is-not-fenced.ts";
 import { PromotedOnce } from "./checkers/promoted-once.ts";

@@ -1,12 +1,12 @@
+import type { NodeInput, NodeOutput } from "../../src/controller/contracts/node-io.ts";
 import { takeNext } from "../../src/controller/joined-losses.ts";
-import type { NodeInput, NodeOutput } from "../../src/controller/node-io.ts";
 import type { Machine } from "../../src/core/machine.ts";
 import type { Note } from "../../src/core/note.ts";
 import type { Instant, Millis } from "../../src/core/units.ts";
-import { CutMessaging } from "../../src/messaging/cut-messaging.ts";
+import { CutMessaging } from "../../src/messaging/isolatable-messaging.ts";
 import type { HostProbeAnswered } from "../../src/messaging/peers/host-probes.ts";
 import type { HostProbe } from "../../src/messaging/peers/messaging-context.ts";
-import type { MessagingCommand, MessagingConfig, PeerEvent } from "../../src/model/peer.ts";
+import type { MessagingCommand, MessagingConfig, PeerEvent } from "../../src/model/cluster/peer.ts";
 
 /** What the messaging layer puts on the network. */
 export interface Transmit {

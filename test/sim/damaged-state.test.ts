@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import type { ControlReply, ControlRequest } from "../../src/model/control.ts";
-import { LAST_CHANGE_KEY } from "../../src/model/last-change.ts";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import { LAST_CHANGE_KEY } from "../../src/model/cluster/last-change.ts";
+import type { ControlReply, ControlRequest } from "../../src/model/reports/control.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import type { SimulatedHost } from "./simulated-host.ts";
 import {

@@ -1,7 +1,7 @@
 import { SeededRandom } from "../../src/core/random.ts";
 import type { Millis } from "../../src/core/units.ts";
-import type { AgentCommand } from "../../src/model/operation.ts";
-import type { PeerEvent } from "../../src/model/peer.ts";
+import type { AgentCommand } from "../../src/model/agents/operation.ts";
+import type { PeerEvent } from "../../src/model/cluster/peer.ts";
 import type { Checker } from "./checkers/checker.ts";
 import { whatIsMissing } from "./checkers/convergence.ts";
 import { type BuiltCluster, buildCluster, type Profile } from "./cluster-simulation.ts";

@@ -1,8 +1,8 @@
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import type { SeededRandom } from "../../src/core/random.ts";
 import type { Millis } from "../../src/core/units.ts";
-import type { Definition } from "../../src/model/definition.ts";
-import { leastWatchdogWait } from "../../src/model/watchdog-times.ts";
+import { leastWatchdogWait } from "../../src/model/cluster/watchdog-times.ts";
+import type { Definition } from "../../src/model/definition/definition.ts";
 import { drawServices } from "./drawn-services.ts";
 import { bmcOf, outletsOf } from "./power-plant.ts";
 import { addressOf } from "./simulated-cluster.ts";

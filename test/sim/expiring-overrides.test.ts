@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Override } from "../../src/model/cib.ts";
-import { overrideId } from "../../src/model/override-id.ts";
+import type { Override } from "../../src/model/cluster/cib.ts";
+import { overrideId } from "../../src/model/cluster/override-id.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import { asked, busyHostOf, clusterAtHome, dcOf, HOME, statusOf } from "./small-cluster.ts";
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
-import type { ControlRequest, FenceReport } from "../../src/model/control.ts";
-import { warning } from "../../src/model/warning-words.ts";
-import { findProblems } from "../../src/views/problems.ts";
+import type { ControlRequest, FenceReport } from "../../src/model/reports/control.ts";
+import { warning } from "../../src/model/text/warning-words.ts";
+import { findProblems } from "../../src/views/status/problems.ts";
 import { graceCluster, holderOf, isolate } from "./grace-cluster.ts";
 import { outletsOf } from "./power-plant.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";

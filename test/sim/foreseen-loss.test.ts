@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { NodeOptions } from "../../src/controller/node-parts.ts";
-import type { AgentCommand } from "../../src/model/operation.ts";
+import type { AgentCommand } from "../../src/model/agents/operation.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import type { SimulatedHost } from "./simulated-host.ts";
 import { busyHostOf, dcOf, profileOf, smallCluster, smallDefinition } from "./small-cluster.ts";

@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import type { TimelineEntry } from "../../src/model/control.ts";
+import type { TimelineEntry } from "../../src/model/reports/control.ts";
 import type { Checker } from "./checkers/checker.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import type { SimulatedHost } from "./simulated-host.ts";

@@ -1,10 +1,10 @@
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { GraceAgreement } from "../../src/controller/grace/grace-agreement.ts";
-import type { ExplainReport } from "../../src/model/control.ts";
+import type { ExplainReport } from "../../src/model/reports/control.ts";
 import { EventCounts } from "../../src/monitoring/event-counts.ts";
-import { explainView } from "../../src/views/explain-view.ts";
-import { createPaint } from "../../src/views/paint.ts";
-import { timelineView } from "../../src/views/timeline-view.ts";
+import { explainView } from "../../src/views/explain/explain-view.ts";
+import { createPaint } from "../../src/views/format/paint.ts";
+import { timelineView } from "../../src/views/reports/timeline-view.ts";
 import { graceCluster, graceDefinition, interrupt, isolate, timelineOf } from "./grace-cluster.ts";
 import { bmcOf } from "./power-plant.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";

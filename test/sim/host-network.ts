@@ -1,4 +1,4 @@
-import type { NetworkState } from "../../src/model/network-state.ts";
+import type { NetworkState } from "../../src/model/network/network-state.ts";
 
 /** The network that clients are on: services have their addresses there. */
 export const SERVICE_LINK = "lan";

@@ -1,7 +1,7 @@
 import type { Millis } from "../../src/core/units.ts";
 import type { DeviceCommand, DeviceOutcome } from "../../src/fencing/fence-types.ts";
 import type { HostProbe } from "../../src/messaging/peers/messaging-context.ts";
-import type { TieBreakerAnswer, TieBreakerAsk } from "../../src/model/vote-register.ts";
+import type { TieBreakerAnswer, TieBreakerAsk } from "../../src/model/cluster/vote-register.ts";
 import type { AgentWorld } from "./agent-world.ts";
 import type { ComposedDaemon, Transmit } from "./composed-daemon.ts";
 import type { CrashingDisk } from "./crashing-disk.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { ControlReply } from "../../src/model/control.ts";
+import type { ControlReply } from "../../src/model/reports/control.ts";
 import { clusterAtHome, smallDefinition } from "./small-cluster.ts";
 
 test("with two of three gone for good, confirming them answers at once, and its hint leads out", () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import type { SimulatedHost } from "./simulated-host.ts";
 import { dcOf, profileOf, smallCluster, smallDefinition, statusOf } from "./small-cluster.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import type { NodeMachine } from "../../src/controller/node.ts";
-import { NotifyWatch } from "../../src/daemon/notify-watch.ts";
-import type { NotifyState } from "../../src/model/notify-settings.ts";
+import { NotifyWatch } from "../../src/daemon/alerts/notify-watch.ts";
+import type { NotifyState } from "../../src/model/definition/notify-settings.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import { profileOf, smallCluster } from "./small-cluster.ts";
 

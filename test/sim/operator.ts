@@ -1,7 +1,7 @@
 import type { Random } from "../../src/core/random.ts";
 import type { Millis } from "../../src/core/units.ts";
-import type { Override } from "../../src/model/cib.ts";
-import type { ControlReply, ControlRequest } from "../../src/model/control.ts";
+import type { Override } from "../../src/model/cluster/cib.ts";
+import type { ControlReply, ControlRequest } from "../../src/model/reports/control.ts";
 import {
   type DefinitionAnswer,
   type DefinitionCall,

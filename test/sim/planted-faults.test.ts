@@ -1,13 +1,13 @@
 import { describe, expect, test, vi } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
+import type { NodeInput } from "../../src/controller/contracts/node-io.ts";
 import { ActiveDefinition } from "../../src/controller/definition/active-definition.ts";
 import type { NodeMachine } from "../../src/controller/node.ts";
-import type { NodeInput } from "../../src/controller/node-io.ts";
 import type { NodeOptions } from "../../src/controller/node-parts.ts";
 import { HeldOrders } from "../../src/controller/standing/held-orders.ts";
 import { AssertionFailure } from "../../src/core/assert.ts";
 import { OriginWatch } from "../../src/messaging/identity/origin-watch.ts";
-import type { PlanAction } from "../../src/model/plan.ts";
+import type { PlanAction } from "../../src/model/reports/plan.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { ReplayWindow } from "../../src/wire/replay-window.ts";
 import { InvariantViolation } from "./checkers/checker.ts";

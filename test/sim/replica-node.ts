@@ -1,11 +1,11 @@
 import { Raft } from "../../src/consensus/raft.ts";
 import { loadRaftState, parseRaftMessage } from "../../src/consensus/raft-codec.ts";
 import { type Peer, RAFT_DEFAULTS, type RaftOutput } from "../../src/consensus/raft-types.ts";
-import type { NodeInput, NodeOutput } from "../../src/controller/node-io.ts";
+import type { NodeInput, NodeOutput } from "../../src/controller/contracts/node-io.ts";
 import type { Machine } from "../../src/core/machine.ts";
 import { note } from "../../src/core/note.ts";
 import type { Instant } from "../../src/core/units.ts";
-import type { AdvertBody, PeerEvent } from "../../src/model/peer.ts";
+import type { AdvertBody, PeerEvent } from "../../src/model/cluster/peer.ts";
 import type { NodeObservation } from "./checkers/checker.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { SeededRandom } from "../../src/core/random.ts";
 import type { Millis } from "../../src/core/units.ts";
 import { MessagingMachine } from "../../src/messaging/messaging-machine.ts";
-import type { MessagingConfig } from "../../src/model/peer.ts";
+import type { MessagingConfig } from "../../src/model/cluster/peer.ts";
 import { cheapCipher } from "./cheap-cipher.ts";
 import { AcknowledgedWrites } from "./checkers/acknowledged-writes.ts";
 import { ChannelOrder } from "./checkers/channel-order.ts";

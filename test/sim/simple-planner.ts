@@ -4,9 +4,9 @@ import type {
   NodeStatus,
   OperationRecord,
   ResourceHistory,
-} from "../../src/model/cluster-status.ts";
-import type { PlanAction } from "../../src/model/plan.ts";
-import type { PrimitiveDefinition } from "../../src/model/policy-definition.ts";
+} from "../../src/model/cluster/cluster-status.ts";
+import type { PrimitiveDefinition } from "../../src/model/definition/policy-definition.ts";
+import type { PlanAction } from "../../src/model/reports/plan.ts";
 
 export interface SimplePlannerOptions {
   /** Lost nodes are fenced before their resources start elsewhere. */

@@ -1,7 +1,7 @@
 import { SeededRandom } from "../../src/core/random.ts";
 import type { Instant, Millis } from "../../src/core/units.ts";
 import type { HostProbe } from "../../src/messaging/peers/messaging-context.ts";
-import type { GuardEntry } from "../../src/model/operation.ts";
+import type { GuardEntry } from "../../src/model/agents/operation.ts";
 import { AgentWorld } from "./agent-world.ts";
 import { type Checker, InvariantViolation, type NodeObservation } from "./checkers/checker.ts";
 import type { ComposedDaemon, Transmit } from "./composed-daemon.ts";

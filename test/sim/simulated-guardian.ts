@@ -1,6 +1,6 @@
-import { NO_HOLD } from "../../src/model/grace-period.ts";
-import { resourceIdOf } from "../../src/model/instance-id.ts";
-import type { GuardEntry } from "../../src/model/operation.ts";
+import type { GuardEntry } from "../../src/model/agents/operation.ts";
+import { NO_HOLD } from "../../src/model/definition/grace-period.ts";
+import { resourceIdOf } from "../../src/model/definition/instance-id.ts";
 
 interface GuardedHost {
   /** No daemon has come back, and the host has power. */

@@ -1,10 +1,10 @@
 import type { Instant, Millis, WallTime } from "../../src/core/units.ts";
 import type { DeviceCommand, DeviceOutcome } from "../../src/fencing/fence-types.ts";
-import type { ControlReply, ControlRequest } from "../../src/model/control.ts";
-import type { ForwardingTable } from "../../src/model/forwarding.ts";
-import { NO_HOLD } from "../../src/model/grace-period.ts";
-import type { StartedResource } from "../../src/model/operation.ts";
-import type { TieBreakerAnswer } from "../../src/model/vote-register.ts";
+import type { StartedResource } from "../../src/model/agents/operation.ts";
+import type { TieBreakerAnswer } from "../../src/model/cluster/vote-register.ts";
+import { NO_HOLD } from "../../src/model/definition/grace-period.ts";
+import type { ForwardingTable } from "../../src/model/network/forwarding.ts";
+import type { ControlReply, ControlRequest } from "../../src/model/reports/control.ts";
 import { forwardedByKernel } from "../support/kernel-answer.ts";
 import type { AgentWorld } from "./agent-world.ts";
 import { InvariantViolation } from "./checkers/checker.ts";

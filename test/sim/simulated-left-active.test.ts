@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { OverrideKind } from "../../src/model/cib.ts";
+import type { OverrideKind } from "../../src/model/cluster/cib.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import type { SimulatedHost } from "./simulated-host.ts";
 import {

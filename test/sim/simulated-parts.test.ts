@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { SeededRandom } from "../../src/core/random.ts";
-import type { AgentCommand, AgentOutcome } from "../../src/model/operation.ts";
+import type { AgentCommand, AgentOutcome } from "../../src/model/agents/operation.ts";
 import { AgentWorld } from "./agent-world.ts";
 import { CrashingDisk } from "./crashing-disk.ts";
 import { EventQueue } from "./event-queue.ts";

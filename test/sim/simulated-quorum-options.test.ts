@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import type { Profile } from "./cluster-simulation.ts";
 import type { ClusterShape } from "./drawn-cluster.ts";
 import { profileOf, type SmallCluster, smallCluster, statusOf } from "./small-cluster.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, test, vi } from "vitest";
-import type { NodeOutput } from "../../src/controller/node-io.ts";
-import { OrderExecutor } from "../../src/controller/planning/order-executor.ts";
-import type { ExplainReport, TimelineEntry } from "../../src/model/control.ts";
-import type { AgentCommand } from "../../src/model/operation.ts";
-import type { PeerEvent } from "../../src/model/peer.ts";
+import type { NodeOutput } from "../../src/controller/contracts/node-io.ts";
+import { OrderExecutor } from "../../src/controller/state/order-executor.ts";
+import type { AgentCommand } from "../../src/model/agents/operation.ts";
+import type { PeerEvent } from "../../src/model/cluster/peer.ts";
+import type { ExplainReport, TimelineEntry } from "../../src/model/reports/control.ts";
 import type { NodeLayer } from "./composed-daemon.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import type { SimulatedHost } from "./simulated-host.ts";

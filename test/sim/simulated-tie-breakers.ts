@@ -6,7 +6,7 @@ import {
   type TieBreakerAnswer,
   type TieBreakerAsk,
   type TieBreakerMeans,
-} from "../../src/model/vote-register.ts";
+} from "../../src/model/cluster/vote-register.ts";
 import type { EventQueue } from "./event-queue.ts";
 
 /** Of requests and answers each, while the way there is bad. */

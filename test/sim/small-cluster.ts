@@ -1,6 +1,6 @@
 import { SeededRandom } from "../../src/core/random.ts";
-import type { ControlReply, ControlRequest } from "../../src/model/control.ts";
-import type { StatusReport } from "../../src/model/status-report.ts";
+import type { ControlReply, ControlRequest } from "../../src/model/reports/control.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { whatIsMissing } from "./checkers/convergence.ts";
 import {
   type BuiltCluster,

@@ -1,4 +1,4 @@
-import type { AgentCommand } from "../../src/model/operation.ts";
+import type { AgentCommand } from "../../src/model/agents/operation.ts";
 
 type Call = Pick<AgentCommand, "agent" | "resource" | "params">;
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { foreignAgents } from "../../src/config/imported-agents.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
+import { foreignAgents } from "../../src/interop/convert/imported-agents.ts";
 import type { Checker } from "./checkers/checker.ts";
 import { profileOf, smallCluster, smallDefinition, statusOf } from "./small-cluster.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { SeededRandom } from "../../src/core/random.ts";
-import { leastWatchdogWait } from "../../src/model/watchdog-times.ts";
+import { leastWatchdogWait } from "../../src/model/cluster/watchdog-times.ts";
 import type { Profile } from "./cluster-simulation.ts";
 import { drawCluster } from "./drawn-cluster.ts";
 import { PROFILES } from "./profiles.ts";

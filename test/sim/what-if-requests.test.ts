@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { DefinitionVersion } from "../../src/model/cib.ts";
-import type { ControlReply, WhatIfReport, WhatIfRequest } from "../../src/model/control.ts";
+import type { DefinitionVersion } from "../../src/model/cluster/cib.ts";
+import type { ControlReply, WhatIfReport, WhatIfRequest } from "../../src/model/reports/control.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import { asked, busyHostOf, clusterAtHome, dcOf, HOME, statusOf } from "./small-cluster.ts";
 

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ForwardingTable, ServiceForwarding } from "../../src/model/forwarding.ts";
+import type { ForwardingTable, ServiceForwarding } from "../../src/model/network/forwarding.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { ip, pidsIn, run, until } from "../../src/tools/lab/lab-commands.ts";

@@ -1,6 +1,10 @@
 import type { Random } from "../../src/core/random.ts";
-import { ControlError, connectControl } from "../../src/io/control-client.ts";
-import type { ControlMethod, ControlReply, ControlRequest } from "../../src/model/control.ts";
+import { ControlError, connectControl } from "../../src/io/control/control-client.ts";
+import type {
+  ControlMethod,
+  ControlReply,
+  ControlRequest,
+} from "../../src/model/reports/control.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import {
   type DefinitionAnswer,

@@ -1,4 +1,4 @@
-import type { ControlReply } from "../../src/model/control.ts";
+import type { ControlReply } from "../../src/model/reports/control.ts";
 import { impossible, type SequentialObject } from "./linearizability.ts";
 
 /**

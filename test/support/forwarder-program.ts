@@ -1,6 +1,6 @@
 import { createInterface } from "node:readline";
-import { Forwarder } from "../../src/io/forwarder.ts";
-import type { ForwardingTable } from "../../src/model/forwarding.ts";
+import { Forwarder } from "../../src/io/forwarding/forwarder.ts";
+import type { ForwardingTable } from "../../src/model/network/forwarding.ts";
 
 /**
  * A forwarder without a daemon. Each line on the input is a table, `release`, or `at ADDRESS`, the node's own in its

@@ -1,4 +1,4 @@
-import type { ForwardingTable } from "../../src/model/forwarding.ts";
+import type { ForwardingTable } from "../../src/model/network/forwarding.ts";
 
 /** Returns the input that a node gets when its kernel has accepted a table. */
 export function forwardedByKernel(table: ForwardingTable) {

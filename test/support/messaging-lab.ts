@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import type { MessagingConfig } from "../../src/model/peer.ts";
+import type { MessagingConfig } from "../../src/model/cluster/peer.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { atEnd } from "../../src/tools/lab/at-end.ts";
 import { ip, removeNamespace } from "../../src/tools/lab/lab-commands.ts";

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { pathToFileURL } from "node:url";
-import { MessagingWorker } from "../../src/io/messaging-worker.ts";
-import type { MessagingCommand, MessagingConfig } from "../../src/model/peer.ts";
+import { MessagingWorker } from "../../src/io/transport/messaging-worker.ts";
+import type { MessagingCommand, MessagingConfig } from "../../src/model/cluster/peer.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 
 /** A request on standard input, one JSON line each. */

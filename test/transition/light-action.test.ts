@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { PlanAction } from "../../src/model/plan.ts";
+import type { PlanAction } from "../../src/model/reports/plan.ts";
 import { TransitionRunner } from "../../src/transition/runner.ts";
 import { parseAction, planOf } from "./runner-scenario.ts";
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import type { ClusterStatus } from "../../src/model/cluster-status.ts";
-import type { PlanAction } from "../../src/model/plan.ts";
-import type { PolicyDefinition } from "../../src/model/policy-definition.ts";
+import type { ClusterStatus } from "../../src/model/cluster/cluster-status.ts";
+import type { PolicyDefinition } from "../../src/model/definition/policy-definition.ts";
+import type { PlanAction } from "../../src/model/reports/plan.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { applyPlan } from "../../src/policy/outcome/apply-plan.ts";
 import { simulate } from "../../src/policy/outcome/simulation.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { ClusterStatus, NodeStatus } from "../../src/model/cluster-status.ts";
+import type { ClusterStatus, NodeStatus } from "../../src/model/cluster/cluster-status.ts";
 import { pendingRecord, withPending } from "../../src/transition/pending.ts";
 import type { InFlightAction } from "../../src/transition/transition-events.ts";
 import { parseAction } from "./runner-scenario.ts";

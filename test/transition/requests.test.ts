@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { PlanAction } from "../../src/model/plan.ts";
+import type { PlanAction } from "../../src/model/reports/plan.ts";
 import {
   agentMeta,
   buildCommand,

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { PlanAction } from "../../src/model/plan.ts";
+import type { PlanAction } from "../../src/model/reports/plan.ts";
 import { TransitionRunner } from "../../src/transition/runner.ts";
 import type { RunnerInput, RunnerOutput } from "../../src/transition/transition-events.ts";
 import { parseAction, planOf } from "./runner-scenario.ts";

@@ -1,6 +1,6 @@
 import type { Instant } from "../../src/core/units.ts";
-import type { OperationResult } from "../../src/model/operation.ts";
-import type { Plan, PlanAction } from "../../src/model/plan.ts";
+import type { OperationResult } from "../../src/model/agents/operation.ts";
+import type { Plan, PlanAction } from "../../src/model/reports/plan.ts";
 import { TransitionRunner } from "../../src/transition/runner.ts";
 import type { RunnerInput, RunnerOutput } from "../../src/transition/transition-events.ts";
 import type { ScenarioCommand, ScenarioRunner } from "../support/scenario-file.ts";

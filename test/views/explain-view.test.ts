@@ -1,10 +1,14 @@
 import { describe, expect, test } from "vitest";
-import type { ExplainReport } from "../../src/model/control.ts";
-import type { NodeScore, Placement } from "../../src/model/plan.ts";
-import type { FailureReport, ResourceReport, StatusReport } from "../../src/model/status-report.ts";
-import { explainView } from "../../src/views/explain-view.ts";
-import { createPaint } from "../../src/views/paint.ts";
-import { clockText } from "../../src/views/time-text.ts";
+import type { ExplainReport } from "../../src/model/reports/control.ts";
+import type { NodeScore, Placement } from "../../src/model/reports/plan.ts";
+import type {
+  FailureReport,
+  ResourceReport,
+  StatusReport,
+} from "../../src/model/reports/status-report.ts";
+import { explainView } from "../../src/views/explain/explain-view.ts";
+import { createPaint } from "../../src/views/format/paint.ts";
+import { clockText } from "../../src/views/format/time-text.ts";
 import { NOW, node, report, resource, STOPPED } from "../cli/report-fixture.ts";
 
 const WAITS: ExplainReport = {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { isWell } from "../../src/cli/commands/well-verdict.ts";
-import type { ResourceReport } from "../../src/model/status-report.ts";
-import { findProblems } from "../../src/views/problems.ts";
+import { isWell } from "../../src/cli/common/health-verdict.ts";
+import type { ResourceReport } from "../../src/model/reports/status-report.ts";
+import { findProblems } from "../../src/views/status/problems.ts";
 import { NOW, report, resource, STOPPED } from "../cli/report-fixture.ts";
 
 const WAITING = { ...STOPPED, stoppedReason: "is to start on node2" };

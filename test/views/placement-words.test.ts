@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { applyOverrides } from "../../src/cib/override-policy.ts";
 import type { WallTime } from "../../src/core/units.ts";
-import { placementsOf } from "../../src/model/explain-report.ts";
+import { placementsOf } from "../../src/model/reports/explain-report.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { simulate } from "../../src/policy/outcome/simulation.ts";
-import { createPaint } from "../../src/views/paint.ts";
-import { explainText } from "../../src/views/simulate-explain.ts";
+import { explainText } from "../../src/views/explain/simulate-explain.ts";
+import { createPaint } from "../../src/views/format/paint.ts";
 import { NOW_SECONDS, SmallCluster } from "../policy/planned-cluster.ts";
 
 /** What an operator is told at three in the morning: the sentences before the table of scores. */

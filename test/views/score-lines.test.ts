@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { NodeScore, Placement } from "../../src/model/plan.ts";
-import { scoreLines } from "../../src/views/score-lines.ts";
+import type { NodeScore, Placement } from "../../src/model/reports/plan.ts";
+import { scoreLines } from "../../src/views/explain/score-lines.ts";
 
 const PLACEMENT: Placement = {
   resource: "web",

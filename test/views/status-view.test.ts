@@ -1,9 +1,9 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import type { ResourceReport, StatusReport } from "../../src/model/status-report.ts";
-import { nodeWords } from "../../src/model/status-words.ts";
-import { createPaint, plain, wantsColor } from "../../src/views/paint.ts";
-import { findProblems } from "../../src/views/problems.ts";
-import { statusView } from "../../src/views/status-view.ts";
+import type { ResourceReport, StatusReport } from "../../src/model/reports/status-report.ts";
+import { nodeWords } from "../../src/model/text/status-words.ts";
+import { createPaint, plain, wantsColor } from "../../src/views/format/paint.ts";
+import { findProblems } from "../../src/views/status/problems.ts";
+import { statusView } from "../../src/views/status/status-view.ts";
 import { badNight, NOW, node, report, resource, STOPPED } from "../cli/report-fixture.ts";
 
 const paint = createPaint(false);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { TimelineEntry } from "../../src/model/control.ts";
-import { createPaint } from "../../src/views/paint.ts";
-import { timelineView } from "../../src/views/timeline-view.ts";
+import type { TimelineEntry } from "../../src/model/reports/control.ts";
+import { createPaint } from "../../src/views/format/paint.ts";
+import { timelineView } from "../../src/views/reports/timeline-view.ts";
 import { NOW } from "../cli/report-fixture.ts";
 
 const INCIDENT: readonly TimelineEntry[] = [

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import type { ResourceReport, StatusReport } from "../../src/model/status-report.ts";
-import { createPaint } from "../../src/views/paint.ts";
-import { findProblems } from "../../src/views/problems.ts";
-import { statusView } from "../../src/views/status-view.ts";
+import type { ResourceReport, StatusReport } from "../../src/model/reports/status-report.ts";
+import { createPaint } from "../../src/views/format/paint.ts";
+import { findProblems } from "../../src/views/status/problems.ts";
+import { statusView } from "../../src/views/status/status-view.ts";
 import { report, resource, STOPPED } from "../cli/report-fixture.ts";
 
 const UNKNOWN = {

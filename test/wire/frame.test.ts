@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { MAX_FRAME_BYTES } from "../../src/model/peer.ts";
+import { MAX_FRAME_BYTES } from "../../src/model/cluster/peer.ts";
 import {
   type DropReason,
   FrameOpener,

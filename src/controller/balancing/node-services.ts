@@ -1,7 +1,7 @@
 import type { BalancerOutput, TakenOut } from "../../balancing/balancer-events.ts";
-import { isServerOverride } from "../../model/cib.ts";
-import type { OrderExecutor } from "../planning/order-executor.ts";
-import type { ThisNode } from "../this-node.ts";
+import { isServerOverride } from "../../model/cluster/cib.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import type { OrderExecutor } from "../state/order-executor.ts";
 
 /** Takes over the services of the definition in force; a witness forwards nothing. */
 export function configureServices(node: ThisNode): void {

@@ -3,16 +3,16 @@ import { applyOverrides } from "../../cib/override-policy.ts";
 import { type LoadResult, loadDefinition } from "../../config/load-definition.ts";
 import { type Note, note } from "../../core/note.ts";
 import type { WallTime } from "../../core/units.ts";
-import type { Cib, DefinitionVersion, Override } from "../../model/cib.ts";
-import type { Definition, NodeSettings } from "../../model/definition.ts";
-import { isGraceAttribute } from "../../model/grace-period.ts";
-import type { MessagingConfig } from "../../model/peer.ts";
-import type { PolicyDefinition } from "../../model/policy-definition.ts";
-import type { AttributeSet } from "../../model/rule.ts";
+import type { Cib, DefinitionVersion, Override } from "../../model/cluster/cib.ts";
+import type { MessagingConfig } from "../../model/cluster/peer.ts";
+import type { Definition, NodeSettings } from "../../model/definition/definition.ts";
+import { isGraceAttribute } from "../../model/definition/grace-period.ts";
+import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import type { AttributeSet } from "../../model/definition/rule.ts";
 import { wantsUnfencing } from "../../policy/unpack/unfencing-wanted.ts";
 import { hostPatience } from "../peers/host-patience.ts";
-import { chainTo } from "../reports/failure-reports.ts";
 import { primitivesOf } from "../reports/resource-reports.ts";
+import { chainTo } from "../state/failure-reports.ts";
 import { withUnsupportedBlocked } from "./blocked-parts.ts";
 
 function leftOut(version: number): Note {

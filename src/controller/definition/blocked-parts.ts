@@ -1,8 +1,11 @@
 import { applyOverrides } from "../../cib/override-policy.ts";
-import type { Override } from "../../model/cib.ts";
-import type { LocationConstraint, PolicyDefinition } from "../../model/policy-definition.ts";
-import { INFINITY_SCORE } from "../../model/score.ts";
-import { type Unsupported, unsupportedParts } from "../../model/unsupported.ts";
+import type { Override } from "../../model/cluster/cib.ts";
+import type {
+  LocationConstraint,
+  PolicyDefinition,
+} from "../../model/definition/policy-definition.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
+import { type Unsupported, unsupportedParts } from "../../model/definition/unsupported.ts";
 
 /** Replaces the agent of a connection, from which the planner would derive a node. It never runs. */
 const PLACEHOLDER = { class: "ocf", provider: "paceline", type: "dummy" };

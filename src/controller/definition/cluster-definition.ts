@@ -1,10 +1,10 @@
 import { RAFT_DEFAULTS } from "../../consensus/raft-types.ts";
 import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
-import type { NodeOptions } from "../node-start.ts";
-import type { Listening } from "../peers/listening.ts";
+import type { NodeOptions } from "../contracts/node-start.ts";
 import { ActiveDefinition } from "./active-definition.ts";
 import { DefinitionNews } from "./definition-news.ts";
+import type { Listening } from "./listening.ts";
 import { nextTurn } from "./moved-nodes.ts";
 import { ReplicatedCib } from "./replicated-cib.ts";
 import { isUserChange } from "./state-recovery.ts";

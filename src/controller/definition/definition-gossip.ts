@@ -1,6 +1,6 @@
 import type { Membership } from "../../membership/membership.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "./active-definition.ts";
 import type { DefinitionNews } from "./definition-news.ts";
 

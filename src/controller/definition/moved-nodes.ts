@@ -1,12 +1,12 @@
-import { diffDefinitions } from "../../config/diff-definitions.ts";
+import { diffDefinitions } from "../../config/diff/diff-definitions.ts";
 import { note } from "../../core/note.ts";
 import type { Instant, Millis } from "../../core/units.ts";
-import type { Definition, NodeSettings } from "../../model/definition.ts";
+import type { Definition, NodeSettings } from "../../model/definition/definition.ts";
+import { coordinatorOf, isDc, isQuorate } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { HostAddresses } from "../host/host-addresses.ts";
-import { coordinatorOf, isDc, isQuorate } from "../node-facts.ts";
-import type { Listening } from "../peers/listening.ts";
-import type { ThisNode } from "../this-node.ts";
 import type { ActiveDefinition } from "./active-definition.ts";
+import type { Listening } from "./listening.ts";
 import type { ReplicatedCib } from "./replicated-cib.ts";
 
 /** So long a node that hears too few others goes by the addresses of its file, and then by the committed ones. */

@@ -1,4 +1,4 @@
-import type { CibResult } from "../../model/cib.ts";
+import type { CibResult } from "../../model/cluster/cib.ts";
 
 type Done = (result: CibResult) => void;
 

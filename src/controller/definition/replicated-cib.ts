@@ -11,8 +11,8 @@ import type {
 } from "../../consensus/raft-types.ts";
 import { type Note, note } from "../../core/note.ts";
 import type { Instant } from "../../core/units.ts";
-import type { Cib, CibCommand, CibResult } from "../../model/cib.ts";
-import type { StoredWrite } from "../node-io.ts";
+import type { Cib, CibCommand, CibResult } from "../../model/cluster/cib.ts";
+import type { StoredWrite } from "../contracts/node-io.ts";
 
 export type ReplicatedCibOutput =
   | { readonly kind: "send"; readonly to: string; readonly body: RaftMessage }

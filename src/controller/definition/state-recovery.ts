@@ -1,11 +1,11 @@
 import { note } from "../../core/note.ts";
-import type { CibCommand } from "../../model/cib.ts";
-import type { ControlReply } from "../../model/control.ts";
-import type { StatusWarning } from "../../model/status-report.ts";
-import { warning } from "../../model/warning-words.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import { fail, ok } from "../requests/replies.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { CibCommand } from "../../model/cluster/cib.ts";
+import type { ControlReply } from "../../model/reports/control.ts";
+import type { StatusWarning } from "../../model/reports/status-report.ts";
+import { warning } from "../../model/text/warning-words.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import { fail, ok } from "../contracts/replies.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { ReplicatedCib } from "./replicated-cib.ts";
 
 /* The operator's side of `consensus/lost-state.ts`. */

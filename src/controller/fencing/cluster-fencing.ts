@@ -1,13 +1,13 @@
 import type { Millis } from "../../core/units.ts";
 import type { FencerOutput } from "../../fencing/fence-types.ts";
-import type { TimelineFact } from "../../model/timeline-fact.ts";
-import { dcRoleMoved, tickForSuccessor } from "../leadership/dc-handover.ts";
-import { isDc, type NodeFacts } from "../node-facts.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { TimelineFact } from "../../model/reports/timeline-fact.ts";
+import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import { configureFencing, watchdogWait } from "../settings/fencer-settings.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+import { dcRoleMoved, tickForSuccessor } from "./dc-handover.ts";
 import { hearSpared, settleDepartures } from "./departures.ts";
 import { challengeFenced } from "./device-questions.ts";
-import { configureFencing, watchdogWait } from "./fencer-settings.ts";
 import {
   askedFor,
   closePending,

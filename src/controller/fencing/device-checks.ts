@@ -10,11 +10,11 @@ import {
   switchesPower,
 } from "../../fencing/device-use.ts";
 import type { ProbeAnswer } from "../../fencing/fence-types.ts";
+import { isDc } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import { isSpared } from "../grace/silences.ts";
-import { isDc } from "../node-facts.ts";
-import type { ThisNode } from "../this-node.ts";
+import { withAgentFacts } from "../settings/fencer-settings.ts";
 import { askDevices } from "./device-questions.ts";
-import { withAgentFacts } from "./fencer-settings.ts";
 import type { FencingState } from "./fencing-state.ts";
 
 const NEVER: Instant = Number.POSITIVE_INFINITY;

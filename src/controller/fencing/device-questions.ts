@@ -1,8 +1,8 @@
 import type { Millis } from "../../core/units.ts";
 import { switchesPower } from "../../fencing/device-use.ts";
 import type { FencerInput, FencerOutput, ProbeAnswer } from "../../fencing/fence-types.ts";
-import type { ThisNode } from "../this-node.ts";
-import { withAgentFacts } from "./fencer-settings.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import { withAgentFacts } from "../settings/fencer-settings.ts";
 import type { FencingState } from "./fencing-state.ts";
 
 /** A machine may run for a moment after its device has reported "off". */

@@ -1,9 +1,9 @@
 import { note } from "../../core/note.ts";
-import { DISTRUST_RECORD } from "../../model/grace-period.ts";
-import { warning } from "../../model/warning-words.ts";
-import { RecordWriter, recorded } from "../grace/node-records.ts";
-import { isDc, type NodeFacts } from "../node-facts.ts";
-import type { ThisNode } from "../this-node.ts";
+import { DISTRUST_RECORD } from "../../model/definition/grace-period.ts";
+import { warning } from "../../model/text/warning-words.ts";
+import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import { RecordWriter, recorded } from "../state/node-records.ts";
 
 interface Verdict {
   readonly device: string;

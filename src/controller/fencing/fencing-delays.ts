@@ -1,9 +1,9 @@
 import type { Millis } from "../../core/units.ts";
 import type { FenceOperation } from "../../fencing/fence-types.ts";
-import { HAND_OVER_MS, handOver } from "../leadership/dc-handover.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+import { HAND_OVER_MS, handOver } from "./dc-handover.ts";
 import { failureKey } from "./fencing-log.ts";
 import type { FencingState } from "./fencing-state.ts";
 

@@ -1,8 +1,8 @@
 import type { Millis } from "../../core/units.ts";
 import type { FenceOperation, FencerOutput } from "../../fencing/fence-types.ts";
-import type { FencingRecord } from "../../model/cib.ts";
-import { isDc, type NodeFacts } from "../node-facts.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { FencingRecord } from "../../model/cluster/cib.ts";
+import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { AskedFencing, FencingState, FencingWish, Uncommitted } from "./fencing-state.ts";
 
 export type Fenced = Extract<FencerOutput, { kind: "fenced" }>;

@@ -1,6 +1,6 @@
 import { openFencing, saysOff } from "../../cib/away-nodes.ts";
 import type { Millis, WallTime } from "../../core/units.ts";
-import type { FencingRecord } from "../../model/cib.ts";
+import type { FencingRecord } from "../../model/cluster/cib.ts";
 
 /** How records name who asked, where no person did. */
 const BY_CLUSTER = "paceline on ";

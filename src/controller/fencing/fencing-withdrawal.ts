@@ -1,8 +1,8 @@
 import { openFencing } from "../../cib/away-nodes.ts";
 import { proofOf, switchesPower } from "../../fencing/device-use.ts";
-import { isDc, type NodeFacts } from "../node-facts.ts";
-import type { ThisNode } from "../this-node.ts";
-import { withAgentFacts } from "./fencer-settings.ts";
+import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import { withAgentFacts } from "../settings/fencer-settings.ts";
 import type { FencingState } from "./fencing-state.ts";
 
 /**

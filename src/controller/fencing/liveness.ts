@@ -1,6 +1,6 @@
 import { earliest } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 
 const ANSWER_MS: Millis = 3_000;
 

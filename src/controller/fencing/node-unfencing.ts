@@ -1,16 +1,16 @@
 import { lastFencing } from "../../cib/away-nodes.ts";
 import { namesOf, unfencingLevels } from "../../fencing/device-use.ts";
 import type { DeviceCommand, DeviceOutcome, FenceAgentFacts } from "../../fencing/fence-types.ts";
-import type { FencingDevice } from "../../model/definition.ts";
-import { isSecretName } from "../../model/secret-mask.ts";
+import type { FencingDevice } from "../../model/definition/definition.ts";
+import { isSecretName } from "../../model/definition/secret-mask.ts";
 import { digestOf } from "../../policy/unpack/digests.ts";
+import { coordinatorOf, isDc, type NodeFacts } from "../contracts/node-facts.ts";
+import type { Coordination, NodeMessage } from "../contracts/node-message.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
-import { coordinatorOf, isDc, type NodeFacts } from "../node-facts.ts";
-import type { Coordination, NodeMessage } from "../node-message.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
-import type { OrderExecutor } from "../planning/order-executor.ts";
-import type { ThisNode } from "../this-node.ts";
-import { configureFencing, withAgentFacts } from "./fencer-settings.ts";
+import { configureFencing, withAgentFacts } from "../settings/fencer-settings.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+import type { OrderExecutor } from "../state/order-executor.ts";
 import type { FencingState } from "./fencing-state.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { type Note, note } from "../../core/note.ts";
-import type { FencingRecord } from "../../model/cib.ts";
-import { WATCHDOG } from "./fencer-settings.ts";
+import type { FencingRecord } from "../../model/cluster/cib.ts";
+import { WATCHDOG } from "../settings/fencer-settings.ts";
 
 /** What the log says of a node that counted as off and is still heard in the same incarnation. */
 export function notOff({ target, device, outcome }: FencingRecord): Note {

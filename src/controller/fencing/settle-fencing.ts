@@ -1,6 +1,6 @@
-import type { Plan } from "../../model/plan.ts";
-import { isDc } from "../node-facts.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { Plan } from "../../model/reports/plan.ts";
+import { isDc } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import { failureKey } from "./fencing-log.ts";
 import type { FencingState } from "./fencing-state.ts";
 

@@ -1,11 +1,11 @@
 import { openFencing } from "../../cib/away-nodes.ts";
 import type { Instant } from "../../core/units.ts";
 import type { FencerOutput } from "../../fencing/fence-types.ts";
-import type { Cib, FencingRecord } from "../../model/cib.ts";
-import { REBOOT_RECORD } from "../../model/grace-period.ts";
-import { RecordWriter, recorded } from "../grace/node-records.ts";
-import { isDc } from "../node-facts.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { Cib, FencingRecord } from "../../model/cluster/cib.ts";
+import { REBOOT_RECORD } from "../../model/definition/grace-period.ts";
+import { isDc } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import { RecordWriter, recorded } from "../state/node-records.ts";
 import { retryPause } from "./device-checks.ts";
 import { countsAsFenced } from "./fencing-records.ts";
 import type { FencingState } from "./fencing-state.ts";

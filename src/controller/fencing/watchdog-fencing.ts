@@ -1,15 +1,13 @@
 import type { Instant } from "../../core/units.ts";
 import type { DeviceCommand, DeviceOutcome } from "../../fencing/fence-types.ts";
-import type { FencingReport } from "../../model/status-report.ts";
-import type { WatchdogState } from "../../model/watchdog.ts";
-import { watchdogTimes } from "../../model/watchdog-times.ts";
-import { watchdogWords } from "../../model/watchdog-words.ts";
+import type { WatchdogState } from "../../model/cluster/watchdog.ts";
+import { watchdogWords } from "../../model/cluster/watchdog-finding.ts";
+import { watchdogTimes } from "../../model/cluster/watchdog-times.ts";
+import type { FencingReport } from "../../model/reports/status-report.ts";
+import { coordinatorOf, isDc, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
+import type { NodeMessage } from "../contracts/node-message.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import { lostAt } from "../grace/silences.ts";
-import { coordinatorOf, isDc, isQuorate, type NodeFacts } from "../node-facts.ts";
-import type { NodeMessage } from "../node-message.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
-import type { OrderExecutor } from "../planning/order-executor.ts";
-import type { ThisNode } from "../this-node.ts";
 import {
   ATTRIBUTE,
   configureFencing,
@@ -17,7 +15,9 @@ import {
   WATCHDOG,
   watchdogTargets,
   watchdogWait,
-} from "./fencer-settings.ts";
+} from "../settings/fencer-settings.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+import type { OrderExecutor } from "../state/order-executor.ts";
 import type { FencingState } from "./fencing-state.ts";
 
 const ACK = "self-fence:";

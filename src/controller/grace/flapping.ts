@@ -1,10 +1,10 @@
 import type { Instant, Millis } from "../../core/units.ts";
-import { toldFact } from "../../model/timeline-words.ts";
-import { lossBound } from "../../model/watchdog-times.ts";
-import { watchdogWait } from "../fencing/fencer-settings.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
-import type { ThisNode } from "../this-node.ts";
+import { lossBound } from "../../model/cluster/watchdog-times.ts";
+import { toldFact } from "../../model/text/timeline-words.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import { watchdogWait } from "../settings/fencer-settings.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 import { peerGraceMs } from "./grace-agreement.ts";
 import { lostAt, type Silence } from "./silences.ts";
 

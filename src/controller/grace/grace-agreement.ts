@@ -1,11 +1,11 @@
 import type { Millis } from "../../core/units.ts";
 import type { Membership } from "../../membership/membership.ts";
-import type { Cib } from "../../model/cib.ts";
-import { GRACE_RECORD } from "../../model/grace-period.ts";
+import type { Cib } from "../../model/cluster/cib.ts";
+import { GRACE_RECORD } from "../../model/definition/grace-period.ts";
 import { quickness } from "../../policy/quick-resources.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { ThisNode } from "../this-node.ts";
-import { RecordWriter } from "./node-records.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import { RecordWriter } from "../state/node-records.ts";
 
 const cache = new WeakMap<Cib, ReadonlyMap<string | undefined, Millis>>();
 

@@ -1,13 +1,13 @@
 import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
-import { GRACE_OVER } from "../../model/grace-period.ts";
-import type { PeerEvent } from "../../model/peer.ts";
-import type { Plan } from "../../model/plan.ts";
+import type { PeerEvent } from "../../model/cluster/peer.ts";
+import { GRACE_OVER } from "../../model/definition/grace-period.ts";
+import type { Plan } from "../../model/reports/plan.ts";
 import { quickness } from "../../policy/quick-resources.ts";
-import { isDc, isQuorate, type NodeFacts } from "../node-facts.ts";
+import { isDc, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import { letGoMs } from "../peers/release-time.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 import { Flapping } from "./flapping.ts";
 import { GraceAgreement } from "./grace-agreement.ts";
 import { disturbedBy, withoutHeld } from "./held-actions.ts";

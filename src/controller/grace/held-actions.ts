@@ -1,5 +1,5 @@
-import { resourceIdOf } from "../../model/instance-id.ts";
-import type { Plan, PlanAction } from "../../model/plan.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 
 /** Returns the plan without the held actions and all that wait for them; the same object if there are none. */
 export function withoutHeld(plan: Plan, isHeld: (action: PlanAction) => boolean): Plan {

@@ -1,7 +1,7 @@
 import type { Instant, Millis } from "../../core/units.ts";
 import type { LostNode, View } from "../../membership/view.ts";
-import { lossBound } from "../../model/watchdog-times.ts";
-import type { NodeFacts } from "../node-facts.ts";
+import { lossBound } from "../../model/cluster/watchdog-times.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
 
 const NEVER: Instant = Number.NEGATIVE_INFINITY;
 

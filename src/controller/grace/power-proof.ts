@@ -6,14 +6,14 @@ import {
   proofOf,
   switchesPower,
 } from "../../fencing/device-use.ts";
-import type { FencingDevice } from "../../model/definition.ts";
-import { POWER_RECORD } from "../../model/grace-period.ts";
-import { withAgentFacts } from "../fencing/fencer-settings.ts";
+import type { FencingDevice } from "../../model/definition/definition.ts";
+import { POWER_RECORD } from "../../model/definition/grace-period.ts";
+import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
-import { isDc, type NodeFacts } from "../node-facts.ts";
-import type { ThisNode } from "../this-node.ts";
+import { withAgentFacts } from "../settings/fencer-settings.ts";
+import { RecordWriter, recorded } from "../state/node-records.ts";
 import { peerGraceMs } from "./grace-agreement.ts";
-import { RecordWriter, recorded } from "./node-records.ts";
 import type { Silence } from "./silences.ts";
 
 /** The pause between two questions to the same devices. */

@@ -1,6 +1,6 @@
 import type { Instant } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
-import { isDc, type NodeFacts } from "../node-facts.ts";
+import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import { peerGraceMs } from "./grace-agreement.ts";
 
 export interface Silence {

@@ -1,7 +1,7 @@
-import { resourceIdOf } from "../../model/instance-id.ts";
-import type { Placement, Plan } from "../../model/plan.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import type { Placement, Plan } from "../../model/reports/plan.ts";
 import { quickness } from "../../policy/quick-resources.ts";
-import type { NodeFacts } from "../node-facts.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
 import { disturbedBy } from "./held-actions.ts";
 
 /**

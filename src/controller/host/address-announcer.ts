@@ -5,7 +5,7 @@ import {
   type AddressClaim,
   type AnnounceMode,
   addressConflictName,
-} from "../../model/announcement.ts";
+} from "../../model/network/announcement.ts";
 import type { AddressResource } from "../../policy/address-resources.ts";
 
 /** The right of a node to announce its addresses. */

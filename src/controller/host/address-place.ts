@@ -1,7 +1,7 @@
-import type { InterfaceFault } from "../../model/interface-fault.ts";
-import { parseIp } from "../../model/ip-literal.ts";
-import type { NetworkState } from "../../model/network-state.ts";
-import { isLinkLocal } from "../../model/vip-addresses.ts";
+import { isLinkLocal } from "../../model/definition/vip-addresses.ts";
+import type { InterfaceFault } from "../../model/network/interface-fault.ts";
+import { parseIp } from "../../model/network/ip-literal.ts";
+import type { NetworkState } from "../../model/network/network-state.ts";
 import type { AddressResource } from "../../policy/address-resources.ts";
 import { RouteIndex, type Way } from "./route-index.ts";
 

@@ -1,15 +1,15 @@
 import { type Note, note } from "../../core/note.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { ActiveAddress } from "../../lrm/active-resources.ts";
-import { resourceIdOf } from "../../model/instance-id.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import {
   type InterfaceFault,
   interfaceFaultName,
   interfaceFaultText,
   interfaceFaultWords,
   readInterfaceFault,
-} from "../../model/interface-fault.ts";
-import type { NetworkState } from "../../model/network-state.ts";
+} from "../../model/network/interface-fault.ts";
+import type { NetworkState } from "../../model/network/network-state.ts";
 import type { AddressResource } from "../../policy/address-resources.ts";
 import { interfaceFault, placesOf } from "./address-place.ts";
 import { MadeInterfaces } from "./made-interfaces.ts";
@@ -79,7 +79,7 @@ interface Missing {
  * Compares the addresses of the definition with the interfaces of this node.
  *
  * 1. Where an address can't be served here (no interface for it, no link) an attribute of the node says
- *    so (model/interface-fault.ts): the policy engine looks for another node.
+ *    so (model/network/interface-fault.ts): the policy engine looks for another node.
  * 2. Where an address that is active here has gone from its interface, it is put up again.
  */
 export class AddressWatch {

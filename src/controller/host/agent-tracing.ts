@@ -1,8 +1,8 @@
-import { type AgentTrace, traceAttribute, tracesIn } from "../../model/agent-trace.ts";
-import type { CibCommand } from "../../model/cib.ts";
-import type { AgentCommand } from "../../model/operation.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import { withoutNumber } from "../retries/failed-resources.ts";
+import type { AgentCommand } from "../../model/agents/operation.ts";
+import { type AgentTrace, traceAttribute, tracesIn } from "../../model/cluster/agent-trace.ts";
+import type { CibCommand } from "../../model/cluster/cib.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import { withoutNumber } from "../state/failed-resources.ts";
 
 /** Says with an agent run whether somebody wants to see what it does. */
 export function asTraced(node: NodeFacts, command: AgentCommand): AgentCommand {

@@ -4,13 +4,13 @@ import {
   STARTED_AT_BOOT,
   startedAtBoot,
   writeStartedAtBoot,
-} from "../../model/boot-services.ts";
-import type { StatusWarning } from "../../model/status-report.ts";
-import { warning } from "../../model/warning-words.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
-import type { OrderExecutor } from "../planning/order-executor.ts";
-import type { ThisNode } from "../this-node.ts";
+} from "../../model/agents/boot-services.ts";
+import type { StatusWarning } from "../../model/reports/status-report.ts";
+import { warning } from "../../model/text/warning-words.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+import type { OrderExecutor } from "../state/order-executor.ts";
 
 /**
  * Services that a machine starts by itself when it boots although the cluster decides where they run: a

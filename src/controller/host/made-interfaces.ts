@@ -1,6 +1,6 @@
 import type { Instant, Millis } from "../../core/units.ts";
-import type { InterfaceFault } from "../../model/interface-fault.ts";
-import type { NetworkState } from "../../model/network-state.ts";
+import type { InterfaceFault } from "../../model/network/interface-fault.ts";
+import type { NetworkState } from "../../model/network/network-state.ts";
 import type { AddressResource } from "../../policy/address-resources.ts";
 
 const REMEMBERED_MS: Millis = 5 * 60_000;

@@ -1,9 +1,9 @@
 import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
 import { HealthChecks } from "../../lrm/health-checks.ts";
-import { HostLoad } from "../node-load.ts";
 import { BootStarts } from "./boot-starts.ts";
 import { HostAddresses } from "./host-addresses.ts";
+import { HostLoad } from "./node-load.ts";
 
 /** The machine that this node runs on: its interfaces, checks and load, and what it starts by itself. */
 export class Host {

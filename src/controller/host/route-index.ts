@@ -1,5 +1,5 @@
-import { networkKey, parseIp } from "../../model/ip-literal.ts";
-import type { NetworkState } from "../../model/network-state.ts";
+import { networkKey, parseIp } from "../../model/network/ip-literal.ts";
+import type { NetworkState } from "../../model/network/network-state.ts";
 
 /** A subnet of an interface, or a route. */
 export interface Way {

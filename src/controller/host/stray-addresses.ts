@@ -1,5 +1,5 @@
 import type { Instant, Millis } from "../../core/units.ts";
-import { strayAddressName, strayAddressText } from "../../model/stray-address.ts";
+import { strayAddressName, strayAddressText } from "../../model/network/stray-address.ts";
 import { addressKey, placesOf } from "./address-place.ts";
 import type { AddressFacts, AddressOutput } from "./address-watch.ts";
 

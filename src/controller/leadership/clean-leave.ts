@@ -1,11 +1,11 @@
 import { note } from "../../core/note.ts";
 import type { Millis } from "../../core/units.ts";
 import type { ChecksOutput, CheckTurned } from "../../lrm/health-checks.ts";
+import { coordinatorOf, isDc } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
-import { coordinatorOf, isDc } from "../node-facts.ts";
-import type { OrderExecutor } from "../planning/order-executor.ts";
-import type { ThisNode } from "../this-node.ts";
-import { handOver } from "./dc-handover.ts";
+import { handOver } from "../fencing/dc-handover.ts";
+import type { OrderExecutor } from "../state/order-executor.ts";
 import { isPlanned } from "./leave-permission.ts";
 import { type LeaveSequence, type LeaveStep, PATIENCE_MS } from "./leave-sequence.ts";
 

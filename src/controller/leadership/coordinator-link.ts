@@ -1,11 +1,11 @@
 import { note } from "../../core/note.ts";
 import type { Instant, Millis } from "../../core/units.ts";
+import { coordinatorOf, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
+import type { Coordination } from "../contracts/node-message.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
-import { coordinatorOf, isQuorate, type NodeFacts } from "../node-facts.ts";
-import type { Coordination } from "../node-message.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
-import type { OrderExecutor } from "../planning/order-executor.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+import type { OrderExecutor } from "../state/order-executor.ts";
 
 /**
  * A member reports to the coordinator that asked for its status last. Views do not change everywhere

@@ -1,11 +1,11 @@
 import { note } from "../../core/note.ts";
 import type { Instant, Millis } from "../../core/units.ts";
-import type { NodeFacts } from "../node-facts.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import { handOver } from "../fencing/dc-handover.ts";
 import type { Trust } from "../peers/node-trust.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
-import type { ThisNode } from "../this-node.ts";
-import { handOver } from "./dc-handover.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 import type { LeaveSequence } from "./leave-sequence.ts";
 
 /** With two voters the DC is ahead of the other one in a split: it should have what is at stake. */

@@ -1,8 +1,8 @@
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
 import { recordLeave } from "../fencing/departures.ts";
-import type { NodeFacts } from "../node-facts.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
-import type { ThisNode } from "../this-node.ts";
 
 /**
  * When a coordinator allows a member to leave. As a rule the plan does, once everything is stopped there

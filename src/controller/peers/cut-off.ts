@@ -1,8 +1,8 @@
 import { note } from "../../core/note.ts";
 import type { Instant } from "../../core/units.ts";
-import { CUT_OFF_MAX_MS } from "../../model/drill-result.ts";
-import type { NodeOrder } from "../node-message.ts";
-import type { ThisNode } from "../this-node.ts";
+import { CUT_OFF_MAX_MS } from "../../model/definition/drill-result.ts";
+import type { NodeOrder } from "../contracts/node-message.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 
 /** Orders that are remembered: one that comes again, late, must not cut the node off once more. */
 const REMEMBERED = 100;

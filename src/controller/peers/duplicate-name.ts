@@ -1,10 +1,10 @@
 import { note } from "../../core/note.ts";
 import type { Millis } from "../../core/units.ts";
-import type { PeerEvent } from "../../model/peer.ts";
-import type { StatusWarning } from "../../model/status-report.ts";
-import { warning } from "../../model/warning-words.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { PeerEvent } from "../../model/cluster/peer.ts";
+import type { StatusWarning } from "../../model/reports/status-report.ts";
+import { warning } from "../../model/text/warning-words.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { LinkTable } from "./link-table.ts";
 
 /** As DAEMON_EXIT.stayDown: systemd does not start it again, a person must look. */

@@ -1,7 +1,7 @@
-import type { StatusWarning } from "../../model/status-report.ts";
-import { warning } from "../../model/warning-words.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { StatusWarning } from "../../model/reports/status-report.ts";
+import { warning } from "../../model/text/warning-words.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 
 /**
  * The members that cannot write their state. They count for the quorum of a view, but can neither vote

@@ -1,7 +1,7 @@
 import type { Millis } from "../../core/units.ts";
-import type { Definition } from "../../model/definition.ts";
-import type { MessagingConfig } from "../../model/peer.ts";
-import { watchdogWait } from "../fencing/fencer-settings.ts";
+import type { MessagingConfig } from "../../model/cluster/peer.ts";
+import type { Definition } from "../../model/definition/definition.ts";
+import { watchdogWait } from "../settings/fencer-settings.ts";
 import { isPlainMajority } from "../standing/standing-order.ts";
 import { startsUnfenced } from "./lost-quorum.ts";
 import { arbitrationSettings } from "./tie-breaker-input.ts";

@@ -1,6 +1,6 @@
 import type { Millis, WallTime } from "../../core/units.ts";
-import type { NodeSettings } from "../../model/definition.ts";
-import type { LinkReport } from "../../model/status-report.ts";
+import type { NodeSettings } from "../../model/definition/definition.ts";
+import type { LinkReport } from "../../model/reports/status-report.ts";
 
 /** Messaging tells of each every ten seconds while it speaks. */
 const ELSEWHERE_MS: Millis = 30_000;

@@ -1,11 +1,11 @@
 import type { Instant, Millis } from "../../core/units.ts";
-import type { Definition } from "../../model/definition.ts";
-import type { ResourceDefinition } from "../../model/policy-definition.ts";
-import type { AttributeSet } from "../../model/rule.ts";
-import { watchdogTimes } from "../../model/watchdog-times.ts";
+import { watchdogTimes } from "../../model/cluster/watchdog-times.ts";
+import type { Definition } from "../../model/definition/definition.ts";
+import type { ResourceDefinition } from "../../model/definition/policy-definition.ts";
+import type { AttributeSet } from "../../model/definition/rule.ts";
 import { quickness } from "../../policy/quick-resources.ts";
-import { watchdogWait } from "../fencing/fencer-settings.ts";
-import { isActing, type NodeFacts } from "../node-facts.ts";
+import { isActing, type NodeFacts } from "../contracts/node-facts.ts";
+import { watchdogWait } from "../settings/fencer-settings.ts";
 
 /**
  * The waits of release 0.2 for a lost quorum. They apply only while a grace period is wanted but not in

@@ -1,10 +1,10 @@
 import { openFencing } from "../../cib/away-nodes.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { Membership } from "../../membership/membership.ts";
-import type { PeerEvent } from "../../model/peer.ts";
-import type { Contact } from "../../model/status-codes.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
+import type { PeerEvent } from "../../model/cluster/peer.ts";
+import type { Contact } from "../../model/reports/status-codes.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 import type { LinkTable } from "./link-table.ts";
 import type { Peers } from "./peers.ts";
 

@@ -1,16 +1,16 @@
 import { note } from "../../core/note.ts";
 import type { Instant, Millis, WallTime } from "../../core/units.ts";
 import { parseDuration } from "../../core/written-duration.ts";
-import type { Distrust } from "../../model/status-codes.ts";
-import type { StatusWarning } from "../../model/status-report.ts";
-import { distrustWords } from "../../model/status-words.ts";
-import { warning } from "../../model/warning-words.ts";
-import { handOver } from "../leadership/dc-handover.ts";
-import { coordinatorOf, isDc, type NodeFacts } from "../node-facts.ts";
-import { propertyOf } from "../planning/cluster-properties.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
-import type { OrderExecutor } from "../planning/order-executor.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { Distrust } from "../../model/reports/status-codes.ts";
+import type { StatusWarning } from "../../model/reports/status-report.ts";
+import { distrustWords } from "../../model/text/status-words.ts";
+import { warning } from "../../model/text/warning-words.ts";
+import { coordinatorOf, isDc, type NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import { handOver } from "../fencing/dc-handover.ts";
+import { propertyOf } from "../settings/cluster-properties.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+import type { OrderExecutor } from "../state/order-executor.ts";
 import { judgeClocks } from "./clock-comparison.ts";
 import { FailingDisks } from "./failing-disks.ts";
 

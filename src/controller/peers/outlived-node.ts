@@ -1,6 +1,6 @@
 import { note } from "../../core/note.ts";
-import type { PeerEvent } from "../../model/peer.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { PeerEvent } from "../../model/cluster/peer.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 
 /** Key in the state directory under which the last incarnation is kept. */
 export const INCARNATION_KEY = "incarnation";

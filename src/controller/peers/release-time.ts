@@ -1,10 +1,10 @@
 import type { Instant, Millis } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
-import type { Definition } from "../../model/definition.ts";
-import { isQuorate, type NodeFacts } from "../node-facts.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
+import type { Definition } from "../../model/definition/definition.ts";
+import { isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
+import { planningMs } from "../settings/planning-time.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 import { UNFENCED_INTERVALS } from "./lost-quorum.ts";
-import { planningMs } from "./planning-time.ts";
 import { GUARDED_MS } from "./restart-grace.ts";
 
 /** Who is left out is decided sooner than that, or never. */

@@ -2,9 +2,9 @@ import { type Note, note } from "../../core/note.ts";
 import { earliest } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { LostNode, View } from "../../membership/view.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { LeaveSequence } from "../leadership/leave-sequence.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { ThisNode } from "../this-node.ts";
 
 /**
  * A daemon that is restarted, for an upgrade say, leaves its resources running and takes no one's

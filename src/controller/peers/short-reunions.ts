@@ -1,10 +1,10 @@
 import { note } from "../../core/note.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
-import { isQuorate, type NodeFacts } from "../node-facts.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
+import { isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import { leftActiveOn } from "../planning/left-active.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 
 /** Who is lost again sooner than that was hardly back. */
 const SHORT_MS: Millis = 5_000;

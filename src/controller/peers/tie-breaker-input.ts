@@ -6,11 +6,11 @@ import {
   type Situation,
   type SplitArbitration,
 } from "../../membership/split-arbitration.ts";
-import type { Definition } from "../../model/definition.ts";
-import type { TieBreakerAsk } from "../../model/vote-register.ts";
+import type { TieBreakerAsk } from "../../model/cluster/vote-register.ts";
+import type { Definition } from "../../model/definition/definition.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { ReplicatedCib } from "../definition/replicated-cib.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { ThisNode } from "../this-node.ts";
 import type { CutOff } from "./cut-off.ts";
 import type { Takeovers } from "./release-time.ts";
 

@@ -1,7 +1,7 @@
 import type { Instant } from "../../core/units.ts";
-import type { Coordination } from "../node-message.ts";
+import type { CoordinatorInput, CoordinatorOutput } from "../contracts/coordinator-ports.ts";
+import type { Coordination } from "../contracts/node-message.ts";
 import type { Coordinator } from "./coordinator.ts";
-import type { CoordinatorInput, CoordinatorOutput } from "./coordinator-ports.ts";
 
 /** Who the coordinator has to do with. */
 interface Partition {

@@ -1,17 +1,12 @@
 import { note } from "../../core/note.ts";
 import { earliest, Timers } from "../../core/timers.ts";
 import type { Instant, WallTime } from "../../core/units.ts";
-import type { LocalStatus, OperationResult } from "../../model/operation.ts";
-import type { Plan } from "../../model/plan.ts";
-import type { PolicyDefinition } from "../../model/policy-definition.ts";
+import type { LocalStatus, OperationResult } from "../../model/agents/operation.ts";
+import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import type { Plan } from "../../model/reports/plan.ts";
 import { unwantedFencings } from "../../transition/pending.ts";
 import { TransitionRunner } from "../../transition/runner.ts";
 import type { RunnerInput, RunnerOutput } from "../../transition/transition-events.ts";
-import type { Coordination } from "../node-message.ts";
-import { STANDING_KEY } from "../standing/standing-order.ts";
-import { WorkLimits } from "../work-limits.ts";
-import { propertyOf } from "./cluster-properties.ts";
-import { CollectedStatus, isNews } from "./collected-status.ts";
 import {
   type CoordinatorContext,
   type CoordinatorOutput,
@@ -19,7 +14,13 @@ import {
   type Planner,
   type Question,
   toMember,
-} from "./coordinator-ports.ts";
+} from "../contracts/coordinator-ports.ts";
+import type { Coordination } from "../contracts/node-message.ts";
+import { concernsPlan, type StatusDelta } from "../contracts/status-delta.ts";
+import { propertyOf } from "../settings/cluster-properties.ts";
+import { WorkLimits } from "../settings/work-limits.ts";
+import { STANDING_KEY } from "../standing/standing-order.ts";
+import { CollectedStatus, isNews } from "../state/collected-status.ts";
 import { ForeseenPlans } from "./foreseen-plans.ts";
 import { planInput } from "./plan-input.ts";
 import { PlanLog } from "./plan-log.ts";
@@ -33,7 +34,6 @@ import {
 import { type PlanProblem, PlanRun } from "./plan-run.ts";
 import { finishedNote, planFailure, silentNote, unlessOwn } from "./plan-text.ts";
 import { attributeReason, viewReason } from "./replan-reasons.ts";
-import { concernsPlan, type StatusDelta } from "./status-delta.ts";
 
 const TIMERS = ["collect", "recheck", "pace", "dampen", "slice"] as const;
 

@@ -1,10 +1,10 @@
 import type { Instant, Millis } from "../../core/units.ts";
-import type { Definition } from "../../model/definition.ts";
-import type { PlannedDrill } from "../../model/drill-result.ts";
+import type { Definition } from "../../model/definition/definition.ts";
+import type { PlannedDrill } from "../../model/definition/drill-result.ts";
 import { hasHeldSince, holdingAt } from "../../policy/rules/holding-times.ts";
 import { UTC } from "../../policy/rules/time-zone.ts";
-import { isDc, type NodeFacts } from "../node-facts.ts";
-import type { ThisNode } from "../this-node.ts";
+import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 
 /** The wall clock may be set meanwhile. */
 const LOOK_EVERY_MS: Millis = 600_000;

@@ -1,7 +1,7 @@
-import type { Definition } from "../../model/definition.ts";
-import { resourceIdOf } from "../../model/instance-id.ts";
-import type { Plan } from "../../model/plan.ts";
-import { isLocalAddress } from "../../model/vip-addresses.ts";
+import type { Definition } from "../../model/definition/definition.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import { isLocalAddress } from "../../model/definition/vip-addresses.ts";
+import type { Plan } from "../../model/reports/plan.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import { withoutHeld } from "../grace/held-actions.ts";
 import type { Coordinator } from "./coordinator.ts";

@@ -1,6 +1,6 @@
-import type { Failback } from "../../model/failback.ts";
-import type { Plan } from "../../model/plan.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { Failback } from "../../model/definition/failback.ts";
+import type { Plan } from "../../model/reports/plan.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 
 /** As members get it. */
 export interface ToldFailback extends Failback {

@@ -1,5 +1,5 @@
-import type { Plan } from "../../model/plan.ts";
-import type { CollectedStatus } from "./collected-status.ts";
+import type { Plan } from "../../model/reports/plan.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 
 /**
  * The plans that the loss of each other node would lead to, made while all was calm. A plan is a function of what is

@@ -1,8 +1,8 @@
 import { leftActive, openFencing } from "../../cib/away-nodes.ts";
-import type { LeftActive } from "../../model/cluster-status.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import { withoutNumber } from "../retries/failed-resources.ts";
-import type { CollectedStatus } from "./collected-status.ts";
+import type { LeftActive } from "../../model/cluster/cluster-status.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+import { withoutNumber } from "../state/failed-resources.ts";
 import { notedAhead } from "./left-ahead.ts";
 
 /** What still runs on a node that left: as recorded, and as it said itself. */

@@ -1,7 +1,7 @@
-import type { Cib } from "../../model/cib.ts";
-import type { LeftActive } from "../../model/cluster-status.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { Cib } from "../../model/cluster/cib.ts";
+import type { LeftActive } from "../../model/cluster/cluster-status.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { Coordinator } from "./coordinator.ts";
 import { staysActive } from "./stays-active.ts";
 

@@ -1,13 +1,13 @@
 import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
-import type { NodeFacts } from "../node-facts.ts";
+import type { CoordinatorContext } from "../contracts/coordinator-ports.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import { Foresight } from "../standing/loss-foresight.ts";
+import type { OrderExecutor } from "../state/order-executor.ts";
 import { Announcing } from "./announcing.ts";
 import { Coordinator } from "./coordinator.ts";
-import type { CoordinatorContext } from "./coordinator-ports.ts";
 import { DrillSchedule, nextDrillLook } from "./drill-schedule.ts";
 import { FailbackMemory } from "./failback-memory.ts";
-import { Foresight } from "./loss-foresight.ts";
-import type { OrderExecutor } from "./order-executor.ts";
 import { WhatIfPlans } from "./what-if-plans.ts";
 
 /** What is to run where: the plans of a coordinator, and how this node carries out its orders. */

@@ -1,9 +1,9 @@
 import type { WallTime } from "../../core/units.ts";
-import type { Plan } from "../../model/plan.ts";
+import type { Plan } from "../../model/reports/plan.ts";
 import { withPending } from "../../transition/pending.ts";
 import type { InFlightAction } from "../../transition/transition-events.ts";
-import { type CollectedStatus, newNodes, ticketsOf } from "./collected-status.ts";
-import type { CoordinatorContext, Planner, Question } from "./coordinator-ports.ts";
+import type { CoordinatorContext, Planner, Question } from "../contracts/coordinator-ports.ts";
+import { type CollectedStatus, newNodes, ticketsOf } from "../state/collected-status.ts";
 import { promotedBy } from "./plan-text.ts";
 
 /** What a coordinator knows at one moment. */

@@ -1,6 +1,6 @@
 import { type Note, note } from "../../core/note.ts";
-import { changesWords, firstChanges } from "../../model/change-words.ts";
-import type { Plan } from "../../model/plan.ts";
+import type { Plan } from "../../model/reports/plan.ts";
+import { changesWords, firstChanges } from "../../model/text/change-words.ts";
 
 /**
  * The plans of a DC for the log: what each does and why, what the policy engine says beside, and

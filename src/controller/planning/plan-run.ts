@@ -1,7 +1,7 @@
 import type { WallTime } from "../../core/units.ts";
-import type { Plan } from "../../model/plan.ts";
+import type { Plan } from "../../model/reports/plan.ts";
 import { doSlice, inOneGo, type Work } from "../../policy/state/work.ts";
-import type { CoordinatorContext, Planner } from "./coordinator-ports.ts";
+import type { CoordinatorContext, Planner } from "../contracts/coordinator-ports.ts";
 
 type Planners = Pick<CoordinatorContext, "planner" | "slicedPlanner">;
 

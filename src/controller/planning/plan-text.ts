@@ -1,6 +1,6 @@
 import { type Note, note } from "../../core/note.ts";
-import type { Plan } from "../../model/plan.ts";
-import { warning } from "../../model/warning-words.ts";
+import type { Plan } from "../../model/reports/plan.ts";
+import { warning } from "../../model/text/warning-words.ts";
 import { foundRunning } from "../../transition/outcome.ts";
 import type { RunnerOutput } from "../../transition/transition-events.ts";
 import type { PlanProblem } from "./plan-run.ts";

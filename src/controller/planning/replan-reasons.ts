@@ -1,9 +1,9 @@
 import type { WallTime } from "../../core/units.ts";
-import { readTrace, tracedBy } from "../../model/agent-trace.ts";
-import type { Cib, CibCommand, DefinitionVersion } from "../../model/cib.ts";
-import { overrideWords } from "../../model/override-words.ts";
-import type { HandFact } from "../../model/timeline-fact.ts";
-import { type ToldFact, ticketWords, toldFact } from "../../model/timeline-words.ts";
+import { readTrace, tracedBy } from "../../model/cluster/agent-trace.ts";
+import type { Cib, CibCommand, DefinitionVersion } from "../../model/cluster/cib.ts";
+import type { HandFact } from "../../model/reports/timeline-fact.ts";
+import { overrideWords } from "../../model/text/override-words.ts";
+import { type ToldFact, ticketWords, toldFact } from "../../model/text/timeline-words.ts";
 
 /** Why a plan is made, as its line in the log says it; and what people did by hand. */
 

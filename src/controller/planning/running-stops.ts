@@ -1,10 +1,10 @@
-import { EXECUTION } from "../../model/exit-code.ts";
-import { resourceIdOf } from "../../model/instance-id.ts";
-import type { Plan, PlanAction } from "../../model/plan.ts";
-import type { PolicyDefinition } from "../../model/policy-definition.ts";
+import { EXECUTION } from "../../model/agents/exit-code.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import { laterStops } from "../../policy/later-stops.ts";
 import { withoutHeld } from "../grace/held-actions.ts";
-import type { CollectedStatus } from "./collected-status.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 
 interface RunningStop {
   readonly node: string;

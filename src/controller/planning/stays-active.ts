@@ -1,4 +1,4 @@
-import type { LeftActive } from "../../model/cluster-status.ts";
+import type { LeftActive } from "../../model/cluster/cluster-status.ts";
 import type { Coordinator } from "./coordinator.ts";
 
 /**

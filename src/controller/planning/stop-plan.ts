@@ -1,11 +1,11 @@
 import type { WallTime } from "../../core/units.ts";
 import type { PlannedRequest, PlannedStop, StopPlan } from "../../lrm/own-stops.ts";
-import type { PlanAction } from "../../model/plan.ts";
-import type { PolicyDefinition } from "../../model/policy-definition.ts";
+import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import type { PlanAction } from "../../model/reports/plan.ts";
 import { stopActions } from "../../policy/stop-actions.ts";
 import { stopOrders } from "../../policy/stop-order.ts";
 import { buildCommand } from "../../transition/requests.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 
 /** Tells the LRM how a DC would stop each resource of the active definition. */
 export function configureStops(node: ThisNode): void {

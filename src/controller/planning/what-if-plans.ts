@@ -1,6 +1,6 @@
 import type { Instant } from "../../core/units.ts";
-import type { Plan } from "../../model/plan.ts";
-import type { CoordinatorContext, Planner } from "./coordinator-ports.ts";
+import type { Plan } from "../../model/reports/plan.ts";
+import type { CoordinatorContext, Planner } from "../contracts/coordinator-ports.ts";
 import { PlanRun } from "./plan-run.ts";
 
 /** What a question is asked of. */

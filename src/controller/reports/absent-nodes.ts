@@ -1,11 +1,15 @@
-import { isActiveCode } from "../../model/exit-code.ts";
-import { resourceIdOf } from "../../model/instance-id.ts";
-import type { Plan } from "../../model/plan.ts";
-import type { NodeReport, ResourceReport, StatusReport } from "../../model/status-report.ts";
-import { isUnreachable } from "../../model/status-words.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
+import { isActiveCode } from "../../model/agents/exit-code.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import type { Plan } from "../../model/reports/plan.ts";
+import type {
+  NodeReport,
+  ResourceReport,
+  StatusReport,
+} from "../../model/reports/status-report.ts";
+import { isUnreachable } from "../../model/text/status-words.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+import { spareInstances } from "../state/unfinished-work.ts";
 import { TIMELINE_KEPT, type Timeline } from "./timeline.ts";
-import { spareInstances } from "./unfinished-work.ts";
 
 /** Marks the resources that an absent node may still run, and the clone instances that it lacks. */
 export function withAbsentNodes(

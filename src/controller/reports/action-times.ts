@@ -1,11 +1,11 @@
 import type { Millis } from "../../core/units.ts";
-import type { FencingRecord } from "../../model/cib.ts";
-import type { RunReport, UnmeasuredAction } from "../../model/control.ts";
-import { isChange } from "../../model/operation-words.ts";
-import type { PlanAction } from "../../model/plan.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
-import { withoutNumber } from "../retries/failed-resources.ts";
+import type { FencingRecord } from "../../model/cluster/cib.ts";
+import type { RunReport, UnmeasuredAction } from "../../model/reports/control.ts";
+import type { PlanAction } from "../../model/reports/plan.ts";
+import { isChange } from "../../model/text/operation-words.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+import { withoutNumber } from "../state/failed-resources.ts";
 import { lastRuns } from "./last-runs.ts";
 
 export interface ActionTimes {

@@ -1,7 +1,7 @@
-import { troubleAttribute } from "../../model/alert-selection.ts";
-import type { StatusWarning } from "../../model/status-report.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
+import { troubleAttribute } from "../../model/definition/alert-selection.ts";
+import type { StatusWarning } from "../../model/reports/status-report.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 
 /** The alerts that members fail to deliver. */
 export function alertWarnings(facts: NodeFacts, status: CollectedStatus): StatusWarning[] {

@@ -1,15 +1,19 @@
 import type { Millis } from "../../core/units.ts";
 import { timeNeeded } from "../../fencing/device-use.ts";
 import { timeoutOf } from "../../lrm/advertised-timeouts.ts";
-import type { Definition } from "../../model/definition.ts";
-import type { AgentTimeouts } from "../../model/operation.ts";
-import type { FailoverPart, FailoverTime, FailoverTimes } from "../../model/status-report.ts";
+import type { AgentTimeouts } from "../../model/agents/operation.ts";
+import type { Definition } from "../../model/definition/definition.ts";
+import type {
+  FailoverPart,
+  FailoverTime,
+  FailoverTimes,
+} from "../../model/reports/status-report.ts";
 import { operationLimits, type PrimitiveLimits } from "../../policy/operation-limits.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import { startOrder } from "../../policy/start-order.ts";
-import { watchdogWait } from "../fencing/fencer-settings.ts";
-import { fencingTimeout } from "../fencing/fencing-priority.ts";
 import { letGoMs } from "../peers/release-time.ts";
+import { watchdogWait } from "../settings/fencer-settings.ts";
+import { fencingTimeout } from "../settings/fencing-priority.ts";
 
 /** What is known beside the definition; nothing of it where a file is only checked. */
 export interface MeasuredTimes {

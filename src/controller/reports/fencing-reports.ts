@@ -1,18 +1,18 @@
 import { openFencing } from "../../cib/away-nodes.ts";
 import type { Millis } from "../../core/units.ts";
 import { levelsFor, proofOf, switchesPower } from "../../fencing/device-use.ts";
-import { fenceLoopLimits } from "../../model/fence-loop.ts";
-import type { StatusReport, StatusWarning } from "../../model/status-report.ts";
-import { heldBackText } from "../../model/status-words.ts";
-import { flawedDevice, flawOf, flawText } from "../../model/stock-fence-agents.ts";
-import { warning } from "../../model/warning-words.ts";
-import { kept, watchdogTargets, watchdogWait } from "../fencing/fencer-settings.ts";
-import { reasonNotToFence } from "../fencing/fencing-priority.ts";
+import { fenceLoopLimits } from "../../model/definition/fence-loop.ts";
+import { flawedDevice, flawOf, flawText } from "../../model/definition/stock-fence-agents.ts";
+import type { StatusReport, StatusWarning } from "../../model/reports/status-report.ts";
+import { heldBackText } from "../../model/text/status-words.ts";
+import { warning } from "../../model/text/warning-words.ts";
+import { isDc, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import { recentFencings } from "../fencing/fencing-records.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
 import { fencingHistory, unfinishedReboot } from "../fencing/unfinished-reboots.ts";
 import { watchdogReport } from "../fencing/watchdog-fencing.ts";
-import { isDc, isQuorate, type NodeFacts } from "../node-facts.ts";
+import { kept, watchdogTargets, watchdogWait } from "../settings/fencer-settings.ts";
+import { reasonNotToFence } from "../settings/fencing-priority.ts";
 
 type FencingReport = StatusReport["fencing"];
 

@@ -1,12 +1,17 @@
 import type { Instant, Millis, WallTime } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
-import { changesWords, firstChanges } from "../../model/change-words.ts";
-import type { TimelineEntry } from "../../model/control.ts";
-import type { DrillResult } from "../../model/drill-result.ts";
-import type { OperationResult } from "../../model/operation.ts";
-import { isChange } from "../../model/operation-words.ts";
-import type { Plan } from "../../model/plan.ts";
-import type { HandFact, ServiceFact, TimelineFact, Undone } from "../../model/timeline-fact.ts";
+import type { OperationResult } from "../../model/agents/operation.ts";
+import type { DrillResult } from "../../model/definition/drill-result.ts";
+import type { TimelineEntry } from "../../model/reports/control.ts";
+import type { Plan } from "../../model/reports/plan.ts";
+import type {
+  HandFact,
+  ServiceFact,
+  TimelineFact,
+  Undone,
+} from "../../model/reports/timeline-fact.ts";
+import { changesWords, firstChanges } from "../../model/text/change-words.ts";
+import { isChange } from "../../model/text/operation-words.ts";
 import type { StandingCause } from "../standing/standing-order.ts";
 import { OperationTimes } from "./operation-times.ts";
 import { StayingCopies } from "./staying-copies.ts";

@@ -1,5 +1,5 @@
-import type { TimelineEntry } from "../../model/control.ts";
-import type { LastDrill } from "../../model/drill-result.ts";
+import type { LastDrill } from "../../model/definition/drill-result.ts";
+import type { TimelineEntry } from "../../model/reports/control.ts";
 
 /** The last drill of each resource that began. */
 export function lastDrills(timeline: readonly TimelineEntry[]): ReadonlyMap<string, LastDrill> {

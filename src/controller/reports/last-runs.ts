@@ -1,7 +1,7 @@
-import type { RunReport } from "../../model/control.ts";
-import { describeResult } from "../../model/exit-code.ts";
-import type { LocalStatus } from "../../model/operation.ts";
-import { withoutNumber } from "../retries/failed-resources.ts";
+import { describeResult } from "../../model/agents/exit-code.ts";
+import type { LocalStatus } from "../../model/agents/operation.ts";
+import type { RunReport } from "../../model/reports/control.ts";
+import { withoutNumber } from "../state/failed-resources.ts";
 
 /** What the agents of these instances said last on each node, newest first. */
 export function lastRuns(

@@ -1,11 +1,11 @@
-import type { Plan } from "../../model/plan.ts";
-import { fencingBefore } from "../../model/plan-waits.ts";
-import type { StatusWarning } from "../../model/status-report.ts";
-import { warning } from "../../model/warning-words.ts";
+import type { Plan } from "../../model/reports/plan.ts";
+import { fencingBefore } from "../../model/reports/plan-waits.ts";
+import type { StatusWarning } from "../../model/reports/status-report.ts";
+import { warning } from "../../model/text/warning-words.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
 import { PATIENCE_MS } from "../leadership/leave-sequence.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
 import { leftActiveOn } from "../planning/left-active.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 
 /**
  * Members that want to leave and cannot yet, for what runs there stops only after the fencing of

@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/units.ts";
-import type { FencingRecord } from "../../model/cib.ts";
-import type { LocalStatus } from "../../model/operation.ts";
+import type { LocalStatus } from "../../model/agents/operation.ts";
+import type { FencingRecord } from "../../model/cluster/cib.ts";
 import type { MeasuredTimes } from "./failover-times.ts";
 
 /** What operations and fencings have taken, as far as the nodes and the CIB remember it. */

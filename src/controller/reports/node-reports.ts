@@ -1,5 +1,5 @@
-import type { TimelineEntry } from "../../model/control.ts";
-import type { NodeOptions } from "../node-start.ts";
+import type { TimelineEntry } from "../../model/reports/control.ts";
+import type { NodeOptions } from "../contracts/node-start.ts";
 import { IncidentRecorder } from "./incident-recorder.ts";
 import { TimelineSync } from "./timeline-sync.ts";
 

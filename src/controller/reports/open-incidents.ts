@@ -1,4 +1,4 @@
-import type { TimelineEntry } from "../../model/control.ts";
+import type { TimelineEntry } from "../../model/reports/control.ts";
 
 /**
  * Incidents whose end is not in the timeline: they left something, or the node that dealt with them stopped

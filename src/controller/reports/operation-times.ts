@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/units.ts";
-import type { OperationResult } from "../../model/operation.ts";
+import type { OperationResult } from "../../model/agents/operation.ts";
 
 /** Enough for a thousand resources; the oldest go first. */
 const KEPT = 4_000;

@@ -1,17 +1,24 @@
 import type { WallTime } from "../../core/units.ts";
 import { isTrue } from "../../core/written-boolean.ts";
-import { nowhereReason, type StateOf } from "../../model/obstacles.ts";
-import type { Placement, Plan, Role } from "../../model/plan.ts";
-import type { PrimitiveDefinition, ResourceDefinition } from "../../model/policy-definition.ts";
-import type { BlockedReason, StoppedReason } from "../../model/status-codes.ts";
-import type { BlockedReport, ResourceReport, TransitionReport } from "../../model/status-report.ts";
-import { stoppedWords } from "../../model/status-words.ts";
-import { unsupportedParts } from "../../model/unsupported.ts";
-import { historyOf } from "../planning/status-delta.ts";
-import { chainTo, failcountsOf, metaValue } from "./failure-reports.ts";
+import type {
+  PrimitiveDefinition,
+  ResourceDefinition,
+} from "../../model/definition/policy-definition.ts";
+import { unsupportedParts } from "../../model/definition/unsupported.ts";
+import type { Placement, Plan, Role } from "../../model/reports/plan.ts";
+import type { BlockedReason, StoppedReason } from "../../model/reports/status-codes.ts";
+import type {
+  BlockedReport,
+  ResourceReport,
+  TransitionReport,
+} from "../../model/reports/status-report.ts";
+import { nowhereReason, type StateOf } from "../../model/text/obstacles.ts";
+import { stoppedWords } from "../../model/text/status-words.ts";
+import { historyOf } from "../contracts/status-delta.ts";
+import { chainTo, failcountsOf, metaValue } from "../state/failure-reports.ts";
+import { placementsByPrimitive, spareInstances } from "../state/unfinished-work.ts";
 import { troubleOf } from "./resource-troubles.ts";
 import type { ReportSource } from "./status-report-builder.ts";
-import { placementsByPrimitive, spareInstances } from "./unfinished-work.ts";
 
 /** The part of a report's source that resources are reported from. */
 export type ResourceSource = Pick<

@@ -1,16 +1,16 @@
 import type { Millis, WallTime } from "../../core/units.ts";
-import { addressConflictName } from "../../model/announcement.ts";
-import type { TimelineEntry } from "../../model/control.ts";
-import { isDegradedCode } from "../../model/exit-code.ts";
-import type { LocalStatus } from "../../model/operation.ts";
-import type { ResourceTrouble } from "../../model/status-codes.ts";
-import type { ResourceReport } from "../../model/status-report.ts";
-import { readStrayAddress, strayAddressName } from "../../model/stray-address.ts";
+import { isDegradedCode } from "../../model/agents/exit-code.ts";
+import type { LocalStatus } from "../../model/agents/operation.ts";
+import { addressConflictName } from "../../model/network/announcement.ts";
+import { readStrayAddress, strayAddressName } from "../../model/network/stray-address.ts";
+import type { TimelineEntry } from "../../model/reports/control.ts";
+import type { ResourceTrouble } from "../../model/reports/status-codes.ts";
+import type { ResourceReport } from "../../model/reports/status-report.ts";
 
 /*
  * What is not well with a resource though it is where it should be: it keeps failing, its monitor
  * fails and nothing is done about it, an operation hangs. What keeps it from its place is reported by
- * `whyStopped` and `blocked`. One entry in CHECKS for each kind; `views/trouble-view.ts` words it.
+ * `whyStopped` and `blocked`. One entry in CHECKS for each kind; `views/status/trouble-view.ts` words it.
  */
 
 export interface TroubleSource {

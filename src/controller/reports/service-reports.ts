@@ -1,10 +1,14 @@
 import type { WallTime } from "../../core/units.ts";
-import { type Cib, isServerOverride } from "../../model/cib.ts";
-import type { Definition } from "../../model/definition.ts";
-import type { LocalStatus } from "../../model/operation.ts";
-import { quorumStrength, type ServiceSettings, serverId } from "../../model/service-definition.ts";
-import type { ServerReport, ServiceReport } from "../../model/service-report.ts";
-import type { ServerStanding, ServiceStanding } from "../../model/service-standing.ts";
+import type { LocalStatus } from "../../model/agents/operation.ts";
+import { type Cib, isServerOverride } from "../../model/cluster/cib.ts";
+import type { Definition } from "../../model/definition/definition.ts";
+import {
+  quorumStrength,
+  type ServiceSettings,
+  serverId,
+} from "../../model/definition/service-definition.ts";
+import type { ServerStanding, ServiceStanding } from "../../model/network/service-health.ts";
+import type { ServerReport, ServiceReport } from "../../model/reports/service-report.ts";
 
 /** What reports of services are made from. */
 export interface ServiceSource {

@@ -2,15 +2,15 @@ import { leftActive } from "../../cib/away-nodes.ts";
 import { applyOverrides } from "../../cib/override-policy.ts";
 import type { Instant, WallTime } from "../../core/units.ts";
 import { isTrue } from "../../core/written-boolean.ts";
-import { tracesIn } from "../../model/agent-trace.ts";
-import { checkFaultName } from "../../model/check-fault.ts";
-import { type Cib, isServerOverride, type Override } from "../../model/cib.ts";
-import type { Definition } from "../../model/definition.ts";
-import type { LastDrill } from "../../model/drill-result.ts";
-import type { Placement, Plan } from "../../model/plan.ts";
-import type { PolicyDefinition } from "../../model/policy-definition.ts";
-import { serverIds } from "../../model/service-definition.ts";
-import type { Contact, Distrust, NodeReason } from "../../model/status-codes.ts";
+import { tracesIn } from "../../model/cluster/agent-trace.ts";
+import { checkFaultName } from "../../model/cluster/check-fault.ts";
+import { type Cib, isServerOverride, type Override } from "../../model/cluster/cib.ts";
+import type { Definition } from "../../model/definition/definition.ts";
+import type { LastDrill } from "../../model/definition/drill-result.ts";
+import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import { serverIds } from "../../model/definition/service-definition.ts";
+import type { Placement, Plan } from "../../model/reports/plan.ts";
+import type { Contact, Distrust, NodeReason } from "../../model/reports/status-codes.ts";
 import type {
   FailoverTimes,
   LinkReport,
@@ -21,13 +21,13 @@ import type {
   StatusReport,
   StatusWarning,
   TransitionReport,
-} from "../../model/status-report.ts";
-import { distrustWords, nodeWords } from "../../model/status-words.ts";
+} from "../../model/reports/status-report.ts";
+import { distrustWords, nodeWords } from "../../model/text/status-words.ts";
 import { awaitedTickets } from "../../policy/resource-ties.ts";
-import { interfaceWarnings } from "../host/interface-warnings.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
 import { ticketsKnown } from "../requests/ticket-requests.ts";
-import { failuresOf } from "./failure-reports.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+import { failuresOf } from "../state/failure-reports.ts";
+import { interfaceWarnings } from "./interface-warnings.ts";
 import { resourceReports } from "./resource-reports.ts";
 import type { TroubleSource } from "./resource-troubles.ts";
 import { serviceReports } from "./service-reports.ts";

@@ -1,4 +1,4 @@
-import type { Placement, Plan } from "../../model/plan.ts";
+import type { Placement, Plan } from "../../model/reports/plan.ts";
 
 /** The operations after which a resource no longer serves on a node. */
 type Ending = "stop" | "demote";

@@ -1,5 +1,5 @@
-import { coordinatorOf } from "../node-facts.ts";
-import type { ThisNode } from "../this-node.ts";
+import { coordinatorOf } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { TimelineSync } from "./timeline-sync.ts";
 
 /** Writes entries that have become certain to disk. */

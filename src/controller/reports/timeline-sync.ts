@@ -1,8 +1,8 @@
 import { isFields } from "../../core/json-fields.ts";
 import { Timers } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
-import type { TimelineEntry } from "../../model/control.ts";
-import { readEntries } from "../../model/timeline-reader.ts";
+import type { TimelineEntry } from "../../model/reports/control.ts";
+import { readEntries } from "../../model/reports/timeline-reader.ts";
 import type { ArrivedEntry, Timeline } from "./timeline.ts";
 
 /** Well after what is urgent at a takeover; entries of that time go together. */

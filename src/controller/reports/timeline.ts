@@ -1,8 +1,8 @@
 import type { WallTime } from "../../core/units.ts";
-import type { TimelineEntry } from "../../model/control.ts";
-import { onsetOf } from "../../model/incident-times.ts";
-import type { TimelineFact, Undone } from "../../model/timeline-fact.ts";
-import { timelineWords } from "../../model/timeline-words.ts";
+import type { TimelineEntry } from "../../model/reports/control.ts";
+import { onsetOf } from "../../model/reports/incident-times.ts";
+import type { TimelineFact, Undone } from "../../model/reports/timeline-fact.ts";
+import { timelineWords } from "../../model/text/timeline-words.ts";
 import { isDealtWith, OpenIncidents } from "./open-incidents.ts";
 
 /** Entries kept: enough for months if little happens. The oldest by their time are dropped first. */

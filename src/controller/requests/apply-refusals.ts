@@ -4,13 +4,13 @@ import {
   presentNodes,
   stillRunningNodes,
 } from "../../cib/away-nodes.ts";
-import type { ControlFailure, ControlRequest } from "../../model/control.ts";
-import type { Definition } from "../../model/definition.ts";
-import type { Feature } from "../../model/feature.ts";
-import { GRACE_PERIOD } from "../../model/grace-period.ts";
-import { propertyOf } from "../planning/cluster-properties.ts";
+import type { Feature } from "../../model/cluster/feature.ts";
+import type { Definition } from "../../model/definition/definition.ts";
+import { GRACE_PERIOD } from "../../model/definition/grace-period.ts";
+import type { ControlFailure, ControlRequest } from "../../model/reports/control.ts";
+import { fail } from "../contracts/replies.ts";
 import { primitivesOf } from "../reports/resource-reports.ts";
-import { fail } from "./replies.ts";
+import { propertyOf } from "../settings/cluster-properties.ts";
 import type { RequestPorts } from "./request-handler.ts";
 
 const CONFLICT_HINT = "see the difference: `paceline config diff`; then apply again";

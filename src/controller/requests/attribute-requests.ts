@@ -1,16 +1,16 @@
-import type { AttributeRecord, CibCommand } from "../../model/cib.ts";
+import type { AttributeRecord, CibCommand } from "../../model/cluster/cib.ts";
 import type {
   AttributeAnswer,
   AttributeRequest,
   ControlFailure,
   ControlReply,
   ControlRequest,
-} from "../../model/control.ts";
-import { isDc, type NodeFacts } from "../node-facts.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
-import type { OrderExecutor } from "../planning/order-executor.ts";
-import type { ThisNode } from "../this-node.ts";
-import { fail, ok, type Respond } from "./replies.ts";
+} from "../../model/reports/control.ts";
+import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
+import { fail, ok, type Respond } from "../contracts/replies.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+import type { OrderExecutor } from "../state/order-executor.ts";
 
 /** An attribute is a word or a number; agents also keep log positions and lists of them there. */
 const NAME_MAX = 255;

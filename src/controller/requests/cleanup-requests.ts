@@ -1,6 +1,6 @@
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 
 /** What a node remembers of a resource. */
 export interface Remembered {

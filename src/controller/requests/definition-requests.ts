@@ -1,11 +1,11 @@
-import { diffDefinitions } from "../../config/diff-definitions.ts";
+import { diffDefinitions } from "../../config/diff/diff-definitions.ts";
 import { loadDefinition } from "../../config/load-definition.ts";
-import type { CibCommand } from "../../model/cib.ts";
-import type { ApplyReport, ControlRequest } from "../../model/control.ts";
-import type { Definition } from "../../model/definition.ts";
+import type { CibCommand } from "../../model/cluster/cib.ts";
+import type { Definition } from "../../model/definition/definition.ts";
+import type { ApplyReport, ControlRequest } from "../../model/reports/control.ts";
+import { ok, type Respond } from "../contracts/replies.ts";
 import { refuseApply, withHint } from "./apply-refusals.ts";
 import { unknownVersion, versionOf } from "./local-reads.ts";
-import { ok, type Respond } from "./replies.ts";
 import type { PlannedChanges } from "./request-handler.ts";
 
 /** Checks and commits new definitions. */

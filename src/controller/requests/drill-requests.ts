@@ -1,9 +1,9 @@
-import type { ControlFailure } from "../../model/control.ts";
-import type { DrillRequest } from "../../model/drill-result.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
-import type { ThisNode } from "../this-node.ts";
-import { fail, notQuorate, ok, type Respond } from "./replies.ts";
+import type { DrillRequest } from "../../model/definition/drill-result.ts";
+import type { ControlFailure } from "../../model/reports/control.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import { fail, notQuorate, ok, type Respond } from "../contracts/replies.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 
 type CutOffRequest = Extract<DrillRequest, { action: "cut-off" }>;
 

@@ -1,13 +1,13 @@
 import type { Tick } from "../../core/machine.ts";
 import { Timers } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
-import type { ControlReply, ControlRequest } from "../../model/control.ts";
-import type { OperationResult } from "../../model/operation.ts";
-import type { Coordination, NodeMessage } from "../node-message.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
-import { withoutNumber } from "../retries/failed-resources.ts";
-import type { ThisNode } from "../this-node.ts";
-import { fail, notQuorate, ok, type Respond } from "./replies.ts";
+import type { OperationResult } from "../../model/agents/operation.ts";
+import type { ControlReply, ControlRequest } from "../../model/reports/control.ts";
+import type { Coordination, NodeMessage } from "../contracts/node-message.ts";
+import { fail, notQuorate, ok, type Respond } from "../contracts/replies.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+import { withoutNumber } from "../state/failed-resources.ts";
 
 /** A node answers within a round trip; it does not run an agent for it. */
 const ANSWER_MS: Millis = 5_000;

@@ -1,13 +1,13 @@
-import type { ControlRequest, FenceReport } from "../../model/control.ts";
+import type { ControlRequest, FenceReport } from "../../model/reports/control.ts";
+import { isQuorate } from "../contracts/node-facts.ts";
+import { fail, ok, type Respond } from "../contracts/replies.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import { confirmOff, startFencing } from "../fencing/cluster-fencing.ts";
+import { leaveToSuccessor } from "../fencing/dc-handover.ts";
 import { askDevices } from "../fencing/device-questions.ts";
-import { fencingTimeout } from "../fencing/fencing-priority.ts";
 import type { FencingAnswer, FencingState } from "../fencing/fencing-state.ts";
-import { leaveToSuccessor } from "../leadership/dc-handover.ts";
-import { isQuorate } from "../node-facts.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
-import type { ThisNode } from "../this-node.ts";
-import { fail, ok, type Respond } from "./replies.ts";
+import { fencingTimeout } from "../settings/fencing-priority.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 
 type FenceRequest = Extract<ControlRequest, { method: "fence" }>;
 

@@ -1,7 +1,7 @@
-import type { Cib } from "../../model/cib.ts";
-import type { ControlFailure, ControlReply, ControlRequest } from "../../model/control.ts";
+import type { Cib } from "../../model/cluster/cib.ts";
+import type { ControlFailure, ControlReply, ControlRequest } from "../../model/reports/control.ts";
+import { fail, ok } from "../contracts/replies.ts";
 import { fencingHistory } from "../fencing/unfinished-reboots.ts";
-import { fail, ok } from "./replies.ts";
 import type { RequestPorts } from "./request-handler.ts";
 
 /** What any node can answer from what it knows itself. */

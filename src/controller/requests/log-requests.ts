@@ -1,6 +1,6 @@
-import type { LogRequest } from "../../model/control.ts";
-import type { NodeInput, NodeOutput } from "../node-io.ts";
-import { fail, ok, type Respond } from "./replies.ts";
+import type { LogRequest } from "../../model/reports/control.ts";
+import type { NodeInput, NodeOutput } from "../contracts/node-io.ts";
+import { fail, ok, type Respond } from "../contracts/replies.ts";
 
 /** Each may hold a megabyte, and have a program search the journal. */
 const WAITING_MAX = 8;

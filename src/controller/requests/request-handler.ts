@@ -2,8 +2,12 @@ import { checkOverride } from "../../cib/override-check.ts";
 import type { Tick } from "../../core/machine.ts";
 import { Timers } from "../../core/timers.ts";
 import type { Instant, WallTime } from "../../core/units.ts";
-import type { Cib, CibCommand, CibResult, Override } from "../../model/cib.ts";
-import { isServerOverride } from "../../model/cib.ts";
+import type { Cib, CibCommand, CibResult, Override } from "../../model/cluster/cib.ts";
+import { isServerOverride } from "../../model/cluster/cib.ts";
+import type { Feature } from "../../model/cluster/feature.ts";
+import type { Definition } from "../../model/definition/definition.ts";
+import type { DrillRequest } from "../../model/definition/drill-result.ts";
+import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type {
   AttributeRequest,
   ControlFailure,
@@ -11,19 +15,15 @@ import type {
   ControlRequest,
   RunReport,
   WhatIfRequest,
-} from "../../model/control.ts";
-import type { Definition } from "../../model/definition.ts";
-import type { DrillRequest } from "../../model/drill-result.ts";
-import { explainReport } from "../../model/explain-report.ts";
-import type { Feature } from "../../model/feature.ts";
-import type { Plan } from "../../model/plan.ts";
-import type { PolicyDefinition } from "../../model/policy-definition.ts";
-import type { StatusReport } from "../../model/status-report.ts";
-import type { Question } from "../planning/coordinator-ports.ts";
+} from "../../model/reports/control.ts";
+import { explainReport } from "../../model/reports/explain-report.ts";
+import type { Plan } from "../../model/reports/plan.ts";
+import type { StatusReport } from "../../model/reports/status-report.ts";
+import type { Question } from "../contracts/coordinator-ports.ts";
+import { fail, notQuorate, ok, type Respond } from "../contracts/replies.ts";
 import type { Timeline } from "../reports/timeline.ts";
 import { DefinitionRequests } from "./definition-requests.ts";
 import { readAtOnce } from "./local-reads.ts";
-import { fail, notQuorate, ok, type Respond } from "./replies.ts";
 import { TicketRequests } from "./ticket-requests.ts";
 import type { WhatIfQuestion } from "./what-if-requests.ts";
 

@@ -1,11 +1,11 @@
 import type { Tick } from "../../core/machine.ts";
 import { Timers } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
-import type { ControlReply, ControlRequest, LogRequest } from "../../model/control.ts";
-import type { StatusReport } from "../../model/status-report.ts";
-import { isMoved, moved } from "../leadership/dc-handover.ts";
-import type { NodeMessage } from "../node-message.ts";
-import { fail, type Respond } from "./replies.ts";
+import type { ControlReply, ControlRequest, LogRequest } from "../../model/reports/control.ts";
+import type { StatusReport } from "../../model/reports/status-report.ts";
+import type { NodeMessage } from "../contracts/node-message.ts";
+import { fail, type Respond } from "../contracts/replies.ts";
+import { isMoved, moved } from "../fencing/dc-handover.ts";
 
 /** Where requests can go from here. */
 export interface RouterPorts {

@@ -1,15 +1,15 @@
 import { didYouMean } from "../../core/suggestion.ts";
 import type { WallTime } from "../../core/units.ts";
-import type { Cib, TicketRecord } from "../../model/cib.ts";
+import type { Cib, TicketRecord } from "../../model/cluster/cib.ts";
+import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type {
   ControlFailure,
   ControlReply,
   TicketAction,
   TicketReport,
   TicketRequest,
-} from "../../model/control.ts";
-import type { PolicyDefinition } from "../../model/policy-definition.ts";
-import { fail, notQuorate, ok, type Respond } from "./replies.ts";
+} from "../../model/reports/control.ts";
+import { fail, notQuorate, ok, type Respond } from "../contracts/replies.ts";
 import type { PlannedChanges } from "./request-handler.ts";
 
 /** Grants, revokes and the like. */

@@ -2,30 +2,30 @@ import { checkOverride } from "../../cib/override-check.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import type { Millis, WallTime } from "../../core/units.ts";
 import { judgeQuorum } from "../../membership/quorum.ts";
-import type { ClusterStatus } from "../../model/cluster-status.ts";
+import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type {
   ControlFailure,
   WhatIfPhase,
   WhatIfReport,
   WhatIfRequest,
-} from "../../model/control.ts";
-import { resourceIdOf } from "../../model/instance-id.ts";
-import type { Plan, PlanAction } from "../../model/plan.ts";
+} from "../../model/reports/control.ts";
+import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import { planDuration } from "../../policy/outcome/plan-duration.ts";
 import { applyWhatIfs } from "../../policy/outcome/what-if.ts";
 import { quickness } from "../../policy/quick-resources.ts";
+import type { Question } from "../contracts/coordinator-ports.ts";
+import { isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
+import { fail } from "../contracts/replies.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
 import type { ReplicatedCib } from "../definition/replicated-cib.ts";
 import { peerGraceMs } from "../grace/grace-agreement.ts";
-import { isQuorate, type NodeFacts } from "../node-facts.ts";
 import { releaseMs } from "../peers/release-time.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
-import type { Question } from "../planning/coordinator-ports.ts";
 import { actionTimes } from "../reports/action-times.ts";
-import { withoutFailures } from "../retries/forgotten-failures.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+import { withoutFailures } from "../state/forgotten-failures.ts";
 import { rememberedOf } from "./cleanup-requests.ts";
-import { fail } from "./replies.ts";
 
 /** What a what-if request asks of the planner, and what the answer is with that plan. */
 export interface WhatIfQuestion {

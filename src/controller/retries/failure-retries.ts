@@ -1,16 +1,16 @@
 import { note } from "../../core/note.ts";
 import type { Instant, WallTime } from "../../core/units.ts";
-import type { ClusterStatus } from "../../model/cluster-status.ts";
-import type { OperationResult } from "../../model/operation.ts";
-import type { Plan } from "../../model/plan.ts";
+import type { OperationResult } from "../../model/agents/operation.ts";
+import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
+import type { Plan } from "../../model/reports/plan.ts";
 import {
   type FailedResource,
   failedResources,
   failedStops,
   type RememberedFailure,
   withoutNumber,
-} from "./failed-resources.ts";
-import { isActive, withStopsWanted } from "./forgotten-failures.ts";
+} from "../state/failed-resources.ts";
+import { isActive, withStopsWanted } from "../state/forgotten-failures.ts";
 import { RetryJudge, summaryOf } from "./retry-judge.ts";
 import { latestMemory, outdatedMemories, writeMemory } from "./retry-memory.ts";
 import type { RetryInput, RetryOutput, RetryPorts } from "./retry-ports.ts";

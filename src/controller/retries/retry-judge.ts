@@ -1,7 +1,11 @@
 import type { WallTime } from "../../core/units.ts";
-import type { Plan } from "../../model/plan.ts";
-import { type FailedResource, type RememberedFailure, withoutNumber } from "./failed-resources.ts";
-import { disturbs, gainedNodes, withoutFailures } from "./forgotten-failures.ts";
+import type { Plan } from "../../model/reports/plan.ts";
+import {
+  type FailedResource,
+  type RememberedFailure,
+  withoutNumber,
+} from "../state/failed-resources.ts";
+import { disturbs, gainedNodes, withoutFailures } from "../state/forgotten-failures.ts";
 import type { RetryPorts } from "./retry-ports.ts";
 import type { RetrySchedule } from "./retry-schedule.ts";
 

@@ -1,5 +1,5 @@
 import type { Millis, WallTime } from "../../core/units.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 import { FORGIVEN_MS, type RetryMemory } from "./retry-schedule.ts";
 
 /** `retry-web`: how often `web` was tried again, and when last; kept on the node of that try. */

@@ -1,14 +1,14 @@
 import type { Note } from "../../core/note.ts";
 import type { Instant, WallTime } from "../../core/units.ts";
-import type { OperationResult } from "../../model/operation.ts";
-import type { Plan } from "../../model/plan.ts";
-import type { PolicyDefinition } from "../../model/policy-definition.ts";
+import type { OperationResult } from "../../model/agents/operation.ts";
+import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import type { Plan } from "../../model/reports/plan.ts";
+import type { Planner } from "../contracts/coordinator-ports.ts";
+import type { NodeOrder } from "../contracts/node-message.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
-import type { NodeOrder } from "../node-message.ts";
-import type { CollectedStatus } from "../planning/collected-status.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
-import type { Planner } from "../planning/coordinator-ports.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 
 /** What the retries may look at and ask for. */
 export interface RetryPorts {

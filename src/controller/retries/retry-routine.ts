@@ -1,7 +1,7 @@
 import type { Note } from "../../core/note.ts";
-import type { OperationResult } from "../../model/operation.ts";
-import type { Plan, SummaryRow } from "../../model/plan.ts";
-import { type RememberedFailure, withoutNumber } from "./failed-resources.ts";
+import type { OperationResult } from "../../model/agents/operation.ts";
+import type { Plan, SummaryRow } from "../../model/reports/plan.ts";
+import { type RememberedFailure, withoutNumber } from "../state/failed-resources.ts";
 
 /** Notes of a coordinator about the plan under way. */
 const ABOUT_PLAN: ReadonlySet<string> = new Set(["plan", "settled", "action-failed"]);

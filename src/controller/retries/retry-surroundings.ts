@@ -1,4 +1,4 @@
-import type { CollectedStatus } from "../planning/collected-status.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 
 /** What can be seen to change, and may have been why something failed. */
 export interface Surroundings {

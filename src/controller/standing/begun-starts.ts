@@ -1,12 +1,12 @@
 import { note } from "../../core/note.ts";
 import type { Instant, WallTime } from "../../core/units.ts";
-import { EXECUTION, OCF } from "../../model/exit-code.ts";
-import type { OperationResult } from "../../model/operation.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { Coordination, NodeMessage } from "../node-message.ts";
+import { EXECUTION, OCF } from "../../model/agents/exit-code.ts";
+import type { OperationResult } from "../../model/agents/operation.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { Coordination, NodeMessage } from "../contracts/node-message.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { HeardLast } from "../peers/node-contact.ts";
-import type { OrderExecutor } from "../planning/order-executor.ts";
-import type { ThisNode } from "../this-node.ts";
+import type { OrderExecutor } from "../state/order-executor.ts";
 import type { AllowedStarts } from "./held-orders.ts";
 
 interface BegunStart {

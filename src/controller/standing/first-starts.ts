@@ -1,4 +1,4 @@
-import type { Plan, PlanAction } from "../../model/plan.ts";
+import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import { isLight, LIGHT_PER_HEAVY } from "../../transition/light-action.ts";
 import type { TransitionLimits } from "../../transition/transition-events.ts";
 

@@ -2,15 +2,15 @@ import { note } from "../../core/note.ts";
 import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
-import type { OperationRequest } from "../../model/operation.ts";
+import type { OperationRequest } from "../../model/agents/operation.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { Coordination } from "../contracts/node-message.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
 import type { LeaveSequence } from "../leadership/leave-sequence.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { Coordination } from "../node-message.ts";
 import type { Peers } from "../peers/peers.ts";
-import type { OrderExecutor } from "../planning/order-executor.ts";
-import { noQuorumPolicyOf } from "../planning/planning-gate.ts";
-import type { ThisNode } from "../this-node.ts";
+import { noQuorumPolicyOf } from "../peers/planning-gate.ts";
+import type { OrderExecutor } from "../state/order-executor.ts";
 import {
   ASK_MS,
   goesOnAlone,

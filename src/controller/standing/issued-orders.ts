@@ -1,17 +1,17 @@
 import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
-import { resourceIdOf } from "../../model/instance-id.ts";
-import type { OperationRequest } from "../../model/operation.ts";
-import type { Plan } from "../../model/plan.ts";
+import type { OperationRequest } from "../../model/agents/operation.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import type { Plan } from "../../model/reports/plan.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import { buildCommand } from "../../transition/requests.ts";
+import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import { peerGraceMs } from "../grace/grace-agreement.ts";
-import { isDc, type NodeFacts } from "../node-facts.ts";
 import type { Peers } from "../peers/peers.ts";
-import { propertyOf } from "../planning/cluster-properties.ts";
+import { awaitsLost } from "../peers/planning-gate.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
-import { awaitsLost } from "../planning/planning-gate.ts";
-import type { ThisNode } from "../this-node.ts";
+import { propertyOf } from "../settings/cluster-properties.ts";
 import { firstStarts, withinLimits } from "./first-starts.ts";
 import {
   goesOnAlone,

@@ -1,11 +1,11 @@
 import type { Instant, Millis } from "../../core/units.ts";
 import { parseBoolean } from "../../core/written-boolean.ts";
-import type { Feature } from "../../model/feature.ts";
-import type { OperationRequest } from "../../model/operation.ts";
-import type { NodeFacts } from "../node-facts.ts";
-import type { Coordination } from "../node-message.ts";
+import type { OperationRequest } from "../../model/agents/operation.ts";
+import type { Feature } from "../../model/cluster/feature.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { Coordination } from "../contracts/node-message.ts";
 import { arbitrationSettings } from "../peers/tie-breaker-input.ts";
-import { propertyOf } from "../planning/cluster-properties.ts";
+import { propertyOf } from "../settings/cluster-properties.ts";
 
 /*
  * Standing orders: what a member is to start by itself when exactly one other member is lost.

@@ -1,6 +1,6 @@
 import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
-import type { NodeFacts } from "../node-facts.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
 import { BegunStarts } from "./begun-starts.ts";
 import { HeldOrders } from "./held-orders.ts";

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { OWN_AGENT_DIR } from "../agent-lookup.ts";
-import { helperWatch } from "../helper-watch.ts";
-import { putFirst } from "../thread-priority.ts";
+import { OWN_AGENT_DIR } from "../agents/agent-lookup.ts";
+import { helperWatch } from "../process/helper-watch.ts";
+import { putFirst } from "../runtime/thread-priority.ts";
 
 /** An address on an interface. */
 export interface PlacedAddress {

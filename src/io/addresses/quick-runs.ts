@@ -1,6 +1,6 @@
-import type { AddressClaim } from "../../model/announcement.ts";
-import type { AgentCommand, AgentOutcome } from "../../model/operation.ts";
-import { OWN_AGENT_DIR } from "../agent-lookup.ts";
+import type { AgentCommand, AgentOutcome } from "../../model/agents/operation.ts";
+import type { AddressClaim } from "../../model/network/announcement.ts";
+import { OWN_AGENT_DIR } from "../agents/agent-lookup.ts";
 import { QuickVip, ROUTES_ONLY } from "./quick-vip.ts";
 
 /** Runs of the agent vip that need no process; see QuickVip. */

@@ -1,6 +1,6 @@
-import { type AddressClaim, ANNOUNCE_MODE } from "../../model/announcement.ts";
-import { OCF } from "../../model/exit-code.ts";
-import { isLinkLocal } from "../../model/vip-addresses.ts";
+import { OCF } from "../../model/agents/exit-code.ts";
+import { isLinkLocal } from "../../model/definition/vip-addresses.ts";
+import { type AddressClaim, ANNOUNCE_MODE } from "../../model/network/announcement.ts";
 import { AddressKeeper, type PlacedAddress } from "./address-keeper.ts";
 import { Announcements } from "./announcements.ts";
 import { readVipParams, type VipParams, type VipTarget } from "./vip-params.ts";

@@ -1,7 +1,7 @@
 import { isIP, SocketAddress } from "node:net";
 import { parseBoolean } from "../../core/written-boolean.ts";
-import { parsePrefix } from "../../model/ip-literal.ts";
-import { listedAddresses } from "../../model/vip-addresses.ts";
+import { listedAddresses } from "../../model/definition/vip-addresses.ts";
+import { parsePrefix } from "../../model/network/ip-literal.ts";
 
 /** One address of a resource, from the parameters of its agent. */
 export interface VipTarget {

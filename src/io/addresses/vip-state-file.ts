@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { removeFile } from "../whole-file.ts";
+import { removeFile } from "../storage/atomic-file.ts";
 import type { VipTarget } from "./vip-params.ts";
 
 /** Where an address was put up, by whichever way: as the agent vip writes it and reads it. */

@@ -1,6 +1,6 @@
 import { note } from "../../core/note.ts";
 import type { Instant, Millis } from "../../core/units.ts";
-import { groupMissed } from "../../model/group-words.ts";
+import { groupMissed } from "../../model/text/multicast-words.ts";
 import { suspectAfter } from "../detector/detector-timing.ts";
 import { continuesStreak, MISSING, NOT_MISSING, PINGS } from "./group-fallback.ts";
 import type { MessagingContext } from "./messaging-context.ts";

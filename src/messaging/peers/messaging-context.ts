@@ -1,6 +1,6 @@
 import type { Note } from "../../core/note.ts";
 import type { Instant, Millis } from "../../core/units.ts";
-import type { MessagingConfig, PeerEvent } from "../../model/peer.ts";
+import type { MessagingConfig, PeerEvent } from "../../model/cluster/peer.ts";
 import { type FrameSealer, negotiateVersion } from "../../wire/frame.ts";
 import type { WireMessage } from "../../wire/message.ts";
 import { encodeMessage, typeOf } from "../../wire/message-codec.ts";

@@ -1,4 +1,4 @@
-import { saysTheSame } from "../../model/peer.ts";
+import { saysTheSame } from "../../model/cluster/peer.ts";
 import type { Advert } from "../../wire/message.ts";
 import { PeerDetector } from "../detector/peer-detector.ts";
 import type { MessagingContext } from "./messaging-context.ts";

@@ -1,5 +1,5 @@
 import type { Instant } from "../../core/units.ts";
-import type { PeerQuality } from "../../model/peer.ts";
+import type { PeerQuality } from "../../model/cluster/peer.ts";
 import type { RemotePeer } from "./remote-peer.ts";
 
 /** How well every peer is heard, for monitoring; for one that is not heard, only its links. */

@@ -1,5 +1,5 @@
 import type { Instant } from "../../core/units.ts";
-import type { PeerEvent } from "../../model/peer.ts";
+import type { PeerEvent } from "../../model/cluster/peer.ts";
 import type { ProbeAnswer, WireMessage } from "../../wire/message.ts";
 import { suspectAfter } from "../detector/detector-timing.ts";
 import type { Deadlines } from "../detector/peer-detector.ts";

@@ -1,6 +1,6 @@
 import { Timers } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
-import type { AdvertBody } from "../../model/peer.ts";
+import type { AdvertBody } from "../../model/cluster/peer.ts";
 import { AdvertReader } from "../../wire/advert-memory.ts";
 import type { Heard } from "../../wire/message.ts";
 import type { ChannelReceiver } from "../channel/channel-receiver.ts";

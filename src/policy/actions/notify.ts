@@ -1,4 +1,4 @@
-import { INFINITY_SCORE } from "../../model/score.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import { ACT, type Notification, ORDER } from "../state/action-flags.ts";
 import { findByTask, orderActions, resourceAction } from "../state/action-index.ts";
 import type { Action, Node, Resource } from "../state/entities.ts";

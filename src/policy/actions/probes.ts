@@ -1,6 +1,6 @@
 import { isTrue } from "../../core/written-boolean.ts";
-import { readStartedAtBoot, STARTED_AT_BOOT } from "../../model/boot-services.ts";
-import { INFINITY_SCORE } from "../../model/score.ts";
+import { readStartedAtBoot, STARTED_AT_BOOT } from "../../model/agents/boot-services.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import { compareNumbers } from "../placement/instance-order.ts";
 import { ACT, ORDER } from "../state/action-flags.ts";
 import { clusterAction, findByTask, resourceAction } from "../state/action-index.ts";

@@ -1,5 +1,5 @@
-import type { BlockedReason } from "../../model/status-codes.ts";
-import { blockedWords } from "../../model/status-words.ts";
+import type { BlockedReason } from "../../model/reports/status-codes.ts";
+import { blockedWords } from "../../model/text/status-words.ts";
 import type { Resource } from "../state/entities.ts";
 import { primitivesOf } from "../state/resource-state.ts";
 import type { WorkingSet } from "../state/working-set.ts";

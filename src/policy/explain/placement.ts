@@ -1,4 +1,4 @@
-import type { NodeScore, Placement } from "../../model/plan.ts";
+import type { NodeScore, Placement } from "../../model/reports/plan.ts";
 import type { Assignment, Resource } from "../state/entities.ts";
 import { isAvailable } from "../state/nodes.ts";
 import { outermost } from "../state/resource-state.ts";

@@ -1,4 +1,4 @@
-import type { SummaryRow } from "../../model/plan.ts";
+import type { SummaryRow } from "../../model/reports/plan.ts";
 import { ACT } from "../state/action-flags.ts";
 import { actionsInSlot } from "../state/action-index.ts";
 import type { Action, Node, Resource, ResourceActions } from "../state/entities.ts";

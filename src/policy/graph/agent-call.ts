@@ -1,4 +1,4 @@
-import type { PlanAction } from "../../model/plan.ts";
+import type { PlanAction } from "../../model/reports/plan.ts";
 import type { Action, Node, Resource } from "../state/entities.ts";
 import type { OperationConfig } from "../state/history-entries.ts";
 import type { ResourceConfig } from "../state/resource-config.ts";

@@ -1,4 +1,4 @@
-import type { PlanAction } from "../../model/plan.ts";
+import type { PlanAction } from "../../model/reports/plan.ts";
 import { expandNotifications } from "../actions/notify.ts";
 import { reasonOf } from "../explain/action-reasons.ts";
 import { actionFlags } from "../ordering/collective-flags.ts";

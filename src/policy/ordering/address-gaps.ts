@@ -1,4 +1,4 @@
-import { isLocalAddress } from "../../model/vip-addresses.ts";
+import { isLocalAddress } from "../../model/definition/vip-addresses.ts";
 import { ORDER } from "../state/action-flags.ts";
 import { Action, type Resource } from "../state/entities.ts";
 import { anyBlocked, primitivesOf } from "../state/resource-state.ts";

@@ -1,4 +1,4 @@
-import { INFINITY_SCORE } from "../../model/score.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import { withThisColocations } from "../placement/colocation-lists.ts";
 import { ACT } from "../state/action-flags.ts";
 import { findByTask } from "../state/action-index.ts";

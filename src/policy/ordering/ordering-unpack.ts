@@ -1,6 +1,6 @@
 import { isTrue, parseBoolean } from "../../core/written-boolean.ts";
-import type { OrderConstraint, ResourceSet } from "../../model/policy-definition.ts";
-import { parseLooseScore } from "../../model/score.ts";
+import type { OrderConstraint, ResourceSet } from "../../model/definition/policy-definition.ts";
+import { parseLooseScore } from "../../model/definition/score.ts";
 import { ACT, ORDER } from "../state/action-flags.ts";
 import { clusterPseudoAction } from "../state/action-index.ts";
 import {

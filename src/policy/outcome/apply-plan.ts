@@ -2,9 +2,9 @@ import type {
   ClusterStatus,
   OperationRecord,
   ResourceHistory,
-} from "../../model/cluster-status.ts";
-import type { Plan, PlanAction } from "../../model/plan.ts";
-import type { PolicyDefinition } from "../../model/policy-definition.ts";
+} from "../../model/cluster/cluster-status.ts";
+import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import { stripInstance } from "../state/resource-state.ts";
 import { finish } from "../state/work.ts";
 import { WorkingSet } from "../state/working-set.ts";

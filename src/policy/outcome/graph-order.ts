@@ -1,4 +1,4 @@
-import type { PlanAction } from "../../model/plan.ts";
+import type { PlanAction } from "../../model/reports/plan.ts";
 
 /**
  * Sorts the actions topologically, breaking ties by the lowest id. Actions that wait on a cycle are

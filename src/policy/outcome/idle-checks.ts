@@ -1,9 +1,9 @@
 import type { WallTime } from "../../core/units.ts";
-import type { ClusterStatus } from "../../model/cluster-status.ts";
-import type { NodeScore, Placement, Plan } from "../../model/plan.ts";
-import type { PolicyDefinition } from "../../model/policy-definition.ts";
-import type { Expression, Rule } from "../../model/rule.ts";
-import type { Score } from "../../model/score.ts";
+import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
+import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import type { Expression, Rule } from "../../model/definition/rule.ts";
+import type { Score } from "../../model/definition/score.ts";
+import type { NodeScore, Placement, Plan } from "../../model/reports/plan.ts";
 import { plan } from "../make-plan.ts";
 import { applyPlan } from "./apply-plan.ts";
 

@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/units.ts";
-import type { PlanAction } from "../../model/plan.ts";
+import type { PlanAction } from "../../model/reports/plan.ts";
 import { executionOrder } from "./graph-order.ts";
 
 /** Returns the duration of a plan's critical path. */

@@ -1,4 +1,4 @@
-import type { Role } from "../../model/plan.ts";
+import type { Role } from "../../model/reports/plan.ts";
 import type { Node, Resource } from "../state/entities.ts";
 import { topOf } from "../state/resource-state.ts";
 import { ROLE, roleName } from "../state/roles.ts";

@@ -1,7 +1,7 @@
 import type { WallTime } from "../../core/units.ts";
-import type { ClusterStatus } from "../../model/cluster-status.ts";
-import type { Plan } from "../../model/plan.ts";
-import type { PolicyDefinition } from "../../model/policy-definition.ts";
+import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
+import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import type { Plan } from "../../model/reports/plan.ts";
 import { finish } from "../state/work.ts";
 import { WorkingSet } from "../state/working-set.ts";
 import { unpack } from "../unpack/unpack.ts";

@@ -1,10 +1,10 @@
+import { EXECUTION, OCF } from "../../model/agents/exit-code.ts";
 import type {
   ClusterStatus,
   NodeStatus,
   OperationRecord,
   ResourceHistory,
-} from "../../model/cluster-status.ts";
-import { EXECUTION, OCF } from "../../model/exit-code.ts";
+} from "../../model/cluster/cluster-status.ts";
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 

@@ -1,6 +1,6 @@
-import type { ClusterStatus, TicketStatus } from "../../model/cluster-status.ts";
-import { lastFailureId } from "../../model/last-failure.ts";
-import type { AgentName } from "../../model/policy-definition.ts";
+import { lastFailureId } from "../../model/agents/last-failure.ts";
+import type { ClusterStatus, TicketStatus } from "../../model/cluster/cluster-status.ts";
+import type { AgentName } from "../../model/definition/policy-definition.ts";
 import { StatusEditor } from "./status-editor.ts";
 
 /** A hypothetical change to the status, for simulations. */

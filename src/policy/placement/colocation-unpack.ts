@@ -1,6 +1,9 @@
 import { parseBoolean } from "../../core/written-boolean.ts";
-import type { ColocationConstraint, ResourceSet } from "../../model/policy-definition.ts";
-import { INFINITY_SCORE, parseLooseScore } from "../../model/score.ts";
+import type {
+  ColocationConstraint,
+  ResourceSet,
+} from "../../model/definition/policy-definition.ts";
+import { INFINITY_SCORE, parseLooseScore } from "../../model/definition/score.ts";
 import { ORDER } from "../state/action-flags.ts";
 import {
   constraintEnd,

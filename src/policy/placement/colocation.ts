@@ -1,4 +1,4 @@
-import { addScores, INFINITY_SCORE } from "../../model/score.ts";
+import { addScores, INFINITY_SCORE } from "../../model/definition/score.ts";
 import { colocationSource, noInstanceOf } from "../explain/reason-text.ts";
 import type { Assignment, Colocation, Node, Resource } from "../state/entities.ts";
 import { anyAllowed } from "../state/nodes.ts";

@@ -1,6 +1,6 @@
 import type { WallTime } from "../../core/units.ts";
-import type { Failback } from "../../model/failback.ts";
-import type { ScoreSource } from "../../model/plan.ts";
+import type { Failback } from "../../model/definition/failback.ts";
+import type { ScoreSource } from "../../model/reports/plan.ts";
 import type { Resource } from "../state/entities.ts";
 import { isAvailable } from "../state/nodes.ts";
 import { outermost, primitivesOf } from "../state/resource-state.ts";

@@ -1,10 +1,10 @@
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import {
   type InterfaceFault,
   interfaceFaultResource,
   interfaceFaultWords,
   readInterfaceFault,
-} from "../../model/interface-fault.ts";
-import { INFINITY_SCORE } from "../../model/score.ts";
+} from "../../model/network/interface-fault.ts";
 import type { Node, Resource } from "../state/entities.ts";
 import { isAvailable } from "../state/nodes.ts";
 import { topOf } from "../state/resource-state.ts";

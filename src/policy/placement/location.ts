@@ -1,10 +1,10 @@
 import { compilePattern } from "../../core/posix-pattern.ts";
 import { isTrue } from "../../core/written-boolean.ts";
-import { isActiveCode } from "../../model/exit-code.ts";
-import type { LocationConstraint } from "../../model/policy-definition.ts";
-import type { Rule } from "../../model/rule.ts";
-import { writeRule } from "../../model/rule-text.ts";
-import { INFINITY_SCORE, parseLooseScore } from "../../model/score.ts";
+import { isActiveCode } from "../../model/agents/exit-code.ts";
+import type { LocationConstraint } from "../../model/definition/policy-definition.ts";
+import type { Rule } from "../../model/definition/rule.ts";
+import { writeRule } from "../../model/definition/rule-text.ts";
+import { INFINITY_SCORE, parseLooseScore } from "../../model/definition/score.ts";
 import { parseDateTime } from "../rules/date-time.ts";
 import { evaluateRule } from "../rules/evaluate.ts";
 import {

@@ -1,4 +1,4 @@
-import { addScores, INFINITY_SCORE } from "../../model/score.ts";
+import { addScores, INFINITY_SCORE } from "../../model/definition/score.ts";
 import type { MergeTrace } from "../explain/merge-trace.ts";
 import type { Assignment, Colocation, Resource } from "../state/entities.ts";
 import { isAvailable } from "../state/nodes.ts";

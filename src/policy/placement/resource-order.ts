@@ -1,4 +1,4 @@
-import { INFINITY_SCORE } from "../../model/score.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import type { Node, Resource } from "../state/entities.ts";
 import { compareNodes } from "../state/nodes.ts";
 import { currentNode } from "../state/resource-state.ts";

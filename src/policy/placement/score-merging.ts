@@ -1,4 +1,4 @@
-import { INFINITY_SCORE } from "../../model/score.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import { MergeTrace } from "../explain/merge-trace.ts";
 import type { Colocation, Resource } from "../state/entities.ts";
 import { anyAllowed } from "../state/nodes.ts";

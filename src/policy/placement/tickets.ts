@@ -1,6 +1,6 @@
-import type { ScoreSource } from "../../model/plan.ts";
-import type { ResourceSet, TicketConstraint } from "../../model/policy-definition.ts";
-import { INFINITY_SCORE } from "../../model/score.ts";
+import type { ResourceSet, TicketConstraint } from "../../model/definition/policy-definition.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
+import type { ScoreSource } from "../../model/reports/plan.ts";
 import {
   constraintResource,
   expandSet,

@@ -1,4 +1,4 @@
-import type { DateExpression } from "../../model/rule.ts";
+import type { DateExpression } from "../../model/definition/rule.ts";
 import { addDuration, type CalendarTime, calendarTime, parseDateTime } from "./date-time.ts";
 
 /**

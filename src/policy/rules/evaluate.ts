@@ -1,11 +1,11 @@
-import type { AgentName } from "../../model/policy-definition.ts";
+import type { AgentName } from "../../model/definition/policy-definition.ts";
 import type {
   AttributeExpression,
   Expression,
   OperationExpression,
   ResourceExpression,
   Rule,
-} from "../../model/rule.ts";
+} from "../../model/definition/rule.ts";
 import { compareValues } from "./compare-values.ts";
 import { evaluateDate } from "./evaluate-date.ts";
 import { parseInterval } from "./interval.ts";

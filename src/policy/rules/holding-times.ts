@@ -1,4 +1,4 @@
-import type { Rule } from "../../model/rule.ts";
+import type { Rule } from "../../model/definition/rule.ts";
 import { evaluateRule } from "./evaluate.ts";
 
 /** Finds the periods in which a date-only rule holds. Times are seconds since the epoch. */

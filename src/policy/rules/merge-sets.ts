@@ -1,4 +1,4 @@
-import type { AttributeSet } from "../../model/rule.ts";
+import type { AttributeSet } from "../../model/definition/rule.ts";
 import { evaluateRule, type RuleInput } from "./evaluate.ts";
 
 /**

@@ -1,4 +1,4 @@
-import type { ResourceSet } from "../../model/policy-definition.ts";
+import type { ResourceSet } from "../../model/definition/policy-definition.ts";
 import type { Resource } from "./entities.ts";
 import { outermost } from "./resource-state.ts";
 import type { WorkingSet } from "./working-set.ts";

@@ -1,4 +1,4 @@
-import type { Score } from "../../model/score.ts";
+import type { Score } from "../../model/definition/score.ts";
 
 export type NoQuorumPolicy = "stop" | "freeze" | "ignore" | "demote" | "suicide";
 

@@ -1,4 +1,4 @@
-import type { Score } from "../../model/score.ts";
+import type { Score } from "../../model/definition/score.ts";
 import { type Notification, slotOf } from "./action-flags.ts";
 import type { NodeHistory } from "./history-entries.ts";
 import { NodeSet } from "./node-set.ts";

@@ -1,6 +1,6 @@
-import type { OperationRecord } from "../../model/cluster-status.ts";
-import type { AgentName } from "../../model/policy-definition.ts";
-import type { AttributeSet } from "../../model/rule.ts";
+import type { OperationRecord } from "../../model/cluster/cluster-status.ts";
+import type { AgentName } from "../../model/definition/policy-definition.ts";
+import type { AttributeSet } from "../../model/definition/rule.ts";
 import type { RoleRank } from "./roles.ts";
 
 /** The result of comparing recorded digests with the current parameters (see digests.ts). */

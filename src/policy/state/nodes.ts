@@ -1,5 +1,5 @@
-import type { ScoreSource } from "../../model/plan.ts";
-import { INFINITY_SCORE } from "../../model/score.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
+import type { ScoreSource } from "../../model/reports/plan.ts";
 import type { Node, Resource } from "./entities.ts";
 import { locationOf } from "./resource-state.ts";
 import type { ScoreTable } from "./score-table.ts";

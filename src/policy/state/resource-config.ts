@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/units.ts";
-import type { TicketStatus } from "../../model/cluster-status.ts";
-import type { AgentName, ResourceDefinition } from "../../model/policy-definition.ts";
+import type { TicketStatus } from "../../model/cluster/cluster-status.ts";
+import type { AgentName, ResourceDefinition } from "../../model/definition/policy-definition.ts";
 import type { ConfiguredOperation } from "./history-entries.ts";
 import type { RoleRank } from "./roles.ts";
 

@@ -1,4 +1,4 @@
-import type { Role } from "../../model/plan.ts";
+import type { Role } from "../../model/reports/plan.ts";
 
 /** Roles as ranks, so that "at least Unpromoted" is a comparison. */
 export const ROLE = { unknown: 0, stopped: 1, started: 2, unpromoted: 3, promoted: 4 } as const;

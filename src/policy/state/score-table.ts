@@ -1,5 +1,5 @@
-import type { ScorePart, ScoreSource } from "../../model/plan.ts";
-import { addScores, INFINITY_SCORE, type Score } from "../../model/score.ts";
+import { addScores, INFINITY_SCORE, type Score } from "../../model/definition/score.ts";
+import type { ScorePart, ScoreSource } from "../../model/reports/plan.ts";
 
 /** A ban that lasts until the failure is cleaned up or expires. */
 export function failedBan(source: string): ScoreSource {

@@ -1,5 +1,5 @@
-import type { OperationRecord } from "../../model/cluster-status.ts";
-import type { Score } from "../../model/score.ts";
+import type { OperationRecord } from "../../model/cluster/cluster-status.ts";
+import type { Score } from "../../model/definition/score.ts";
 import type { Action, Node, Resource, ResourceTask } from "./entities.ts";
 import type { DigestVerdict, HistoryEntry, OperationConfig } from "./history-entries.ts";
 import type { RoleRank } from "./roles.ts";

@@ -1,7 +1,10 @@
-import type { ClusterStatus } from "../../model/cluster-status.ts";
-import type { Failback } from "../../model/failback.ts";
-import type { PlanNotice } from "../../model/plan.ts";
-import type { PolicyDefinition, ResourceDefinition } from "../../model/policy-definition.ts";
+import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
+import type { Failback } from "../../model/definition/failback.ts";
+import type {
+  PolicyDefinition,
+  ResourceDefinition,
+} from "../../model/definition/policy-definition.ts";
+import type { PlanNotice } from "../../model/reports/plan.ts";
 import { UTC } from "../rules/time-zone.ts";
 import type { ClusterOptions } from "./engine-options.ts";
 import type { Action, Colocation, Node, Resource, Variant } from "./entities.ts";

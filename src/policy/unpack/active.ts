@@ -1,4 +1,4 @@
-import { INFINITY_SCORE } from "../../model/score.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import type { Assignment, FoundState, Node, Resource } from "../state/entities.ts";
 import { addLocation } from "../state/nodes.ts";
 import type { CloneConfig } from "../state/resource-config.ts";

@@ -3,7 +3,7 @@ import type {
   BundleDefinition,
   CloneDefinition,
   PrimitiveDefinition,
-} from "../../model/policy-definition.ts";
+} from "../../model/definition/policy-definition.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { countOr } from "./counts.ts";
 

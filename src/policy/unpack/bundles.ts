@@ -1,5 +1,8 @@
 import { isTrue } from "../../core/written-boolean.ts";
-import type { BundleDefinition, ResourceDefinition } from "../../model/policy-definition.ts";
+import type {
+  BundleDefinition,
+  ResourceDefinition,
+} from "../../model/definition/policy-definition.ts";
 import type { BundleReplica, Node, Resource } from "../state/entities.ts";
 import { ScoreTable } from "../state/score-table.ts";
 import { DISCOVERY } from "../state/working-parts.ts";

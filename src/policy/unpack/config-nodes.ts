@@ -1,4 +1,4 @@
-import type { PolicyNode } from "../../model/policy-definition.ts";
+import type { PolicyNode } from "../../model/definition/policy-definition.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
 import { Node } from "../state/entities.ts";
 import type { WorkingSet } from "../state/working-set.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import type { OperationRecord } from "../../model/cluster-status.ts";
-import { digestText } from "../../model/parameter-digest.ts";
+import { digestText } from "../../model/agents/parameter-digest.ts";
+import type { OperationRecord } from "../../model/cluster/cluster-status.ts";
 import { compareVersions } from "../rules/compare-values.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
 import type { Node, Resource } from "../state/entities.ts";

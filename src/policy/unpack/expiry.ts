@@ -1,5 +1,5 @@
-import { EXECUTION, OCF } from "../../model/exit-code.ts";
-import { isLastFailure } from "../../model/last-failure.ts";
+import { EXECUTION, OCF } from "../../model/agents/exit-code.ts";
+import { isLastFailure } from "../../model/agents/last-failure.ts";
 import type { Node } from "../state/entities.ts";
 import { followsContainer, isBundled } from "../state/resource-state.ts";
 import { ROLE } from "../state/roles.ts";

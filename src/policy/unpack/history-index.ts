@@ -1,9 +1,9 @@
+import { EXECUTION, OCF } from "../../model/agents/exit-code.ts";
 import type {
   ClusterStatus,
   OperationRecord,
   ResourceHistory,
-} from "../../model/cluster-status.ts";
-import { EXECUTION, OCF } from "../../model/exit-code.ts";
+} from "../../model/cluster/cluster-status.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
 /**

@@ -1,4 +1,4 @@
-import type { OperationRecord } from "../../model/cluster-status.ts";
+import type { OperationRecord } from "../../model/cluster/cluster-status.ts";
 import type { Node, Resource } from "../state/entities.ts";
 import type { OperationConfig } from "../state/history-entries.ts";
 import type { WorkingSet } from "../state/working-set.ts";

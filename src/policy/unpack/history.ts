@@ -1,8 +1,12 @@
-import type { NodeStatus, OperationRecord, ResourceHistory } from "../../model/cluster-status.ts";
-import { EXECUTION, OCF } from "../../model/exit-code.ts";
-import { isLastFailure } from "../../model/last-failure.ts";
-import type { AgentName } from "../../model/policy-definition.ts";
-import { INFINITY_SCORE } from "../../model/score.ts";
+import { EXECUTION, OCF } from "../../model/agents/exit-code.ts";
+import { isLastFailure } from "../../model/agents/last-failure.ts";
+import type {
+  NodeStatus,
+  OperationRecord,
+  ResourceHistory,
+} from "../../model/cluster/cluster-status.ts";
+import type { AgentName } from "../../model/definition/policy-definition.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import type { Node, Resource } from "../state/entities.ts";
 import { NodeHistory } from "../state/history-entries.ts";
 import { addLocation } from "../state/nodes.ts";

@@ -1,5 +1,5 @@
-import type { OperationRecord } from "../../model/cluster-status.ts";
-import { EXECUTION, OCF } from "../../model/exit-code.ts";
+import { EXECUTION, OCF } from "../../model/agents/exit-code.ts";
+import type { OperationRecord } from "../../model/cluster/cluster-status.ts";
 import { ROLE } from "../state/roles.ts";
 import { addRunning } from "./active.ts";
 import { compareRecords } from "./history-index.ts";

@@ -1,6 +1,6 @@
 import { isTrue, parseBoolean } from "../../core/written-boolean.ts";
-import type { NodeStatus } from "../../model/cluster-status.ts";
-import { addScores, parseLooseScore } from "../../model/score.ts";
+import type { NodeStatus } from "../../model/cluster/cluster-status.ts";
+import { addScores, parseLooseScore } from "../../model/definition/score.ts";
 import type { Node } from "../state/entities.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { siteName, utilizationValue } from "./config-nodes.ts";

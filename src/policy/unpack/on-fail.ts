@@ -1,4 +1,4 @@
-import { INFINITY_SCORE } from "../../model/score.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import type { Node, Resource } from "../state/entities.ts";
 import type { OperationConfig } from "../state/history-entries.ts";
 import { addLocation } from "../state/nodes.ts";

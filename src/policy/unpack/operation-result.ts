@@ -1,6 +1,6 @@
-import type { OperationRecord } from "../../model/cluster-status.ts";
-import { EXECUTION, OCF } from "../../model/exit-code.ts";
-import { INFINITY_SCORE } from "../../model/score.ts";
+import { EXECUTION, OCF } from "../../model/agents/exit-code.ts";
+import type { OperationRecord } from "../../model/cluster/cluster-status.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import { canFence } from "../state/fencing-need.ts";
 import type { OperationConfig } from "../state/history-entries.ts";
 import { addLocation } from "../state/nodes.ts";

@@ -1,6 +1,6 @@
 import { parseBoolean } from "../../core/written-boolean.ts";
-import { FORMER_OPTIONS } from "../../model/former-options.ts";
-import { parseLooseScore, type Score } from "../../model/score.ts";
+import { FORMER_OPTIONS } from "../../model/definition/former-options.ts";
+import { parseLooseScore, type Score } from "../../model/definition/score.ts";
 import { parseInterval } from "../rules/interval.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
 import type { ClusterOptions, NoQuorumPolicy, PlacementStrategy } from "../state/engine-options.ts";

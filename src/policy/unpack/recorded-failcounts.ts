@@ -1,6 +1,6 @@
-import type { OperationRecord } from "../../model/cluster-status.ts";
-import { lastFailureId } from "../../model/last-failure.ts";
-import { addScores, parseLooseScore } from "../../model/score.ts";
+import { lastFailureId } from "../../model/agents/last-failure.ts";
+import type { OperationRecord } from "../../model/cluster/cluster-status.ts";
+import { addScores, parseLooseScore } from "../../model/definition/score.ts";
 import type { FoundState, Node, Resource } from "../state/entities.ts";
 import { isBundled, stripInstance } from "../state/resource-state.ts";
 import type { Failcount } from "../state/working-parts.ts";

@@ -1,11 +1,11 @@
-import type { ClusterStatus } from "../../model/cluster-status.ts";
+import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import type {
   AgentName,
   PolicyDefinition,
   PrimitiveDefinition,
   ResourceDefinition,
-} from "../../model/policy-definition.ts";
-import type { AttributeSet } from "../../model/rule.ts";
+} from "../../model/definition/policy-definition.ts";
+import type { AttributeSet } from "../../model/definition/rule.ts";
 
 /** Whether the agent is a connection to a Pacemaker Remote node. */
 export function isRemoteAgent(agent: AgentName | undefined): boolean {

@@ -1,5 +1,5 @@
 import { isTrue, parseBoolean } from "../../core/written-boolean.ts";
-import type { NodeStatus } from "../../model/cluster-status.ts";
+import type { NodeStatus } from "../../model/cluster/cluster-status.ts";
 import type { Node } from "../state/entities.ts";
 import { ROLE } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";

@@ -1,6 +1,6 @@
 import { isTrue } from "../../core/written-boolean.ts";
-import { failbackDelay } from "../../model/failback.ts";
-import { INFINITY_SCORE, parseLooseScore } from "../../model/score.ts";
+import { failbackDelay } from "../../model/definition/failback.ts";
+import { INFINITY_SCORE, parseLooseScore } from "../../model/definition/score.ts";
 import { parseInterval } from "../rules/interval.ts";
 import type { Resource } from "../state/entities.ts";
 import type { MultipleActive, ResourceConfig } from "../state/resource-config.ts";

@@ -4,7 +4,7 @@ import type {
   GroupDefinition,
   PrimitiveDefinition,
   ResourceDefinition,
-} from "../../model/policy-definition.ts";
+} from "../../model/definition/policy-definition.ts";
 import { parseInterval } from "../rules/interval.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
 import { type Assignment, type Node, Resource } from "../state/entities.ts";

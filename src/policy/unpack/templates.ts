@@ -2,7 +2,7 @@ import type {
   OperationDefinition,
   PolicyDefinition,
   PrimitiveDefinition,
-} from "../../model/policy-definition.ts";
+} from "../../model/definition/policy-definition.ts";
 
 /**
  * Merges a primitive with its template (Pacemaker Explained, "Reusing Resource Definitions"). The

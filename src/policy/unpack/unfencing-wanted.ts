@@ -1,5 +1,8 @@
-import type { PolicyDefinition, ResourceDefinition } from "../../model/policy-definition.ts";
-import type { AttributeSet } from "../../model/rule.ts";
+import type {
+  PolicyDefinition,
+  ResourceDefinition,
+} from "../../model/definition/policy-definition.ts";
+import type { AttributeSet } from "../../model/definition/rule.ts";
 
 /** Unfencing becomes the default requirement if any attribute set requires or provides it. */
 export function wantsUnfencing(definition: PolicyDefinition): boolean {

@@ -1,4 +1,4 @@
-import { INFINITY_SCORE } from "../../model/score.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import { assignResource } from "../placement/assign.ts";
 import { intersectNodes } from "../placement/colocation.ts";
 import { newColocation } from "../placement/colocation-unpack.ts";

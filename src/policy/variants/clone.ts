@@ -1,4 +1,4 @@
-import { addScores, INFINITY_SCORE } from "../../model/score.ts";
+import { addScores, INFINITY_SCORE } from "../../model/definition/score.ts";
 import { assignResource } from "../placement/assign.ts";
 import { intersectNodes } from "../placement/colocation.ts";
 import { thisWithColocations, withThisColocations } from "../placement/colocation-lists.ts";

@@ -1,4 +1,4 @@
-import { addScores, INFINITY_SCORE } from "../../model/score.ts";
+import { addScores, INFINITY_SCORE } from "../../model/definition/score.ts";
 import { newColocation } from "../placement/colocation-unpack.ts";
 import { ORDER } from "../state/action-flags.ts";
 import { pseudoAction } from "../state/action-index.ts";

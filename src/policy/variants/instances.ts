@@ -1,5 +1,5 @@
-import type { ScorePart } from "../../model/plan.ts";
-import { INFINITY_SCORE } from "../../model/score.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
+import type { ScorePart } from "../../model/reports/plan.ts";
 import { createCloneNotifications } from "../actions/notify.ts";
 import { nodeProblem } from "../explain/reason-text.ts";
 import { unassignResource } from "../placement/assign.ts";

@@ -1,4 +1,4 @@
-import { INFINITY_SCORE } from "../../model/score.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import { orderRestartAfterUnfencing } from "../actions/unfencing.ts";
 import { assignResource } from "../placement/assign.ts";
 import { thisWithColocations, withThisColocations } from "../placement/colocation-lists.ts";

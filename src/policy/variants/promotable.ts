@@ -1,4 +1,4 @@
-import { addScores, INFINITY_SCORE, parseLooseScore } from "../../model/score.ts";
+import { addScores, INFINITY_SCORE, parseLooseScore } from "../../model/definition/score.ts";
 import { createPromotionNotifications } from "../actions/notify.ts";
 import {
   colocationValue,

@@ -1,27 +1,31 @@
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { type BuildOptions, build } from "esbuild";
 import { nodeFlagsOf } from "../node-flags.ts";
 import { ROOT } from "./checkout.ts";
 import { COMMON_OPTIONS } from "./transpile.ts";
 
-/** At the depth of the source files, so that paths relative to import.meta.url stay valid. */
+/** At the depth of `io/package-root.ts`, which finds the package from import.meta.url. */
 const BUNDLES = join(ROOT, "dist/bundle");
 
-/** Running daemons of earlier builds load these on demand, even after an upgrade replaced their files. */
-const LOADED_ON_DEMAND: readonly string[] = [
-  "daemon/monitoring",
-  "io/check-probe",
-  "io/command-complaint",
-  "io/server-probe",
-  "helpers/attribute-helpers",
-  "helpers/monitor-helper",
-  "helpers/node-helper",
-  "helpers/resource-helper",
-  "helpers/standby-helper",
-];
+/**
+ * Running daemons of earlier builds load modules on demand, even after an upgrade replaced their files.
+ * Maps each path in `dist` that they load to the current module.
+ */
+const LOADED_ON_DEMAND: Readonly<Record<string, string>> = {
+  "bundle/monitoring": "daemon/monitoring",
+  "bundle/check-probe": "io/probes/check-probe",
+  "bundle/command-complaint": "io/probes/command-probe",
+  "bundle/server-probe": "io/probes/server-probe",
+  "bundle/attribute-helpers": "crm-compat/attribute-helpers",
+  "bundle/monitor-helper": "crm-compat/monitor-helper",
+  "bundle/node-helper": "crm-compat/node-helper",
+  "bundle/resource-helper": "crm-compat/resource-helper",
+  "bundle/standby-helper": "crm-compat/standby-helper",
+  "io/check-probe": "io/probes/check-probe",
+};
 
 /** Bundles the daemon, which would otherwise spend most of its start loading hundreds of modules. */
 export async function bundleDaemon(define: Record<string, string>): Promise<void> {
@@ -36,8 +40,8 @@ export async function bundleDaemon(define: Record<string, string>): Promise<void
     ...options,
     entryPoints: {
       daemon: "src/daemon/command-line.ts",
-      messaging: "src/io/messaging-worker-thread.ts",
-      "messaging-thread-start": "src/io/messaging-thread-start.ts",
+      messaging: "src/io/transport/messaging-worker-thread.ts",
+      "messaging-thread-start": "src/io/transport/messaging-thread-start.ts",
     },
     // Few clusters use prom-client.
     external: ["prom-client", "./entities"],
@@ -52,8 +56,8 @@ export async function bundleDaemon(define: Record<string, string>): Promise<void
   const entryPoints = ["src/daemon/start-daemon.ts"];
   await build({ ...options, entryPoints, outdir: "dist/daemon", format: "esm" });
   writeXmlEntities();
-  for (const module of LOADED_ON_DEMAND) {
-    writeFileSync(join(BUNDLES, `${basename(module)}.js`), `export * from "../${module}.js";\n`);
+  for (const [former, module] of Object.entries(LOADED_ON_DEMAND)) {
+    writeFileSync(join(ROOT, `dist/${former}.js`), `export * from "../${module}.js";\n`);
   }
 }
 

@@ -1,9 +1,9 @@
 import { type ChildProcess, execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ControlClient, connectControl } from "../../io/control-client.ts";
-import type { ControlMethod, ControlRequest, ControlResults } from "../../model/control.ts";
-import type { StatusReport } from "../../model/status-report.ts";
+import { type ControlClient, connectControl } from "../../io/control/control-client.ts";
+import type { ControlMethod, ControlRequest, ControlResults } from "../../model/reports/control.ts";
+import type { StatusReport } from "../../model/reports/status-report.ts";
 import { ROOT } from "../build/checkout.ts";
 import { nodeFlagsOf } from "../node-flags.ts";
 import type { Lab } from "./lab.ts";

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { NEEDRESTART_FILE } from "../../cli/commands/install-steps.ts";
+import { NEEDRESTART_FILE } from "../../cli/setup/install-steps.ts";
 import { ROOT } from "../build/checkout.ts";
 import { XZ_LEVEL } from "./package-formats.ts";
 import { runTool } from "./packaging-tools.ts";

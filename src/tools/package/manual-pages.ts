@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
-import { EXIT_CODE_HELP } from "../../cli/cli-exit-codes.ts";
+import { EXIT_CODE_HELP } from "../../cli/common/cli-exit-codes.ts";
 import { buildProgram } from "../../cli/program.ts";
 import type { CliProcess } from "../../cli/run-cli.ts";
 import { daemonProgram } from "../../daemon/command-line.ts";

@@ -1,5 +1,5 @@
 import { lexer, type Token, type Tokens } from "marked";
-import { linkedPage } from "../../views/manual-text.ts";
+import { linkedPage } from "../../views/format/manual-text.ts";
 
 /** A page of the manual as the body of a man page, in the macros of groff_man(7). */
 export function roffOf(markdown: string): string {

@@ -8,8 +8,8 @@ import {
   needrestartStep,
   programFiles,
   treeSteps,
-} from "../../cli/commands/install-steps.ts";
-import { startOf, unitText } from "../../cli/commands/program-start.ts";
+} from "../../cli/setup/install-steps.ts";
+import { startOf, unitText } from "../../cli/setup/launch-command.ts";
 import { manualPages } from "./manual-pages.ts";
 import type { Runtime } from "./runtime.ts";
 

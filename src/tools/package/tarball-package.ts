@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { programFiles } from "../../cli/commands/install-steps.ts";
+import { programFiles } from "../../cli/setup/install-steps.ts";
 import { ROOT } from "../build/checkout.ts";
 import { XZ_LEVEL } from "./package-formats.ts";
 import { runTool } from "./packaging-tools.ts";

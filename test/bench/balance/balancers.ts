@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
-import type { ServiceReport } from "../../../src/model/service-report.ts";
+import type { ServiceReport } from "../../../src/model/reports/service-report.ts";
 import { until } from "../../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 import { BalanceLab, GATEWAY, VIP } from "../../support/balance-lab.ts";

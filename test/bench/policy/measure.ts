@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { deserialize, serialize } from "node:v8";
-import { readCib } from "../../../src/interop/cib-reader.ts";
-import type { ClusterStatus } from "../../../src/model/cluster-status.ts";
-import type { PolicyDefinition } from "../../../src/model/policy-definition.ts";
+import { readCib } from "../../../src/interop/cib/cib-reader.ts";
+import type { ClusterStatus } from "../../../src/model/cluster/cluster-status.ts";
+import type { PolicyDefinition } from "../../../src/model/definition/policy-definition.ts";
 import { plan, planning } from "../../../src/policy/make-plan.ts";
 import { applyPlan } from "../../../src/policy/outcome/apply-plan.ts";
 import { doSlice, type Work } from "../../../src/policy/state/work.ts";

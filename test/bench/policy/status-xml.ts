@@ -3,7 +3,7 @@ import type {
   NodeStatus,
   OperationRecord,
   ResourceHistory,
-} from "../../../src/model/cluster-status.ts";
+} from "../../../src/model/cluster/cluster-status.ts";
 
 /** Writes a CIB with a status section, so that crm_simulate sees what the engine sees. */
 export function cibXml(configuration: string, status: ClusterStatus): string {

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { setPriority } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import type { StatusReport } from "../../../src/model/status-report.ts";
+import type { StatusReport } from "../../../src/model/reports/status-report.ts";
 import { Lab } from "../../../src/tools/lab/lab.ts";
 import { canMakeNamespaces, until } from "../../../src/tools/lab/lab-commands.ts";
 import type { LabLogEntry, LabNode } from "../../../src/tools/lab/lab-node.ts";

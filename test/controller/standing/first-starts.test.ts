@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { firstStarts, withinLimits } from "../../../src/controller/standing/first-starts.ts";
-import type { Placement, PlanAction } from "../../../src/model/plan.ts";
+import type { Placement, PlanAction } from "../../../src/model/reports/plan.ts";
 
 function action(id: number, parts: Partial<PlanAction>): PlanAction {
   const timing = { intervalMs: 0, priority: 0, timeoutMs: 20_000, expectedRc: 0 };

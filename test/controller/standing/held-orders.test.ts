@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { HeldOrders } from "../../../src/controller/standing/held-orders.ts";
 import type { View } from "../../../src/membership/view.ts";
-import type { OperationRequest } from "../../../src/model/operation.ts";
+import type { OperationRequest } from "../../../src/model/agents/operation.ts";
 
 const START = { resource: "r1", key: "k" } as OperationRequest;
 

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { closeSync, constants, openSync, readSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { DAEMON_EXIT } from "../../../src/daemon/exit-codes.ts";
+import { DAEMON_EXIT } from "../../../src/daemon/common/exit-codes.ts";
 import { ip } from "../../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 import { emptyDirectory } from "../../../src/tools/lab/own-host.ts";

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Random } from "../../../src/core/random.ts";
-import type { StatusReport } from "../../../src/model/status-report.ts";
+import type { StatusReport } from "../../../src/model/reports/status-report.ts";
 import type { DrillKind } from "../drill-kinds.ts";
 import type { Machine } from "./lab-machine.ts";
 import type { MachineRoom } from "./machine-room.ts";

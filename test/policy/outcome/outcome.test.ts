@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { readCib } from "../../../src/interop/cib-reader.ts";
-import type { PlanAction } from "../../../src/model/plan.ts";
+import { readCib } from "../../../src/interop/cib/cib-reader.ts";
+import type { PlanAction } from "../../../src/model/reports/plan.ts";
 import { plan } from "../../../src/policy/make-plan.ts";
 import { executionOrder } from "../../../src/policy/outcome/graph-order.ts";
 import { simulate } from "../../../src/policy/outcome/simulation.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { PlanAction } from "../../../src/model/plan.ts";
+import type { PlanAction } from "../../../src/model/reports/plan.ts";
 import { planDuration } from "../../../src/policy/outcome/plan-duration.ts";
 
 test("a plan takes as long as its longest chain, in whatever order its actions stand", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { AttributeSet, Expression, Rule } from "../../../src/model/rule.ts";
+import type { AttributeSet, Expression, Rule } from "../../../src/model/definition/rule.ts";
 import { evaluateRule, type RuleInput } from "../../../src/policy/rules/evaluate.ts";
 import { mergeSets } from "../../../src/policy/rules/merge-sets.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseLooseScore } from "../../../src/model/score.ts";
+import { parseLooseScore } from "../../../src/model/definition/score.ts";
 
 /** What crm_simulate 2.1.5 makes of such scores in a meta attribute. */
 test.each([

@@ -1,4 +1,4 @@
-import { readCib } from "../../../src/interop/cib-reader.ts";
+import { readCib } from "../../../src/interop/cib/cib-reader.ts";
 import type { Resource } from "../../../src/policy/state/entities.ts";
 import { ROLE } from "../../../src/policy/state/roles.ts";
 import { finish } from "../../../src/policy/state/work.ts";

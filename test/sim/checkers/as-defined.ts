@@ -2,7 +2,7 @@ import { loadDefinition } from "../../../src/config/load-definition.ts";
 import type {
   PrimitiveDefinition,
   ResourceDefinition,
-} from "../../../src/model/policy-definition.ts";
+} from "../../../src/model/definition/policy-definition.ts";
 import type { ActiveThing } from "../agent-world.ts";
 import type { SimulatedCluster } from "../simulated-cluster.ts";
 import type { SimulatedHost } from "../simulated-host.ts";

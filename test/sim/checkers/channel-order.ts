@@ -1,4 +1,4 @@
-import type { MessagingCommand, PeerEvent } from "../../../src/model/peer.ts";
+import type { MessagingCommand, PeerEvent } from "../../../src/model/cluster/peer.ts";
 import type { SimulatedHost } from "../simulated-host.ts";
 import type { Checker } from "./checker.ts";
 

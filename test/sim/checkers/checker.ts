@@ -1,7 +1,11 @@
 import type { DeviceCommand } from "../../../src/fencing/fence-types.ts";
-import type { Cib } from "../../../src/model/cib.ts";
-import type { AgentCommand, AgentOutcome, GuardEntry } from "../../../src/model/operation.ts";
-import type { MessagingCommand, PeerEvent } from "../../../src/model/peer.ts";
+import type {
+  AgentCommand,
+  AgentOutcome,
+  GuardEntry,
+} from "../../../src/model/agents/operation.ts";
+import type { Cib } from "../../../src/model/cluster/cib.ts";
+import type { MessagingCommand, PeerEvent } from "../../../src/model/cluster/peer.ts";
 import type { SimulatedCluster } from "../simulated-cluster.ts";
 import type { SimulatedHost } from "../simulated-host.ts";
 

@@ -1,5 +1,9 @@
-import type { FencingRecord } from "../../../src/model/cib.ts";
-import type { AgentCommand, AgentOutcome, GuardEntry } from "../../../src/model/operation.ts";
+import type {
+  AgentCommand,
+  AgentOutcome,
+  GuardEntry,
+} from "../../../src/model/agents/operation.ts";
+import type { FencingRecord } from "../../../src/model/cluster/cib.ts";
 import type { SimulatedHost } from "../simulated-host.ts";
 import { thingOf } from "../things.ts";
 import type { Checker, NodeObservation } from "./checker.ts";

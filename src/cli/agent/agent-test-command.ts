@@ -1,0 +1,185 @@
+import { hostname } from "node:os";
+import { fileURLToPath } from "node:url";
+import { parseDuration } from "../../core/written-duration.ts";
+import { AgentExecutor } from "../../io/executor/agent-executor.ts";
+import { ocfEnvironment } from "../../lrm/ocf-environment.ts";
+import { agentExitReason } from "../../lrm/ocf-outcome.ts";
+import type { AgentMetaData } from "../../model/agents/agent-meta-data.ts";
+import { formatAgentName } from "../../model/agents/agent-name.ts";
+import type { AgentOutcome } from "../../model/agents/operation.ts";
+import type { AgentName } from "../../model/definition/policy-definition.ts";
+import { type CliContext, printJson } from "../common/cli-context.ts";
+import { usageError } from "../common/cli-error.ts";
+import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { describeAgent, readName } from "./agent-command.ts";
+import {
+  judge,
+  lastSteps,
+  PROBE,
+  type StepResult,
+  stepsOf,
+  type TrialStep,
+} from "./agent-trial.ts";
+import { adviseOnParams } from "./params-advice.ts";
+import { type TestedResource, testedResource } from "./tested-resource.ts";
+import { whileLeftAlone } from "./trial-guard.ts";
+
+const HELPERS = fileURLToPath(new URL("../../../agents/helpers", import.meta.url));
+const OCF_ROOT = "/usr/lib/ocf";
+/** As in a definition that says nothing. */
+const TIMEOUT_MIN_MS = 20_000;
+const RESOURCE = "agent-test";
+
+/** What an agent gets in a promotable clone of one instance. */
+const PROMOTABLE: Params = {
+  ...{ CRM_meta_clone: "0", CRM_meta_clone_max: "1", CRM_meta_clone_node_max: "1" },
+  ...{ CRM_meta_globally_unique: "false", CRM_meta_notify: "true", CRM_meta_promotable: "true" },
+  ...{ CRM_meta_promoted_max: "1", CRM_meta_promoted_node_max: "1" },
+  ...{ CRM_meta_master_max: "1", CRM_meta_master_node_max: "1" },
+};
+
+/** There is no other machine at hand. */
+function toItself(node: string): Params {
+  return { CRM_meta_migrate_source: node, CRM_meta_migrate_target: node };
+}
+
+type Params = Readonly<Record<string, string>>;
+
+export interface TestOptions {
+  /** The agent and the parameters of this resource. */
+  readonly resource?: string;
+  /** As this definition has it, not the one in force. */
+  readonly file?: string;
+  readonly yes?: boolean;
+}
+
+/**
+ * `paceline agent test AGENT [NAME=VALUE …]`: takes an agent through the life of a resource on this machine,
+ * and says what a cluster would make of what it answers. What runs already is left alone.
+ */
+export async function testAgent(
+  context: CliContext,
+  words: readonly string[],
+  { resource, file, yes = false }: TestOptions,
+): Promise<ExitCode> {
+  if (resource !== undefined) {
+    const tested = await testedResource(context, resource, file);
+    const params = { ...tested.params, ...readParams(words) };
+    const use = () => tryOut(context, { ...tested, params });
+    return await whileLeftAlone(context, resource, yes, use);
+  }
+  const [given, ...written] = words;
+  if (given === undefined || file !== undefined) {
+    const hint = "paceline agent test vip ip=10.0.0.100/24, or: paceline agent test --resource web";
+    throw usageError("no agent or resource was given", hint);
+  }
+  return await tryOut(context, {
+    id: RESOURCE,
+    agent: readName(given),
+    params: readParams(written),
+  });
+}
+
+type Tested = Omit<TestedResource, "meta" | "node"> & Partial<TestedResource>;
+
+async function tryOut(
+  context: CliContext,
+  { id, agent, params, meta: defined, node = hostname() }: Tested,
+): Promise<ExitCode> {
+  const given = formatAgentName(agent);
+  const { metaData } = await describeAgent(agent);
+  const timeouts = new Map(
+    metaData.actions.map(({ name, timeout }) => [name, parseDuration(timeout ?? "") ?? 0]),
+  );
+  const required = requiredOf(given, metaData, params);
+  adviseOnParams(context, agent, params, metaData);
+  // An agent may be promoted only where the definition wants that.
+  const isPromotable = defined === undefined || defined["CRM_meta_promoted_max"] !== undefined;
+  const unused = isPromotable ? [] : ["promote", "demote", "notify"];
+  const actions = new Set([...timeouts.keys()].filter((name) => !unused.includes(name)));
+  const meta = { ...(actions.has("promote") ? PROMOTABLE : {}), ...defined };
+  const results: StepResult[] = [];
+  const run = async (step: TrialStep): Promise<boolean> => {
+    const timeoutMs = Math.max(TIMEOUT_MIN_MS, timeouts.get(step.action) ?? 0);
+    const own = Object.entries(params).filter(([name]) => step.without?.includes(name) !== true);
+    const order = { agent, action: step.action, params: Object.fromEntries(own), timeoutMs };
+    const migration = step.action.startsWith("migrate") ? toItself(node) : {};
+    const outcome = await runAction({
+      ...order,
+      node,
+      resource: id,
+      meta: { ...meta, ...migration },
+    });
+    const result = judge(step, outcome, agentExitReason(outcome.stderr));
+    results.push(result);
+    if (!context.json) context.out(describe(context, result));
+    return result.ok || step.isVital !== true;
+  };
+  // Whatever runs here is somebody's.
+  if (await run(PROBE)) {
+    for (const step of stepsOf(actions, required)) {
+      if (await run(step)) continue;
+      for (const last of lastSteps()) await run(last);
+      break;
+    }
+  }
+  const failed = results.filter(({ ok }) => !ok).length;
+  if (context.json)
+    printJson(context, { agent: formatAgentName(agent), ok: failed === 0, steps: results });
+  else context.out(`${results.length - failed} of ${results.length} steps as OCF 1.1 requires\n`);
+  return failed === 0 ? EXIT.ok : EXIT.failed;
+}
+
+/** The parameters that the agent cannot do without; all of them must be given. */
+function requiredOf(given: string, { parameters }: AgentMetaData, params: Params): string[] {
+  const required = parameters.filter((each) => each.required).map(({ name }) => name);
+  const missing = required.filter((name) => params[name] === undefined);
+  if (missing.length === 0) return required;
+  const hint = `paceline agent test ${given} ${missing.map((name) => `${name}=…`).join(" ")}`;
+  throw usageError(`${given} needs ${missing.join(", ")}`, hint);
+}
+
+function readParams(written: readonly string[]): Params {
+  const pairs = written.map((pair) => {
+    const at = pair.indexOf("=");
+    if (at < 1)
+      throw usageError(`${pair} is not a parameter`, "write NAME=VALUE, such as ip=10.0.0.100");
+    return [pair.slice(0, at), pair.slice(at + 1)] as const;
+  });
+  return Object.fromEntries(pairs);
+}
+
+interface ActionRun {
+  readonly node: string;
+  readonly resource: string;
+  readonly agent: AgentName;
+  readonly action: string;
+  readonly params: Params;
+  readonly timeoutMs: number;
+  readonly meta: Params;
+}
+
+function runAction({ meta, node, ...run }: ActionRun): Promise<AgentOutcome> {
+  const installation = {
+    node,
+    ocfRoot: OCF_ROOT,
+    helperDir: HELPERS,
+    nodeJs: process.execPath,
+  };
+  const input = { ...run, operation: run.action, intervalMs: 0, meta };
+  return new Promise((resolve) => {
+    const executor = new AgentExecutor({
+      helperDir: HELPERS,
+      onDone: (_, outcome) => resolve(outcome),
+    });
+    const env = ocfEnvironment(installation, input);
+    executor.run({ ...run, runId: 1, env });
+  });
+}
+
+function describe({ paint }: CliContext, result: StepResult): string {
+  const { action, when, ok, durationMs, said, otherwise } = result;
+  const what = `${action}${when === "" ? "" : ` ${when}`} (${durationMs} ms)`;
+  if (ok) return `${paint("green", "✓")} ${what}\n`;
+  return `${paint("red", "✗")} ${what}: ${said}\n  → ${otherwise}\n`;
+}

@@ -1,0 +1,123 @@
+import { describeExitCode, OCF } from "../../model/agents/exit-code.ts";
+import type { AgentOutcome } from "../../model/agents/operation.ts";
+
+/** One step of a trial: what is run, and what OCF 1.1 wants to come of it. */
+export interface TrialStep {
+  readonly action: string;
+  /** In a few words: when, or why. */
+  readonly when: string;
+  readonly wanted: readonly number[];
+  /** What a cluster would make of anything else. */
+  readonly otherwise: string;
+  /** Without these parameters. */
+  readonly without?: readonly string[];
+  /** Nothing further is tried where it goes wrong. */
+  readonly isVital?: boolean;
+}
+
+export interface StepResult {
+  readonly action: string;
+  readonly when: string;
+  readonly ok: boolean;
+  readonly rc: number | null;
+  readonly durationMs: number;
+  /** What came instead, in the agent's own words if it has any. */
+  readonly said?: string;
+  readonly otherwise?: string;
+}
+
+const RUNS = "it would count as failed and be started anew, again and again";
+const AGAIN = "a cluster that repeats an order after a lost answer would see a failure";
+
+/** Before anything is started. */
+export const PROBE: TrialStep = {
+  action: "monitor",
+  when: "before the start",
+  wanted: [OCF.notRunning],
+  otherwise: "it would count as running here already, or its node as unfit for it",
+  isVital: true,
+};
+
+/** The life of a resource, from its first start to its last stop. */
+export function stepsOf(actions: ReadonlySet<string>, required: readonly string[]): TrialStep[] {
+  const steps: TrialStep[] = [];
+  const add = (
+    action: string,
+    when: string,
+    wanted: readonly number[],
+    otherwise: string,
+  ): void => {
+    steps.push({ action, when, wanted, otherwise });
+  };
+  const ok = [OCF.success];
+  if (actions.has("validate-all")) {
+    add(
+      "validate-all",
+      "with these parameters",
+      ok,
+      "correct parameters would be reported as wrong",
+    );
+    for (const name of required) {
+      const wanted = [OCF.notConfigured, OCF.badArguments];
+      const otherwise = "a mistake in the definition would only show when it is started";
+      steps.push({
+        action: "validate-all",
+        when: `without ${name}`,
+        wanted,
+        otherwise,
+        without: [name],
+      });
+    }
+  }
+  const fatal = "the cluster would try another node, and not come back to this one by itself";
+  steps.push({ action: "start", when: "", wanted: ok, otherwise: fatal, isVital: true });
+  add("monitor", "after the start", ok, RUNS);
+  add("start", "once more", ok, AGAIN);
+  add("monitor", "after the second start", ok, RUNS);
+  if (actions.has("notify")) add("notify", "", ok, "nothing: results of notify are ignored");
+  if (actions.has("promote")) {
+    const role = "the cluster would not know which instance is the promoted one";
+    add("promote", "", ok, "the instance would be demoted, stopped and started");
+    add("monitor", "when promoted", [OCF.runningPromoted], role);
+    add("promote", "once more", ok, AGAIN);
+    add("demote", "", ok, "the instance would be stopped");
+    add("monitor", "after the demotion", ok, role);
+  }
+  for (const action of ["reload-agent", "reload"]) {
+    if (!actions.has(action)) continue;
+    add(action, "", ok, "a changed parameter would end in a restart");
+    add("monitor", `after ${action}`, ok, RUNS);
+    break;
+  }
+  if (actions.has("migrate_to") && actions.has("migrate_from")) {
+    const moved =
+      "it would be stopped on one node and started on the other instead of migrating live";
+    add("migrate_to", "to this machine itself", ok, moved);
+    add("migrate_from", "from this machine itself", ok, moved);
+    add("monitor", "after the migration", ok, RUNS);
+  }
+  return [...steps, ...lastSteps()];
+}
+
+/** They are run whatever went wrong before. */
+export function lastSteps(): TrialStep[] {
+  const ok = [OCF.success];
+  const fence = "the node would be fenced, or the resource blocked";
+  return [
+    { action: "stop", when: "", wanted: ok, otherwise: fence },
+    { action: "monitor", when: "after the stop", wanted: [OCF.notRunning], otherwise: fence },
+    { action: "stop", when: "once more", wanted: ok, otherwise: fence },
+  ];
+}
+
+export function judge(step: TrialStep, outcome: AgentOutcome, reason: string): StepResult {
+  const { rc = null, durationMs } = outcome;
+  const { action, when, wanted, otherwise } = step;
+  const ok = rc !== null && wanted.includes(rc);
+  const result = { action, when, ok, rc, durationMs: Math.round(durationMs) };
+  if (ok) return result;
+  const got = rc === null ? (outcome.message ?? "no exit code") : `${rc}, ${describeExitCode(rc)}`;
+  const expected = wanted.map((each) => `${each} (${describeExitCode(each)})`).join(" or ");
+  const own = reason === "" ? "" : `: ${reason}`;
+  return { ...result, said: `${got}${own}; it should be ${expected}`, otherwise };
+}

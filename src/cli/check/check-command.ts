@@ -1,0 +1,109 @@
+import { loadDefinition } from "../../config/load-definition.ts";
+import { spanText } from "../../core/span-text.ts";
+import { didYouMean } from "../../core/suggestion.ts";
+import type { Millis } from "../../core/units.ts";
+import { probeWithReasons } from "../../io/probes/check-probe.ts";
+import { targetsOf } from "../../lrm/health-checks.ts";
+import type { CheckSettings } from "../../model/definition/definition.ts";
+import { maskByForm } from "../../model/definition/secret-mask.ts";
+import type { LaterMove } from "../../model/reports/control.ts";
+import type { SummaryRow } from "../../model/reports/plan.ts";
+import { changesView } from "../../views/explain/changes-view.ts";
+import { plain } from "../../views/format/paint.ts";
+import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
+import { CliError } from "../common/cli-error.ts";
+import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { requireFeature } from "../resource/fail-command.ts";
+
+interface Trial {
+  readonly check: string;
+  readonly node: string;
+  readonly passed: boolean;
+  readonly targets: readonly {
+    readonly target?: string;
+    readonly passed: boolean;
+    readonly reason?: string;
+  }[];
+  readonly tookMs: Millis;
+  /** What this result would change, if it went on. */
+  readonly changes: readonly SummaryRow[];
+  /** What would change if nothing answered. */
+  readonly changesIfFailed: readonly SummaryRow[];
+  /** And what would move only after a while. */
+  readonly later: readonly LaterMove[];
+  readonly laterIfFailed: readonly LaterMove[];
+}
+
+/** `paceline check test NAME`: the check runs here and now; the cluster is only asked, and counts nothing. */
+export async function testCheck(context: CliContext, name: string): Promise<ExitCode> {
+  const trial = await withClient(context, async (client): Promise<Trial> => {
+    const report = await client.request({ method: "status" });
+    const { node } = report;
+    const { text } = await client.request({ method: "config-show" });
+    const check = checkNamed(loadDefinition(text, { inForce: true }).definition?.checks, name);
+    requireFeature(report, report.dc ?? node, "what-if-attribute");
+    const started = performance.now();
+    const { passed, reasons } = await probeWithReasons(check, true);
+    const tookMs = Math.round(performance.now() - started);
+    const changesAt = async (count: number) => {
+      const attribute = { node, name: check.attribute, value: String(count * check.weight) };
+      const { changes, later = [] } = await client.request({ method: "what-if", attribute });
+      return { changes, later };
+    };
+    const targets = targetsOf(check).map((target) => ({
+      ...(target === "" ? {} : { target: maskByForm(target) }),
+      ...(reasons?.[target] && { reason: reasons[target] }),
+      passed: passed.includes(target),
+    }));
+    const now = await changesAt(passed.length);
+    const failed = await changesAt(0);
+    return {
+      ...{ check: name, node, passed: passed.length > 0, targets, tookMs },
+      ...now,
+      ...{ changesIfFailed: failed.changes, laterIfFailed: failed.later },
+    };
+  });
+  if (context.json) printJson(context, trial);
+  else for (const line of trialView(context, trial)) context.out(`${line}\n`);
+  return trial.passed ? EXIT.ok : EXIT.failed;
+}
+
+function checkNamed(checks: readonly CheckSettings[] | undefined = [], name = ""): CheckSettings {
+  const found = checks.find((each) => each.name === name);
+  if (found !== undefined) return found;
+  const names = checks.map((each) => each.name);
+  const all = names.length === 0 ? "the definition has no checks" : `known: ${names.join(", ")}`;
+  throw new CliError("UNKNOWN_CHECK", `there is no check ${name}`, didYouMean(name, names, all));
+}
+
+function trialView(context: CliContext, trial: Trial): string[] {
+  const { check, node, targets, tookMs, passed } = trial;
+  const ifFailed = { changes: trial.changesIfFailed, later: trial.laterIfFailed };
+  const results = targets.map(({ target, passed: isWell, reason }) => {
+    const what = target === undefined ? check : `${check}, ${target}`;
+    const result = isWell ? context.paint("green", "passes") : context.paint("red", "FAILS");
+    return `${plain(what)}: ${result} on ${node}${reason === undefined ? "" : `: ${plain(reason)}`}`;
+  });
+  return [
+    ...results,
+    `it took ${spanText(tookMs)}`,
+    ...consequence(context, "if this goes on", trial),
+    ...(passed ? consequence(context, "if it failed here", ifFailed) : []),
+  ];
+}
+
+function consequence(
+  context: CliContext,
+  when: string,
+  { changes, later }: Pick<Trial, "changes" | "later">,
+): string[] {
+  if (changes.length + later.length === 0) return [`${when}, nothing moves`];
+  const waits = later.map(({ resource, to, afterMs }) => {
+    return plain(`  ${resource} goes to ${to} after ${spanText(afterMs)}`);
+  });
+  return [
+    `${when}:`,
+    ...(changes.length === 0 ? [] : changesView(changes, context.paint)),
+    ...waits,
+  ];
+}

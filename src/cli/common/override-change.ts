@@ -1,0 +1,121 @@
+import type { ControlClient } from "../../io/control/control-client.ts";
+import type { Override, OverrideKind } from "../../model/cluster/cib.ts";
+import { overrideId } from "../../model/cluster/override-id.ts";
+import type { StatusReport } from "../../model/reports/status-report.ts";
+import { changesView } from "../../views/explain/changes-view.ts";
+import { untilText } from "../../views/format/time-text.ts";
+import { overrideRemoval, overrideText } from "../../views/status/failures-and-overrides.ts";
+import { authorOf, type CliContext, printJson } from "./cli-context.ts";
+import type { CliError } from "./cli-error.ts";
+import { EXIT, type ExitCode } from "./cli-exit-codes.ts";
+import { type OverrideOptions, waitMs } from "./program-options.ts";
+import { settleAndVerify } from "./settle.ts";
+
+/** What somebody wants to set by hand. */
+export interface Wish {
+  readonly kind: OverrideKind;
+  readonly target: string;
+  readonly node?: string;
+  readonly role?: string;
+}
+
+/** Whether the wish has come true: words for it, or the error. */
+export type Verify = (report: StatusReport) => CliError | string;
+
+/** Of these something is expected to come at once. */
+const MOVES: ReadonlySet<OverrideKind> = new Set(["migrate", "ban", "stop"]);
+
+const NOTHING_TO_VERIFY: Verify = () => "nothing is left to do";
+
+export function overrideFor(
+  context: Pick<CliContext, "env" | "now">,
+  { kind, target, node, role }: Wish,
+  options: Pick<OverrideOptions, "reason" | "expires">,
+): Omit<Override, "at"> {
+  return {
+    id: overrideId(kind, target, node),
+    kind,
+    target,
+    author: authorOf(context),
+    ...(node === undefined ? {} : { node }),
+    ...(role === undefined ? {} : { role }),
+    ...(options.reason === undefined ? {} : { reason: options.reason }),
+    ...(options.expires === undefined ? {} : { expires: context.now() + options.expires }),
+  };
+}
+
+/** Sets an override, says what it does and how to take it back, and waits if that is wanted. */
+export async function setOverride(
+  context: CliContext,
+  client: ControlClient,
+  wish: Wish,
+  options: OverrideOptions,
+  verify: Verify = NOTHING_TO_VERIFY,
+): Promise<ExitCode> {
+  const { kind } = wish;
+  const override = overrideFor(context, wish, options);
+  const result = await client.request({ method: "override-set", override });
+  if (!context.json) {
+    const until =
+      override.expires === undefined ? "" : ` ${untilText(override.expires, context.now())}`;
+    context.out(`${overrideText(result.override)}${until}\n`);
+    for (const line of changesView(result.changes, context.paint)) context.out(`${line}\n`);
+    const report = kind === "maintenance" ? await client.request({ method: "status" }) : undefined;
+    const removal = overrideRemoval(result.override, report);
+    context.out(`${context.paint("cyan", `→ to undo it: ${removal}`)}\n`);
+  }
+  const timeoutMs = waitMs(options);
+  if (timeoutMs !== undefined) await settleAndVerify(context, client, timeoutMs, verify);
+  else if (MOVES.has(kind) && !context.json && result.changes.length === 0) {
+    await sayWhyNothing(context, client, verify);
+  }
+  if (context.json) printJson(context, { ...result, settled: timeoutMs !== undefined });
+  return EXIT.ok;
+}
+
+/** What was set has no effect at present: a user who does not wait for it must not think otherwise. */
+async function sayWhyNothing(
+  context: CliContext,
+  client: ControlClient,
+  verify: Verify,
+): Promise<void> {
+  const verdict = verify(await client.request({ method: "status" }));
+  if (typeof verdict === "string") return;
+  const hint = verdict.hint === undefined ? "" : ` (${verdict.hint})`;
+  context.out(`nothing changes now: ${verdict.message}${hint}\n`);
+}
+
+/**
+ * A status that includes every acknowledged change; fails without a quorum. A node that is cut off
+ * answers `status` from its own copy, so an empty change, which every release knows, is committed first.
+ */
+export async function currentStatus(client: ControlClient): Promise<StatusReport> {
+  await client.request({ method: "override-remove", ids: [] });
+  return await client.request({ method: "status" });
+}
+
+/** Takes overrides back. Which ones is known to exist from the report. */
+export async function removeOverrides(
+  context: CliContext,
+  client: ControlClient,
+  overrides: readonly Override[],
+  options: OverrideOptions,
+  verify: Verify = NOTHING_TO_VERIFY,
+): Promise<ExitCode> {
+  const ids = overrides.map((each) => each.id);
+  const result = await client.request({ method: "override-remove", ids });
+  if (!context.json) {
+    for (const each of overrides) context.out(`undone: ${overrideText(each)}\n`);
+  }
+  const timeoutMs = waitMs(options);
+  if (timeoutMs !== undefined) await settleAndVerify(context, client, timeoutMs, verify);
+  if (context.json) printJson(context, { ...result, settled: timeoutMs !== undefined });
+  return EXIT.ok;
+}
+
+/** Says that things are already as wanted: repeating a command is no error. */
+export function nothingToDo(context: CliContext, message: string): ExitCode {
+  if (context.json) printJson(context, { removed: [], message });
+  else context.out(`${message}\n`);
+  return EXIT.ok;
+}

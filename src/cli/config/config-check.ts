@@ -1,0 +1,78 @@
+import { renderDiagnostics } from "../../config/yaml/render-diagnostics.ts";
+import { worstFailoverTimes } from "../../controller/reports/failover-times.ts";
+import { moveLimits } from "../../model/network/service-limits.ts";
+import { longestFailovers } from "../../views/reports/failover-view.ts";
+import { type CliContext, printJson } from "../common/cli-context.ts";
+import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { type CheckedSource, readDefinition } from "../common/definition-source.ts";
+import { checkWithAgents } from "./agent-checks.ts";
+import { checkWithBoot } from "./boot-checks.ts";
+import { checkFailovers } from "./failover-checks.ts";
+import { nextDrillLines, nextDrills } from "./next-drills.ts";
+
+/** `paceline config check [file]`: all errors at once, with line, column and a hint. */
+export async function checkConfig(
+  context: CliContext,
+  file: string | undefined,
+  options: { readonly strict?: boolean },
+): Promise<ExitCode> {
+  const checked = await checkWithAgents(await readDefinition(file));
+  const source = checkFailovers(checkWithBoot(checked), context.now());
+  const { errors, warnings } = countDiagnostics(source);
+  const valid = errors === 0 && (options.strict !== true || warnings === 0);
+  const failovers =
+    source.definition === undefined
+      ? new Map()
+      : worstFailoverTimes(source.definition, checked.timeouts);
+  const drills = nextDrills(source.definition, context.now());
+  const notes = moveLimits(source.definition?.services);
+  if (context.json) {
+    const more = {
+      drills,
+      ...(notes.length > 0 && { notes }),
+      diagnostics: source.diagnostics,
+      failovers: Object.fromEntries(failovers),
+    };
+    printJson(context, { valid, errors, warnings, ...more });
+  } else {
+    showDiagnostics(context, source);
+    const counts = `${counted(errors, "error")}, ${counted(warnings, "warning")}`;
+    if (!valid) context.err(`${source.file}: ${counts}\n`);
+    else {
+      context.out(`${source.file}: ${summary(source, warnings)}\n`);
+      const lines = [
+        ...longestFailovers(failovers),
+        ...notes,
+        ...nextDrillLines(drills, context.now()),
+      ];
+      for (const line of lines) context.out(`${line}\n`);
+    }
+  }
+  return valid ? EXIT.ok : EXIT.invalidDefinition;
+}
+
+/** Prints what the loader said, to standard error. */
+export function showDiagnostics(context: CliContext, source: CheckedSource): void {
+  if (source.diagnostics.length === 0) return;
+  const color = context.paint("bold", "x") !== "x";
+  context.err(renderDiagnostics(source.diagnostics, source.text, { color, file: source.file }));
+  context.err("\n");
+}
+
+export function countDiagnostics(source: CheckedSource): { errors: number; warnings: number } {
+  const errors = source.diagnostics.filter((each) => each.severity === "error").length;
+  return { errors, warnings: source.diagnostics.length - errors };
+}
+
+function summary(source: CheckedSource, warnings: number): string {
+  const { definition } = source;
+  const size =
+    definition === undefined
+      ? ""
+      : ` (cluster ${definition.cluster}, ${counted(definition.nodes.length, "node")}, ${counted(definition.policy.resources.length, "resource")})`;
+  return `valid${warnings === 0 ? "" : `, with ${counted(warnings, "warning")}`}${size}`;
+}
+
+function counted(number: number, noun: string): string {
+  return `${number} ${noun}${number === 1 ? "" : "s"}`;
+}

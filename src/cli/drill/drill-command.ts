@@ -1,0 +1,157 @@
+import type { ControlClient } from "../../io/control/control-client.ts";
+import { OutageProbe, type ProbeTarget } from "../../io/probes/outage-probe.ts";
+import { maskByForm } from "../../model/definition/secret-mask.ts";
+import type { SummaryRow } from "../../model/reports/plan.ts";
+import { changesView } from "../../views/explain/changes-view.ts";
+import { cutOffText, legText, legView } from "../../views/reports/drill-view.ts";
+import { type CliContext, confirm, printJson, withClient } from "../common/cli-context.ts";
+import { shownError, usageError } from "../common/cli-error.ts";
+import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { overrideFor } from "../common/override-change.ts";
+import type { YesOptions } from "../common/program-options.ts";
+import { settle } from "../common/settle.ts";
+import { requireFeature } from "../resource/fail-command.ts";
+import { cleanMoves } from "./clean-drill.ts";
+import { requireAnswers } from "./drill-leg.ts";
+import { refuseOutage } from "./drill-outlook.ts";
+import { recordDrill } from "./drill-record.ts";
+import { type DrillLegs, type DrillMoves, runDrill } from "./drill-run.ts";
+import { type Drill, drillOf } from "./drill-target.ts";
+import { cutOffOf, hardMoves } from "./hard-drill.ts";
+
+export interface DrillOptions extends YesOptions {
+  readonly probe?: readonly string[];
+  readonly hard?: boolean;
+  readonly fence?: boolean;
+  readonly as?: string;
+}
+
+/** What does not answer now would not tell anything of the drill. */
+const FIRST_ANSWER_MS = 3_000;
+
+const PATIENCE_MS = 60_000;
+
+/** `paceline drill RESOURCE|NODE`: a failover on purpose, measured, and everything back afterwards. */
+export async function drillCommand(
+  context: CliContext,
+  name: string,
+  options: DrillOptions,
+): Promise<ExitCode> {
+  if (options.fence === true && options.hard !== true) {
+    throw usageError(
+      "--fence works only with --hard",
+      "a drill without --hard never fences a node",
+    );
+  }
+  const targets = (options.probe ?? []).map((text) => ({
+    name: maskByForm(text),
+    target: readProbe(text),
+  }));
+  const probes = targets.map((each) => ({ ...each, probe: new OutageProbe(each.target) }));
+  const called = options.as ?? name;
+  let begun: readonly SummaryRow[] | undefined;
+  try {
+    return await withClient(context, async (client) => {
+      // For the schedule nobody looks whether the cluster is just at work.
+      if (options.as !== undefined) await settle(client, PATIENCE_MS).catch(() => undefined);
+      const { drill, changes, moves, warning } = await prepare(context, client, name, options);
+      if (!(await isAgreed(context, drill, changes, warning, options.yes === true))) {
+        context.err("nothing was done\n");
+        return EXIT.failed;
+      }
+      await requireAnswers(probes, FIRST_ANSWER_MS);
+      begun = changes;
+      const legs = await runDrill(context, moves, { client, probes });
+      await recordDrill(context, called, "passed", legText(legs.away), changes);
+      show(context, drill, legs);
+      return EXIT.ok;
+    });
+  } catch (error) {
+    const { message } = shownError(error);
+    if (begun !== undefined) await recordDrill(context, called, "failed", message, begun);
+    else if (options.as !== undefined) await recordDrill(context, called, "skipped", message);
+    throw error;
+  } finally {
+    for (const { probe } of probes) probe.stop();
+  }
+}
+
+interface Prepared {
+  readonly drill: Drill;
+  readonly changes: readonly SummaryRow[];
+  readonly moves: DrillMoves;
+  /** What a person should know before it begins. */
+  readonly warning?: string;
+}
+
+/** Finds out what would happen; refuses where that would be an outage. */
+async function prepare(
+  context: CliContext,
+  client: ControlClient,
+  name: string,
+  { hard = false, fence = false }: DrillOptions,
+): Promise<Prepared> {
+  const report = await client.request({ method: "status" });
+  const drill = drillOf(report, name);
+  requireFeature(report, report.dc ?? "", hard ? "drill" : "what-if");
+  if (!hard) {
+    const override = overrideFor(context, drill.wish, {});
+    const { changes } = await client.request({ method: "what-if", override });
+    refuseOutage(report, drill, changes);
+    return { drill, changes, moves: cleanMoves(context, client, drill) };
+  }
+  const outlook = await client.request({ method: "what-if", lost: drill.node });
+  const { changes } = outlook;
+  refuseOutage(report, drill, changes);
+  const cutOff = await cutOffOf(context, client, drill, outlook, fence);
+  const moves = hardMoves(context, client, drill, cutOff);
+  return { drill, changes, moves, warning: cutOffText(cutOff, report) };
+}
+
+async function isAgreed(
+  context: CliContext,
+  { name, node }: Drill,
+  changes: readonly SummaryRow[],
+  warning: string | undefined,
+  yes: boolean,
+): Promise<boolean> {
+  const say = context.json ? context.err : context.out;
+  say("the drill makes these moves, and then reverses them:\n");
+  for (const line of changesView(changes, context.paint)) say(`${line}\n`);
+  if (warning !== undefined) say(`${warning}\n`);
+  const what = name === node ? `What runs on ${node}` : name;
+  const question = `${what} is out of service for a moment, twice. Continue?`;
+  if (!yes && !context.interactive) {
+    const message = `not done, because there is no terminal to ask on: ${question}`;
+    throw usageError(message, "if so: --yes");
+  }
+  return await confirm(context, question, yes);
+}
+
+function show(context: CliContext, { name, node }: Drill, { away, back }: DrillLegs): void {
+  if (context.json) {
+    printJson(context, { name, node, away, back });
+    return;
+  }
+  const lines = [
+    ...legView(`away from ${node}`, away, context.paint),
+    ...legView(`back on ${node}`, back, context.paint),
+  ];
+  for (const line of lines) context.out(`${line}\n`);
+  context.out(`${context.paint("green", "everything is where it was")}\n`);
+}
+
+/** `http://10.0.0.100/` or `tcp:10.0.0.100:5432`. */
+function readProbe(text: string): ProbeTarget {
+  const tcp = /^tcp:(?:\[([^\]]+)\]|([^:[\]/\s]+)):(\d{1,5})$/.exec(text);
+  if (tcp !== null) {
+    const [, inBrackets, plainHost, digits] = tcp;
+    const port = Number(digits);
+    const host = inBrackets ?? plainHost;
+    if (host !== undefined && port > 0 && port < 65_536) return { kind: "tcp", host, port };
+  }
+  if (/^https?:\/\/[^/\s]/.test(text) && URL.canParse(text)) {
+    return { kind: "http", url: new URL(text) };
+  }
+  throw usageError(`${text} cannot be probed`, "write http://10.0.0.100/ or tcp:10.0.0.100:5432");
+}

@@ -1,0 +1,74 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { spanText } from "../../core/span-text.ts";
+import type { Millis } from "../../core/units.ts";
+import type { ControlClient } from "../../io/control/control-client.ts";
+import type { StatusReport } from "../../model/reports/status-report.ts";
+import { overrideRemoval, overrideText } from "../../views/status/failures-and-overrides.ts";
+import { type CliContext, withClient } from "../common/cli-context.ts";
+import { CliError, shownError } from "../common/cli-error.ts";
+import { overrideFor, type Wish } from "../common/override-change.ts";
+import { activeNodes, rowsOf } from "../common/report-names.ts";
+import { settle } from "../common/settle.ts";
+import type { Drill, Placed } from "./drill-target.ts";
+
+/** What a drill has set ends by itself after this time, should the command be killed. */
+export const HELD_MS: Millis = 1_800_000;
+
+const SETTLE_MS: Millis = 600_000;
+/** The daemon here may just be restarting. */
+const INSIST_MS: Millis = 30_000;
+const AGAIN_MS: Millis = 500;
+
+/** Takes the drill back, and returns what stays away by itself for its stickiness. */
+export async function putBack(context: CliContext, { wish, placed }: Drill): Promise<void> {
+  await takeBack(context, [wish]);
+  const strays = await withClient(context, async (client) => {
+    return straysOf(await settle(client, SETTLE_MS), placed);
+  });
+  if (strays.length === 0) return;
+  const returns = strays.map((each) => ({ kind: "migrate", ...each }) as const);
+  const after = await withClient(context, async (client) => {
+    try {
+      for (const each of returns) await set(context, client, each);
+      await settle(client, SETTLE_MS);
+    } finally {
+      await takeBack(context, returns);
+    }
+    return await settle(client, SETTLE_MS);
+  });
+  const [stray] = straysOf(after, placed);
+  if (stray === undefined) return;
+  const { target, node } = stray;
+  const message = `${target} did not return to ${node}`;
+  throw new CliError("NOT_PUT_BACK", message, `paceline explain ${target} ${node}`);
+}
+
+function straysOf(report: StatusReport, placed: readonly Placed[]): Placed[] {
+  return placed.filter(
+    ({ target, node, role }) => !activeNodes(rowsOf(report, target), role).includes(node),
+  );
+}
+
+async function set(context: CliContext, client: ControlClient, wish: Wish): Promise<void> {
+  const override = overrideFor(context, wish, { reason: "drill: back", expires: HELD_MS });
+  await client.request({ method: "override-set", override });
+}
+
+/** On a connection of its own: that of the drill may be why it has failed. */
+async function takeBack(context: CliContext, wishes: readonly Wish[]): Promise<void> {
+  const overrides = wishes.map((wish) => ({ ...overrideFor(context, wish, {}), at: 0 }));
+  const ids = overrides.map(({ id }) => id);
+  for (const started = performance.now(); ; await sleep(AGAIN_MS)) {
+    try {
+      await withClient(context, (client) => client.request({ method: "override-remove", ids }));
+      return;
+    } catch (error) {
+      if (performance.now() - started < INSIST_MS) continue;
+      const what = overrides.map(overrideText).join(", ");
+      const message = `not moved back (${shownError(error).message}): ${what}`;
+      const commands = [...new Set(overrides.map((each) => overrideRemoval(each)))].join("; ");
+      const hint = `${commands}; otherwise it ends by itself in ${spanText(HELD_MS)}`;
+      throw new CliError("NOT_PUT_BACK", message, hint);
+    }
+  }
+}

@@ -1,0 +1,23 @@
+import type { CliContext } from "../common/cli-context.ts";
+import type { ExitCode } from "../common/cli-exit-codes.ts";
+import { reportDiagnostics } from "../simulate/cib-diagnostics.ts";
+import { readUsableCib } from "../simulate/simulate-input.ts";
+import { type ImportOptions, writeImported } from "./imported-cluster.ts";
+
+export interface ImportCibOptions extends ImportOptions {
+  readonly devicesAsResources?: boolean;
+}
+
+/** `paceline import cib FILE`: our definition for a Pacemaker cluster. `notes`: what else is to be said of it. */
+export async function importCibCommand(
+  context: CliContext,
+  file: string,
+  options: ImportCibOptions,
+  notes: readonly string[] = [],
+): Promise<ExitCode> {
+  const cib = readUsableCib(file);
+  reportDiagnostics(context, file, cib.diagnostics);
+  const isUnchanged = options.devicesAsResources === true;
+  const source = { ...cib, file, origin: "a Pacemaker CIB", isUnchanged, notes };
+  return writeImported(context, source, options);
+}

@@ -1,0 +1,271 @@
+import { writeFileSync } from "node:fs";
+import { writeDefinition } from "../../config/write/definition-writer.ts";
+import { foreignAgents } from "../../interop/convert/imported-agents.ts";
+import { importAlerts } from "../../interop/convert/imported-alerts.ts";
+import { importDevices } from "../../interop/convert/imported-devices.ts";
+import { importIgnored } from "../../interop/convert/imported-ignored.ts";
+import { hiddenValues, importNames } from "../../interop/convert/imported-names.ts";
+import {
+  currentOptions,
+  importOptions,
+  type PlaceOf,
+} from "../../interop/convert/imported-options.ts";
+import { importSbd } from "../../interop/convert/imported-sbd.ts";
+import { importStates } from "../../interop/convert/imported-states.ts";
+import { importStops } from "../../interop/convert/imported-stops.ts";
+import type { CorosyncCluster, CorosyncNode } from "../../interop/corosync/corosync-conf.ts";
+import type { AlertDefinition } from "../../model/definition/alert-definition.ts";
+import type { NodeSettings } from "../../model/definition/definition.ts";
+import type { PolicyDefinition, PolicyNode } from "../../model/definition/policy-definition.ts";
+import type { CliContext } from "../common/cli-context.ts";
+import { usageError } from "../common/cli-error.ts";
+import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { corosyncBeside, readCorosync } from "./imported-corosync.ts";
+
+/** What every import of a Pacemaker cluster may be told. */
+export interface ImportOptions {
+  readonly cluster?: string;
+  readonly address?: readonly string[];
+  readonly corosync?: string;
+  readonly output?: string;
+}
+
+/** A cluster as Pacemaker has it, wherever it was read. */
+export interface ForeignCluster {
+  /** The file that it was read from: a corosync.conf may lie beside it. */
+  readonly file: string;
+  /** "a Pacemaker CIB". */
+  readonly origin: string;
+  readonly definition: PolicyDefinition;
+  readonly alerts?: readonly AlertDefinition[];
+  readonly hasAcls?: boolean;
+  readonly lineOf?: (id: string) => number | undefined;
+  /** What of the text has no place in a CIB. */
+  readonly notes?: readonly string[];
+  readonly checks?: Readonly<Record<string, unknown>>;
+  /** It may have been copied without the options of the cluster. */
+  readonly mayBePart?: boolean;
+  /** Of its quorum options it is only known that there are some. */
+  readonly hasQuorum?: boolean;
+  /** Where no corosync.conf is given. */
+  readonly corosync?: CorosyncCluster;
+  /** What failed everywhere is not Pacemaker's to decide. */
+  readonly isHeartbeat?: boolean;
+  /** To compare plans: fencing devices, and what was set by hand, as they are. */
+  readonly isUnchanged?: boolean;
+}
+
+/** Said of a definition that is only to be compared. */
+const AS_RESOURCES = "- fencing devices are resources in it: to compare plans, not to be applied";
+
+const QUORUM = "- its quorum options are in the corosync.conf: name that with --corosync";
+
+/** Pacemaker starts nothing with fencing enabled and no device. */
+const PART =
+  "- the text has no cluster options; without a fencing device the old cluster must have had stonith-enabled=false";
+
+const ACLS =
+  "- access control lists are left out: `access:` lets in two groups beside root, one to look";
+
+/** Prints our definition for a cluster of another manager, with what a person still has to see to on top. */
+export function writeImported(
+  context: CliContext,
+  source: ForeignCluster,
+  options: ImportOptions,
+): ExitCode {
+  const isAlone = options.corosync === undefined && source.corosync === undefined;
+  const beside =
+    isAlone && source.isHeartbeat !== true
+      ? corosyncBeside(source.file, source.definition.nodes, context.err)
+      : undefined;
+  const corosync =
+    options.corosync === undefined
+      ? (source.corosync ?? beside?.corosync)
+      : readCorosync(options.corosync, context.err);
+  const given = givenAddresses(options.address ?? []);
+  const definition = withNodes(source.definition, corosync, given);
+  const nodes = nodeSettings(definition, corosync, given);
+  const current = (source.isHeartbeat ? currentOptions : importOptions)(definition);
+  const placeOf = (id: string) => {
+    const line = source.lineOf?.(id);
+    return line === undefined ? "" : ` (line ${line})`;
+  };
+  const quorum = corosync?.quorum ?? {};
+  const sbd = source.isUnchanged ? undefined : importSbd(current.policy, quorum);
+  const imported =
+    sbd === undefined
+      ? { policy: current.policy, devices: [], remarks: [AS_RESOURCES] }
+      : importCurrent(sbd.policy, placeOf);
+  const hasOptions = definition.properties.some(({ values }) => values.size > 0);
+  const hasFencing = imported.devices.length > 0 || (sbd?.remarks.length ?? 0) > 0;
+  const isPart = source.mayBePart === true && !hasOptions && !hasFencing;
+  const policy = isPart ? withoutFencing(imported.policy) : imported.policy;
+  const alerts = importAlerts(source.alerts ?? []);
+  const isBeside = corosync === undefined && source.isHeartbeat !== true;
+  const how = `--address NODE=ADDRESS${isBeside ? ", or --corosync FILE" : ""}`;
+  const found = [
+    ...withoutAddresses(definition, nodes, how),
+    ...current.remarks,
+    ...(sbd?.remarks ?? []),
+    ...imported.remarks,
+    ...alerts.remarks,
+    ...(isPart ? [PART] : []),
+    ...(source.hasAcls === true ? [ACLS] : []),
+    ...(source.notes ?? []).map((note) => `- ${note}`),
+    ...(beside === undefined ? [] : [beside.remark]),
+    ...(source.hasQuorum === true && corosync === undefined ? [QUORUM] : []),
+    ...(corosync === undefined ? [] : notesOf(corosync)).map((note) => `- corosync.conf, ${note}`),
+  ];
+  const text = writeDefinition({
+    cluster: options.cluster ?? clusterName(definition, corosync),
+    policy: withProperties(policy, { ...corosync?.properties, ...sbd?.properties }),
+    devices: imported.devices,
+    alerts: alerts.alerts,
+    nodes,
+    ...(corosync === undefined ? {} : { messaging: corosync.messaging }),
+    quorum: sbd?.quorum ?? quorum,
+    ...(source.checks === undefined ? {} : { checks: source.checks }),
+    remarks: [
+      `Imported from ${source.origin}. Before use:`,
+      ...found,
+      "- check it: paceline config check",
+    ],
+  });
+  return writeOut(context, text, options.output);
+}
+
+function withoutFencing(policy: PolicyDefinition): PolicyDefinition {
+  const values = new Map([["fencing-enabled", "false"]]);
+  return { ...policy, properties: [{ id: "properties", score: 0, values }] };
+}
+
+/** Adds cluster options to the first set that has no rule. */
+function withProperties(
+  policy: PolicyDefinition,
+  more: Readonly<Record<string, string>>,
+): PolicyDefinition {
+  const added = Object.entries(more);
+  if (added.length === 0) return policy;
+  const plain = policy.properties.find(({ rule }) => rule === undefined);
+  const merged = {
+    id: "properties",
+    score: 0,
+    ...plain,
+    values: new Map([...(plain?.values ?? []), ...added]),
+  };
+  const sets = policy.properties.map((set) => (set === plain ? merged : set));
+  return { ...policy, properties: plain === undefined ? [...sets, merged] : sets };
+}
+
+function notesOf({ notes, members }: CorosyncCluster): readonly string[] {
+  const unnamed = members.map(({ addresses: [address], line }) => {
+    return `line ${line}: whose address ${address} is, it does not say: --address NODE=${address}`;
+  });
+  return [...notes, ...unnamed];
+}
+
+/** What is imported may hold passwords of devices: a new file is for its owner alone. */
+export function writeOut(context: CliContext, text: string, output: string | undefined): ExitCode {
+  if (output === undefined) context.out(text);
+  else writeFileSync(output, text, { mode: 0o600 });
+  return EXIT.ok;
+}
+
+function importCurrent(policy: PolicyDefinition, placeOf: PlaceOf) {
+  const states = importStates(policy, placeOf);
+  const stops = importStops(states.policy, placeOf);
+  const hidden = hiddenValues(stops.policy, placeOf);
+  const { policy: rest, devices, remarks: ofDevices } = importDevices(stops.policy, placeOf);
+  const names = importNames(rest, placeOf);
+  const ignored = importIgnored(names.policy);
+  const foreign = foreignAgents(policy, placeOf);
+  const found = [
+    ...states.remarks,
+    ...stops.remarks,
+    ...foreign,
+    ...hidden,
+    ...ofDevices,
+    ...names.remarks,
+    ...ignored.remarks,
+  ];
+  return { policy: ignored.policy, devices, remarks: found };
+}
+
+/** The node that a corosync.conf and a CIB both speak of, by its name or number. */
+function sameNode(node: PolicyNode, other: { readonly name: string; readonly id?: string }) {
+  return node.name === other.name || node.id === other.id;
+}
+
+function withNodes(
+  definition: PolicyDefinition,
+  corosync: CorosyncCluster | undefined,
+  given: ReadonlyMap<string, unknown>,
+): PolicyDefinition {
+  const others = (corosync?.nodes ?? []).filter(
+    (each) => !definition.nodes.some((node) => sameNode(node, each)),
+  );
+  // Some texts have resources alone.
+  const isWithout = definition.nodes.length + others.length === 0;
+  const missing = isWithout ? [...given.keys()].map((name) => ({ name })) : others;
+  const added = missing.map(
+    ({ name, id = name }: Pick<CorosyncNode, "name" | "id">): PolicyNode => {
+      return { name, id, type: "member", attributes: [], utilization: [] };
+    },
+  );
+  const known = definition.nodes.map((node) => {
+    // A text that names its nodes alone has no numbers, which rules may speak of.
+    const id = corosync?.nodes.find((each) => sameNode(node, each))?.id;
+    return node.id === node.name && id !== undefined ? { ...node, id } : node;
+  });
+  return { ...definition, nodes: [...known, ...added] };
+}
+
+function clusterName(definition: PolicyDefinition, corosync: CorosyncCluster | undefined): string {
+  const names = definition.properties.map((set) => set.values.get("cluster-name"));
+  const name = [...names, corosync?.name].find((each) => each !== undefined && each !== "");
+  return (name ?? "imported").replace(/[^A-Za-z0-9_.-]/g, "-");
+}
+
+/** Addresses by node, as `--address NODE=ADDRESS` gives them. */
+export function givenAddresses(given: readonly string[]): ReadonlyMap<string, readonly string[]> {
+  const byNode = new Map<string, string[]>();
+  for (const text of given) {
+    const at = text.indexOf("=");
+    const node = text.slice(0, at);
+    if (at < 1 || at === text.length - 1) throw usageError(`--address ${text}`, "NODE=ADDRESS");
+    byNode.set(node, [...(byNode.get(node) ?? []), text.slice(at + 1)]);
+  }
+  return byNode;
+}
+
+function nodeSettings(
+  definition: PolicyDefinition,
+  corosync: CorosyncCluster | undefined,
+  byNode: ReadonlyMap<string, readonly string[]>,
+): readonly NodeSettings[] {
+  for (const node of byNode.keys()) {
+    if (definition.nodes.some((each) => each.name === node)) continue;
+    const known = definition.nodes.map((each) => each.name).join(", ");
+    throw usageError(`the cluster has no node ${node}`, `its nodes: ${known}`);
+  }
+  return definition.nodes.flatMap((node): NodeSettings[] => {
+    const other = corosync?.nodes.find((each) => sameNode(node, each));
+    const own = byNode.get(node.name) ?? other?.addresses ?? [];
+    if (own.length === 0) return [];
+    return [{ name: node.name, addresses: own, votes: other?.votes ?? 1, role: "full" }];
+  });
+}
+
+/** Nodes whose addresses are still to be given, and how. */
+function withoutAddresses(
+  definition: PolicyDefinition,
+  nodes: readonly NodeSettings[],
+  options: string,
+): string[] {
+  if (definition.nodes.length === 0) return [`- the text has no nodes; give them: ${options}`];
+  const missing = definition.nodes.filter(({ type, name }) => {
+    return type === "member" && !nodes.some((each) => each.name === name);
+  });
+  if (missing.length === 0) return [];
+  return [`- give addresses: ${missing.map(({ name }) => name).join(", ")} (${options})`];
+}

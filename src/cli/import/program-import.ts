@@ -1,0 +1,91 @@
+import type { Command } from "commander";
+import { type CommandMaker, commandGroup, type OptionSpec } from "../common/command-maker.ts";
+import { collect } from "../common/program-options.ts";
+import type { ImportCibOptions } from "./import-cib.ts";
+import type { ImportCorosyncOptions } from "./import-corosync.ts";
+import type { ImportKeepalivedOptions } from "./import-keepalived.ts";
+import type { ImportHaresourcesOptions } from "./import-text.ts";
+import type { ImportOptions } from "./imported-cluster.ts";
+
+const COMMON: readonly OptionSpec[] = [
+  ["--cluster <name>", "the cluster's name (default: as in the file)"],
+  ["--address <node=address>", "an address of a node, where the file has none", collect],
+  ["-o, --output <file>", "write to this file (default: print)"],
+];
+
+const COROSYNC: OptionSpec = [
+  "--corosync <file>",
+  "a corosync.conf that is not beside the file: addresses, name and quorum",
+];
+
+/** Taking over other managers' configurations. */
+export function addImportCommands(program: Command, maker: CommandMaker): void {
+  const group = commandGroup(program, "import", "write a definition from another manager's files");
+  maker.add<ImportCibOptions>(
+    group,
+    "cib <file>",
+    "from a Pacemaker CIB (cibadmin --query)",
+    async (context, [file], options) =>
+      (await import("./import-cib.ts")).importCibCommand(context, file ?? "", options),
+    [
+      ["--cluster <name>", "the cluster's name (default: as in the CIB)"],
+      ["--address <node=address>", "an address of a node, which a CIB does not have", collect],
+      COROSYNC,
+      ["--devices-as-resources", "leave fencing devices as they are in the CIB: to compare plans"],
+      ["-o, --output <file>", "write to this file (default: print)"],
+    ],
+  );
+  addTextImports(group, maker);
+  maker.add<ImportKeepalivedOptions>(
+    group,
+    "keepalived [file...]",
+    "from the keepalived.conf of each host: node1=FILE node2=FILE",
+    async (context, files, options) =>
+      (await import("./import-keepalived.ts")).importKeepalivedCommand(context, files, options),
+    [
+      ["--node <name=file>", "the file of a host (once for each)", collect],
+      ["--cluster <name>", "the cluster's name (default: by the first instance)"],
+      ["--address <node=address>", "an address of a node, where the file has none", collect],
+      ["-o, --output <file>", "write to this file (default: print)"],
+    ],
+  );
+}
+
+/** What other tools print or keep of a cluster, beside the CIB. */
+function addTextImports(group: Command, maker: CommandMaker): void {
+  maker.add<ImportOptions>(
+    group,
+    "crm <file>",
+    "from the text of `crm configure show`",
+    async (context, [file], options) =>
+      (await import("./import-text.ts")).importCrmCommand(context, file ?? "", options),
+    [...COMMON, COROSYNC],
+  );
+  maker.add<ImportOptions>(
+    group,
+    "pcs <file>",
+    "from the text of `pcs config`, or from JSON (pcs resource config --output-format=json …)",
+    async (context, [file], options) =>
+      (await import("./import-text.ts")).importPcsCommand(context, file ?? "", options),
+    [...COMMON, COROSYNC],
+  );
+  maker.add<ImportCorosyncOptions>(
+    group,
+    "corosync <file>",
+    "from a corosync.conf: nodes, links and quorum, and the cib.xml beside it",
+    async (context, [file], options) =>
+      (await import("./import-corosync.ts")).importCorosyncCommand(context, file ?? "", options),
+    [
+      ...COMMON,
+      ["--cib <file>", "the resources, if they lie elsewhere: a CIB, or what crm or pcs printed"],
+    ],
+  );
+  maker.add<ImportHaresourcesOptions>(
+    group,
+    "haresources <file>",
+    "from Heartbeat 1, with the ha.cf beside the file",
+    async (context, [file], options) =>
+      (await import("./import-text.ts")).importHaresourcesCommand(context, file ?? "", options),
+    [...COMMON, ["--ha-cf <file>", "the ha.cf, if it is elsewhere"]],
+  );
+}

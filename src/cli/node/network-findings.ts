@@ -1,0 +1,169 @@
+import type { LinkTrial } from "../../io/transport/network-trial.ts";
+import { letPass } from "../../model/text/firewall-words.ts";
+
+/** What a node's check of the network found on one link to one other node. */
+export interface CheckedLink {
+  readonly node: string;
+  readonly link: number;
+  readonly address: string;
+  readonly port: number;
+  readonly trial: LinkTrial;
+  /** This host takes the address for one of its own; absent: it does not. */
+  readonly taken?: Pick<Finding, "message" | "hint"> | undefined;
+  /** Whether any host has the address; undefined: nobody knows. */
+  readonly isThere?: boolean | undefined;
+}
+
+/** What else is known of the cluster. */
+export interface CheckSurroundings {
+  readonly self: string;
+  readonly maxDatagram: number;
+  readonly keyFile: string;
+  /** Nodes whose daemons run and are too old to answer. */
+  readonly mute: readonly string[];
+}
+
+/** One thing that is wrong, and how to mend it. */
+export interface Finding {
+  readonly code: string;
+  readonly message: string;
+  readonly hint: string;
+  /** Absent: it is an error. */
+  readonly severity?: "info";
+}
+
+/** Clocks that are kept differ by far less. */
+const CLOCK_MS = 2_000;
+
+/** What is wrong on a link, the cause first; empty: all of it works both ways. */
+export function findingsOf(checked: CheckedLink, around: CheckSurroundings): readonly Finding[] {
+  const { trial, taken } = checked;
+  // Whoever answers then is this host.
+  if (taken !== undefined) return [{ code: "TAKEN_FOR_OWN", ...taken }];
+  const { heard, isBack, isUnreadable } = trial.small;
+  if (heard === undefined) {
+    return [isUnreadable ? otherKey(checked, around) : silence(checked, around)];
+  }
+  const found = [...strangeName(checked, around), ...clock(checked, around)];
+  if (!isBack) return [...found, ...noWayBack(checked, around)];
+  return [...found, ...size(checked, around), ...group(checked, around)];
+}
+
+function otherKey({ node }: CheckedLink, { self, keyFile }: CheckSurroundings): Finding {
+  return {
+    code: "KEY",
+    message: `${node} has another key, or belongs to a cluster of another name`,
+    hint: `copy ${keyFile} and cluster.yaml from ${self} to ${node}, or the other way round; the key with mode 0600`,
+  };
+}
+
+function silence(checked: CheckedLink, { mute }: CheckSurroundings): Finding {
+  const { node, address, port, trial, isThere } = checked;
+  const pass = `on ${node}: ${letPass(port)}`;
+  if (mute.includes(node)) {
+    return {
+      code: "OLDER",
+      severity: "info",
+      message: `${node} is a member of the cluster; its daemon is too old to answer this check`,
+      hint: "upgrade it to have it checked",
+    };
+  }
+  switch (trial.small.error) {
+    case "ECONNREFUSED":
+      return {
+        code: "NO_DAEMON",
+        message: `${node} is up, but no daemon listens on UDP port ${port}`,
+        hint: `on ${node}: systemctl start paceline, or before the first start: paceline node check, at the same time as here`,
+      };
+    case "EPERM":
+      return {
+        code: "REFUSED_HERE",
+        message: `a firewall of this host refuses what is sent to UDP port ${port}`,
+        hint: `allow it: nft list ruleset; ufw allow out ${port}/udp`,
+      };
+    case "EHOSTUNREACH":
+      return {
+        code: "PORT",
+        message: `a firewall refuses UDP port ${port} of ${node}`,
+        hint: pass,
+      };
+    case "EADDRNOTAVAIL":
+      return {
+        code: "OWN_ADDRESS",
+        message: "no interface of this host has the address that the definition gives it",
+        hint: "compare `ip -brief address` with `nodes` in cluster.yaml",
+      };
+  }
+  if (isThere === false) {
+    return {
+      code: "NO_HOST",
+      message: `no host answers at ${address}`,
+      hint: `switch ${node} on, or correct its cable or its address under nodes: in cluster.yaml`,
+    };
+  }
+  const message = `${isThere === true ? `${node} is up, but ` : ""}UDP port ${port} of ${address} is dropped without an answer`;
+  return { code: "PORT", message, hint: pass };
+}
+
+function strangeName({ node, address, trial }: CheckedLink, { self }: CheckSurroundings) {
+  const { heard } = trial.small;
+  const found: Finding[] = [];
+  if (heard !== undefined && heard.node !== node) {
+    found.push({
+      code: "NAME",
+      message: `the daemon at ${address} has the name ${heard.node}, not ${node}`,
+      hint: "correct the addresses under nodes: in cluster.yaml, or the host name (pacelined --node)",
+    });
+  }
+  if (heard?.knows === false) {
+    found.push({
+      code: "UNKNOWN_HERE",
+      message: `the definition on ${node} does not name ${self}`,
+      hint: `on ${node}: paceline config apply, with a definition that names both`,
+    });
+  }
+  return found;
+}
+
+function clock({ node, trial }: CheckedLink, { self }: CheckSurroundings): Finding[] {
+  const offsetMs = trial.small.heard?.offsetMs ?? 0;
+  if (Math.abs(offsetMs) < CLOCK_MS) return [];
+  const seconds = Math.round(Math.abs(offsetMs) / 1000);
+  return [
+    {
+      code: "CLOCK",
+      message: `the clock of ${node} is ${seconds} s ${offsetMs > 0 ? "ahead of" : "behind"} that of ${self}`,
+      hint: "synchronise both clocks: systemctl enable --now chrony, or systemd-timesyncd",
+    },
+  ];
+}
+
+function noWayBack({ node, port }: CheckedLink, { self, mute }: CheckSurroundings): Finding[] {
+  if (mute.includes(self)) return [];
+  const message = `${self} is heard by ${node}, but what ${node} sends to UDP port ${port} here is dropped`;
+  return [{ code: "PORT_HERE", message, hint: `here: ${letPass(port)}` }];
+}
+
+function size({ node, trial }: CheckedLink, { maxDatagram }: CheckSurroundings): Finding[] {
+  const { largest } = trial;
+  if (largest === undefined) return [];
+  return [
+    {
+      code: "SIZE",
+      message: `datagrams of more than ${largest} bytes are dropped on the way to or from ${node} (max-datagram: ${maxDatagram})`,
+      hint: `correct the MTU on the way, or write messaging: { max-datagram: ${largest} } in cluster.yaml`,
+    },
+  ];
+}
+
+function group({ node, trial }: CheckedLink, { self }: CheckSurroundings): Finding[] {
+  if (trial.group === undefined || trial.group.isBack) return [];
+  const way = trial.group.heard === undefined ? `${self} to ${node}` : `${node} to ${self}`;
+  return [
+    {
+      code: "MULTICAST",
+      message: `multicast does not pass from ${way}`,
+      hint: "give the switch an IGMP querier, or write messaging: { transport: unicast } in cluster.yaml",
+    },
+  ];
+}

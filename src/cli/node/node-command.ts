@@ -1,0 +1,143 @@
+import type { OverrideKind } from "../../model/cluster/cib.ts";
+import type { StatusReport } from "../../model/reports/status-report.ts";
+import {
+  authorOf,
+  type CliContext,
+  confirm,
+  printJson,
+  withClient,
+} from "../common/cli-context.ts";
+import { CliError, usageError } from "../common/cli-error.ts";
+import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import {
+  currentStatus,
+  nothingToDo,
+  removeOverrides,
+  setOverride,
+  type Verify,
+} from "../common/override-change.ts";
+import type { OverrideOptions, YesOptions } from "../common/program-options.ts";
+import { knownNode } from "../common/report-names.ts";
+
+/** A drain waits as long as slow databases need to stop. */
+const DRAIN_WAIT_MS = 600_000;
+
+export async function standbyNode(
+  context: CliContext,
+  name: string | undefined,
+  options: OverrideOptions,
+): Promise<ExitCode> {
+  return await setForNode(context, "standby", name, options, isEmpty);
+}
+
+export async function drainNode(
+  context: CliContext,
+  name: string | undefined,
+  options: OverrideOptions,
+): Promise<ExitCode> {
+  const drain = { reason: "drain", ...options, wait: options.wait ?? DRAIN_WAIT_MS };
+  return await setForNode(context, "standby", name, drain, isEmpty);
+}
+
+export async function maintainNode(
+  context: CliContext,
+  name: string | undefined,
+  options: OverrideOptions,
+): Promise<ExitCode> {
+  return await setForNode(context, "maintenance", name, options, () => isQuiet);
+}
+
+export async function onlineNode(
+  context: CliContext,
+  name: string | undefined,
+  options: OverrideOptions,
+): Promise<ExitCode> {
+  return await takeBack(context, "standby", name, options);
+}
+
+export async function readyNode(
+  context: CliContext,
+  name: string | undefined,
+  options: OverrideOptions,
+): Promise<ExitCode> {
+  return await takeBack(context, "maintenance", name, options);
+}
+
+/** `paceline node recover`. */
+export async function recoverNodes(context: CliContext, options: YesOptions): Promise<ExitCode> {
+  const question =
+    "Changes that no running node has stored will be lost, so resources that were stopped by hand may start. Continue?";
+  if (!(await confirm(context, question, options.yes === true))) {
+    if (!context.interactive) {
+      throw usageError(
+        `not done, because there is no terminal to ask on: ${question}`,
+        "if so: --yes",
+      );
+    }
+    context.err("nothing was done\n");
+    return EXIT.failed;
+  }
+  const result = await withClient(context, (client) =>
+    client.request({ method: "recover", author: authorOf(context) }),
+  );
+  if (context.json) printJson(context, result);
+  else context.out(`accepted the loss on ${result.nodes.join(", ")}; see: paceline status\n`);
+  return EXIT.ok;
+}
+
+async function setForNode(
+  context: CliContext,
+  kind: OverrideKind,
+  name: string | undefined,
+  options: OverrideOptions,
+  verify: (node: string) => Verify,
+): Promise<ExitCode> {
+  return await withClient(context, async (client) => {
+    const report = await client.request({ method: "status" });
+    const node = knownNode(report, name);
+    return await setOverride(context, client, { kind, target: node }, options, verify(node));
+  });
+}
+
+async function takeBack(
+  context: CliContext,
+  kind: OverrideKind,
+  name: string | undefined,
+  options: OverrideOptions,
+): Promise<ExitCode> {
+  return await withClient(context, async (client) => {
+    const report = await currentStatus(client);
+    const wanted = name ?? report.node;
+    // What was set for a node outlives it in the definition.
+    const found = report.overrides.filter((each) => each.kind === kind && each.target === wanted);
+    if (found.length > 0) return await removeOverrides(context, client, found, options);
+    return nothingToDo(context, notSet(report, knownNode(report, name), kind));
+  });
+}
+
+function notSet(report: StatusReport, node: string, kind: OverrideKind): string {
+  const state = report.nodes.find((each) => each.name === node)?.state;
+  if (state !== kind) return `${node} is not in ${kind}: nothing to end`;
+  throw new CliError(
+    "IN_DEFINITION",
+    `${node} is in ${kind} by the definition, not by hand`,
+    `change attributes of ${node} there: paceline config edit`,
+  );
+}
+
+/** Nothing runs there any more; what is unmanaged may. */
+export function isEmpty(node: string): Verify {
+  return (report) => {
+    const left = report.resources.filter((each) => each.managed && each.nodes.includes(node));
+    if (left.length === 0) return `nothing runs on ${node}`;
+    const names = left.map((each) => each.id).join(", ");
+    const first = left[0];
+    return new CliError(
+      "NOT_REACHED",
+      `still on ${node}: ${names}`,
+      first?.blocked?.command ?? `paceline explain ${first?.resource ?? ""}`,
+    );
+  };
+}
+
+const isQuiet: Verify = () => "everything there is left as it is";

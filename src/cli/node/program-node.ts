@@ -1,0 +1,88 @@
+import type { Command } from "commander";
+import { type CommandMaker, commandGroup } from "../common/command-maker.ts";
+import {
+  OVERRIDE,
+  type OverrideOptions,
+  readSpan,
+  WAIT,
+  YES,
+  type YesOptions,
+} from "../common/program-options.ts";
+import type { NodeCheckOptions } from "./node-check.ts";
+
+const load = () => import("./node-command.ts");
+
+/** `paceline node …`: verbs as in crmsh. Without a name the node of the daemon asked is meant. */
+export function addNodeCommands(program: Command, maker: CommandMaker): void {
+  const node = commandGroup(
+    program,
+    "node",
+    "standby, maintenance and fencing of nodes, and the network between them",
+  );
+  maker.add<OverrideOptions>(
+    node,
+    "standby [node]",
+    "move everything off a node and keep it off",
+    async (context, [name], options) => (await load()).standbyNode(context, name, options),
+    OVERRIDE,
+  );
+  maker.add<OverrideOptions>(
+    node,
+    "online [node]",
+    "end a standby",
+    async (context, [name], options) => (await load()).onlineNode(context, name, options),
+    [WAIT],
+  );
+  maker.add<OverrideOptions>(
+    node,
+    "drain [node]",
+    "standby, and wait until nothing runs there any more (for a reboot or an upgrade)",
+    async (context, [name], options) => (await load()).drainNode(context, name, options),
+    OVERRIDE,
+  );
+  maker.add<OverrideOptions>(
+    node,
+    "maintenance [node]",
+    "leave everything on a node as it is: nothing is started, stopped or checked there",
+    async (context, [name], options) => (await load()).maintainNode(context, name, options),
+    OVERRIDE,
+  );
+  maker.add<OverrideOptions>(
+    node,
+    "ready [node]",
+    "end a maintenance",
+    async (context, [name], options) => (await load()).readyNode(context, name, options),
+    [WAIT],
+  );
+  addRepairCommands(node, maker);
+}
+
+function addRepairCommands(node: Command, maker: CommandMaker): void {
+  maker.add<YesOptions>(
+    node,
+    "recover",
+    "stop waiting for lost state, and continue with the newest state that is left",
+    async (context, _args, options) => (await load()).recoverNodes(context, options),
+    [YES],
+  );
+  maker.add<NodeCheckOptions>(
+    node,
+    "check [node]",
+    "test the network to the other nodes, both ways: name, key, clock, port, datagram size, multicast",
+    async (context, [name], options) =>
+      (await import("./node-check.ts")).checkNodes(context, name, options),
+    [
+      ["--config <file>", "use this file (default: the definition in force)"],
+      ["--as <name>", "this host's name in it, before its daemon runs (default: the hostname)"],
+      ["--wait <span>", "how long to retry nodes that do not answer", readSpan],
+    ],
+  );
+  maker.add<YesOptions>(
+    node,
+    "fence <node>",
+    "cut a node's power and start it again (the same as fence reboot)",
+    async (context, [name], options) =>
+      (await import("../fence/fence-command.ts")).fenceNode(context, "reboot", name ?? "", options),
+    [YES],
+  );
+}

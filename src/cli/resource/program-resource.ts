@@ -1,0 +1,111 @@
+import type { Command } from "commander";
+import { type Action, type CommandMaker, commandGroup } from "../common/command-maker.ts";
+import { OVERRIDE, type OverrideOptions, WAIT } from "../common/program-options.ts";
+
+const load = () => import("./resource-command.ts");
+
+export interface PlaceOptions extends OverrideOptions {
+  readonly role?: string;
+  readonly node?: string;
+}
+
+const ROLE = ["--role <role>", "Promoted: move only the promoted instance of a clone"] as const;
+
+/** `paceline resource …`: verbs as in crmsh. Each sets or takes back an override. */
+export function addResourceCommands(program: Command, maker: CommandMaker): void {
+  const resource = commandGroup(program, "resource", "move, stop, start and repair resources");
+  const add = (
+    spec: string,
+    description: string,
+    action: Action<PlaceOptions>,
+    options: Parameters<CommandMaker["add"]>[4] = OVERRIDE,
+  ) => maker.add<PlaceOptions>(resource, spec, description, action, options);
+  add(
+    "migrate <resource> [node]",
+    "move to a node; without one: away from where it is",
+    async (context, [id, node], options) => (await load()).migrate(context, id, node, options),
+    [ROLE, ...OVERRIDE],
+  ).alias("move");
+  add(
+    "ban <resource> [node]",
+    "keep off a node; without one: off the node where it is",
+    async (context, [id, node], options) => (await load()).ban(context, id, node, options),
+    [ROLE, ...OVERRIDE],
+  );
+  add(
+    "clear <resource>",
+    "undo migrate and ban: the definition decides again",
+    async (context, [id], options) => (await load()).clear(context, id, options),
+    [["--node <node>", "only the ban from this node"], WAIT],
+  );
+  add("stop <resource>", "stop, and keep stopped", async (context, [id], options) =>
+    (await load()).stop(context, id, options),
+  );
+  add(
+    "start <resource>",
+    "undo a stop, or start what the definition keeps stopped",
+    async (context, [id], options) => (await load()).start(context, id, options),
+  );
+  add(
+    "restart <resource>",
+    "stop, wait, start, wait",
+    async (context, [id], options) => (await load()).restart(context, id, options),
+    [WAIT],
+  );
+  add(
+    "unmanage <resource>",
+    "leave it as it is: it is monitored, but neither started nor stopped",
+    async (context, [id], options) => (await load()).unmanage(context, id, options),
+  );
+  add(
+    "maintenance <resource>",
+    "leave it as it is, without monitoring it",
+    async (context, [id], options) => (await load()).maintain(context, id, options),
+  );
+  add(
+    "manage <resource>",
+    "undo unmanage and maintenance",
+    async (context, [id], options) => (await load()).manage(context, id, options),
+    [WAIT],
+  );
+  add(
+    "cleanup [resource]",
+    "forget failures, probe the real state, and try again",
+    async (context, [id], options) => (await load()).cleanup(context, id, options),
+    [["--node <node>", "only on this node"], WAIT],
+  );
+  addAgentVerbs(add);
+}
+
+type Add = (
+  spec: string,
+  description: string,
+  action: Action<PlaceOptions>,
+  options?: Parameters<CommandMaker["add"]>[4],
+) => Command;
+
+/** For those who write or debug agents. */
+function addAgentVerbs(add: Add): void {
+  add(
+    "trace <resource> <on|off>",
+    "record what its agent does, on every node, for a day; nothing is restarted",
+    async (context, [id = "", state], options) => {
+      const { traceResource } = await import("./trace-command.ts");
+      return await traceResource(context, id, state, options);
+    },
+    [["--operation <name>", "only this one: start, stop, monitor …"], ...OVERRIDE.slice(0, 2)],
+  );
+  add(
+    "fail <resource>",
+    "for tests: recover it as if its monitor had failed (restarts or moves it: on-fail, migration-threshold)",
+    async (context, [id = ""], options) => {
+      const { failResource } = await import("./fail-command.ts");
+      return await failResource(context, id, options);
+    },
+    [
+      ["--node <node>", "the instance there, where several run"],
+      ["--reason <text>", "why: shown with the failure"],
+      WAIT,
+    ],
+  );
+}

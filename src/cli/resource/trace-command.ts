@@ -1,0 +1,131 @@
+import { join } from "node:path";
+import { didYouMean } from "../../core/suggestion.ts";
+import type { ControlClient } from "../../io/control/control-client.ts";
+import {
+  type AgentTrace,
+  traceAttribute,
+  traceFolder,
+  traceWords,
+  writeTrace,
+} from "../../model/cluster/agent-trace.ts";
+import type { StatusReport } from "../../model/reports/status-report.ts";
+import { plain } from "../../views/format/paint.ts";
+import { untilText } from "../../views/format/time-text.ts";
+import { authorOf, type CliContext, printJson, withClient } from "../common/cli-context.ts";
+import { CliError, usageError } from "../common/cli-error.ts";
+import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { currentStatus } from "../common/override-change.ts";
+import type { OverrideOptions } from "../common/program-options.ts";
+import { rowsOf, unknownResource } from "../common/report-names.ts";
+
+export interface TraceOptions extends OverrideOptions {
+  readonly operation?: string;
+}
+
+/** Long enough to catch what goes wrong at night. */
+const EXPIRES_MS = 24 * 3_600_000;
+
+/** What agents are called with, as far as it concerns a resource that runs. */
+const OPERATIONS: readonly string[] = [
+  ...["start", "stop", "monitor", "promote", "demote", "notify"],
+  ...["migrate_to", "migrate_from", "reload", "reload-agent"],
+];
+
+/** `paceline resource trace RESOURCE on|off`: without a restart, on every node. */
+export async function traceResource(
+  context: CliContext,
+  target: string,
+  state: string | undefined,
+  options: TraceOptions,
+): Promise<ExitCode> {
+  if (state !== "on" && state !== "off") {
+    throw usageError("say on or off", `paceline resource trace ${target} on`);
+  }
+  const { operation } = options;
+  if (operation !== undefined && !OPERATIONS.includes(operation)) {
+    const hint = didYouMean(operation, OPERATIONS) ?? OPERATIONS.join(", ");
+    throw usageError(`there is no operation ${operation}`, hint);
+  }
+  return await withClient(context, async (client) => {
+    const status = await currentStatus(client);
+    const names = namesOf(status, target);
+    const directory = state === "on" ? directoryOf(status) : status.traceDirectory;
+    const folders =
+      directory === undefined ? [] : names.map((name) => join(directory, traceFolder(name)));
+    const traces = state === "on" ? names.map((name) => traceOf(context, name, options)) : [];
+    for (const trace of traces) await keep(client, trace.resource, writeTrace(trace));
+    if (state === "off") for (const name of names) await keep(client, name, undefined);
+    if (context.json) {
+      printJson(context, { resources: names, state, directories: folders, traces });
+      return EXIT.ok;
+    }
+    for (const trace of traces) {
+      const until = untilText(trace.expires, context.now());
+      context.out(`${plain(traceWords(trace))} on every node, ${until}; nothing is restarted\n`);
+    }
+    const place = folders.join(", ");
+    if (state === "off") {
+      context.out(`no longer traced${place === "" ? "" : `; the files stay in ${place}`}\n`);
+      return EXIT.ok;
+    }
+    context.out(`each run writes a file on the node where it runs: ${place}\n`);
+    const older = status.nodes.filter((each) => isOlder(each)).map(({ name }) => name);
+    if (older.length > 0) {
+      context.out(`not on ${older.join(", ")}: the daemon there runs an earlier release\n`);
+    }
+    const removal = `paceline resource trace ${target} off`;
+    context.out(`${context.paint("cyan", `→ to undo it: ${removal}`)}\n`);
+    return EXIT.ok;
+  });
+}
+
+/** What the name means; a trace outlives its resource, and is taken back all the same. */
+function namesOf(status: StatusReport, target: string): string[] {
+  const names = [...new Set(rowsOf(status, target).map(({ resource }) => resource))].sort();
+  if (names.length > 0) return names;
+  if (status.traces?.some(({ resource }) => resource === target)) return [target];
+  throw unknownResource(status, target);
+}
+
+/** Both the daemon here and the coordinator must know what a trace is, or nobody would be reminded. */
+function directoryOf({ node, dc, nodes, traceDirectory }: StatusReport): string {
+  const coordinator = nodes.find(({ name }) => name === dc);
+  const isKnown = coordinator === undefined || !isOlder(coordinator);
+  if (traceDirectory !== undefined && isKnown) return traceDirectory;
+  const who = traceDirectory === undefined ? node : dc;
+  throw new CliError(
+    "UNSUPPORTED",
+    `the daemon on ${who} runs an earlier release, which cannot trace agents`,
+    "upgrade paceline there, and restart its daemon: systemctl restart paceline",
+  );
+}
+
+function isOlder({ incarnation, features, role }: StatusReport["nodes"][number]): boolean {
+  return incarnation !== null && role === "full" && features?.includes("trace") !== true;
+}
+
+function traceOf(
+  context: CliContext,
+  resource: string,
+  { operation, reason, expires = EXPIRES_MS }: TraceOptions,
+): AgentTrace {
+  return {
+    resource,
+    ...(operation === undefined ? {} : { operation }),
+    author: authorOf(context),
+    ...(reason === undefined ? {} : { reason }),
+    at: context.now(),
+    expires: context.now() + expires,
+  };
+}
+
+async function keep(
+  client: ControlClient,
+  resource: string,
+  value: string | undefined,
+): Promise<void> {
+  const action =
+    value === undefined ? { action: "delete" as const } : { action: "set" as const, value };
+  const name = traceAttribute(resource);
+  await client.request({ method: "attribute", scope: "cluster", name, ...action });
+}

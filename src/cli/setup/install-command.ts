@@ -1,0 +1,125 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { columns } from "../../views/format/columns.ts";
+import { type CliContext, printJson } from "../common/cli-context.ts";
+import { CliError } from "../common/cli-error.ts";
+import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { DEFAULT_DEFINITION, readDefinition } from "../common/definition-source.ts";
+import { bootDiagnostics } from "../config/boot-checks.ts";
+import { carryOutStep, type StepResult } from "./install-files.ts";
+import { type InstallRole, installSteps, packageRoot, type Step } from "./install-steps.ts";
+import { carryOutTree } from "./install-tree.ts";
+import type { InstallOptions } from "./program-setup.ts";
+import { hasSystemd, systemctl } from "./service-manager.ts";
+
+/**
+ * `paceline install`: puts agents, service, example definition, completion and a new key in place.
+ * May be repeated: what is right is left alone, a key is never replaced, a definition never touched.
+ */
+export async function installCommand(
+  context: CliContext,
+  options: InstallOptions,
+): Promise<ExitCode> {
+  const root = options.root ?? "/";
+  const role = options.arbiter === true ? "arbiter" : "node";
+  refuseForPackage(AFTER_PACKAGE[role]);
+  const steps = installSteps(options.prefix ?? "/usr/local", root, role);
+  const results = carryOut(steps, root, options.dryRun === true);
+  if (context.json) printJson(context, { dryRun: options.dryRun === true, steps: results });
+  else {
+    showResults(context, results);
+    context.out(options.dryRun === true ? "(nothing was done: --dry-run)\n" : NEXT_STEPS[role]);
+    if (role === "node") await showBootServices(context, root);
+  }
+  const changed = results.some((each) => each.outcome !== "unchanged");
+  if (changed && options.root === undefined && options.dryRun !== true && hasSystemd()) {
+    await systemctl("daemon-reload");
+  }
+  return results.some((each) => each.warning !== undefined) ? EXIT.failed : EXIT.ok;
+}
+
+/** Who installs on a machine that has served alone has its services enabled, as a rule. */
+async function showBootServices(context: CliContext, root: string): Promise<void> {
+  const file = join(root, DEFAULT_DEFINITION);
+  if (!existsSync(file)) return;
+  const { definition } = await readDefinition(file);
+  if (definition === undefined) return;
+  for (const { message, hint } of bootDiagnostics(definition, root)) {
+    context.out(`${context.paint("yellow", "!")} ${message}\n  → ${hint}\n`);
+  }
+}
+
+function carryOut(steps: readonly Step[], root: string, dryRun: boolean): StepResult[] {
+  return asRoot("install", () =>
+    steps.flatMap((step) =>
+      step.kind === "tree" ? carryOutTree(step, root, dryRun) : [carryOutStep(step, root, dryRun)],
+    ),
+  );
+}
+
+function showResults(context: CliContext, results: readonly StepResult[]): void {
+  const rows = withoutModules(results).map((each) => [
+    each.outcome === "unchanged" ? context.paint("dim", "unchanged") : each.outcome,
+    each.path,
+    each.note ?? "",
+  ]);
+  for (const line of columns(rows)) context.out(`${line}\n`);
+  for (const each of results) {
+    if (each.warning !== undefined) context.err(`${context.paint("red", each.warning)}\n`);
+  }
+}
+
+/** Hundreds of files of the program itself are one line; the others are what an operator looks for. */
+function withoutModules(results: readonly StepResult[]): StepResult[] {
+  const inside = results.filter((each) => PROGRAM_FILE.test(each.path));
+  const rest = results.filter((each) => !PROGRAM_FILE.test(each.path));
+  const changed = inside.find((each) => each.outcome !== "unchanged");
+  const path = inside[0]?.path.replace(PROGRAM_FILE, "");
+  if (path === undefined) return rest;
+  const outcome = changed?.outcome ?? "unchanged";
+  return [{ path, outcome, note: `the program: ${inside.length} files` }, ...rest];
+}
+
+const PROGRAM_FILE = /(?<=\/lib\/paceline)\/.*$/;
+
+const NEXT_STEPS: Readonly<Record<InstallRole, string>> = {
+  node: `
+Next:
+  1. on the first node: paceline init --write; on the others: paceline init --join FILE, with the
+     file that it writes
+  2. on every node: systemctl enable --now paceline
+  3. paceline node check: tests the network between them (UDP port 7700)
+`,
+  arbiter: `
+Next:
+  1. put the cluster's key in /etc/paceline/arbiter.key, or this new one on every node
+     (quorum: arbiter-key-file); several clusters: see systemctl cat paceline-arbiter
+  2. systemctl enable --now paceline-arbiter
+  3. in cluster.yaml, quorum: { arbiter: this machine's address }, and paceline config apply
+`,
+};
+
+/** Of a distribution's package, which has put all in place and takes it away. */
+export function refuseForPackage(next: string): void {
+  if (!packageRoot().startsWith("/usr/lib/paceline/")) return;
+  const message =
+    "this paceline came with a package, so only the package manager installs and removes it";
+  throw new CliError("PACKAGED", message, next);
+}
+
+const AFTER_PACKAGE: Readonly<Record<InstallRole, string>> = {
+  node: "continue with: paceline init --write",
+  arbiter:
+    "copy the cluster's key to /etc/paceline/arbiter.key, and: systemctl enable --now paceline-arbiter",
+};
+
+/** Does what only root may do; other users get an error. */
+export function asRoot<Result>(command: string, work: () => Result): Result {
+  try {
+    return work();
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code !== "EACCES" && code !== "EPERM") throw error;
+    throw new CliError(code, message, `run this as root: sudo paceline ${command}`);
+  }
+}

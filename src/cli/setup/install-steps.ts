@@ -1,0 +1,208 @@
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { createKeyFile } from "../../io/storage/key-file.ts";
+import { CliError } from "../common/cli-error.ts";
+import { bashCompletion } from "./completion-script.ts";
+import type { InstallStep } from "./install-files.ts";
+import { type FileStep, isReleaseOf, type TreeStep } from "./install-tree.ts";
+import { launcherText, type ProgramName, startOf, unitText } from "./launch-command.ts";
+
+/** Where Pacemaker and paceline look for OCF agents: resource.d/PROVIDER/TYPE. */
+export const AGENT_DIR = "/usr/lib/ocf/resource.d/paceline";
+export const CONFIG_DIR = "/etc/paceline";
+export const NEEDRESTART_FILE = "/etc/needrestart/conf.d/paceline.conf";
+export const NODE_UNITS = [
+  "paceline.service",
+  "paceline-resources.service",
+  "paceline-units.target",
+] as const;
+const KEY_NOTE = "the same file belongs on every node";
+
+/** What a machine is to be: a node of a cluster, or an arbiter, which runs nothing. */
+export type InstallRole = "node" | "arbiter";
+
+export type Step = InstallStep | TreeStep;
+
+/** All that an installation consists of, in order. */
+export function installSteps(prefix: string, root: string, role: InstallRole): Step[] {
+  const source = packageRoot();
+  const home = programHome(source, prefix, root);
+  const program: Step[] = [
+    ...(isSame(join(root, home), source) ? [] : [programStep(source, home)]),
+    commandStep(`${prefix}/bin/paceline`, "cli", source, home),
+    commandStep(`${prefix}/bin/pacelined`, "daemon", source, home),
+    completionStep(prefix),
+  ];
+  if (role === "arbiter") {
+    const key: InstallStep = {
+      kind: "secret",
+      path: `${CONFIG_DIR}/arbiter.key`,
+      note: "nodes need it too (arbiter-key-file), or put the cluster's key here",
+      create: createKey,
+    };
+    return [
+      ...program,
+      unitStep(source, home, prefix, "paceline-arbiter.service"),
+      { kind: "directory", path: CONFIG_DIR, mode: 0o755 },
+      key,
+    ];
+  }
+  return [
+    ...program,
+    ...agentSteps(source),
+    ...NODE_UNITS.map((unit) => unitStep(source, home, prefix, unit)),
+    needrestartStep(source),
+    { kind: "directory", path: CONFIG_DIR, mode: 0o755 },
+    ...exampleSteps(source),
+    { kind: "secret", path: `${CONFIG_DIR}/key`, note: KEY_NOTE, create: createKey },
+    { kind: "directory", path: "/var/lib/paceline", mode: 0o700 },
+  ];
+}
+
+function isSame(place: string, source: string): boolean {
+  return existsSync(place) && realpathSync(place) === realpathSync(source);
+}
+
+function createKey(path: string): void {
+  const made = createKeyFile(path);
+  if ("problem" in made) throw new CliError("KEY_FILE", made.problem.message, made.problem.hint);
+}
+
+/** The package that this file belongs to; both src/ and dist/ are three levels below it. */
+export function packageRoot(): string {
+  return resolve(dirname(fileURLToPath(import.meta.url)), "../../..");
+}
+
+/**
+ * A package that npm put under the prefix is used where it is. A clone, which may move or vanish,
+ * is copied there.
+ */
+function programHome(source: string, prefix: string, root: string): string {
+  const installed = join(root, prefix, "lib");
+  const home = `${prefix}/lib/paceline`;
+  if (!existsSync(installed)) return home;
+  const place = relative(realpathSync(installed), source);
+  return place.startsWith("..") || isReleaseOf(home, source) ? home : join(prefix, "lib", place);
+}
+
+function programStep(source: string, home: string): TreeStep {
+  return { kind: "tree", path: home, files: programFiles(source, home) };
+}
+
+/** All that runs, with the Node.js that a package brings along. */
+export function programFiles(source: string, home: string): FileStep[] {
+  const files = ["bin", "dist", "agents", "etc", "systemd"].flatMap((folder) =>
+    treeSteps(join(source, folder), `${home}/${folder}`),
+  );
+  const modules = runtimeModules(source).flatMap((name) => {
+    const steps = treeSteps(join(source, "node_modules", name), `${home}/node_modules/${name}`);
+    // Commands of theirs, which nobody calls here.
+    return steps.filter(({ path }) => !/\/node_modules\/[^/]+\/(bin|man)\//.test(path));
+  });
+  const shipped = files.filter(({ path }) => !path.startsWith(`${home}/dist/tools/`));
+  const metadata = ["package.json", "LICENSE"].map((name) =>
+    fileStep(join(source, name), `${home}/${name}`),
+  );
+  return [...shipped, ...modules, ...metadata];
+}
+
+/** The packages that run time needs: dependencies, theirs, and so on. npm keeps them flat. */
+function runtimeModules(source: string): string[] {
+  const found = new Set<string>();
+  const visit = (directory: string): void => {
+    const manifest = JSON.parse(readFileSync(join(directory, "package.json"), "utf8")) as {
+      readonly dependencies?: Readonly<Record<string, string>>;
+    };
+    for (const name of Object.keys(manifest.dependencies ?? {}).sort()) {
+      const place = join(source, "node_modules", name);
+      if (found.has(name) || !existsSync(place)) continue;
+      found.add(name);
+      visit(place);
+    }
+  };
+  visit(source);
+  return [...found].sort();
+}
+
+export function agentSteps(source: string): FileStep[] {
+  const helpers = `${AGENT_DIR}/helpers/`;
+  const steps = treeSteps(join(source, "agents"), AGENT_DIR);
+  // The helpers are no agents: they stay with the program, which they run.
+  return steps
+    .filter((step) => !step.path.startsWith(helpers))
+    .map((step) =>
+      // Agents are programs whatever the file modes in a copied tree are; their library is not.
+      !step.path.startsWith(`${AGENT_DIR}/lib/`) ? { ...step, mode: 0o755 } : step,
+    );
+}
+
+/** npm has made links for its own packages, and wants to find them when it removes those. */
+function commandStep(
+  path: string,
+  program: ProgramName,
+  source: string,
+  home: string,
+): InstallStep {
+  return home.includes("/node_modules/")
+    ? { kind: "link", path, target: `${home}/dist/${program}/main.js` }
+    : { kind: "launcher", path, text: launcherText(startOf(program, source, home)) };
+}
+
+function unitStep(source: string, home: string, prefix: string, unit: string): InstallStep {
+  const text = readFileSync(join(source, `systemd/${unit}`), "utf8");
+  return {
+    kind: "file",
+    path: `${prefix}/lib/systemd/system/${unit}`,
+    mode: 0o644,
+    content: Buffer.from(unitText(text, source, home)),
+  };
+}
+
+export function needrestartStep(source: string): FileStep {
+  return fileStep(join(source, "systemd/needrestart.conf"), NEEDRESTART_FILE);
+}
+
+export function completionStep(prefix: string): FileStep {
+  return {
+    kind: "file",
+    path: `${prefix}/share/bash-completion/completions/paceline`,
+    mode: 0o644,
+    content: Buffer.from(bashCompletion()),
+  };
+}
+
+/** As examples beside it: the definition itself is the operator's. */
+function exampleSteps(source: string): InstallStep[] {
+  return treeSteps(join(source, "etc"), `${CONFIG_DIR}/examples`);
+}
+
+/** Types, source maps, tests, manuals: two thirds of the files, and none is read at run time. */
+const FOR_DEVELOPERS = /\.(d\.[cm]?ts|[cm]?ts|map|flow|yml|zip|html)$|^\.|^(?!LICEN[CS]E).*\.md$/i;
+/** Exceptions: the pages of `paceline help`, and the alert rules for Prometheus. */
+const FOR_OPERATORS = /\/dist\/manual\/[^/]+\.md$|\/etc\/monitoring\/[^/]+\.yml$/;
+const FOLDERS_FOR_DEVELOPERS = /^(\.github|benchmarks?|browser|docs|tests?)$/;
+
+export function treeSteps(from: string, to: string): FileStep[] {
+  if (!existsSync(from)) return [];
+  return readdirSync(from, { withFileTypes: true })
+    .sort((a, b) => (a.name < b.name ? -1 : 1))
+    .flatMap((entry) => {
+      const source = join(from, entry.name);
+      if (entry.isDirectory()) {
+        if (FOLDERS_FOR_DEVELOPERS.test(entry.name)) return [];
+        return treeSteps(source, `${to}/${entry.name}`);
+      }
+      const isWanted = FOR_OPERATORS.test(source) || !FOR_DEVELOPERS.test(entry.name);
+      return entry.isFile() && isWanted ? [fileStep(source, `${to}/${entry.name}`)] : [];
+    });
+}
+
+/** Programs whatever the file modes in a copied tree are. */
+const PROGRAM = /\/dist\/(cli|daemon)\/main\.js$|\/agents\/helpers\/[^/]+$/;
+
+function fileStep(source: string, path: string): FileStep {
+  const isProgram = PROGRAM.test(source);
+  const executable = isProgram || (statSync(source).mode & 0o111) !== 0;
+  return { kind: "file", path, mode: executable ? 0o755 : 0o644, content: readFileSync(source) };
+}

@@ -1,0 +1,113 @@
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { loadDefinition } from "../../config/load-definition.ts";
+import { hasSecrets } from "../../config/yaml/definition-secrets.ts";
+import { decodeWritten } from "../../core/written-text.ts";
+import { replaceFile } from "../../io/storage/atomic-file.ts";
+import { createKeyFile, parseKeys } from "../../io/storage/key-file.ts";
+import type { CliContext } from "../common/cli-context.ts";
+import { CliError } from "../common/cli-error.ts";
+import { asRoot } from "./install-command.ts";
+
+/** What a further node of a new cluster needs: one file to carry, which holds the secret. */
+interface JoinFile {
+  readonly "paceline-join": typeof JOIN_FORMAT;
+  readonly cluster: string;
+  readonly key: string;
+  readonly definition: string;
+}
+
+const JOIN_FORMAT = 1;
+
+const NEXT = "systemctl enable --now paceline";
+
+/** Puts definition and key in place on this node, and writes the join file for the others. */
+export function writeCluster(
+  context: CliContext,
+  cluster: string,
+  definition: string,
+  directory: string,
+): void {
+  const carried = join(directory, `${cluster}.join`);
+  asRoot("init --write", () => {
+    mkdirSync(directory, { recursive: true, mode: 0o755 });
+    putNew(join(directory, "cluster.yaml"), definition);
+    const keyFile = join(directory, "key");
+    if (!existsSync(keyFile)) {
+      const made = createKeyFile(keyFile);
+      if ("problem" in made) throw new CliError("KEY_FILE", made.problem.message);
+    }
+    const key = readFileSync(keyFile, "utf8");
+    const content: JoinFile = { "paceline-join": JOIN_FORMAT, cluster, key, definition };
+    replaceFile(carried, `${JSON.stringify(content)}\n`, { mode: 0o600 });
+  });
+  context.out(`wrote ${join(directory, "cluster.yaml")}, and the key beside it
+
+Next:
+  1. copy ${carried} to each other node, and run there: paceline init --join ${basename(carried)}
+     (it holds the cluster's key: delete it when all have joined)
+  2. on every node: ${NEXT}
+`);
+}
+
+/** On a further node: puts in place what the first one wrote. May be repeated. */
+export function joinCluster(context: CliContext, file: string, directory: string): void {
+  const { cluster, key, definition } = readJoinFile(file);
+  asRoot("init --join", () => {
+    mkdirSync(directory, { recursive: true, mode: 0o755 });
+    const file = join(directory, "cluster.yaml");
+    const keyFile = join(directory, "key");
+    // Without a definition the key there is one that `paceline install` made, and nobody has used.
+    if (existsSync(file)) putNew(keyFile, key, 0o600);
+    else replaceFile(keyFile, key, { mode: 0o600, lasting: true });
+    putNew(file, definition);
+  });
+  context.out(`this host belongs to cluster ${cluster}; delete ${file}, and: ${NEXT}\n`);
+}
+
+function readJoinFile(file: string): JoinFile {
+  const found = parseJson(readFileSync(file));
+  const version = found["paceline-join"];
+  if (typeof version === "number" && version > JOIN_FORMAT) {
+    const message = `${file} has format ${version}; this release reads up to ${JOIN_FORMAT}`;
+    throw new CliError("JOIN_FILE", message, "install the same release here as on the first node");
+  }
+  const { cluster, key, definition } = found;
+  const isWhole = [cluster, key, definition].every((each) => typeof each === "string");
+  if (version !== JOIN_FORMAT || !isWhole) {
+    throw new CliError(
+      "JOIN_FILE",
+      `${file} is not a join file`,
+      "paceline init --write makes one",
+    );
+  }
+  const keys = parseKeys(file, key as string);
+  const problem = "problem" in keys ? keys.problem.message : problemOf(definition as string);
+  if (problem === undefined) return found as unknown as JoinFile;
+  throw new CliError("JOIN_FILE", `${file} is damaged: ${problem}`, "copy it again");
+}
+
+/** Empty for what is not an object. */
+function parseJson(bytes: Uint8Array): Readonly<Record<string, unknown>> {
+  try {
+    const found: unknown = JSON.parse(decodeWritten(bytes) ?? "");
+    return typeof found === "object" && found !== null ? { ...found } : {};
+  } catch {
+    return {};
+  }
+}
+
+function problemOf(definition: string): string | undefined {
+  const { definition: read, diagnostics } = loadDefinition(definition);
+  if (read !== undefined) return undefined;
+  return diagnostics.find(({ severity }) => severity === "error")?.message;
+}
+
+/** Never in the place of something else: that may be another cluster's. */
+function putNew(path: string, text: string, mode = hasSecrets(text) ? 0o600 : 0o644): void {
+  if (!existsSync(path)) replaceFile(path, text, { mode, lasting: true });
+  else if (readFileSync(path, "utf8") !== text) {
+    const hint = "move it away if this host should join the new cluster";
+    throw new CliError("FILE_EXISTS", `${path} already exists and is different`, hint);
+  }
+}

@@ -1,0 +1,97 @@
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { stripVTControlCharacters } from "node:util";
+import { gunzipSync } from "node:zlib";
+import { foreignFile, isOwnDefinition } from "../../config/yaml/foreign-files.ts";
+import { decodeWritten } from "../../core/written-text.ts";
+import { type DecodedXml, decodeXml } from "../../interop/xml/xml-encoding.ts";
+import { CliError } from "../common/cli-error.ts";
+
+/** Of a cluster with thousands of resources; a small file must not become gigabytes. */
+const TEXT_MAX = 512 * 1024 * 1024;
+
+/**
+ * Reads a CIB file as it comes: in any encoding that it names, and packed, as Pacemaker keeps what its
+ * scheduler was given (pe-input-*.bz2).
+ */
+export function readCibText(path: string): DecodedXml {
+  const hint = "cibadmin --query > cib.xml makes one";
+  const decoded = decodeXml(unpack(path, readBytes(path, hint)));
+  return { ...decoded, text: withoutPrompts(decoded.text) };
+}
+
+/** Copied from a terminal there are a command before it and a prompt after it; lines keep their numbers. */
+function withoutPrompts(text: string): string {
+  const [, before = "", cib = "", after = ""] =
+    /^([^<>]*)(<.*<\/cib>\s*)([^<>]*)$/s.exec(text) ?? [];
+  if (before.trim() === "" && after === "") return text;
+  return before.replace(/[^\n]/g, "") + cib;
+}
+
+/**
+ * Reads another manager's text, packed or not, as people and Windows save it. `err` is told where letters are
+ * only guessed.
+ */
+export function readForeignText(path: string, err: (text: string) => void): string {
+  const bytes = unpack(path, readBytes(path));
+  const text = decodeWritten(bytes) ?? guessed(path, bytes, err);
+  // What terminals, web pages and exports add: colours, blanks that do not break, NUL after a text.
+  return stripVTControlCharacters(text)
+    .replace(/\r\n?/g, "\n")
+    .replace(/[^\P{Cc}\t\n]/gu, "")
+    .replaceAll("\u00a0", " ");
+}
+
+function guessed(path: string, bytes: Uint8Array, err: (text: string) => void): string {
+  const text = new TextDecoder("windows-1252").decode(bytes);
+  const line = 1 + text.split(/\r\n|\n|\r/).findIndex((each) => /[^\0-\x7f]/.test(each));
+  err(
+    `warning: ${path} is not UTF-8: letters such as those of line ${line} are read as Windows-1252\n` +
+      "→ if they come out wrong, save the file as UTF-8 first\n",
+  );
+  return text;
+}
+
+/** Another manager's file is named, with what reads it. */
+export function refuseOtherKind(path: string, text: string, importer: string): void {
+  if (isOwnDefinition(text)) {
+    const hint = `paceline config check ${path}`;
+    throw new CliError("FOREIGN_FILE", `${path} is already a definition of paceline`, hint);
+  }
+  const found = foreignFile(text);
+  if (found === undefined || found.importer === importer) return;
+  throw new CliError("FOREIGN_FILE", `${path} is ${found.name}`, found.hint);
+}
+
+function readBytes(path: string, hint?: string): Uint8Array {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") {
+      throw new CliError("NO_FILE", `no such file: ${path}`, hint);
+    }
+    const message = error instanceof Error ? error.message : String(error);
+    throw new CliError("NO_FILE", `cannot read ${path}: ${message}`);
+  }
+}
+
+function unpack(path: string, bytes: Uint8Array): Uint8Array {
+  const start = Buffer.from(bytes.subarray(0, 3)).toString("latin1");
+  try {
+    if (start.startsWith("\x1f\x8b")) return gunzipSync(bytes, { maxOutputLength: TEXT_MAX });
+    return start === "BZh" ? bunzip(bytes) : bytes;
+  } catch (error) {
+    const message = error instanceof Error ? error.message : String(error);
+    throw new CliError("NO_FILE", `cannot unpack ${path}: ${message}`, "unpack it first");
+  }
+}
+
+function bunzip(input: Uint8Array): Uint8Array {
+  const { error, status, stdout, stderr } = spawnSync("bzip2", ["-dc"], {
+    input,
+    maxBuffer: TEXT_MAX,
+  });
+  if (error !== undefined) throw error;
+  if (status !== 0) throw new Error(stderr.toString().trim().split("\n")[0]);
+  return stdout;
+}

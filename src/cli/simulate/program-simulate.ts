@@ -1,0 +1,43 @@
+import type { Command } from "commander";
+import type { CommandMaker, OptionSpec } from "../common/command-maker.ts";
+import { collect } from "../common/program-options.ts";
+import type { SimulateOptions } from "./simulate.ts";
+
+/** Which CIB to simulate, and what is to be otherwise in it. */
+export const SIMULATED: readonly OptionSpec[] = [
+  ["--cib <file>", "a Pacemaker CIB, status section included"],
+  ["--at <time>", "plan for this time (ISO 8601; default: the time in the CIB, or now)"],
+  [
+    "--node-fail <node>",
+    "what if this node is lost (can be repeated, like the other options below)",
+    collect,
+  ],
+  ["--node-up <node>", "what if this node comes up", collect],
+  ["--standby <node>", "what if this node goes into standby", collect],
+  ["--op-fail <operation>", "what if RESOURCE_OPERATION_INTERVALMS@NODE[=EXITCODE] fails", collect],
+  ["--ticket <change>", "what if TICKET=granted|revoked|standby|active", collect],
+  ["--quorum <yes|no>", "what if there is quorum, or none"],
+  ["--utilization <change>", "what if NODE:NAME=NUMBER is its capacity", collect],
+];
+
+const OPTIONS: readonly OptionSpec[] = [
+  ...SIMULATED,
+  [
+    "--explain <resource[@node]>",
+    "explain why the plan puts a resource where it is, or why not on that node",
+  ],
+  ["--dot", "the graph of actions for Graphviz"],
+  ["--batch", "read lines of JSON ({cib, at}) and answer each with a line of JSON"],
+];
+
+/** What shows without doing: simulate. */
+export function addSimulateCommands(program: Command, maker: CommandMaker): void {
+  maker.add<SimulateOptions>(
+    program,
+    "simulate",
+    "show what a cluster would do, why, and the result; nothing is changed",
+    async (context, _args, options) =>
+      (await import("./simulate.ts")).simulateCommand(context, options),
+    OPTIONS,
+  );
+}

@@ -1,0 +1,103 @@
+import type { Millis, WallTime } from "../../core/units.ts";
+import type { ControlClient } from "../../io/control/control-client.ts";
+import { takeApart } from "../../io/log/log-lines.ts";
+import { readLog } from "../../io/log/recent-log.ts";
+import { missingFeature } from "../../model/cluster/feature.ts";
+import type { TimelineEntry } from "../../model/reports/control.ts";
+import type { StatusReport } from "../../model/reports/status-report.ts";
+import { incidentsOf } from "../../monitoring/incidents.ts";
+import type { CliContext } from "../common/cli-context.ts";
+import { shownError } from "../common/cli-error.ts";
+
+/** Before and after an incident. */
+const MARGIN_MS: Millis = 10 * 60_000;
+/** Where there was no incident. */
+const RECENT_MS: Millis = 60 * 60_000;
+
+/** Logs of a megabyte each are not to crowd the links of the cluster. */
+const AT_ONCE = 3;
+
+/** More than a node waits for another one. */
+const PATIENCE_MS: Millis = 30_000;
+
+export interface LogSpan {
+  readonly from: WallTime;
+  readonly to: WallTime;
+}
+
+export interface ClusterLog {
+  /** Of all nodes, in the order of their clocks. */
+  readonly text: string;
+  /** Nodes whose log is not in it, and why. */
+  readonly missing: readonly string[];
+  readonly problems: readonly string[];
+}
+
+/** The time around the last incident. */
+export function logSpan(timeline: readonly TimelineEntry[] = [], now: WallTime): LogSpan {
+  const [last] = incidentsOf(timeline);
+  const [from, to] =
+    last === undefined
+      ? [now - RECENT_MS, now]
+      : [last.from - MARGIN_MS, (last.to ?? now) + MARGIN_MS];
+  return { from: Math.floor(from), to: Math.ceil(to) };
+}
+
+/** Only what this host has: its daemon does not answer. */
+export async function ownLog({ runDir }: CliContext, span: LogSpan): Promise<ClusterLog> {
+  const text = await readLog(runDir, span.from, span.to);
+  return { text, missing: [], problems: [] };
+}
+
+/** What the daemons of all nodes logged, each asked through the one of this host. */
+export async function clusterLog(
+  context: CliContext,
+  client: ControlClient,
+  status: StatusReport | undefined,
+  span: LogSpan,
+): Promise<ClusterLog> {
+  const self = status?.node;
+  const stateOf = new Map((status?.nodes ?? []).map(({ name, state }) => [name, state]));
+  const others = [...stateOf.keys()].filter((name) => name !== self);
+  const answer = await client.request({ method: "log", ...span }).catch(() => undefined);
+  // An older daemon does not know the question.
+  const own = answer?.text ?? (await ownLog(context, span)).text;
+  const texts = new Map([[self ?? "this node", own]]);
+  const problems = new Map<string, string>();
+  const ask = async (node: string): Promise<void> => {
+    // Of who is away nobody knows what it can do.
+    const isAway = ["offline", "unclean"].includes(stateOf.get(node) ?? "");
+    const missing = status && !isAway ? missingFeature(status, node, "log") : undefined;
+    if (missing !== undefined) {
+      problems.set(node, missing.message);
+      return;
+    }
+    try {
+      const options = { timeoutMs: PATIENCE_MS };
+      texts.set(node, (await client.request({ method: "log", node, ...span }, options)).text);
+    } catch (error) {
+      problems.set(node, shownError(error).message);
+    }
+  };
+  const waiting = [...others];
+  const inTurn = async (): Promise<void> => {
+    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) await ask(next);
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, inTurn));
+  const missing = others.filter((name) => problems.has(name));
+  return {
+    text: merged(texts),
+    missing,
+    problems: missing.map((name) => `log of ${name}: ${problems.get(name)}`),
+  };
+}
+
+/** One log by time; what a log says of itself stands before it. */
+function merged(texts: ReadonlyMap<string, string>): string {
+  const logs = [...texts].map(([node, text]) => ({ node, ...takeApart(text) }));
+  const prefaces = logs.flatMap(({ node, preface }) =>
+    preface === "" ? [] : [`log of ${node}: ${preface.trimEnd()}\n`],
+  );
+  const messages = logs.flatMap((log) => log.messages).sort((a, b) => a.at - b.at);
+  return [...prefaces, ...messages.map(({ text }) => text)].join("");
+}

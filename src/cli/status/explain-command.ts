@@ -1,0 +1,61 @@
+import { explainView } from "../../views/explain/explain-view.ts";
+import { serviceCalled, serviceExplanation } from "../../views/explain/service-explanation.ts";
+import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
+import { usageError } from "../common/cli-error.ts";
+import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { knownNode, rowsOf, unknownResource } from "../common/report-names.ts";
+import { printExplanation } from "../simulate/explain-simulation.ts";
+import { simulateCib } from "../simulate/simulate-cib.ts";
+import { givenWhatIfs, type WhatIfOptions } from "../simulate/what-if-options.ts";
+
+export interface ExplainOptions extends WhatIfOptions {
+  readonly cib?: string;
+  readonly at?: string;
+}
+
+/** `paceline explain RESOURCE [NODE]`: of the live cluster, or of what a CIB makes of itself. */
+export async function explainCommand(
+  context: CliContext,
+  resource: string,
+  node: string | undefined,
+  options: ExplainOptions,
+): Promise<ExitCode> {
+  const { cib } = options;
+  if (cib === undefined) return await explainLive(context, resource, node, options);
+  const simulation = simulateCib(context, { ...options, cib }, true);
+  printExplanation(context, simulation, resource, node);
+  return EXIT.ok;
+}
+
+async function explainLive(
+  context: CliContext,
+  resource: string,
+  node: string | undefined,
+  options: ExplainOptions,
+): Promise<ExitCode> {
+  if (options.at !== undefined || givenWhatIfs(options)) {
+    throw usageError("what-if flags cannot change the live cluster", "use them with --cib FILE");
+  }
+  return await withClient(context, async (client) => {
+    const status = await client.request({ method: "status" });
+    const only = node === undefined ? {} : { node: knownNode(status, node) };
+    const isResource = rowsOf(status, resource).length > 0;
+    const service = isResource ? undefined : serviceCalled(status, resource);
+    const report = await client
+      .request({ method: "explain", resource: service?.resource ?? resource, ...only })
+      .catch((error: unknown) => {
+        const isUnknown = (error as { code?: unknown }).code === "UNKNOWN_RESOURCE";
+        throw isUnknown ? unknownResource(status, resource) : error;
+      });
+    const meant = new Set(report.placements.map((each) => each.resource));
+    const rows = status.resources.filter(({ id }) => meant.has(id));
+    if (context.json) {
+      printJson(context, service === undefined ? report : { ...report, service });
+      return EXIT.ok;
+    }
+    const lines = service ? serviceExplanation(service, status, context.paint) : [];
+    for (const line of lines) context.out(`${line}\n`);
+    context.out(explainView({ report, status, rows, node }, context.paint));
+    return EXIT.ok;
+  });
+}

@@ -1,0 +1,94 @@
+import type { TicketAction, TicketReport } from "../../model/reports/control.ts";
+import { changesView } from "../../views/explain/changes-view.ts";
+import { columns } from "../../views/format/columns.ts";
+import { plain } from "../../views/format/paint.ts";
+import { ticketRows } from "../../views/status/ticket-rows.ts";
+import {
+  authorOf,
+  type CliContext,
+  confirm,
+  printJson,
+  withClient,
+} from "../common/cli-context.ts";
+import { usageError } from "../common/cli-error.ts";
+import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { type WaitOptions, waitMs, type YesOptions } from "../common/program-options.ts";
+import { settleAndVerify } from "../common/settle.ts";
+
+export type TicketOptions = YesOptions & WaitOptions;
+
+/** `paceline ticket list`. */
+export async function listTickets(context: CliContext): Promise<ExitCode> {
+  const report = await withClient(context, (client) => client.request({ method: "status" }));
+  if (context.json) {
+    printJson(context, report.tickets ?? []);
+    return EXIT.ok;
+  }
+  const lines = columns(ticketRows(report, context.paint));
+  for (const line of lines) context.out(`${line}\n`);
+  if (lines.length === 0) context.out("no constraint needs a ticket (constraints: ticket)\n");
+  return EXIT.ok;
+}
+
+/** `paceline ticket grant|revoke|standby|activate TICKET`: shows what comes of it, asks, does it. */
+export async function changeTicket(
+  context: CliContext,
+  action: TicketAction,
+  ticket: string,
+  options: TicketOptions,
+): Promise<ExitCode> {
+  return await withClient(context, async (client) => {
+    const request = { method: "ticket", action, ticket, author: authorOf(context) } as const;
+    const plan = await client.request({ ...request, dryRun: true });
+    if (!plan.unchanged && !(await isMeant(context, action, plan, options))) {
+      context.err("nothing was changed\n");
+      return EXIT.failed;
+    }
+    // That it is so already is asked as well: an answer to a change is the word of a quorum.
+    const report = await client.request(request);
+    if (!context.json) say(context, report);
+    const timeoutMs = waitMs(options);
+    if (timeoutMs !== undefined) {
+      await settleAndVerify(context, client, timeoutMs, () => "nothing is left to do");
+    }
+    if (context.json) printJson(context, { ...report, settled: timeoutMs !== undefined });
+    return EXIT.ok;
+  });
+}
+
+/** A cluster cannot see which tickets other sites hold, so the operator has to confirm it. */
+async function isMeant(
+  context: CliContext,
+  action: TicketAction,
+  { ticket, changes }: TicketReport,
+  options: TicketOptions,
+): Promise<boolean> {
+  const isGrant = action === "grant";
+  const fenced = changes.flatMap((row) => (row.action === "fence" ? [row.node ?? ""] : []));
+  const isGrave = isGrant || fenced.length > 0;
+  if (options.yes === true || (!isGrave && (!context.interactive || changes.length === 0))) {
+    return true;
+  }
+  const question = isGrant
+    ? `Is it certain that no other site has the ticket ${plain(ticket.id)}? If one has, what needs it runs twice.`
+    : fenced.length > 0
+      ? `This cuts the power of ${plain(fenced.join(", "))} at once (loss-policy: fence). Continue?`
+      : "Continue?";
+  if (!context.interactive) {
+    throw usageError(
+      `not done, because there is no terminal to ask on: ${question}`,
+      "if so: --yes",
+    );
+  }
+  for (const line of changesView(changes, context.paint)) context.out(`${line}\n`);
+  return await confirm(context, question, false);
+}
+
+function say(context: CliContext, { ticket, unchanged, changes }: TicketReport): void {
+  const state = ticket.granted ? "granted" : "not granted";
+  const already = unchanged ? " already" : "";
+  const standby = ticket.standby ? ", in standby" : "";
+  context.out(`ticket ${plain(ticket.id)} is${already} ${state}${standby}\n`);
+  if (unchanged) return;
+  for (const line of changesView(changes, context.paint)) context.out(`${line}\n`);
+}

@@ -1,0 +1,181 @@
+import { closest } from "../../core/suggestion.ts";
+import { parseBoolean } from "../../core/written-boolean.ts";
+import { parseDuration } from "../../core/written-duration.ts";
+import type { AgentMetaData, AgentParameter } from "../../model/agents/agent-meta-data.ts";
+import { formatAgentName } from "../../model/agents/agent-name.ts";
+import { wantedInstead } from "../../model/agents/parameter-content.ts";
+import type { Diagnostic } from "../../model/definition/diagnostic.ts";
+import type { AgentUse, WrittenParam } from "../values/load-context.ts";
+import { booleanHint, choiceHint } from "../values/value-hints.ts";
+import { quote } from "../values/value-readers.ts";
+import { DefinitionReport } from "../yaml/definition-report.ts";
+import type { SourceText } from "../yaml/source-text.ts";
+import { isDescribed, meantChoice } from "./described-choices.ts";
+
+/** Every agent of resource-agents takes these, and none lists them (ocf-shellfuncs, "tracing"). */
+const UNLISTED = ["trace_ra", "trace_dir"];
+/** What paceline itself gives a fence agent, or reads for it. */
+const GIVEN_TO_FENCING = ["action", "plug", "port", "nodename", "password", "password_file"];
+
+/**
+ * Compares what a definition gives to the agents of others with what these say of themselves. Only
+ * warnings: meta-data may be incomplete, and of another version than on the other nodes.
+ */
+export function checkForeignParams(
+  uses: readonly AgentUse[],
+  metaDataOf: (agent: string) => AgentMetaData | undefined,
+  source: SourceText,
+): Diagnostic[] {
+  const report = new DefinitionReport(source);
+  const templates = new Map(uses.map((use) => [use.id, use]));
+  for (const use of uses) {
+    const template = use.template === undefined ? undefined : templates.get(use.template);
+    const agent = use.agent ?? template?.agent;
+    if (agent === undefined || agent.provider === "paceline") continue;
+    const metaData = metaDataOf(formatAgentName(agent));
+    if (metaData === undefined || metaData.parameters.length === 0) continue;
+    const isFencing = agent.class === "stonith";
+    const label = isFencing ? agent.type : formatAgentName(agent);
+    const checked: Checked = { use, label, isFencing, metaData, report };
+    const meant = checkGiven(checked);
+    // Resources may add what a template lacks.
+    if (use.isTemplate) continue;
+    checkRequired(checked, [...use.params.keys(), ...(template?.params.keys() ?? []), ...meant]);
+  }
+  return report.diagnostics();
+}
+
+interface Checked {
+  readonly use: AgentUse;
+  readonly label: string;
+  readonly isFencing: boolean;
+  readonly metaData: AgentMetaData;
+  readonly report: DefinitionReport;
+}
+
+/** Returns what was given by a file, or most likely meant by names that the agent does not know. */
+function checkGiven({ use, label, isFencing, metaData, report }: Checked): string[] {
+  const names = metaData.parameters.map(({ name }) => name);
+  const meant: string[] = [];
+  for (const [written, param] of use.params) {
+    const name = isFencing ? written.replaceAll("-", "_") : written;
+    const known = metaData.parameters.find((each) => each.name === name);
+    if (known !== undefined) {
+      const what = `${written} of ${use.id}`;
+      const isTold = !isFencing && checkTruth(report, what, known, param);
+      if (!isTold) checkValue(report, what, known, param, isFencing);
+      checkRest(
+        report,
+        what,
+        param,
+        names.filter((each) => !use.params.has(each)),
+      );
+      continue;
+    }
+    const fromFile = /^(.+)-file$/.exec(written)?.[1];
+    if (!isFencing && fromFile !== undefined && names.includes(fromFile)) {
+      meant.push(fromFile);
+      continue;
+    }
+    if (UNLISTED.includes(name) || (isFencing && GIVEN_TO_FENCING.includes(name))) continue;
+    const message = `the agent ${label} has no parameter ${quote(written)} (${use.id})`;
+    const list = isFencing ? `${label} -o metadata` : `paceline agent info ${label}`;
+    const near = closest(name, names);
+    if (near !== undefined) meant.push(near);
+    const hint = near === undefined ? `${list} lists them` : `did you mean ${near}?`;
+    report.warning("UNKNOWN_PARAM", param.keySpan, message, hint);
+  }
+  return meant;
+}
+
+/** The spellings of true that agents know by ocf_is_true (ocf-shellfuncs); all others are false. */
+const TRUE = /^(yes|true|1|YES|TRUE|True|ja|on|ON)$/;
+
+function checkTruth(
+  report: DefinitionReport,
+  what: string,
+  { type, defaultValue = "" }: AgentParameter,
+  { text, span }: WrittenParam,
+): boolean {
+  const isTruth = type === "boolean" || /^(true|false|yes|no)$/.test(defaultValue);
+  if (!isTruth || parseBoolean(text) !== true || TRUE.test(text)) return false;
+  const message = `${what}: agents treat ${quote(text)} as false`;
+  report.warning("BAD_PARAM", span, message, "write true");
+  return true;
+}
+
+function checkValue(
+  report: DefinitionReport,
+  what: string,
+  known: AgentParameter,
+  { text, span }: WrittenParam,
+  isFencing: boolean,
+): void {
+  const wantedOf = isFencing ? wantedByFencing : wantedByAgent;
+  // Some agents name a type that not even their own default has.
+  if (wantedOf(known, known.defaultValue ?? "") !== undefined) return;
+  const wanted = isDescribed(known, text) ? undefined : wantedOf(known, text);
+  const isWord = known.type === "string" && !isFencing && parseBoolean(text) === undefined;
+  const meant = isWord ? meantChoice(known, text) : undefined;
+  if (meant !== undefined) {
+    const message = `${what} is ${quote(text)}, which the agent does not list among its values`;
+    report.warning("BAD_PARAM", span, message, `did you mean ${meant}?`);
+  }
+  if (wanted === undefined) return;
+  const { choices = [], defaultValue = "" } = known;
+  const ms = parseDuration(text) ?? 0;
+  // The unit is what people add, as everywhere else in the definition.
+  const isTime = /[a-z]/i.test(text) && ms > 0 && ms % 1000 === 0;
+  const standard =
+    defaultValue === "" ? "see the agent's manual" : `the default is ${defaultValue}`;
+  const plain = isTime ? `write ${ms / 1000}` : standard;
+  const truth = known.type === "boolean" ? booleanHint(text) : plain;
+  const hint = choices.length > 0 ? choiceHint(text, choices) : truth;
+  report.warning("BAD_PARAM", span, `${what} must be ${wanted}, not ${quote(text)}`, hint);
+}
+
+/** Shell scripts compare letter by letter. */
+function wantedByAgent(known: AgentParameter, text: string): string | undefined {
+  const { type, choices = [] } = known;
+  const isChoice = choices.includes(text) || text === "" || choices.length === 0;
+  if (type === "select" && !isChoice) return `one of ${choices.join(", ")}`;
+  return wantedInstead(known, text);
+}
+
+/** As fencing.py reads them: choices in any case, seconds as digits, and neither y nor n. */
+function wantedByFencing(known: AgentParameter, text: string): string | undefined {
+  if (known.type === "second") {
+    return /^[+-]?\d*$/.test(text.trim()) ? undefined : "a whole number of seconds";
+  }
+  if (known.type === "boolean" && /^[yn]$/i.test(text)) return "true or false";
+  return wantedInstead(known, text);
+}
+
+/** `{ configfile: /etc/x port=80 }`: without a comma, the second is a part of the first. */
+function checkRest(
+  report: DefinitionReport,
+  what: string,
+  { text, span }: WrittenParam,
+  others: readonly string[],
+): void {
+  const [, value, name, rest] = /^([^\s-][^\s;]*)[\s;]+([\w-]+)\s*[=:]\s*(\S.*)$/.exec(text) ?? [];
+  if (name === undefined || !others.includes(name)) return;
+  const message = `${what} ends with ${quote(`${name}=${rest}`)}, which looks like another parameter`;
+  const hint = `put a comma between the two: ${value}, ${name}: ${rest}`;
+  report.warning("NO_COMMA", span, message, hint);
+}
+
+function checkRequired(
+  { use, label, isFencing, metaData, report }: Checked,
+  names: readonly string[],
+): void {
+  const given = new Set(isFencing ? names.map((name) => name.replaceAll("-", "_")) : names);
+  if (isFencing) for (const name of GIVEN_TO_FENCING) given.add(name);
+  const former = new Set(metaData.parameters.map(({ replaces }) => replaces));
+  for (const { name, required, defaultValue = "", replaces = name } of metaData.parameters) {
+    if (!required || defaultValue !== "" || former.has(name)) continue;
+    if (given.has(name) || given.has(replaces)) continue;
+    const message = `${use.id} lacks the parameter ${name}, which the agent ${label} requires`;
+    report.warning("MISSING_PARAM", use.span, message, `params: { ${name}: … }`);
+  }
+}

@@ -1,0 +1,62 @@
+import { closest } from "../../core/suggestion.ts";
+import { formatAgentName } from "../../model/agents/agent-name.ts";
+import type { Diagnostic } from "../../model/definition/diagnostic.ts";
+import type { AgentName } from "../../model/definition/policy-definition.ts";
+import type { AgentUse } from "../values/load-context.ts";
+import { DefinitionReport } from "../yaml/definition-report.ts";
+import type { SourceText } from "../yaml/source-text.ts";
+
+/** What the host that checks knows of its agents. */
+export interface HostAgents {
+  /** It is a node of the cluster: what is not here is missing. */
+  readonly isNode: boolean;
+  readonly isInstalled: (agent: AgentName) => boolean;
+  /** The names of all OCF agents here. */
+  readonly names: () => readonly string[];
+}
+
+/**
+ * Agents that can't be run on this host. A definition may be written elsewhere: there only what looks
+ * like a slip is spoken of.
+ */
+export function checkPresence(
+  uses: readonly AgentUse[],
+  host: HostAgents,
+  source: SourceText,
+): Diagnostic[] {
+  const report = new DefinitionReport(source);
+  const missing = new Map<string, { agent: AgentName; uses: AgentUse[] }>();
+  for (const use of uses) {
+    if (use.agent === undefined || use.agent.provider === "paceline") continue;
+    const name = formatAgentName(use.agent);
+    const known = missing.get(name);
+    if (known !== undefined) known.uses.push(use);
+    else if (!host.isInstalled(use.agent)) missing.set(name, { agent: use.agent, uses: [use] });
+  }
+  for (const [name, { agent, uses: users }] of missing) {
+    const near = agent.class === "ocf" ? meantAgent(agent, host.names()) : undefined;
+    if (near === undefined && !host.isNode) continue;
+    const label = agent.class === "stonith" ? agent.type : name;
+    const message = `${label} is not installed on this host (${users.map(({ id }) => id).join(", ")})`;
+    const hint = near === undefined ? whereFrom(agent) : `did you mean ${near}?`;
+    report.warning("AGENT_MISSING", users[0]!.span, message, hint);
+  }
+  return report.diagnostics();
+}
+
+/** The same agent of another provider, or one with almost that name. */
+function meantAgent({ provider, type }: AgentName, names: readonly string[]): string | undefined {
+  const elsewhere = names.find((name) => name.endsWith(`:${type}`));
+  if (elsewhere !== undefined) return elsewhere;
+  const prefix = `ocf:${provider}:`;
+  const types = names.filter((name) => name.startsWith(prefix)).map((n) => n.slice(prefix.length));
+  const near = closest(type, types);
+  return near === undefined ? undefined : prefix + near;
+}
+
+function whereFrom({ class: agentClass, provider }: AgentName): string {
+  const where = "on every node that may run it";
+  if (agentClass === "stonith") return `install the package fence-agents on every node`;
+  if (provider === "heartbeat") return `install the package resource-agents ${where}`;
+  return `install it ${where}`;
+}

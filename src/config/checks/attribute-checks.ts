@@ -1,0 +1,68 @@
+import { closest } from "../../core/suggestion.ts";
+import type { CheckSettings } from "../../model/definition/definition.ts";
+import type { Constraint } from "../../model/definition/policy-definition.ts";
+import type { NodeSource } from "../sections/nodes-section.ts";
+import type { LoadContext } from "../values/load-context.ts";
+import { quote } from "../values/value-readers.ts";
+import type { YamlEntry } from "../yaml/yaml-tree.ts";
+
+/**
+ * Agents that keep a node attribute, with the parameter that names it and the name it has otherwise.
+ * Others set attributes as well, and so do people: only what looks like a slip is spoken of.
+ */
+const KEEPERS: Readonly<Record<string, string>> = { ping: "pingd", pingd: "pingd", SysInfo: "" };
+
+/** Every node has these. */
+const BUILT_IN = ["#uname", "#id", "#kind", "#is_dc", "#cluster-name", "#site-name"];
+
+/** Warns of node attributes in rules that nothing sets, and that are almost one which is set. */
+export function checkAttributes(
+  context: LoadContext,
+  nodes: readonly NodeSource[],
+  checks: readonly Pick<CheckSettings, "attribute">[],
+): void {
+  const known = new Set([
+    ...BUILT_IN,
+    ...nodes.flatMap(({ policy }) => policy.attributes.flatMap(({ values }) => [...values.keys()])),
+    ...checks.map(({ attribute }) => attribute),
+    ...context.agentUses.flatMap(({ agent, params }) => {
+      const name = params.get("name")?.text ?? KEEPERS[agent?.type ?? ""] ?? "";
+      return name === "" ? [] : [name];
+    }),
+  ]);
+  for (const { name, span } of context.attributeUses) {
+    if (known.has(name) || name.startsWith("#health")) continue;
+    const isBuiltIn = name.startsWith("#");
+    const candidates = [...known].filter((each) => each.startsWith("#") === isBuiltIn);
+    const near = closest(name, candidates);
+    if (near === undefined) continue;
+    // Once for each name is enough.
+    known.add(name);
+    const message = `a rule asks for the node attribute ${quote(name)}, which nothing sets`;
+    context.report.warning("UNKNOWN_ATTRIBUTE", span, message, `did you mean ${near}?`);
+  }
+}
+
+/** A check whose attribute nothing asks for moves nothing: most likely its rule was forgotten. */
+export function checkChecks(
+  context: LoadContext,
+  entry: YamlEntry | undefined,
+  checks: readonly CheckSettings[],
+  constraints: readonly Constraint[],
+): void {
+  const used = new Set(context.attributeUses.map(({ name }) => name));
+  for (const constraint of constraints) {
+    if (constraint.kind === "colocation") used.add(constraint.nodeAttribute ?? "");
+    if (constraint.kind === "location") {
+      for (const { scoreAttribute = "" } of constraint.rules) used.add(scoreAttribute);
+    }
+  }
+  const entries = entry?.value.kind === "map" ? entry.value.entries : [];
+  for (const { name, attribute } of checks) {
+    if (used.has(attribute) || attribute.startsWith("#health")) continue;
+    const message = `check ${name} has no effect: no resource requires it, and no rule uses its attribute ${attribute}`;
+    const hint = `write requires: ${name} under each resource that is to run only where it passes`;
+    const span = entries.find(({ key }) => key === name)?.keySpan;
+    context.report.warning("CHECK_UNUSED", span, message, hint);
+  }
+}

@@ -1,0 +1,120 @@
+import { isLinkLocal, listedAddresses } from "../../model/definition/vip-addresses.ts";
+import { canonicalIp, parseIpWithPrefix } from "../../model/network/ip-literal.ts";
+import {
+  InheritedParams,
+  type ParamValue,
+  type PrimitiveSource,
+} from "../resources/inherited-params.ts";
+import type { ResourceSource } from "../resources/resource-entry.ts";
+import type { NodeSource } from "../sections/nodes-section.ts";
+import { ADDRESS_AGENTS } from "../services/service-addresses.ts";
+import type { ServicesSource } from "../services/services-section.ts";
+import type { LoadContext } from "../values/load-context.ts";
+
+interface AddressSections {
+  readonly nodes: readonly NodeSource[];
+  /** With those that were made for services. */
+  readonly resources: readonly ResourceSource[];
+  readonly templates: readonly ResourceSource[];
+  readonly services: ServicesSource;
+}
+
+/** A node or a resource that has an address. */
+interface Holder {
+  /** As a message names it. */
+  readonly label: string;
+  /** The interface of a link-local address, where it is known. */
+  readonly link: string | undefined;
+  /** The resource was made for a service. */
+  readonly isMade: boolean;
+}
+
+interface Claim extends Holder {
+  readonly source: PrimitiveSource;
+  /** In one spelling, without the link. */
+  readonly address: string;
+  readonly written: string;
+  readonly param: ParamValue;
+}
+
+/**
+ * Warns of an address that is held twice, where a resource inherits it or its agent. `checkResources` refuses
+ * the other duplicates; these have to load, because stored definitions and neighbouring releases may have them.
+ */
+export function checkInheritedAddresses(context: LoadContext, sections: AddressSections): void {
+  const holders = new Map<string, Holder[]>();
+  const hold = (address: string, holder: Holder): void => {
+    const known = holders.get(address);
+    if (known === undefined) holders.set(address, [holder]);
+    else known.push(holder);
+  };
+  for (const { name, addresses } of sections.nodes) {
+    for (const { zone, ...ip } of addresses.map((each) => each.ip)) {
+      hold(canonicalIp(ip), { label: `node ${name}`, link: zone, isMade: false });
+    }
+  }
+  const params = new InheritedParams(sections.resources, sections.templates);
+  const made = servicesByResource(sections.services);
+  const claims = sections.resources.flatMap((source) =>
+    source.kind === "primitive" ? claimsOf(source, params, made.get(source.id)) : [],
+  );
+  for (const claim of claims) if (!isInherited(claim)) hold(claim.address, claim);
+  for (const claim of claims.filter(isInherited)) {
+    const other = holders.get(claim.address)?.find((each) => mayShareLink(each, claim));
+    if (other !== undefined) warn(context, claim, other);
+    hold(claim.address, claim);
+  }
+}
+
+/** For each resource that was made for a service, the name of that service. */
+function servicesByResource({ services, resources }: ServicesSource): Map<string, string> {
+  const made = new Set(resources.map(({ id }) => id));
+  const served = services.filter(({ resource }) => made.has(resource));
+  return new Map(served.toReversed().map(({ resource, name }) => [resource, name]));
+}
+
+/** Each address once, however often the resource has it. */
+function claimsOf(
+  source: PrimitiveSource,
+  params: InheritedParams,
+  service: string | undefined,
+): Claim[] {
+  if (!ADDRESS_AGENTS.includes(params.agentOf(source)?.type ?? "")) return [];
+  const nic = params.valuesOf(source, "nic")[0]?.text || undefined;
+  const isMade = service !== undefined;
+  const claims = new Map<string, Claim>();
+  for (const param of params.valuesOf(source, "ip")) {
+    const label = `resource ${nameOf(source, param)}${isMade ? `, which is made for service ${service}` : ""}`;
+    for (const written of listedAddresses(param.text)) {
+      const parsed = parseIpWithPrefix(written);
+      if (parsed === undefined) continue;
+      const { zone, ...ip } = parsed.ip;
+      const address = canonicalIp(ip);
+      const link = isLinkLocal(written) ? (nic ?? zone) : undefined;
+      if (claims.has(address)) continue;
+      claims.set(address, { label, link, isMade, source, address, written, param });
+    }
+  }
+  return [...claims.values()];
+}
+
+function isInherited({ source, param }: Claim): boolean {
+  return param.from !== undefined || source.primitive.template !== undefined;
+}
+
+function mayShareLink(a: Holder, b: Holder): boolean {
+  return a.link === undefined || b.link === undefined || a.link === b.link;
+}
+
+function nameOf({ id }: PrimitiveSource, { from }: ParamValue): string {
+  return from === undefined ? id : `${id} (from ${from})`;
+}
+
+function warn(context: LoadContext, { source, written, param }: Claim, other: Holder): void {
+  const { id, span } = source;
+  const message = `the address ${written} of ${nameOf(source, param)} is also that of ${other.label}`;
+  const hint = other.isMade
+    ? `write it in ${id} itself, so that the service uses ${id}: params: { ip: ${JSON.stringify(param.text)} }`
+    : `give ${id} an address that is not in use: params: { ip: … }`;
+  context.report.warning("DUPLICATE_ADDRESS", span, message, hint);
+}

@@ -1,0 +1,58 @@
+import { isLoopback, isWithin, parseIp } from "../../model/network/ip-literal.ts";
+import type { InterfaceState } from "../../model/network/network-state.ts";
+
+/** An address of this host by which it takes other nodes for itself. */
+export interface TakenForOwn {
+  /** With its prefix length. */
+  readonly address: string;
+  readonly interface: string;
+  /** What it sends to them stays here, and what they send is dropped. */
+  readonly nodes: readonly string[];
+}
+
+/**
+ * The addresses of this host that keep it from other nodes. The kernel delivers to itself what is sent to an
+ * address of any interface, and on the loopback interface to the whole IPv4 network of an address
+ * (net/ipv4/fib_frontend.c, fib_add_ifaddr: RTN_LOCAL with IFF_LOOPBACK); what comes from such a source is
+ * dropped as martian (fib_validate_source). `others`: the addresses of the other nodes.
+ */
+export function takenForOwn(
+  interfaces: readonly Pick<InterfaceState, "name" | "addresses">[],
+  others: ReadonlyMap<string, readonly string[]>,
+): TakenForOwn[] {
+  return interfaces.flatMap(({ name, addresses }) =>
+    addresses.flatMap((address) => {
+      const [text = "", length = ""] = address.split("/");
+      const ip = parseIp(text);
+      // A cluster on one host, to try it out, has its nodes there on purpose.
+      if (ip === undefined || isLoopback(ip)) return [];
+      const whole = ip.family === 4 ? 32 : 128;
+      const prefix = name === "lo" && ip.family === 4 ? Number(length) : whole;
+      const nodes = [...others].flatMap(([node, all]) => {
+        const isHere = all.some((each) => isWithin(parseIp(each)?.bytes, ip.bytes, prefix));
+        return isHere ? [node] : [];
+      });
+      return nodes.length === 0 ? [] : [{ address, interface: name, nodes }];
+    }),
+  );
+}
+
+/** What to say of it to people. */
+export function takenForOwnWords({ address, interface: name, nodes }: TakenForOwn): {
+  readonly message: string;
+  readonly hint: string;
+} {
+  const [text = "", length = ""] = address.split("/");
+  const names = nodes.join(", ");
+  const remove = `ip address del ${address} dev ${name}`;
+  if (name !== "lo" || length === "32" || length === "128") {
+    return {
+      message: `${address} on ${name} is an address of ${names}, so this host receives nothing from ${names} there`,
+      hint: `each host needs addresses of its own: ${remove}; or correct nodes: in cluster.yaml`,
+    };
+  }
+  return {
+    message: `${address} on lo makes this host treat the whole network as its own, so it receives nothing from ${names} there`,
+    hint: `on lo an address needs the prefix length 32: ${remove} && ip address add ${text}/32 dev lo`,
+  };
+}

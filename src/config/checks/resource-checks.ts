@@ -1,0 +1,178 @@
+import { plainValue } from "../../model/definition/plain-value.ts";
+import type { ResourceDefinition } from "../../model/definition/policy-definition.ts";
+import { isLinkLocal, listedAddresses } from "../../model/definition/vip-addresses.ts";
+import {
+  canonicalIp,
+  type IpLiteral,
+  isMulticast,
+  parseIpWithPrefix,
+  parsePrefix,
+  roleInNetwork,
+} from "../../model/network/ip-literal.ts";
+import { checkOwnParams } from "../resources/builtin-agent-params.ts";
+import type { ResourceSource } from "../resources/resource-entry.ts";
+import type { NodeSource } from "../sections/nodes-section.ts";
+import { agentInsteadOf } from "../values/fencing-options.ts";
+import type { LoadContext } from "../values/load-context.ts";
+import { quote, type Word } from "../values/value-readers.ts";
+import { checkWays } from "./route-checks.ts";
+
+/** Checks what our own agents are given, and what can't be meant. */
+export function checkResources(
+  context: LoadContext,
+  sources: readonly ResourceSource[],
+  nodes: readonly NodeSource[],
+): void {
+  const owners = new Map<string, string>();
+  for (const node of nodes) {
+    for (const { ip } of node.addresses) owners.set(canonicalIp(ip), `node ${node.name}`);
+  }
+  for (const source of sources) {
+    if (source.kind !== "primitive") continue;
+    const { agent, template } = source.primitive;
+    checkOwnParams(context, source);
+    checkTexts(context, source);
+    if (agent?.class === "stonith" && !context.simulation) {
+      const hint = `fencing: { devices: { ${source.id}: { agent: ${agentInsteadOf(agent.type)}, targets: […], params: … } } }`;
+      const message = `resource ${source.id} is a fence device of Pacemaker: nothing is fenced with it here`;
+      context.report.warning("STONITH_RESOURCE", source.span, message, hint);
+    }
+    if (agent?.provider === "paceline" && agent.type === "service" && template === undefined) {
+      checkService(context, source);
+    }
+    if (agent?.class === "exec" && agent.type === "exec" && !source.params.has("command")) {
+      const hint = "params: { command: … }, or agent: exec:/path/of/the/command";
+      const message = `resource ${source.id} has no command (params: command)`;
+      context.report.error("MISSING_KEY", source.span, message, hint);
+    }
+    if (agent?.provider === "paceline" && agent.type === "vip" && template === undefined) {
+      checkVip(context, source, owners);
+      checkWays(context, source);
+    }
+  }
+}
+
+/** `{{ name }}` and `{% if … %}` of Jinja; not `{{.State}}`, which Docker's commands take. */
+const UNFILLED = /\{\{-?\s*[a-z_][\w.]*\s*(?:\|[^{}]*)?-?\}\}|\{%.+?%\}/i;
+
+/** Agents take each letter as it stands, so what was left there by mistake is part of a path or a name. */
+function checkTexts(
+  context: LoadContext,
+  { id, params }: ResourceSource & { kind: "primitive" },
+): void {
+  for (const [name, { text, span }] of params) {
+    const unfilled = UNFILLED.exec(text)?.[0];
+    if (unfilled !== undefined) {
+      const message = `${name} of ${id} holds ${quote(unfilled)}, which looks like a placeholder`;
+      context.report.warning("UNFILLED", span, message, "write the value itself");
+    } else if (/^[ \t]+\S|\S[ \t]+$/.test(text)) {
+      const message = `${name} of ${id} begins or ends with a space, which the agent takes as part of it`;
+      context.report.warning("SPACE_AT_END", span, message, `write ${quote(text.trim())}`);
+    }
+  }
+}
+
+function checkService(context: LoadContext, source: ResourceSource & { kind: "primitive" }): void {
+  const { params, span, id } = source;
+  if (params.has("unit") || params.has("command")) return;
+  const hint = "params: { unit: nginx }, or params: { command: … }";
+  const message = `resource ${id} names no service (params: unit or command)`;
+  context.report.error("MISSING_KEY", span, message, hint);
+}
+
+function checkVip(
+  context: LoadContext,
+  source: ResourceSource & { kind: "primitive" },
+  owners: Map<string, string>,
+): void {
+  const word = source.params.get("ip");
+  if (word === undefined) {
+    const hint = "params: { ip: 10.0.0.100/24 }";
+    const message = `resource ${source.id} has no address (params: ip)`;
+    context.report.error("MISSING_KEY", source.span, message, hint);
+    return;
+  }
+  const texts = listedAddresses(word.text);
+  for (const text of texts.length === 0 ? [word.text] : texts) {
+    checkAddress(context, source, { text, span: word.span }, owners);
+  }
+}
+
+function checkAddress(
+  context: LoadContext,
+  source: ResourceSource & { kind: "primitive" },
+  word: Word,
+  owners: Map<string, string>,
+): void {
+  // fe80::1%eth0/64 is how the agent takes it, and fe80::1%eth0 what programs call the address.
+  const parsed = parseIpWithPrefix(word.text);
+  if (parsed === undefined || isMulticast(parsed.ip)) {
+    const hint = "an IPv4 or IPv6 address with its prefix length, like 10.0.0.100/24";
+    const message = `${quote(word.text)} is not an address that a node could hold (${source.id})`;
+    context.report.error("BAD_ADDRESS", word.span, message, hint);
+    return;
+  }
+  const nic = source.params.get("nic")?.text;
+  const isOnLink = isLinkLocal(word.text) && nic !== undefined && nic !== "";
+  const { zone, ...ip } = parsed.ip;
+  if (isLinkLocal(word.text) && !isOnLink && zone === undefined) {
+    const message = `${word.text} of ${source.id} is a link-local address, which needs an interface`;
+    context.report.warning("NO_INTERFACE", word.span, message, `params: { ip: …, nic: eth0 }`);
+  }
+  const address = isOnLink ? `${canonicalIp(ip)}%${nic}` : canonicalIp(parsed.ip);
+  checkOwner(context, source, word, address, owners);
+  checkNetmask(context, source, word, parsed);
+}
+
+/** The agent goes by the length that stands with the address. */
+function checkNetmask(
+  context: LoadContext,
+  { id, params }: ResourceSource & { kind: "primitive" },
+  { text, span }: Word,
+  { ip, prefix }: { readonly ip: IpLiteral; readonly prefix?: number },
+): void {
+  const mask = params.get("cidr_netmask");
+  const other = mask === undefined ? undefined : parsePrefix(mask.text);
+  if (mask !== undefined && prefix !== undefined && other !== undefined && other !== prefix) {
+    const message = `${id} has two prefix lengths: ${text}, and cidr_netmask ${mask.text}`;
+    context.report.warning("BAD_PARAM", mask.span, message, "leave cidr_netmask out");
+  }
+  const role = roleInNetwork(ip, prefix ?? other ?? 32);
+  if (role === undefined) return;
+  const message = `${text} of ${id} is a ${role} address, which no host can have`;
+  context.report.warning(
+    "BAD_ADDRESS",
+    span,
+    message,
+    "choose an address between the first and the last of the network",
+  );
+}
+
+function checkOwner(
+  context: LoadContext,
+  source: ResourceSource,
+  word: Word,
+  address: string,
+  owners: Map<string, string>,
+): void {
+  const owner = owners.get(address);
+  owners.set(address, owner ?? `resource ${source.id}`);
+  if (owner === undefined) return;
+  const message = `the address ${word.text} of ${source.id} is also that of ${owner}`;
+  const hint = "choose an address that is not in use";
+  context.report.error("DUPLICATE_ADDRESS", word.span, message, hint);
+}
+
+/** Ids of everything that can be promoted: promotable clones, bundles, and what is in them. */
+export function promotableIds(resources: readonly ResourceDefinition[]): Set<string> {
+  const ids = new Set<string>();
+  for (const resource of resources) {
+    if (resource.kind !== "clone" && resource.kind !== "bundle") continue;
+    if (resource.kind === "clone" && plainValue(resource.meta, "promotable") !== "true") continue;
+    ids.add(resource.id);
+    if (resource.child === undefined) continue;
+    ids.add(resource.child.id);
+    if (resource.child.kind === "group") for (const m of resource.child.members) ids.add(m.id);
+  }
+  return ids;
+}

@@ -1,0 +1,113 @@
+import { didYouMean } from "../../core/suggestion.ts";
+import { parseBoolean } from "../../core/written-boolean.ts";
+import { DURATION_HINT, parseDuration } from "../../core/written-duration.ts";
+import { type ParameterContent, wantedInstead } from "../../model/agents/parameter-content.ts";
+import { parsePrefix } from "../../model/network/ip-literal.ts";
+import type { LoadContext } from "../values/load-context.ts";
+import { booleanHint, choiceHint } from "../values/value-hints.ts";
+import { quote } from "../values/value-readers.ts";
+import type { ResourceSource } from "./resource-entry.ts";
+
+const TEXT: ParameterContent = { type: "string" };
+const NUMBER: ParameterContent = { type: "integer" };
+/** What the agent counts with, or waits for. */
+const COUNTS: readonly string[] = ["announce_count", "stop_wait"];
+const SIGNALS = "TERM INT HUP QUIT USR1 USR2 WINCH ABRT ALRM PIPE CONT STOP TSTP KILL".split(" ");
+const TRYOUT = { state: TEXT, delay: TEXT, fail: TEXT, hang: TEXT, log: TEXT };
+
+/** Parameters of the agents that come with paceline, as their meta-data lists them. */
+export const OWN_PARAMS: Readonly<Record<string, Readonly<Record<string, ParameterContent>>>> = {
+  vip: {
+    ip: TEXT,
+    nic: TEXT,
+    cidr_netmask: TEXT,
+    label: TEXT,
+    duplicate_check: { type: "select", choices: ["after", "before", "off"] },
+    announce_count: NUMBER,
+    announce_interval: TEXT,
+    link_check: { type: "boolean" },
+    routes: TEXT,
+    rules: TEXT,
+  },
+  service: {
+    unit: TEXT,
+    command: TEXT,
+    check: TEXT,
+    pidfile: TEXT,
+    user: TEXT,
+    directory: TEXT,
+    log: TEXT,
+    stop_signal: TEXT,
+    stop_wait: NUMBER,
+  },
+  stateful: { ...TRYOUT, score_unpromoted: NUMBER, score_promoted: NUMBER },
+  dummy: { ...TRYOUT, fake: TEXT, password: TEXT },
+};
+
+/** What stands between the items of such a parameter, where the agent takes several: in YAML it may be a list. */
+export const LISTED_PARAMS: Readonly<Record<string, string>> = {
+  ip: " ",
+  routes: "; ",
+  rules: "; ",
+};
+
+/** An agent may be newer than this table, so that an unknown parameter is only doubtful. */
+export function checkOwnParams(
+  context: LoadContext,
+  { id, params, primitive: { agent } }: ResourceSource & { kind: "primitive" },
+): void {
+  if (agent?.provider !== "paceline" || !Object.hasOwn(OWN_PARAMS, agent.type)) return;
+  const known = OWN_PARAMS[agent.type]!;
+  for (const [name, { text, span, keySpan }] of params) {
+    if (!Object.hasOwn(known, name)) {
+      const message = `the agent ${agent.type} has no parameter ${quote(name)} (${id})`;
+      const names = Object.keys(known);
+      const hint = didYouMean(name, names, names.join(", "));
+      context.report.warning("UNKNOWN_PARAM", keySpan, message, hint);
+      continue;
+    }
+    const wanted = isMeant(name, text) ? undefined : wantedOf(known[name]!, name, text);
+    if (wanted === undefined) continue;
+    const message = `${name} of ${id} must be ${wanted.what}, not ${quote(text)}`;
+    context.report.mistake("BAD_PARAM", span, message, wanted.hint);
+  }
+}
+
+/** The agent takes yes for `after`, and no for `off`. */
+function isMeant(name: string, text: string): boolean {
+  return name === "duplicate_check" && parseBoolean(text.trim()) !== undefined;
+}
+
+function isSignal(text: string): boolean {
+  const name = text.trim().toUpperCase().replace(/^SIG/, "");
+  return name === "" || SIGNALS.includes(name) || /^(RTM(IN|AX)([+-]\d+)?|\d{1,2})$/.test(name);
+}
+
+function wantedOf(content: ParameterContent, name: string, text: string) {
+  if (name === "cidr_netmask" && text !== "" && parsePrefix(text) === undefined) {
+    return { what: "a prefix length", hint: "like 24, or 255.255.255.0" };
+  }
+  if (name === "nic" && !/^[\w.@:-]{0,15}$/.test(text)) {
+    return { what: "the name of an interface", hint: "`ip link` lists them" };
+  }
+  if (name === "label" && /[\s\p{Cc}#"'\\]/u.test(text)) {
+    return { what: "one word", hint: "leave out white space, quotes, backslashes and #" };
+  }
+  if (name === "announce_interval" && text !== "" && parseDuration(text) === undefined) {
+    return { what: "a duration", hint: DURATION_HINT };
+  }
+  if (COUNTS.includes(name) && !/^\s*\d*\s*$/.test(text)) {
+    return { what: "a whole number, 0 or more", hint: "digits only" };
+  }
+  if (name === "stop_signal" && !isSignal(text)) {
+    return {
+      what: "the name of a signal",
+      hint: didYouMean(text.replace(/^SIG/i, ""), SIGNALS, "such as TERM or INT"),
+    };
+  }
+  const what = wantedInstead(content, text);
+  if (what === undefined) return undefined;
+  const { type, choices = [] } = content;
+  const hints = { boolean: booleanHint(text), select: choiceHint(text, choices) };
+  return { what, hint: type === "boolean" || type === "select" ? hints[type] : "digits only" };
+}

@@ -1,0 +1,33 @@
+import type { AttributeSet } from "../../model/definition/rule.ts";
+import { freeId, type LoadContext } from "../values/load-context.ts";
+import type { MapFields } from "../values/map-fields.ts";
+import { type OptionTable, readOption } from "../values/option-table.ts";
+
+const FAILBACK: OptionTable = { noun: "setting", kinds: { failback: "failback" } };
+
+/**
+ * The meta attributes of a resource with its `failback`, which stands beside `meta` in the file. The policy engine
+ * knows it as a meta attribute, so that groups hand it on to their members, and defaults may hold it.
+ */
+export function withFailback(
+  context: LoadContext,
+  fields: MapFields,
+  id: string,
+  meta: readonly AttributeSet[],
+): readonly AttributeSet[] {
+  const entry = fields.entry("failback");
+  const option = entry && readOption(context, FAILBACK, entry);
+  if (entry === undefined || option === undefined) return meta;
+  if (fields.has("clone") || fields.has("bundle")) {
+    const message = `${fields.label} can't have failback: only primitives and groups go back to a node`;
+    const hint = "instances stay or move by the meta attribute resource-stickiness";
+    context.report.error("RESOURCE_KIND", entry.keySpan, message, hint);
+    return meta;
+  }
+  if (meta.some(({ values }) => values.has("resource-stickiness"))) {
+    const message = `${fields.label} has failback and resource-stickiness, which both decide whether it goes back`;
+    context.report.error("AMBIGUOUS", entry.keySpan, message, "remove one of them");
+  }
+  const values = new Map([[option.name, option.value]]);
+  return [...meta, { id: freeId(context, `${id}-failback`, entry.keySpan), score: 0, values }];
+}

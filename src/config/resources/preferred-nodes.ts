@@ -1,0 +1,166 @@
+import { plainValue } from "../../model/definition/plain-value.ts";
+import type { Constraint, LocationConstraint } from "../../model/definition/policy-definition.ts";
+import {
+  addScores,
+  formatScore,
+  INFINITY_SCORE,
+  type Score,
+} from "../../model/definition/score.ts";
+import type { NodeSource } from "../sections/nodes-section.ts";
+import { freeId, type LoadContext } from "../values/load-context.ts";
+import type { MapFields } from "../values/map-fields.ts";
+import { quote, readItems, type Word } from "../values/value-readers.ts";
+import type { ResourceSource } from "./resource-entry.ts";
+
+/**
+ * `prefer: [node1, node2]`: location constraints in their plainest form.
+ *
+ * Each place in the list is worth this much more than the next: more than the stickiness that instances of clones
+ * have by default (1), and less than scores usually are. So explicit constraints come first, and `prefer` decides
+ * between nodes that are alike by these.
+ */
+const STEP: Score = 10;
+
+/** Reads `prefer`; the nodes that exist are known only later. */
+export function readPreferred(context: LoadContext, fields: MapFields): readonly Word[] {
+  const entry = fields.entry("prefer");
+  const words = fields.words("prefer") ?? [];
+  const by = `${fields.label}: prefer`;
+  if (entry !== undefined && readItems(entry.value).length === 0) {
+    context.report.error("EMPTY_VALUE", entry.keySpan, `${by} names no node`, EXAMPLE);
+  }
+  const known = new Set<string>();
+  return words.filter(({ text: name, span }) => {
+    if (known.has(name)) {
+      const hint = "its first place in the list counts: remove the other one";
+      context.report.error("DUPLICATE_NODE", span, `${by} names ${quote(name)} twice`, hint);
+      return false;
+    }
+    known.add(name);
+    context.references.push({ kind: "node", name, span, by, isListed: true });
+    return true;
+  });
+}
+
+const EXAMPLE = "prefer: [node1, node2]";
+
+/** The constraints that the policy engine gets for every `prefer`. */
+export function preferenceConstraints(
+  context: LoadContext,
+  sources: readonly ResourceSource[],
+): LocationConstraint[] {
+  return sources.flatMap(({ id, span, prefer = [] }) => {
+    const says = `prefer: [${prefer.map(({ text }) => text).join(", ")}]`;
+    return prefer.map(({ text: node }, place) => ({
+      kind: "location" as const,
+      id: freeId(context, `prefer-${id}-${node}`, span),
+      resource: id,
+      node,
+      score: STEP * (prefer.length - place),
+      rules: [],
+      says,
+      setting: "prefer" as const,
+    }));
+  });
+}
+
+/** What `prefer` and `failback` are checked against. */
+interface Surroundings {
+  readonly resources: readonly ResourceSource[];
+  readonly nodes: readonly NodeSource[];
+  /** With those of `prefer`. */
+  readonly constraints: readonly Constraint[];
+}
+
+/** Reports `prefer` and `failback` where they have no effect, or not the one that they seem to have. */
+export function checkPreferences(context: LoadContext, around: Surroundings): void {
+  const owners = ownersOf(around.resources);
+  for (const source of around.resources) {
+    const { id, prefer = [] } = source;
+    const owner = owners.get(id);
+    const [first] = prefer;
+    if (owner !== undefined) checkMember(context, source, owner);
+    else if (first === undefined) continue;
+    else if (source.kind === "clone" && plainValue(source.clone.meta, "promotable") === "true") {
+      const message = `resource ${id}: prefer does not say where a promotable clone is promoted`;
+      const hint = `constraints: { location: [{ resource: "${id}:Promoted", node: ${first.text}, score: 100 }] }`;
+      context.report.error("RESOURCE_KIND", first.span, message, hint);
+    } else {
+      checkWitnesses(context, source, around.nodes);
+      checkOrder(context, source, around);
+    }
+  }
+}
+
+/** Which group, clone or bundle a resource is in. */
+function ownersOf(sources: readonly ResourceSource[]): ReadonlyMap<string, ResourceSource> {
+  const owners = new Map<string, ResourceSource>();
+  for (const source of sources) {
+    if (source.kind === "group") for (const { text } of source.members) owners.set(text, source);
+    else if (source.kind !== "primitive" && source.child) owners.set(source.child.text, source);
+  }
+  return owners;
+}
+
+function checkMember(context: LoadContext, source: ResourceSource, owner: ResourceSource): void {
+  const { id, span, prefer = [] } = source;
+  const meta = source.kind === "primitive" ? source.primitive.meta : [];
+  const hasFailback = meta.some(({ values }) => values.has("failback"));
+  const given = [...(prefer.length > 0 ? ["prefer"] : []), ...(hasFailback ? ["failback"] : [])];
+  if (given.length === 0) return;
+  const words = given.join(" and ");
+  const message = `resource ${id} can't have ${words}: ${owner.kind} ${owner.id} decides where it runs`;
+  context.report.error("RESOURCE_KIND", span, message, `write ${words} under ${owner.id}`);
+}
+
+function checkWitnesses(
+  context: LoadContext,
+  { id, prefer = [] }: ResourceSource,
+  nodes: readonly NodeSource[],
+): void {
+  const witnesses = new Set(
+    nodes.filter(({ policy }) => policy.type === "witness").map(({ name }) => name),
+  );
+  for (const { text: name, span } of prefer) {
+    if (!witnesses.has(name)) continue;
+    const message = `resource ${id} prefers ${name}, which is a witness and runs nothing`;
+    context.report.error("WITNESS_PREFERRED", span, message, "name nodes that run resources");
+  }
+}
+
+/** Explicit constraints may turn the order of `prefer` round. */
+function checkOrder(
+  context: LoadContext,
+  { id, prefer = [] }: ResourceSource,
+  { nodes, constraints }: Surroundings,
+): void {
+  const placing = constraints.filter((each) => each.kind === "location" && isPlain(each, id));
+  if (placing.length === prefer.length) return;
+  const scoreOf = (node: string): Score =>
+    (placing as LocationConstraint[])
+      .filter((each) => each.node === node)
+      .reduce((sum, { score = 0 }) => addScores(sum, score), 0);
+  const names = new Set([...prefer.map(({ text }) => text), ...nodes.map(({ name }) => name)]);
+  for (const { text: node, span } of prefer) {
+    names.delete(node);
+    const score = scoreOf(node);
+    const rival = [...names].find((each) => scoreOf(each) >= score);
+    const hint = "say it in one place: remove the constraint, or prefer";
+    if (score <= -INFINITY_SCORE) {
+      const message = `resource ${id} prefers ${node}, where a location constraint forbids it`;
+      context.report.warning("PREFER_OUTWEIGHED", span, message, hint);
+    } else if (rival !== undefined) {
+      const scores = `${rival} has a score of ${formatScore(scoreOf(rival))}, ${node} of ${formatScore(score)}`;
+      const message = `location constraints outweigh prefer of ${id}: ${scores}`;
+      context.report.warning("PREFER_OUTWEIGHED", span, message, hint);
+      return;
+    }
+  }
+}
+
+/** It always gives that resource a score on one node. */
+function isPlain(constraint: LocationConstraint, resource: string): boolean {
+  const { node, score, role, expires } = constraint;
+  const isAlways = role === undefined && expires === undefined;
+  return constraint.resource === resource && isAlways && node !== undefined && score !== undefined;
+}

@@ -1,0 +1,88 @@
+import type { AttributeSet } from "../../model/definition/rule.ts";
+import { listedAddresses } from "../../model/definition/vip-addresses.ts";
+import { formatIp, parseIpWithPrefix } from "../../model/network/ip-literal.ts";
+import { type ResourceSource, readResource } from "../resources/resource-entry.ts";
+import type { LoadContext } from "../values/load-context.ts";
+import { quote } from "../values/value-readers.ts";
+import type { Span } from "../yaml/source-text.ts";
+import type { YamlEntry, YamlValue } from "../yaml/yaml-tree.ts";
+
+/** Agents that put an address up, by type; each has it in the parameter `ip`. */
+export const ADDRESS_AGENTS: readonly string[] = ["vip", "IPaddr2", "IPaddr"];
+
+/** Finds the resource that puts an address up, and makes one where there is none. */
+export class ServiceAddresses {
+  readonly #context: LoadContext;
+  readonly #names: ReadonlyMap<string, ResourceSource>;
+  readonly #byAddress = new Map<string, string>();
+  /** Made for services. */
+  readonly added: ResourceSource[] = [];
+
+  constructor(
+    context: LoadContext,
+    resources: readonly ResourceSource[],
+    templates: readonly ResourceSource[],
+  ) {
+    this.#context = context;
+    this.#names = new Map(resources.map((each) => [each.id, each]));
+    const agents = new Map(templates.map((each) => [each.id, agentType(each)]));
+    for (const source of resources) {
+      if (source.kind !== "primitive") continue;
+      const type = agentType(source) ?? agents.get(source.primitive.template ?? "");
+      if (type === undefined || !ADDRESS_AGENTS.includes(type)) continue;
+      for (const text of listedAddresses(source.params.get("ip")?.text ?? "")) {
+        const found = parseIpWithPrefix(text);
+        if (found !== undefined) this.#byAddress.set(formatIp(found.ip), source.id);
+      }
+    }
+  }
+
+  resourceOf(service: string, address: string, span: Span): string {
+    const known = this.#byAddress.get(address);
+    if (known !== undefined) return known;
+    const id = `${service}-ip`;
+    this.#byAddress.set(address, id);
+    const other = this.#names.get(id);
+    if (other !== undefined) {
+      const message = `service ${service} needs a resource that holds ${address}, but the name ${quote(id)} is already taken`;
+      const hint = `define one under another name: { agent: vip, params: { ip: ${address} } }`;
+      this.#context.report.error("DUPLICATE_ID", span, message, hint);
+      return id;
+    }
+    const made = readResource(this.#context, vipEntry(id, address, span));
+    if (made !== undefined) this.added.push(made);
+    return id;
+  }
+}
+
+/**
+ * Nobody has said of an address that was made for a service where it is to be. So it does not move only to spread
+ * resources evenly, which would cost its connections, unless the defaults say how much staying counts.
+ */
+export function stayingPut(
+  source: ResourceSource,
+  defaults: readonly AttributeSet[],
+): ResourceSource {
+  const isSaid = defaults.some(
+    ({ values }) => values.has("resource-stickiness") || values.has("failback"),
+  );
+  if (isSaid || source.kind !== "primitive") return source;
+  const values = new Map([["resource-stickiness", "1"]]);
+  const meta = [...source.primitive.meta, { id: `${source.id}-stays`, score: 0, values }];
+  return { ...source, primitive: { ...source.primitive, meta } };
+}
+
+function agentType(source: ResourceSource): string | undefined {
+  return source.kind === "primitive" ? source.primitive.agent?.type : undefined;
+}
+
+/** As if it stood under `resources`, at the place where the service names the address. */
+function vipEntry(id: string, ip: string, span: Span): YamlEntry {
+  // A place of its own for each key: a key and a value in one place are a name without a value.
+  const entry = (key: string, value: YamlValue) => ({ key, keySpan: { ...span }, value });
+  const text = (written: string): YamlValue => {
+    return { kind: "scalar", text: written, isNull: false, span, weight: 1 };
+  };
+  const map = (...entries: YamlEntry[]): YamlValue => ({ kind: "map", entries, span, weight: 1 });
+  return entry(id, map(entry("agent", text("vip")), entry("params", map(entry("ip", text(ip))))));
+}

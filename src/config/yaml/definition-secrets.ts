@@ -1,0 +1,164 @@
+import { isAlias, isMap, isNode, isScalar, isSeq, type Node, type Scalar } from "yaml";
+import {
+  maskLine,
+  mayHaveSecrets,
+  searchedValues,
+  secretsIn,
+} from "../../model/definition/secret-mask.ts";
+import { parseQuietly } from "./yaml-tree.ts";
+
+export interface DefinitionSecrets {
+  /** The text with asterisks in place of its secrets. All else keeps its line and column. */
+  readonly masked: string;
+  readonly values: readonly string[];
+  /** The values that can be hidden in any message without garbling its words or names. */
+  readonly distinctive: readonly string[];
+}
+
+/** An ordinary word or number, a code of the status, or the name of a shell variable. */
+const ORDINARY = /^(?:[A-Za-z][a-z]{0,10}|\d{1,6}|\$.*)$/;
+
+/** A key that has swallowed its value: `{ password:abc }`. */
+const JOINED = /^([\w.-]+)[\s:=]+(\S.*)$/s;
+
+/** Beyond the depth at which the loader refuses a text. */
+const DEPTH_MAX = 100;
+
+let last: { readonly text: string; readonly secrets: DefinitionSecrets } | undefined;
+
+/**
+ * Finds the secrets of a definition by its YAML structure, so that the style of a scalar and aliases
+ * make no difference. Comments, and texts with syntax errors, are also searched line by line.
+ */
+export function definitionSecrets(text: string): DefinitionSecrets {
+  if (last?.text !== text) last = { text, secrets: search(text) };
+  return last.secrets;
+}
+
+export function maskDefinition(text: string): string {
+  return definitionSecrets(text).masked;
+}
+
+export function hasSecrets(text: string): boolean {
+  return definitionSecrets(text).values.length > 0;
+}
+
+function search(text: string): DefinitionSecrets {
+  if (!mayHaveSecrets(text)) return { masked: text, values: [], distinctive: [] };
+  const document = parseQuietly(text);
+  const finder = new SecretFinder(text);
+  finder.visit(document?.contents, []);
+  const unparsed = document?.errors.length === 0 ? /(?<=^|\s)#.*/gm : /.+/g;
+  const { values } = finder;
+  const publicWords = [...finder.publicWords].join("\n");
+  const distinctive = searchedValues(values).filter(
+    (value) => !ORDINARY.test(value) && !publicWords.includes(value),
+  );
+  const masked = hideAll(finder.characters.join(""), distinctive).replace(unparsed, (line) =>
+    maskLine(/\burl:/.test(line) ? hideAll(line, secretsIn("", line, true)) : line),
+  );
+  return { masked, values, distinctive };
+}
+
+function hideAll(text: string, secrets: readonly string[]): string {
+  return secrets
+    .toSorted((a, b) => b.length - a.length)
+    .reduce((masked, secret) => masked.replaceAll(secret, stars(secret)), text);
+}
+
+/** Keeps line breaks and indentation. */
+function stars(text: string): string {
+  return text.replace(/\S.*/g, (line) => "*".repeat(line.length));
+}
+
+class SecretFinder {
+  readonly characters: string[];
+  readonly values: string[] = [];
+  /** The keys, which include the names of nodes and resources. */
+  readonly publicWords = new Set<string>();
+  readonly #text: string;
+  readonly #anchors = new Map<string, Node>();
+  /** Bounds the work on aliases of aliases. */
+  readonly #visited = new Set<string>();
+
+  constructor(text: string) {
+    this.#text = text;
+    this.characters = text.split("");
+  }
+
+  /** `path`: the keys that lead to the node. */
+  visit(node: unknown, path: readonly string[], depth = 0): void {
+    if (!isNode(node) || depth > DEPTH_MAX) return;
+    this.values.push(...secretsIn(nameOf(path), this.#misread(node) ?? ""));
+    if (isAlias(node)) {
+      const target = this.#anchors.get(node.source);
+      const use = `${target?.range?.[0]} ${isReceiver(path)} ${isMap(target) || nameOf(path)}`;
+      if (this.#visited.has(use)) return;
+      this.#visited.add(use);
+      this.visit(target, path, depth + 1);
+      return;
+    }
+    if (node.anchor !== undefined) this.#anchors.set(node.anchor, node);
+    if (isScalar(node)) {
+      this.#hide(node, secretsIn(nameOf(path), String(node.value ?? ""), isReceiver(path)));
+    } else if (isSeq(node)) for (const item of node.items) this.visit(item, path, depth + 1);
+    else {
+      let previous = path;
+      for (const { key, value } of node.items) {
+        // Unquoted, the passwords `{abc}` and `a,bc` are read as keys without a value.
+        if (value === null) this.visit(key, previous, depth + 1);
+        const name = this.#visitKey(key, path, value !== null);
+        if (value !== null) previous = [...path, name];
+        this.visit(value, previous, depth + 1);
+      }
+    }
+  }
+
+  /** An unquoted password that begins with `*`, `!`, `&` or `#` is read as YAML syntax. */
+  #misread(node: Node): string | undefined {
+    if (isAlias(node)) return this.#anchors.has(node.source) ? undefined : node.source;
+    if (!isScalar(node) || node.value) return undefined;
+    return node.tag ?? node.anchor ?? node.comment?.match(/^\S+/)?.[0];
+  }
+
+  #visitKey(written: unknown, path: readonly string[], hasValue: boolean): string {
+    const key = isAlias(written) ? this.#anchors.get(written.source) : written;
+    if (!isScalar(key)) return "";
+    if (key.anchor !== undefined) this.#anchors.set(key.anchor, key);
+    const text = String(key.value ?? "");
+    const [, name = "", value] = JOINED.exec(text) ?? [];
+    if (value !== undefined) this.#hide(key, secretsIn(name, value, isReceiver(path)));
+    else if (hasValue) this.publicWords.add(text);
+    return text;
+  }
+
+  #hide({ range, value }: Scalar, secrets: readonly string[]): void {
+    if (secrets.length === 0 || !range) return;
+    for (const secret of secrets) this.values.push(secret);
+    const [start, end] = range;
+    const source = this.#text.slice(start, end);
+    // Escapes and folding can spell a secret differently: then the whole scalar is hidden.
+    const isLiteral = source.includes(String(value).trim());
+    const masked = isLiteral
+      ? hideAll(
+          source,
+          secrets.map((secret) => secret.trim()),
+        )
+      : stars(source);
+    for (let at = 0; at < masked.length; at++) {
+      if (masked[at] === "*") this.characters[start + at] = "*";
+    }
+  }
+}
+
+/** The name of the setting; empty where the key is the name of a host or tag, such as `compass`. */
+function nameOf(path: readonly string[]): string {
+  const isChosen = path.length === 2 && ["nodes", "tags"].includes(path[0] ?? "");
+  return isChosen || ["servers", "targets", "topology"].includes(path.at(-2) ?? "")
+    ? ""
+    : (path.at(-1) ?? "");
+}
+
+function isReceiver(path: readonly string[]): boolean {
+  return path[0] === "alerts" || path.includes("notify");
+}

@@ -1,0 +1,51 @@
+import type { Diagnostic } from "../../model/definition/diagnostic.ts";
+import { DefinitionReport } from "./definition-report.ts";
+import type { Blame, StrangeCharacter } from "./lookalike-characters.ts";
+import { SourceText } from "./source-text.ts";
+import { readYamlTree } from "./yaml-tree.ts";
+
+/** Each kind of character costs one more reading of the text. */
+const LENGTH_MAX = 256 * 1024;
+const KINDS_MAX = 12;
+
+/**
+ * A full-width brace or a no-break space in an indentation makes the parser complain of lines further
+ * down. What it no longer complains of once the characters are what they look like is due to them;
+ * and of these, to the kinds without which it would still complain.
+ */
+export function blameCharacters(
+  { text }: SourceText,
+  diagnostics: readonly Diagnostic[],
+  strange: readonly StrangeCharacter[],
+): Blame {
+  const left = complaints(withoutThem(text, strange));
+  const isDue = (each: Diagnostic) => each.severity === "error" && !left.has(nameOf(each));
+  if (!diagnostics.some(isDue)) return { isDue, isCause: () => false };
+  const names = [...new Set(strange.map(({ name }) => name))];
+  if (text.length > LENGTH_MAX || names.length > KINDS_MAX) return { isDue, isCause: () => true };
+  const causes = names.filter((name) => {
+    const others = strange.filter((each) => each.name !== name);
+    return [...complaints(withoutThem(text, others))].some((each) => !left.has(each));
+  });
+  return { isDue, isCause: ({ name }) => causes.length === 0 || causes.includes(name) };
+}
+
+function complaints(text: string): ReadonlySet<string> {
+  const report = new DefinitionReport(new SourceText(text));
+  readYamlTree(text, report);
+  return new Set(report.diagnostics().map(nameOf));
+}
+
+function nameOf({ at, message }: Diagnostic): string {
+  return `${at?.line} ${message}`;
+}
+
+function withoutThem(text: string, strange: readonly StrangeCharacter[]): string {
+  const parts: string[] = [];
+  let from = 0;
+  for (const { start, character, meant } of strange) {
+    parts.push(text.slice(from, start), meant);
+    from = start + character.length;
+  }
+  return parts.join("") + text.slice(from);
+}

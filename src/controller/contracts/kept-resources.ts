@@ -1,0 +1,62 @@
+import { type Note, note } from "../../core/note.ts";
+import { isLocalAddress } from "../../model/definition/vip-addresses.ts";
+import type { Plan } from "../../model/reports/plan.ts";
+
+/** Something that was active on several nodes, as after a healed split, and stays on one of them. */
+export interface KeptResource {
+  readonly resource: string;
+  readonly node: string;
+  /** Where it was active, too. */
+  readonly others: readonly string[];
+}
+
+/**
+ * The others announced and advertised it last: a provider's network, told by alerts of their starts, sends
+ * to them. Who keeps it starts nothing, and so would tell of nothing. keepalived has
+ * `notify_master_rx_lower_pri` for that (vrrp.c), with cloud addresses as its reason; Pacemaker starts anew
+ * what was active twice.
+ */
+export function keptBy({ placements, actions }: Plan): KeptResource[] {
+  return placements.flatMap(({ resource, current, next }) => {
+    const [node] = next.nodes;
+    if (node === undefined || next.nodes.length > 1 || !current.nodes.includes(node)) return [];
+    const others = current.nodes.filter((name) => name !== node);
+    const isStarted = actions.some(
+      ({ kind, operation, resource: about }) =>
+        kind === "resource" && operation === "start" && about === resource,
+    );
+    return others.length === 0 || isStarted ? [] : [{ resource, node, others }];
+  });
+}
+
+/**
+ * Lets the surplus copies of an address stop at once, whatever is ordered before: until then they draw clients away
+ * from the copy that stays. Actions that followed such a stop inherit its predecessors.
+ */
+export function withSurplusAddressesFirst(plan: Plan): Plan {
+  const kept = new Map(keptBy(plan).map(({ resource, others }) => [resource, others]));
+  const early = plan.actions.filter(
+    ({ kind, operation, resource = "", node = "", agent, after }) =>
+      kind === "resource" &&
+      operation === "stop" &&
+      after.length > 0 &&
+      isLocalAddress(agent) &&
+      kept.get(resource)?.includes(node),
+  );
+  if (early.length === 0) return plan;
+  const skipped = new Map(early.map(({ id, after }) => [id, after]));
+  const actions = plan.actions.map((action) => {
+    const after = new Set(skipped.has(action.id) ? [] : action.after);
+    for (const id of after) for (const earlier of skipped.get(id) ?? []) after.add(earlier);
+    return { ...action, after: [...after] };
+  });
+  return { ...plan, actions };
+}
+
+/** Of these notes the alerts tell as of a start. */
+export const KEPT_HERE = "kept-here";
+
+export function keptNote({ resource, others }: KeptResource): Note {
+  const message = `${resource} stays here: it was also active on ${others.join(", ")}`;
+  return note("info", KEPT_HERE, message, { resource, others });
+}

@@ -1,0 +1,111 @@
+import {
+  type Check,
+  has,
+  isFields,
+  isFlag,
+  isInteger,
+  isNumber,
+  isText,
+  listOf,
+  optional,
+} from "../../core/json-fields.ts";
+
+const isCoordination = has({ term: isInteger, acting: isFlag });
+const isRecord = has({
+  id: isText,
+  operation: isText,
+  intervalMs: isInteger,
+  callId: isInteger,
+  rc: isInteger,
+  status: isInteger,
+});
+const isHistory = has({
+  resource: isText,
+  agentClass: isText,
+  agentType: isText,
+  operations: listOf(isRecord),
+});
+/** Of a node's status, whole or what has changed. */
+const STATUS = {
+  node: isText,
+  incarnation: isInteger,
+  revision: isInteger,
+  history: listOf(isHistory),
+  inFlight: listOf(isText),
+};
+
+const isStandingOrders = has({
+  cibIndex: isInteger,
+  revision: isInteger,
+  members: valuesOf(isInteger),
+  starts: valuesOf(
+    listOf(has({ key: isText, resource: isText, operation: isText, term: isInteger })),
+  ),
+});
+
+/** What a message of each type must have, so that no part of the program misses it. */
+const SHAPES: Readonly<Record<string, Check>> = {
+  raft: () => true,
+  collect: has({ by: isCoordination }),
+  status: has({ by: isCoordination, status: has({ ...STATUS, attributes: valuesOf(isText) }) }),
+  delta: has({
+    by: isCoordination,
+    delta: has({
+      ...STATUS,
+      attributes: valuesOf((value) => value === null || isText(value)),
+      fromRevision: isInteger,
+      forgotten: listOf(isText),
+    }),
+  }),
+  order: has({ by: isCoordination, order: isOrder }),
+  done: has({ by: isCoordination, key: isText, ok: isFlag }),
+  result: has({
+    by: isCoordination,
+    result: has({ key: isText, node: isText, resource: isText, term: isInteger, record: isRecord }),
+    standing: optional(has({ lost: isText, agoMs: isInteger, tookMs: isInteger })),
+  }),
+  standing: has({
+    by: isCoordination,
+    id: isInteger,
+    orders: optional(isStandingOrders),
+  }),
+  "standing-held": has({ by: isCoordination, id: isInteger, at: isNumber }),
+  "standing-lease": has({ by: isCoordination, id: isInteger, at: isNumber }),
+  ask: has({ id: isInteger, request: has({ method: isText }) }),
+  answer: has({ id: isInteger, reply: has({ ok: isFlag }) }),
+  "self-fence": has({ by: isCoordination, key: isText, reason: isText }),
+  unfence: has({ by: isCoordination, key: isText, device: isText, timeoutMs: isInteger }),
+  disk: has({ detail: optional(isText) }),
+  "accept-loss": has({ author: isText }),
+  clock: has({ wall: isNumber }),
+  load: has({ part: isNumber }),
+  "back-soon": has({ forMs: isInteger }),
+  "back-soon-noted": () => true,
+  awaited: has({ node: isText, incarnation: isInteger, forMs: isNumber }),
+  "ask-me": () => true,
+  leaving: has({ active: optional(listOf(has({ resource: isText, role: isText }))) }),
+  definition: has({ version: isInteger, text: isText }),
+  failbacks: has({
+    waiting: listOf(has({ resource: isText, node: isText, since: isInteger, at: isInteger })),
+  }),
+  history: () => true,
+};
+
+/** A message of a known type with everything in it that one of its type must have. */
+export function hasMessageShape(value: unknown): boolean {
+  const type = isFields(value) ? value["t"] : undefined;
+  if (!isText(type) || !Object.hasOwn(SHAPES, type)) return false;
+  return SHAPES[type]?.(value) === true;
+}
+
+function valuesOf(check: Check): Check {
+  return (value) => isFields(value) && Object.values(value).every(check);
+}
+
+/** The contents of a request to run an agent are checked where they are used. */
+function isOrder(value: unknown): boolean {
+  if (!isFields(value) || !isText(value["kind"])) return false;
+  return value["kind"] === "execute"
+    ? has({ request: has({ term: isInteger }) })(value)
+    : isInteger(value["term"]);
+}

@@ -1,0 +1,208 @@
+import { note } from "../core/note.ts";
+import type { View } from "../membership/view.ts";
+import type { CibCommand } from "../model/cluster/cib.ts";
+import { quorumWords } from "../model/text/quorum-words.ts";
+import { noteServices } from "./balancing/service-faults.ts";
+import { actingOf, type NodeFacts } from "./contracts/node-facts.ts";
+import type { Coordination } from "./contracts/node-message.ts";
+import type { ThisNode } from "./contracts/this-node.ts";
+import type { ActiveDefinition } from "./definition/active-definition.ts";
+import type { Listening } from "./definition/listening.ts";
+import { commitMoved } from "./definition/moved-nodes.ts";
+import { beginFencingAsCoordinator, endFencingAsCoordinator } from "./fencing/cluster-fencing.ts";
+import type { FencingState } from "./fencing/fencing-state.ts";
+import { expiredTraces } from "./host/agent-tracing.ts";
+import { releaseHeldUp } from "./leadership/leave-permission.ts";
+import type { LeaveSequence } from "./leadership/leave-sequence.ts";
+import type { LinkTable } from "./peers/link-table.ts";
+import type { Announcing } from "./planning/announcing.ts";
+import type { Coordinator } from "./planning/coordinator.ts";
+import { type FailbackMemory, tellFailbacks } from "./planning/failback-memory.ts";
+import { noteSettled } from "./planning/left-ahead.ts";
+import type { RetryOutput } from "./retries/retry-ports.ts";
+import type { OrderExecutor } from "./state/order-executor.ts";
+import { leftUndone } from "./state/unfinished-work.ts";
+
+/**
+ * Who coordinates: the Raft leader that is ready, while its view has quorum (the DC). In a view
+ * without quorum, the first of its members by rank (the acting coordinator), which follows
+ * no-quorum-policy and never changes the CIB. A node that has just started listens for a while
+ * before it acts alone.
+ */
+export function coordination(
+  node: NodeFacts,
+  links: LinkTable,
+  listening: Listening,
+  leave: LeaveSequence,
+  member: OrderExecutor,
+): Coordination | undefined {
+  const { view, election } = node;
+  if (view === undefined) return undefined;
+  if (isOnlyListening(node, links, listening, view)) return undefined;
+  if (leave.saidGoodbye && !view.quorum.quorate) return undefined;
+  if (view.quorum.quorate) {
+    return election.leads && election.ready ? { term: election.term, acting: false } : undefined;
+  }
+  if (!listening.isOver) return undefined;
+  if (actingOf(node, view) !== node.self) return undefined;
+  return { term: Math.max(election.term, member.term), acting: true };
+}
+
+/**
+ * Just started, and nobody else was heard yet: who is alive may only not have been heard yet. That goes
+ * for a node, too, that has quorum all alone, by a tie-breaker say; as long as it can say nothing, for it
+ * may be a copy of one that serves.
+ */
+function isOnlyListening(
+  node: NodeFacts,
+  links: LinkTable,
+  listening: Listening,
+  view: View,
+): boolean {
+  const voters = node.definition.nodes.filter((each) => each.votes > 0);
+  const isAlone = view.peers.length === 0 && voters.length > 1;
+  if (!listening.isOver) return !view.quorum.quorate || isAlone;
+  return isAlone && view.quorum.quorate && links.isMuteFromBirth;
+}
+
+/** What the coordinator's role of this node follows from. */
+export interface RoleFacts {
+  /** What `coordination` says. */
+  readonly wanted: Coordination | undefined;
+  /** The view has just changed, and these nodes are no longer in it. */
+  readonly lost: readonly string[] | undefined;
+}
+
+/** Starts or stops to coordinate, as view and election have it. */
+export function settleDcRole(
+  node: ThisNode,
+  force: ActiveDefinition,
+  coordinator: Coordinator,
+  fencing: FencingState,
+  { wanted, lost }: RoleFacts,
+): void {
+  const current = node.by;
+  const view = node.view;
+  if (wanted === undefined || view === undefined) {
+    if (current !== undefined) giveUpDcRole(node, fencing);
+    return;
+  }
+  const quorate = view.quorum.quorate;
+  if (current?.term !== wanted.term || current.acting !== wanted.acting) {
+    // What was begun with a quorum is not gone on with without one, nor the other way round.
+    if (current !== undefined) endFencingAsCoordinator(node, fencing);
+    node.events.add("retries", { kind: "role-ended" });
+    node.events.add("dcRole", { kind: "take", by: wanted, members: node.members(), quorate });
+    node.events.later(() =>
+      beginAsCoordinator(node, force, coordinator, fencing, { by: wanted, view }),
+    );
+  } else if (lost !== undefined) {
+    const { joined } = view;
+    const members = node.members();
+    node.events.add("dcRole", { kind: "view", by: wanted, members, quorate, lost, joined });
+  }
+}
+
+function giveUpDcRole(node: ThisNode, fencing: FencingState): void {
+  node.events.add("dcRole", { kind: "give-up" });
+  node.events.later(() => {
+    node.events.add("retries", { kind: "role-ended" });
+    endFencingAsCoordinator(node, fencing);
+    node.events.add("requests", { kind: "close" });
+  });
+}
+
+interface Partition {
+  readonly by: Coordination;
+  readonly view: View;
+}
+
+function beginAsCoordinator(
+  node: ThisNode,
+  force: ActiveDefinition,
+  coordinator: Coordinator,
+  fencing: FencingState,
+  { by, view }: Partition,
+): void {
+  const message = by.acting
+    ? `${node.self} acts for this side, which has no quorum: ${quorumWords(view.quorum)}`
+    : `${node.self} is the DC of term ${by.term}`;
+  const fields = { term: by.term, acting: by.acting, members: [...node.members().keys()] };
+  node.out.push(note("info", "coordinator", message, fields));
+  coordinator.setWall(node.wall());
+  beginFencingAsCoordinator(node, coordinator.status, fencing);
+  if (by.acting) return;
+  found(node);
+  commitMoved(node, force);
+}
+
+/** The first DC of a new cluster commits its own file as the first definition. */
+function found(node: ThisNode): void {
+  if (node.cib.definition !== undefined) return;
+  const command: CibCommand = {
+    kind: "apply-definition",
+    text: node.definition.text,
+    author: `${node.self} (founding)`,
+    at: node.wall(),
+    nodes: node.definition.nodes.map(({ name }) => name),
+  };
+  node.events.propose(command, (result) => {
+    if (result.ok) return;
+    node.out.push(note("warn", "founding-failed", `cannot found the cluster: ${result.message}`));
+  });
+}
+
+export function settled(
+  node: ThisNode,
+  force: ActiveDefinition,
+  coordinator: Coordinator,
+  failbacks: FailbackMemory,
+  announcing: Announcing,
+): void {
+  const { plan } = coordinator;
+  const { policy } = force.policy(node.cib, node.wall());
+  const left = plan === undefined ? [] : leftUndone(plan, policy);
+  node.incidents.settled(node.wall(), [...left, ...noteServices(node, coordinator)]);
+  node.events.add("retries", { kind: "settled" });
+  const by = node.by;
+  if (by === undefined) return;
+  releaseHeldUp(node, coordinator);
+  const all = announcing.take();
+  if (all !== undefined) {
+    for (const name of node.members().keys()) {
+      const kept = all.filter((each) => each.node === name);
+      const order = { kind: "announce", term: by.term, ...(kept.length > 0 && { kept }) } as const;
+      node.tell(name, { t: "order", by, order });
+    }
+  }
+  if (by.acting) return;
+  dropExpired(node);
+  tellFailbacks(node, failbacks);
+  noteSettled(node, coordinator);
+  node.events.add("calm", { kind: "settled" });
+}
+
+/** Performs what trying again takes. */
+export function fromRetries(node: ThisNode, outputs: readonly RetryOutput[]): void {
+  for (const output of outputs) {
+    const { by } = node;
+    if (by === undefined) return;
+    if (output.kind === "note") node.out.push(output);
+    else if (output.kind === "replan") {
+      node.events.add("coordinator", { kind: "replan", reason: output.reason });
+    } else {
+      const order = { ...output.order, term: by.term };
+      node.tell(output.node, { t: "order", by, order });
+    }
+  }
+}
+
+/** Overrides that have expired are taken out of the CIB, so that nobody wonders about them. */
+function dropExpired(node: ThisNode): void {
+  const wall = node.wall();
+  const ids = node.cib.overrides
+    .filter((override) => override.expires !== undefined && override.expires <= wall)
+    .map((override) => override.id);
+  if (ids.length > 0) node.events.propose({ kind: "remove-overrides", ids }, () => undefined);
+  for (const command of expiredTraces(node)) node.events.propose(command, () => undefined);
+}

@@ -1,0 +1,91 @@
+import type { WallTime } from "../../core/units.ts";
+import type { Membership } from "../../membership/membership.ts";
+import type { Definition, NoQuorumPolicy } from "../../model/definition/definition.ts";
+import { isActing, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
+import type { ActiveDefinition } from "../definition/active-definition.ts";
+import { newerElsewhere } from "../definition/definition-gossip.ts";
+import { awaitsRecords } from "../fencing/departures.ts";
+import type { FencingState } from "../fencing/fencing-state.ts";
+import { withProperty } from "../settings/cluster-properties.ts";
+import { untilFenced } from "../settings/fencing-priority.ts";
+import { underArbitration } from "../settings/quorum-policy.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+import type { CutOff } from "./cut-off.ts";
+import type { LinkTable } from "./link-table.ts";
+import type { Peers } from "./peers.ts";
+import { nodesStillReleasing } from "./release-time.ts";
+import { awaitsRestart } from "./restart-grace.ts";
+import { awaitsReunion } from "./short-reunions.ts";
+
+/** The policy that this node plans by as the coordinator. */
+export function policyNow(
+  node: NodeFacts,
+  peers: Peers,
+  force: ActiveDefinition,
+  wall: WallTime,
+): ReturnType<ActiveDefinition["policy"]> {
+  const { view } = node;
+  const { definition } = node;
+  const inForce = untilFenced(definition, view, force.policy(node.cib, wall));
+  return unlessAlone(node, peers, force, underArbitration(definition, view, inForce));
+}
+
+/**
+ * What this node goes by without quorum. `ignore` does not hold for one that others may have left out. One
+ * that can send nothing to anybody keeps what it runs, and does not take the others for dead. One that
+ * has lost its state starts nothing either: it does not know what was stopped by hand.
+ */
+export function noQuorumPolicyOf(
+  node: NodeFacts,
+  membership: Membership,
+  links: LinkTable,
+  cutOff: CutOff,
+  force: ActiveDefinition,
+): NoQuorumPolicy {
+  const { noQuorumPolicy } = node.definition.choices;
+  if (cutOff.until !== undefined && goesOn(noQuorumPolicy) && !isQuorate(node)) return "stop";
+  if (noQuorumPolicy !== "ignore" || isQuorate(node)) return noQuorumPolicy;
+  if (newerElsewhere(node, membership, force).length > 0) return "stop";
+  return links.isMute || force.isStateLost ? "freeze" : "ignore";
+}
+
+function goesOn(policy: NoQuorumPolicy): boolean {
+  return policy === "ignore" || policy === "freeze";
+}
+
+function unlessAlone<Policy extends { readonly policy: Definition["policy"] }>(
+  node: NodeFacts,
+  peers: Peers,
+  force: ActiveDefinition,
+  inForce: Policy,
+): Policy {
+  const policy = noQuorumPolicyOf(node, peers.membership, peers.links, peers.cutOff, force);
+  if (policy === node.definition.choices.noQuorumPolicy) return inForce;
+  return { ...inForce, policy: withProperty(inForce.policy, "no-quorum-policy", policy) };
+}
+
+/** Nothing may be planned now. */
+export function mustWait(
+  node: NodeFacts,
+  peers: Peers,
+  force: ActiveDefinition,
+  status: CollectedStatus,
+  fencing: FencingState,
+): boolean {
+  const { view } = node;
+  const { by } = node;
+  if ((!isActing(node) && !force.committed) || force.leftOutBy !== undefined) return true;
+  // The view has gained or lost quorum in this very step: who coordinates is decided first.
+  if (by !== undefined && by.acting === view?.quorum.quorate) return true;
+  return awaitsRecords(node, fencing) || awaitsLost(node, peers, status);
+}
+
+/** Whoever was lost may still run what it ran, or be back in a moment. */
+export function awaitsLost(node: NodeFacts, peers: Peers, status: CollectedStatus): boolean {
+  return (
+    peers.arbitration.isDeciding() ||
+    awaitsRestart(peers.restarts) ||
+    awaitsReunion(node, peers.reunions) ||
+    nodesStillReleasing(node, peers.takeovers, status).length > 0
+  );
+}

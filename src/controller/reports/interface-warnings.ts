@@ -1,0 +1,36 @@
+import { interfaceFaultResource, readInterfaceFault } from "../../model/network/interface-fault.ts";
+import type { StatusWarning } from "../../model/reports/status-report.ts";
+import { warning } from "../../model/text/warning-words.ts";
+import type { ReportSource } from "./status-report-builder.ts";
+
+type Source = Pick<ReportSource, "collected" | "members" | "plan">;
+
+/**
+ * Interfaces that addresses need and that don't serve them, node by node: also on a node that has
+ * none of them now, before it is needed. An error where such an address is up and reaches nobody.
+ */
+export function interfaceWarnings(source: Source): StatusWarning[] {
+  return [...source.members.keys()].sort().flatMap((node) => {
+    const attributes = source.collected?.get(node)?.attributes ?? {};
+    const faults = new Map<string, string[]>();
+    for (const [name, value] of Object.entries(attributes).sort()) {
+      const resource = interfaceFaultResource(name);
+      if (resource !== undefined) faults.set(value, [...(faults.get(value) ?? []), resource]);
+    }
+    return [...faults].flatMap(([text, resources]) => {
+      const fault = readInterfaceFault(text);
+      if (fault === undefined) return [];
+      const active = resources.filter((resource) => isActive(source, resource, node));
+      const severity = active.length === 0 ? "warn" : "error";
+      return [warning("INTERFACE_FAULT", severity, { node, resources, active, fault }, { node })];
+    });
+  });
+}
+
+function isActive({ plan }: Source, resource: string, node: string): boolean {
+  return (plan?.placements ?? []).some(
+    (placement) =>
+      placement.resource.replace(/:\d+$/, "") === resource &&
+      placement.current.nodes.includes(node),
+  );
+}

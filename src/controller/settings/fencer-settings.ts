@@ -1,0 +1,94 @@
+import type { Millis } from "../../core/units.ts";
+import { parseDuration } from "../../core/written-duration.ts";
+import { isProven, watchdogTimes } from "../../model/cluster/watchdog-times.ts";
+import type {
+  Definition,
+  FencingDevice,
+  FencingSettings,
+} from "../../model/definition/definition.ts";
+import { fenceLoopLimits } from "../../model/definition/fence-loop.ts";
+import { configuredGraceMs } from "../../model/definition/grace-period.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import type { FencingState } from "../fencing/fencing-state.ts";
+import { propertyOf } from "./cluster-properties.ts";
+
+/** The attribute in which a node says after how many milliseconds its watchdog fires; 0: it has none. */
+export const ATTRIBUTE = "#watchdog";
+
+/** The name of the device that is no device: the wait for a node's own watchdog. */
+export const WATCHDOG = "watchdog";
+
+/** fencing-watchdog-timeout: how long the others wait; 0: there is no such fencing. */
+export function watchdogWait(definition: Definition): Millis {
+  if (!definition.choices.fencingEnabled) return 0;
+  const text = propertyOf(definition.policy, "fencing-watchdog-timeout");
+  return text === undefined ? 0 : (parseDuration(text) ?? Number(text) * 1_000) || 0;
+}
+
+/** Nodes whose watchdog is certain to have reset them when the wait is over. */
+export function watchdogTargets(node: NodeFacts): string[] {
+  const { definition } = node;
+  const wait = watchdogWait(definition);
+  const { advertIntervalMs } = definition.messaging;
+  if (wait === 0 || watchdogTimes(wait, advertIntervalMs) === undefined) return [];
+  const names = definition.nodes.map((each) => each.name);
+  return names.filter((name) => isProven(Number(kept(node, name) ?? 0), wait, advertIntervalMs));
+}
+
+export function kept(node: NodeFacts, name: string): string | undefined {
+  const { attributes = [] } = node.cib;
+  return attributes.find((each) => each.node === name && each.name === ATTRIBUTE)?.value;
+}
+
+/** The fencing settings with the watchdog as the last level of every node that has one. */
+export function withWatchdog(node: NodeFacts, fencing: FencingState): FencingSettings {
+  const settings = withAgentFacts(node, fencing);
+  const targets = watchdogTargets(node);
+  fencing.watchdogTargets = targets.join(" ");
+  if (targets.length === 0) return settings;
+  const wait = watchdogWait(node.definition);
+  const options = new Map([
+    ["off-timeout", `${wait * 2 + 10_000 + configuredGraceMs(node.definition.policy)}ms`],
+    ["action", "off"],
+    ["action-limit", "-1"],
+    ["retries", "0"],
+  ]);
+  const device = {
+    name: WATCHDOG,
+    agent: WATCHDOG,
+    targets,
+    params: new Map<string, string>(),
+    options,
+  };
+  const topology = new Map(settings.topology);
+  for (const target of targets) {
+    const levels = topology.get(target);
+    if (levels !== undefined) topology.set(target, [...levels, [WATCHDOG]]);
+  }
+  return { devices: [...settings.devices, device], topology };
+}
+
+/** The definition's devices, with what their agents' metadata says where the definition does not. */
+export function withAgentFacts(node: NodeFacts, fencing: FencingState): FencingSettings {
+  const settings = node.definition.fencing;
+  const devices = settings.devices.map((device) => withFacts(device, fencing));
+  return { ...settings, devices };
+}
+
+function withFacts(device: FencingDevice, fencing: FencingState): FencingDevice {
+  const facts = fencing.agentFacts.get(device.agent);
+  if (facts === undefined) return device;
+  const { powerTimeout } = facts;
+  const options = new Map(device.options);
+  if (powerTimeout !== undefined) options.set("power-timeout", powerTimeout);
+  if (facts.unfences && !options.has("provides")) options.set("provides", "unfencing");
+  if (facts.onTarget && !options.has("on-target")) options.set("on-target", "true");
+  return { ...device, options };
+}
+
+export function configureFencing(node: ThisNode, fencing: FencingState): void {
+  const settings = withWatchdog(node, fencing);
+  const loop = fenceLoopLimits(node.definition.policy.properties);
+  node.events.add("fencer", { kind: "configure", settings, loop });
+}

@@ -1,0 +1,120 @@
+import { isPromotable } from "../../cib/override-target.ts";
+import type { Millis } from "../../core/units.ts";
+import { parseDuration } from "../../core/written-duration.ts";
+import type { View } from "../../membership/view.ts";
+import type { LeftActive } from "../../model/cluster/cluster-status.ts";
+import type { Definition } from "../../model/definition/definition.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import type { ResourceDefinition } from "../../model/definition/policy-definition.ts";
+import { primitivesOf } from "../reports/resource-reports.ts";
+import { propertyOf, withProperty } from "./cluster-properties.ts";
+
+/** Where the definition says nothing of priority-fencing-delay. */
+const PRIORITY_DELAY_MS: Millis = 2_000;
+
+const FENCING_TIMEOUT_MS: Millis = 60_000;
+
+/** fencing-timeout: the time for all levels and retries together. */
+export function fencingTimeout(definition: Definition): Millis {
+  const text = propertyOf(definition.policy, "fencing-timeout");
+  return (text === undefined ? undefined : parseDuration(text)) ?? FENCING_TIMEOUT_MS;
+}
+
+export function fencingOperation(definition: Definition): "off" | "reboot" {
+  const text = propertyOf(definition.policy, "fencing-action") ?? "";
+  return /^(power)?off$/i.test(text) ? "off" : "reboot";
+}
+
+/**
+ * The wait before this node fences its peer in an even split. The two nodes must never wait equally long,
+ * or they power each other off. The node that runs the greater share of the exclusive resources does not
+ * wait. Stopped resources can leave both with the smaller share, so the last by name waits longer.
+ */
+export function splitDelay(
+  definition: Definition,
+  active: readonly LeftActive[],
+  self: string,
+  others: readonly string[],
+): Millis {
+  const text = propertyOf(definition.policy, "priority-fencing-delay");
+  const delay = (text === undefined ? undefined : parseDuration(text)) ?? PRIORITY_DELAY_MS;
+  const here = { priority: 0, count: 0 };
+  const there = { priority: 0, count: 0 };
+  const roles = new Map(active.map(({ resource, role }) => [resourceIdOf(resource), role]));
+  for (const { id, role, priority } of exclusivePrimitives(definition)) {
+    const side = roles.get(id) === role ? here : there;
+    side.priority += priority;
+    side.count += 1;
+  }
+  const order = here.priority - there.priority || here.count - there.count;
+  const isFirst = others.every((other) => self < other);
+  if (order > 0 || (order === 0 && isFirst)) return 0;
+  return isFirst ? delay : delay + Math.min(delay, PRIORITY_DELAY_MS);
+}
+
+/**
+ * While a survivor without quorum still has to fence the other side, it keeps what runs here: the
+ * other side does the same, nothing starts on either, and one of them is off in a moment. Unless the
+ * definition says itself what to do without quorum.
+ */
+export function untilFenced<Policy extends { readonly policy: Definition["policy"] }>(
+  definition: Definition,
+  view: View | undefined,
+  inForce: Policy,
+): Policy {
+  const { fencingEnabled, noQuorumPolicyIsDefault } = definition.choices;
+  if (view === undefined || view.quorum.needsDismissal.length === 0) return inForce;
+  if (!fencingEnabled || !noQuorumPolicyIsDefault || definition.fencing.devices.length === 0) {
+    return inForce;
+  }
+  return { ...inForce, policy: withProperty(inForce.policy, "no-quorum-policy", "freeze") };
+}
+
+/** Each primitive with the role in which it is exclusive, and its own or inherited priority. */
+function exclusivePrimitives({
+  policy,
+}: Definition): { id: string; role: string; priority: number }[] {
+  return policy.resources.filter(isExclusive).flatMap((resource) =>
+    primitivesOf([resource]).map((primitive) => ({
+      id: primitive.id,
+      role: resource.kind === "clone" ? "Promoted" : "Started",
+      priority: metaNumber(primitive, "priority") ?? metaNumber(resource, "priority") ?? 0,
+    })),
+  );
+}
+
+/** Whether at most one node runs it, or has it promoted. */
+function isExclusive(resource: ResourceDefinition): boolean {
+  if (resource.kind !== "clone") return resource.kind !== "bundle";
+  const promotedMax = metaNumber(resource, "promoted-max") ?? metaNumber(resource, "master-max");
+  return isPromotable(resource) && (promotedMax ?? 1) === 1;
+}
+
+function metaNumber(resource: ResourceDefinition, name: string): number | undefined {
+  for (const set of resource.meta) {
+    const value = Number(set.values.get(name));
+    if (set.rule === undefined && Number.isFinite(value)) return value;
+  }
+  return undefined;
+}
+
+/**
+ * Why a member must not be fenced now; undefined: it may be. A cluster that fences itself below its
+ * quorum has lost more than the node was worth. The last of two may, for then it leads alone.
+ */
+export function reasonNotToFence(
+  definition: Definition,
+  view: View | undefined,
+  target: string,
+  busy: readonly string[],
+): string | undefined {
+  if (view === undefined || !view.quorum.quorate || !view.members.includes(target))
+    return undefined;
+  const going = new Set([target, ...busy]);
+  const left = definition.nodes
+    .filter((node) => view.members.includes(node.name) && !going.has(node.name))
+    .reduce((votes, node) => votes + node.votes, 0);
+  const { needed, expected } = view.quorum;
+  if (left >= needed || (definition.quorum.twoNode && left * 2 === expected)) return undefined;
+  return `without ${target} only ${left} of ${expected} votes are left, and ${needed} are needed`;
+}

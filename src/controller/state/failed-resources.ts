@@ -1,0 +1,170 @@
+import { parseBoolean } from "../../core/written-boolean.ts";
+import { parseDuration } from "../../core/written-duration.ts";
+import { EXECUTION } from "../../model/agents/exit-code.ts";
+import type { LocalStatus } from "../../model/agents/operation.ts";
+import type { OperationRecord } from "../../model/cluster/cluster-status.ts";
+import type {
+  PolicyDefinition,
+  PrimitiveDefinition,
+} from "../../model/definition/policy-definition.ts";
+import type { Placement, Plan } from "../../model/reports/plan.ts";
+
+import { foundRunning } from "../../transition/outcome.ts";
+import { primitivesOf } from "../reports/resource-reports.ts";
+import { metaValue } from "./failure-reports.ts";
+
+/** A failure that a node remembers of one of its resources. */
+export interface RememberedFailure {
+  readonly node: string;
+  /** As that node records it: `web`, or `web:0` where instances are distinguished. */
+  readonly resource: string;
+  readonly operation: string;
+  readonly intervalMs: number;
+  /** When it failed last, seconds since the epoch; 0: not known. */
+  readonly at: number;
+  /** A stop that failed: its number on that node. */
+  readonly failedStop?: number;
+}
+
+/** A resource of the top level that is not all there, and the failures that may be why. */
+export interface FailedResource {
+  readonly id: string;
+  readonly failures: readonly RememberedFailure[];
+}
+
+type Statuses = {
+  memberNames(): string[];
+  get(node: string): LocalStatus | undefined;
+};
+
+/**
+ * What may be kept off by its failures alone. Only what the definition lets be tried again is among
+ * it; a healthy cluster costs no more than a look at its attributes.
+ */
+export function failedResources(
+  policy: PolicyDefinition,
+  plan: Plan,
+  statuses: Statuses,
+): FailedResource[] {
+  const failures = statuses.memberNames().flatMap((node) => failuresOn(node, statuses.get(node)));
+  if (failures.length === 0) return [];
+  const found = removedResources(policy, plan, failures);
+  for (const resource of policy.resources) {
+    const primitives = new Map(primitivesOf([resource]).map((each) => [each.id, each]));
+    const own = failures.filter((failure) => {
+      const primitive = primitives.get(withoutNumber(failure.resource));
+      return primitive !== undefined && isTriedAgain(policy, primitive, failure);
+    });
+    if (own.length === 0) continue;
+    const placements = plan.placements.filter((each) =>
+      primitives.has(withoutNumber(each.resource)),
+    );
+    if (isIncomplete(placements)) found.push({ id: resource.id, failures: own });
+  }
+  return found;
+}
+
+/** What is no longer defined and could not be stopped. */
+function removedResources(
+  policy: PolicyDefinition,
+  plan: Plan,
+  failures: readonly RememberedFailure[],
+): FailedResource[] {
+  const removed = plan.placements.filter(({ orphan, blocked }) => orphan && blocked);
+  const ids = [...new Set(removed.map(({ resource }) => withoutNumber(resource)))];
+  return ids.flatMap((id) => {
+    const own = failures.filter((failure) => {
+      const isStop = failure.failedStop !== undefined && withoutNumber(failure.resource) === id;
+      return isStop && isTriedAgain(policy, undefined, failure);
+    });
+    return own.length === 0 ? [] : [{ id, failures: own }];
+  });
+}
+
+/** Stops that failed on a member and may be tried again. */
+export function failedStops(
+  policy: PolicyDefinition,
+  status: LocalStatus | undefined,
+): RememberedFailure[] {
+  const primitives = new Map(primitivesOf(policy.resources).map((each) => [each.id, each]));
+  return failuresOn(status?.node ?? "", status).filter((failure) => {
+    const primitive = primitives.get(withoutNumber(failure.resource));
+    return failure.failedStop !== undefined && isTriedAgain(policy, primitive, failure);
+  });
+}
+
+/** `web:1` is an instance of `web`. */
+export function withoutNumber(resource: string): string {
+  return resource.replace(/:\d+$/, "");
+}
+
+const FAILCOUNT = /^fail-count-(.+)#(.+)_(\d+)$/;
+
+function failuresOn(node: string, status: LocalStatus | undefined): RememberedFailure[] {
+  const failures: RememberedFailure[] = [];
+  for (const name of Object.keys(status?.attributes ?? {})) {
+    const found = FAILCOUNT.exec(name);
+    if (found === null) continue;
+    const [, resource = "", operation = "", interval] = found;
+    const at = Number(status?.attributes[name.replace("fail-count", "last-failure")] ?? 0) || 0;
+    failures.push({ node, resource, operation, intervalMs: Number(interval), at });
+  }
+  for (const { resource, operations } of status?.history ?? []) {
+    for (const record of operations) {
+      const { operation, intervalMs, callId, rc, lastRcChange: at = 0 } = record;
+      if (!isFailure(record, operations) || foundRunning(record, rc)) continue;
+      const isStop = operation === "stop" && record.status !== EXECUTION.pending;
+      const failedStop = isStop ? { failedStop: callId } : {};
+      failures.push({ node, resource, operation, intervalMs, at, ...failedStop });
+    }
+  }
+  return failures;
+}
+
+/**
+ * A failure has a record of its own. The engine has that deleted where the definition has changed since; a
+ * stop that failed and was the last thing that happened is in the way all the same.
+ */
+function isFailure(record: OperationRecord, all: readonly OperationRecord[]): boolean {
+  if (record.id.endsWith("_last_failure_0")) return true;
+  const { operation, rc, status, callId } = record;
+  if (operation !== "stop" || status === EXECUTION.pending || (rc === 0 && status === 0))
+    return false;
+  return !all.some((other) => other !== record && other.callId === callId);
+}
+
+/** With one of these an administrator wants to look at the failure before anything else happens. */
+const BY_HAND: ReadonlySet<string | undefined> = new Set(["block", "stop", "standby"]);
+
+function isTriedAgain(
+  policy: PolicyDefinition,
+  primitive: PrimitiveDefinition | undefined,
+  failure: RememberedFailure,
+): boolean {
+  const value = metaValue(policy, primitive?.id ?? failure.resource, "retry-failed");
+  const wanted = parseBoolean(value) ?? true;
+  return wanted && !BY_HAND.has(onFailOf(policy, primitive, failure));
+}
+
+/** `on-fail` as the definition says it; undefined: it says nothing. */
+function onFailOf(
+  policy: PolicyDefinition,
+  primitive: PrimitiveDefinition | undefined,
+  { operation, intervalMs }: RememberedFailure,
+): string | undefined {
+  const template = policy.templates.find(({ id }) => id === primitive?.template);
+  const written = [...(primitive?.operations ?? []), ...(template?.operations ?? [])].find(
+    (each) => each.name === operation && (parseDuration(each.interval) ?? 0) === intervalMs,
+  );
+  const sets = [...(written?.meta ?? []), ...policy.operationDefaults];
+  const byDefault = sets.find(({ values }) => values.has("on-fail"))?.values.get("on-fail");
+  return written?.options.get("on-fail") ?? byDefault;
+}
+
+/** Something of it has no place, is blocked, or is promoted nowhere though it may be. */
+function isIncomplete(placements: readonly Placement[]): boolean {
+  const known = placements.filter(({ orphan }) => !orphan);
+  if (known.some(({ blocked, next }) => blocked || next.nodes.length === 0)) return true;
+  const roles = new Set(known.map(({ next }) => next.role));
+  return roles.has("Unpromoted") && !roles.has("Promoted");
+}

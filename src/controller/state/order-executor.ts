@@ -1,0 +1,278 @@
+import { type Note, note } from "../../core/note.ts";
+import type { Instant } from "../../core/units.ts";
+import type { ActiveAddress } from "../../lrm/active-resources.ts";
+import type { LocalInput, LocalOutput } from "../../lrm/local-events.ts";
+import { changesState } from "../../lrm/local-instance.ts";
+import type { LocalManager } from "../../lrm/local-manager.ts";
+import type { AgentCommand, LocalStatus } from "../../model/agents/operation.ts";
+import type { LeftActive } from "../../model/cluster/cluster-status.ts";
+import { FEATURES } from "../../model/cluster/feature.ts";
+import { keptNote } from "../contracts/kept-resources.ts";
+import type { Coordination, NodeMessage, NodeOrder } from "../contracts/node-message.ts";
+import { statusDelta } from "../contracts/status-delta.ts";
+
+export type MemberOutput =
+  | { readonly kind: "tell"; readonly node: string; readonly message: NodeMessage }
+  | { readonly kind: "run"; readonly command: AgentCommand }
+  | { readonly kind: "kill"; readonly runId: number }
+  | Extract<LocalOutput, { kind: "guard" | "remember" }>
+  /** The coordinator says that nothing is left here: the node may leave. */
+  | { readonly kind: "released" }
+  | Extract<NodeOrder, { kind: "cut-off" | "announce" }>
+  | { readonly kind: "all-stopped"; readonly failed: readonly string[] }
+  | Note;
+
+/** What a coordinator wants of this node. */
+export type MemberInput =
+  /** Its status, and to give it orders. `held`: keys of orders that this node has taken and not begun. */
+  | {
+      readonly kind: "collect";
+      readonly from: string;
+      readonly by: Coordination;
+      readonly held: readonly string[];
+    }
+  /** That node is no longer a member: it gives no orders here. */
+  | { readonly kind: "node-lost"; readonly node: string }
+  /** Its status alone: the coordinator gives no orders here. */
+  | { readonly kind: "show"; readonly from: string; readonly by: Coordination }
+  | {
+      readonly kind: "order";
+      readonly from: string;
+      readonly by: Coordination;
+      readonly order: NodeOrder;
+    };
+
+/**
+ * What a node does for its coordinator: reports its status, obeys its orders, and refuses those of
+ * an earlier term. It serves one coordinator at a time: the last one that collected its status in a
+ * term no older than any seen.
+ */
+export class OrderExecutor {
+  readonly #lrm: LocalManager;
+  #serves: { readonly node: string; readonly by: Coordination } | undefined;
+  #reported: LocalStatus | undefined;
+  #term = 0;
+  #revision = 0;
+  #lastChangeAt: Instant | undefined;
+
+  constructor(lrm: LocalManager) {
+    this.#lrm = lrm;
+  }
+
+  /** The highest term in which anybody gave orders here. */
+  get term(): number {
+    return this.#term;
+  }
+
+  get coordinator(): string | undefined {
+    return this.#serves?.node;
+  }
+
+  /** A DC, not an acting coordinator, has collected the status of this node. */
+  get servesDc(): boolean {
+    return this.#serves?.by.acting === false;
+  }
+
+  activeResources(): readonly string[] {
+    return this.#lrm.activeResources();
+  }
+
+  /** When a resource was last started, stopped, promoted or demoted here. */
+  get lastChangeAt(): Instant | undefined {
+    return this.#lastChangeAt;
+  }
+
+  /** What runs on here when this node leaves. */
+  leftActive(): LeftActive[] {
+    return this.#lrm.leftActive();
+  }
+
+  activeAddresses(): readonly ActiveAddress[] {
+    return this.#lrm.activeAddresses();
+  }
+
+  status(): LocalStatus {
+    return this.#lrm.status();
+  }
+
+  /** Of the status, which is dear to make with many resources. */
+  get revision(): number {
+    return this.#revision;
+  }
+
+  /** Transient attributes of this node. */
+  attributes(): Readonly<Record<string, string>> {
+    return this.#lrm.status().attributes;
+  }
+
+  /** Operations that run or wait here. */
+  load(): number {
+    return this.#lrm.load();
+  }
+
+  nextDeadline(): Instant | undefined {
+    return this.#lrm.nextDeadline();
+  }
+
+  lrm(now: Instant, input: LocalInput): MemberOutput[] {
+    const outputs = this.#lrm.step(now, input);
+    if (outputs.some(isChange)) this.#lastChangeAt = now;
+    return outputs.flatMap((output) => this.#fromLrm(output));
+  }
+
+  step(now: Instant, input: MemberInput): MemberOutput[] {
+    switch (input.kind) {
+      case "collect":
+        return this.collect(now, input.from, input.by, input.held);
+      case "show":
+        return this.show(input.from, input.by);
+      case "order":
+        return this.order(now, input.from, input.by, input.order);
+      case "node-lost":
+        // Nothing is reported until another coordinator asks.
+        if (this.#serves?.node === input.node) this.#serves = undefined;
+        return [];
+    }
+  }
+
+  /** `held`: keys of orders that this node has taken and not begun. */
+  collect(
+    now: Instant,
+    from: string,
+    by: Coordination,
+    held: readonly string[] = [],
+  ): MemberOutput[] {
+    if (by.term < this.#term) return [this.#stale(from, by)];
+    this.#term = by.term;
+    this.#serves = { node: from, by };
+    const outputs = this.lrm(now, { kind: "term", term: by.term });
+    const status = this.#lrm.status();
+    this.#reported = status;
+    const inFlight = [...status.inFlight, ...held];
+    const told = { ...status, inFlight, features: FEATURES };
+    return [...outputs, { kind: "tell", node: from, message: { t: "status", by, status: told } }];
+  }
+
+  /**
+   * A coordinator without quorum asks, and this node is in a view that has quorum: it may see how
+   * things are, so that it can let go of its own resources, but it gives no orders here.
+   */
+  show(from: string, by: Coordination): MemberOutput[] {
+    if (this.#serves?.node === from && this.#serves.by.acting) this.#serves = undefined;
+    const status = this.#lrm.status();
+    return [{ kind: "tell", node: from, message: { t: "status", by, status } }];
+  }
+
+  order(now: Instant, from: string, by: Coordination, order: NodeOrder): MemberOutput[] {
+    const serves = this.#serves;
+    if (serves === undefined || serves.node !== from || by.term < this.#term) {
+      return [this.#stale(from, by), ...this.#refuse(from, by, order)];
+    }
+    switch (order.kind) {
+      case "execute":
+        return this.lrm(now, { kind: "execute", request: order.request });
+      case "cancel-recurring": {
+        const { resource, operation, intervalMs } = order;
+        const outputs = this.lrm(now, { kind: "cancel", resource, operation, intervalMs });
+        return [...outputs, this.#done(from, by, order.key)];
+      }
+      case "forget": {
+        const outputs = this.lrm(now, { kind: "forget", resource: order.resource });
+        return [...outputs, this.#done(from, by, order.key)];
+      }
+      case "clear-failcount": {
+        const { resource, operation, intervalMs } = order;
+        return this.lrm(now, {
+          kind: "clear-failcount",
+          resource,
+          ...(operation === undefined ? {} : { operation }),
+          ...(intervalMs === undefined ? {} : { intervalMs }),
+        });
+      }
+      case "shutdown":
+        return [{ kind: "released" }];
+      case "announce":
+        return [order, ...(order.kept ?? []).map(keptNote)];
+      case "cut-off":
+        return [order];
+      case "fail":
+        return this.lrm(now, order);
+      case "set-attribute":
+        return this.lrm(now, {
+          kind: "set-attribute",
+          name: order.name,
+          value: order.value ?? undefined,
+        });
+      default:
+        return [unknownOrder(from, order)];
+    }
+  }
+
+  #done(node: string, by: Coordination, key: string): MemberOutput {
+    return { kind: "tell", node, message: { t: "done", by, key, ok: true } };
+  }
+
+  /** Says so, instead of letting the sender wait for an answer that will not come. */
+  #refuse(node: string, by: Coordination, order: NodeOrder): MemberOutput[] {
+    const key =
+      order.kind === "execute" ? order.request.key : "key" in order ? order.key : undefined;
+    if (key === undefined) return [];
+    const detail = `this node follows ${this.#serves?.node ?? "no DC"}, in term ${this.#term}`;
+    return [{ kind: "tell", node, message: { t: "done", by, key, ok: false, detail } }];
+  }
+
+  #stale(from: string, by: Coordination): Note {
+    return note(
+      "debug",
+      "order-refused",
+      `an order of ${from} in term ${by.term} is ignored here`,
+      {
+        from,
+        term: by.term,
+        serves: this.#serves?.node,
+        current: this.#term,
+      },
+    );
+  }
+
+  #fromLrm(output: LocalOutput): MemberOutput[] {
+    const serves = this.#serves;
+    switch (output.kind) {
+      case "result":
+        return serves === undefined
+          ? []
+          : [
+              {
+                kind: "tell",
+                node: serves.node,
+                message: { t: "result", by: serves.by, result: output.result },
+              },
+            ];
+      case "status-changed":
+        this.#revision = output.status.revision;
+        return this.#report(output.status);
+      default:
+        return [output];
+    }
+  }
+
+  /** Tells the coordinator what changed since the last report. */
+  #report(status: LocalStatus): MemberOutput[] {
+    const serves = this.#serves;
+    const reported = this.#reported;
+    if (serves === undefined || reported === undefined) return [];
+    this.#reported = status;
+    const delta = statusDelta(reported, status);
+    return [{ kind: "tell", node: serves.node, message: { t: "delta", by: serves.by, delta } }];
+  }
+}
+
+function isChange(output: LocalOutput): boolean {
+  return output.kind === "result" && changesState(output.result.record);
+}
+
+/** The coordinator is of a later release, and should not have asked. */
+function unknownOrder(from: string, order: { readonly kind: string }): Note {
+  const message = `${from} orders "${order.kind}", which this release does not know: nothing is done`;
+  return note("warn", "order-unknown", message, { from });
+}

@@ -1,0 +1,115 @@
+import type { Membership } from "../membership/membership.ts";
+import type { PeerEvent } from "../model/cluster/peer.ts";
+import { isQuorate } from "./contracts/node-facts.ts";
+import type { ThisNode } from "./contracts/this-node.ts";
+import type { ActiveDefinition } from "./definition/active-definition.ts";
+import type { ClusterDefinition } from "./definition/cluster-definition.ts";
+import { newerElsewhere, tellOlder } from "./definition/definition-gossip.ts";
+import { isOfFencedIncarnation } from "./fencing/departures.ts";
+import { notePause } from "./fencing/fencing-delays.ts";
+import type { FencingState } from "./fencing/fencing-state.ts";
+import { dropAllWaiting } from "./fencing/fencing-withdrawal.ts";
+import { heardElsewhere, meetNamesake } from "./peers/duplicate-name.ts";
+import { beginAnew } from "./peers/outlived-node.ts";
+import type { Peers } from "./peers/peers.ts";
+
+/** What the messaging layer says of peers, links and this node; messages are not for here. */
+export function peerEvent(
+  node: ThisNode,
+  peers: Peers,
+  definition: ClusterDefinition,
+  fencing: FencingState,
+  event: Exclude<PeerEvent, { kind: "message" }>,
+): void {
+  if (event.kind === "link") {
+    peers.links.set(event.node, event.link, event.up, node.wall());
+    node.out.push({ kind: "changed" });
+    return;
+  }
+  if (event.kind === "mute") {
+    peers.links.setMute(event.isMute, !peers.listening.hasBegun);
+    peers.listening.begin(node.now);
+    node.out.push({ kind: "changed" });
+    const why = event.isMute ? "can send nothing on any link" : "can send to the others again";
+    node.events.add("coordinator", { kind: "replan", reason: `this node ${why}` });
+    return;
+  }
+  if (event.kind === "name-conflict") {
+    meetNamesake(node, peers.links, event);
+    return;
+  }
+  if (event.kind === "outlived") {
+    beginAnew(node, event);
+    return;
+  }
+  if (event.kind === "elsewhere") {
+    heardElsewhere(node, peers.links, event);
+    return;
+  }
+  peers.heardLast.take(event);
+  if (event.kind === "unreadable") {
+    node.out.push({ kind: "changed" });
+    return;
+  }
+  if (event.kind === "self-paused") notePause(node, fencing);
+  if (isOfFencedIncarnation(node, fencing, event)) return;
+  if (event.kind === "peer-up") peers.incarnations.set(event.node, event.incarnation);
+
+  if (event.kind === "peer-advert" && isOfOwnDefinition(node, peers.membership, event)) {
+    node.events.add("membership", { kind: "peer", event });
+    return;
+  }
+  const wasOutdated = newerElsewhere(node, peers.membership, definition.force).length > 0;
+  node.events.add("membership", { kind: "peer", event });
+  node.events.later(() => {
+    if (event.kind !== "peer-down") tellOlder(node, peers.membership, definition.news);
+    compareDefinitions(node, peers.membership, definition.force, fencing, wasOutdated);
+  });
+}
+
+/** As `peerEvent` for each of these, but with a single view after the last. */
+export function peersLost(
+  node: ThisNode,
+  peers: Peers,
+  definition: ClusterDefinition,
+  fencing: FencingState,
+  events: readonly PeerEvent[],
+): void {
+  for (const event of events) {
+    if (event.kind === "link") peers.links.set(event.node, event.link, event.up, node.wall());
+    else peers.heardLast.take(event);
+  }
+  node.out.push({ kind: "changed" });
+  const downs = events.filter(
+    (event) => event.kind === "peer-down" && !isOfFencedIncarnation(node, fencing, event),
+  );
+  const wasOutdated = newerElsewhere(node, peers.membership, definition.force).length > 0;
+  node.events.add("membership", { kind: "losses", events: downs });
+  node.events.later(() => {
+    compareDefinitions(node, peers.membership, definition.force, fencing, wasOutdated);
+  });
+}
+
+/** That peer has worked by the same definition as this node, and still does. */
+function isOfOwnDefinition(
+  node: ThisNode,
+  membership: Membership,
+  { node: name, advert }: Extract<PeerEvent, { kind: "peer-advert" }>,
+): boolean {
+  const own = node.cib.definition?.version ?? 0;
+  return advert.definitionVersion === own && membership.definitionVersionOf(name) === own;
+}
+
+/** Somebody was heard, or not any more: who works by an older definition, and who by a newer one? */
+function compareDefinitions(
+  node: ThisNode,
+  membership: Membership,
+  force: ActiveDefinition,
+  fencing: FencingState,
+  wasOutdated: boolean,
+): void {
+  if (newerElsewhere(node, membership, force).length > 0 === wasOutdated) return;
+  if (!wasOutdated && !isQuorate(node)) dropAllWaiting(node, fencing);
+  const who = wasOutdated ? "no other node now" : "another node";
+  node.events.add("coordinator", { kind: "replan", reason: `${who} uses a newer definition` });
+}

@@ -1,0 +1,104 @@
+import type { Millis } from "../core/units.ts";
+import type { FenceOperation } from "../fencing/fence-types.ts";
+import { isActing } from "./contracts/node-facts.ts";
+import type { ThisNode } from "./contracts/this-node.ts";
+import type { ActiveDefinition } from "./definition/active-definition.ts";
+import { newerElsewhere } from "./definition/definition-gossip.ts";
+import { startFencing } from "./fencing/cluster-fencing.ts";
+import { backOff, planDelay, untilSure } from "./fencing/fencing-delays.ts";
+import { doneUncommitted, failureKey } from "./fencing/fencing-log.ts";
+import { requesterOf } from "./fencing/fencing-records.ts";
+import type { FencingAnswer, FencingState } from "./fencing/fencing-state.ts";
+import { mayLetIn } from "./fencing/node-unfencing.ts";
+import { isSpared } from "./grace/silences.ts";
+import type { Peers } from "./peers/peers.ts";
+import { awaitsRestart } from "./peers/restart-grace.ts";
+import { fencingOperation, fencingTimeout, splitDelay } from "./settings/fencing-priority.ts";
+import type { CollectedStatus } from "./state/collected-status.ts";
+import type { OrderExecutor } from "./state/order-executor.ts";
+
+/** The plan wants a node fenced. */
+export function fenceForPlan(
+  node: ThisNode,
+  status: CollectedStatus,
+  fencing: FencingState,
+  wanted: {
+    readonly key: string;
+    readonly target: string;
+    readonly operation: FenceOperation;
+    readonly reason: string;
+    readonly timeoutMs: Millis;
+    /** priority-fencing-delay. */
+    readonly delayMs?: Millis;
+  },
+): void {
+  const { key, delayMs = 0 } = wanted;
+  if (wanted.operation === "on" && !mayLetIn(node)) return;
+  const answer = ({ ok, detail }: FencingAnswer): void => {
+    // One failure may be a moment's; a stop that hangs would hold the next attempt up.
+    const failures = fencing.failures.get(failureKey(wanted))?.count ?? 0;
+    if (!ok && failures > 1) {
+      node.events.add("retries", { kind: "fencing-failed", node: wanted.target });
+    }
+    node.events.add("coordinator", { kind: "fence-result", key, ok, detail });
+  };
+  const done = doneUncommitted(node, fencing, wanted);
+  if (done !== undefined) {
+    done.alsoAsked.push(answer);
+    return;
+  }
+  startFencing(node, fencing, {
+    ...wanted,
+    ...(wanted.operation === "on" ? { unfence: true } : {}),
+    requestedBy: requesterOf(node.self),
+    delayMs: delayMs + planDelay(node, status, fencing, wanted),
+    answer,
+  });
+}
+
+/**
+ * A survivor that would have quorum if the others were certain not to act makes that certain. To be
+ * called whenever view or DC may have changed. That a node has left counts if this daemon has seen
+ * it go: a record on its disk may be older than that node's return, and than its fencing of this one.
+ */
+export function fenceForQuorum(
+  node: ThisNode,
+  peers: Peers,
+  force: ActiveDefinition,
+  member: OrderExecutor,
+  fencing: FencingState,
+): void {
+  const { view, definition } = node;
+  if (view === undefined || !isActing(node) || awaitsRestart(peers.restarts)) return;
+  // The target may have the only copy of the state.
+  if (force.isStateLost) return;
+  // Others may have left this node out, and serve; or only this one is not heard.
+  if (newerElsewhere(node, peers.membership, force).length > 0 || peers.links.isMute) return;
+  if (!definition.choices.fencingEnabled || definition.fencing.devices.length === 0) return;
+  const targets = view.quorum.needsDismissal;
+  for (const target of targets) {
+    const key = `quorum-${target}`;
+    if (
+      isSpared(node, node.silenceOf(target)) ||
+      fencing.asked.has(key) ||
+      fencing.uncommitted.some((each) => each.record.target === target)
+    ) {
+      continue;
+    }
+    const active = member.leftActive();
+    const delay = splitDelay(definition, active, node.self, targets);
+    startFencing(node, fencing, {
+      key,
+      target,
+      operation: fencingOperation(definition),
+      reason: `this side has quorum only once ${target} is certainly off`,
+      requestedBy: requesterOf(node.self),
+      timeoutMs: fencingTimeout(definition),
+      delayMs: Math.max(
+        delay + backOff(fencing, { target, operation: "off" }),
+        untilSure(node, fencing),
+      ),
+      answer: () => undefined,
+    });
+  }
+}

@@ -1,0 +1,43 @@
+import type { Definition } from "../model/definition/definition.ts";
+import { EventCounts } from "../monitoring/event-counts.ts";
+import type { Monitoring, MonitoringOptions } from "./monitoring.ts";
+
+/** Loads what serves metrics once a definition wants them: most daemons never need it. */
+export class MonitoringDoor {
+  readonly counts: EventCounts = new EventCounts(Date.now());
+  readonly #options: MonitoringOptions;
+  #definition: Definition | undefined;
+  #monitoring: Promise<Monitoring> | undefined;
+  #loaded: Monitoring | undefined;
+
+  constructor(options: Omit<MonitoringOptions, "counts">) {
+    this.#options = { ...options, counts: this.counts };
+  }
+
+  configure(definition: Definition): void {
+    this.#definition = definition;
+    if (definition.monitoring === undefined && this.#monitoring === undefined) return;
+    this.#monitoring ??= import("./monitoring.ts").then((loaded) => {
+      this.#loaded = new loaded.Monitoring(this.#options);
+      return this.#loaded;
+    });
+    this.#monitoring.then(
+      (monitoring) => {
+        if (this.#definition === definition) monitoring.configure(definition);
+      },
+      (error: unknown) => {
+        const message = `no metrics: ${error instanceof Error ? error.message : String(error)}`;
+        this.#options.onTrouble({ message, hint: "install paceline again" });
+      },
+    );
+  }
+
+  /** Something that `status` shows may have changed. */
+  changed(): void {
+    this.#loaded?.changed();
+  }
+
+  close(): void {
+    this.#loaded?.close();
+  }
+}

@@ -1,0 +1,60 @@
+import type { ServerResponse } from "node:http";
+import { send } from "../../io/http/monitoring-server.ts";
+import { missingFeature } from "../../model/cluster/feature.ts";
+import type {
+  ControlFailure,
+  ControlReply,
+  ControlRequest,
+  WhatIfReport,
+  WhatIfRequest,
+} from "../../model/reports/control.ts";
+import type { StatusReport } from "../../model/reports/status-report.ts";
+import { changeCells } from "../../views/explain/changes-view.ts";
+import { whatIfLines } from "../../views/explain/what-if-view.ts";
+import type { PageQuestions } from "./page-queries.ts";
+
+export type AskDaemon = (request: ControlRequest) => Promise<ControlReply>;
+
+/** What the page gets when it asks for something; its script shows it. */
+export interface PageAnswer {
+  readonly status: number;
+  readonly body:
+    | readonly string[]
+    | { readonly rows?: readonly (readonly string[])[]; readonly lines: readonly string[] }
+    | { readonly problem: string; readonly hint?: string };
+}
+
+export function sendAnswer(response: ServerResponse, { status, body }: PageAnswer): void {
+  send(response, status, "application/json; charset=utf-8", JSON.stringify(body));
+}
+
+export const TOO_MANY: PageAnswer = {
+  status: 503,
+  body: { problem: "too many requests are waiting", hint: "try again soon" },
+};
+
+export function refused({ message, hint }: Pick<ControlFailure, "message" | "hint">): PageAnswer {
+  return { status: 409, body: { problem: message, ...(hint !== undefined && { hint }) } };
+}
+
+/**
+ * The effect of a change, in the words of the command line. A DC of the first release would never
+ * answer, which its status shows beforehand.
+ */
+export async function foretell(
+  questions: PageQuestions,
+  ask: AskDaemon,
+  status: StatusReport | undefined,
+  what: Omit<WhatIfRequest, "method">,
+): Promise<PageAnswer> {
+  const missing = status && missingFeature(status, status.dc ?? "", "what-if");
+  if (missing !== undefined) return refused(missing);
+  const reply = await questions.ask(() => ask({ method: "what-if", ...what }));
+  if (reply === undefined) return TOO_MANY;
+  if (!reply.ok) return refused(reply);
+  const report = reply.result as WhatIfReport;
+  return {
+    status: 200,
+    body: { rows: report.changes.map(changeCells), lines: whatIfLines(report) },
+  };
+}

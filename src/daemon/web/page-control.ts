@@ -1,0 +1,160 @@
+import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Instant, Millis } from "../../core/units.ts";
+import type { MonitoringProblem, MonitoringRoute } from "../../io/http/monitoring-server.ts";
+import { isToken, readPageToken } from "../../io/http/page-token.ts";
+import type { MonitoringSettings } from "../../model/definition/definition.ts";
+import type { ControlRequest, ManualChange } from "../../model/reports/control.ts";
+import type { StatusReport } from "../../model/reports/status-report.ts";
+import { changeFor, type PageWish, readWish, wishWords } from "../../monitoring/page-commands.ts";
+import { type AskDaemon, foretell, type PageAnswer, refused, sendAnswer } from "./page-answers.ts";
+import type { PageQuestions } from "./page-queries.ts";
+
+export interface PageControlOptions {
+  readonly questions: PageQuestions;
+  readonly ask: AskDaemon;
+  /** Why nothing can be changed though the definition allows it; undefined: it can. */
+  readonly onTrouble: (problem: MonitoringProblem | undefined) => void;
+  /** What was done, or refused, and from where. */
+  readonly log: (level: "info" | "warn", message: string) => void;
+  readonly now: () => Instant;
+}
+
+/** After a wrong token an address must wait so long before its next try. */
+const PAUSE_MS: Millis = 2_000;
+const PAUSED_MAX = 1_000;
+
+/** A token file that is missing or wrong may be mended at any time. */
+const RETRY_MS: Millis = 5_000;
+
+const BODY_BYTES_MAX = 4_096;
+
+const OFF = {
+  message: "nothing can be changed here",
+  hint: "see `control` in `paceline help monitoring`",
+};
+
+/** What people do from the status page: only where the definition wants it, and with the token. */
+export class PageControl {
+  readonly #options: PageControlOptions;
+  /** Address to when it may try again, oldest first. */
+  readonly #paused = new Map<string, Instant>();
+  #tokenFile: string | undefined;
+  #isOffered = false;
+  #again: NodeJS.Timeout | undefined;
+
+  constructor(options: PageControlOptions) {
+    this.#options = options;
+  }
+
+  get isOffered(): boolean {
+    return this.#isOffered;
+  }
+
+  configure(settings: MonitoringSettings | undefined): void {
+    this.#tokenFile = settings?.tokenFile;
+    this.#look();
+  }
+
+  close(): void {
+    clearTimeout(this.#again);
+  }
+
+  readonly route: MonitoringRoute = async (request, response) => {
+    sendAnswer(response, await this.#answer(request, response));
+  };
+
+  /** The token, read anew each time: a file that was changed counts at once. */
+  #look(): string | undefined {
+    clearTimeout(this.#again);
+    const read = this.#tokenFile === undefined ? undefined : readPageToken(this.#tokenFile);
+    const problem = read !== undefined && "problem" in read ? read.problem : undefined;
+    this.#isOffered = read !== undefined && problem === undefined;
+    this.#options.onTrouble(problem);
+    if (problem !== undefined) {
+      this.#again = setTimeout(() => this.#look(), RETRY_MS);
+      this.#again.unref();
+    }
+    return read !== undefined && "token" in read ? read.token : undefined;
+  }
+
+  async #answer(request: IncomingMessage, response: ServerResponse): Promise<PageAnswer> {
+    const from = request.socket.remoteAddress?.replace(/^::ffff:/, "") ?? "a local socket";
+    const refusal = this.#refuse(request, from);
+    if (refusal !== undefined) {
+      // What it still sends is not read.
+      response.setHeader("Connection", "close");
+      return refusal;
+    }
+    const wish = readWish(await readJson(request));
+    if (wish === undefined)
+      return { ...refused({ message: "that can't be done here" }), status: 400 };
+    const status = await this.#options.ask({ method: "status" });
+    if (!status.ok) return refused(status);
+    const author = `page ${from}`;
+    const report = status.result as StatusReport;
+    const change = changeFor(wish, report, author);
+    if ("ok" in change) return refused(change);
+    const { questions, ask } = this.#options;
+    if (wish.isPreview) return await foretell(questions, ask, report, change);
+    return await this.#act(wish, change, author);
+  }
+
+  #refuse({ headers }: IncomingMessage, from: string): PageAnswer | undefined {
+    const token = this.#look();
+    if (token === undefined) return { ...refused(OFF), status: 403 };
+    // A page of another site can't send this type without asking first, and that is refused.
+    if (!/^application\/json\s*(;|$)/i.test(headers["content-type"] ?? "")) {
+      return { ...refused({ message: "only JSON is accepted" }), status: 415 };
+    }
+    const [, given] = /^Bearer (.+)$/i.exec(headers.authorization ?? "") ?? [];
+    if (given === undefined)
+      return { ...refused({ message: "the token is missing" }), status: 401 };
+    const now = this.#options.now();
+    if ((this.#paused.get(from) ?? now) > now) {
+      const hint = `try again in ${PAUSE_MS / 1_000} seconds`;
+      return { ...refused({ message: "the last token was wrong", hint }), status: 429 };
+    }
+    if (isToken(given, token)) return undefined;
+    this.#pause(from, now + PAUSE_MS);
+    this.#options.log("warn", `${from} sent a wrong token to the status page`);
+    return { ...refused({ message: "the token is wrong" }), status: 401 };
+  }
+
+  #pause(from: string, until: Instant): void {
+    this.#paused.delete(from);
+    this.#paused.set(from, until);
+    const [oldest] = this.#paused.keys();
+    if (this.#paused.size > PAUSED_MAX && oldest !== undefined) this.#paused.delete(oldest);
+  }
+
+  async #act(wish: PageWish, change: ManualChange, author: string): Promise<PageAnswer> {
+    const { override, remove = [], cleanup } = change;
+    const requests: readonly ControlRequest[] = [
+      ...(remove.length > 0 ? [{ method: "override-remove", ids: remove } as const] : []),
+      ...(override === undefined ? [] : [{ method: "override-set", override } as const]),
+      ...(cleanup === undefined ? [] : [{ method: "cleanup", ...cleanup } as const]),
+    ];
+    for (const request of requests) {
+      const reply = await this.#options.ask(request);
+      if (!reply.ok) return refused(reply);
+    }
+    this.#options.log("info", `${wishWords(wish)}, by ${author}`);
+    return { status: 200, body: { lines: [`done: ${wishWords(wish)}`] } };
+  }
+}
+
+/** Undefined: it is too long, or no JSON. */
+async function readJson(request: IncomingMessage): Promise<unknown> {
+  const parts: Buffer[] = [];
+  let size = 0;
+  for await (const part of request as AsyncIterable<Buffer>) {
+    size += part.length;
+    if (size > BODY_BYTES_MAX) return undefined;
+    parts.push(part);
+  }
+  try {
+    return JSON.parse(Buffer.concat(parts).toString("utf8")) as unknown;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,33 @@
+import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { PACKAGE_ROOT } from "../../io/package-root.ts";
+
+const FOLDER = new URL("dist/daemon/web/page/", PACKAGE_ROOT);
+
+export interface Page {
+  readonly html: string;
+  /** Content-Security-Policy: the page's own scripts and data of this host, and nothing else. */
+  readonly policy: string;
+}
+
+/** The page in one piece, with the scripts that lie beside it. */
+export function readPage(): Page {
+  const html = readFileSync(new URL("page.html", FOLDER), "utf8").replace(
+    /<script src="([a-z-]+\.js)"><\/script>/g,
+    (_tag, file: string) => `<script>\n${readFileSync(new URL(file, FOLDER), "utf8")}</script>`,
+  );
+  const hashes = [...html.matchAll(/<script>([\s\S]*?)<\/script>/g)].map(
+    ([, script = ""]) => `'sha256-${createHash("sha256").update(script).digest("base64")}'`,
+  );
+  const policy = [
+    "default-src 'none'",
+    `script-src ${hashes.join(" ")}`,
+    "style-src 'unsafe-inline'",
+    "connect-src 'self'",
+    "img-src data:",
+    "base-uri 'none'",
+    "form-action 'none'",
+    "frame-ancestors 'none'",
+  ].join("; ");
+  return { html, policy };
+}

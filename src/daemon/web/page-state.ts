@@ -1,0 +1,151 @@
+import type { WallTime } from "../../core/units.ts";
+import type { ExplainReport, TimelineEntry } from "../../model/reports/control.ts";
+import { shownPhase } from "../../model/reports/incident-times.ts";
+import { hasQuorum } from "../../model/reports/service-report.ts";
+import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
+import { placementWords } from "../../model/text/placement-words.ts";
+import { isUnreachable } from "../../model/text/status-words.ts";
+import { type Incident, incidentsOf } from "../../monitoring/incidents.ts";
+import { type HeardLinks, linkEnds } from "../../monitoring/link-ends.ts";
+import { type Observed, wholeReport } from "../../monitoring/observed.ts";
+import { movePlaces, pageOffers } from "../../monitoring/page-commands.ts";
+import type { AddressResource } from "../../policy/address-resources.ts";
+import { stateWords } from "../../views/explain/explain-view.ts";
+import { nodeDetail } from "../../views/status/node-problems.ts";
+import { isGone } from "../../views/status/problem.ts";
+import { findProblems } from "../../views/status/problems.ts";
+import { isQuiet, isUnconfirmed, shownRole } from "../../views/status/resource-view.ts";
+import { listenText, serverWords } from "../../views/status/service-view.ts";
+import { clusterFacts, summaryLine } from "../../views/status/status-view.ts";
+
+export interface PageSource extends Observed {
+  /** False: nobody answered, as while a DC is elected; the report is the one before. */
+  readonly isAnswered: boolean;
+  readonly timeline: readonly TimelineEntry[];
+  readonly addresses: readonly AddressResource[];
+  /** The addresses of each node, one for each link. */
+  readonly places: ReadonlyMap<string, readonly string[]>;
+  /** People may change things from the page. */
+  readonly isControlled?: boolean;
+}
+
+const INCIDENTS_MAX = 10;
+const CHANGES_MAX = 20;
+
+/** What the page shows, as its script takes it; texts are those of `paceline status`. */
+export function pageState(source: PageSource, at: WallTime): object {
+  const { report, self, ageMs, timeline } = source;
+  if (report === undefined) return waiting(source, at);
+  // The answer may have been kept for a while, or be the last one for long.
+  const aged = report.isOwnView === true ? report : { ...report, ageMs: ageMs ?? 0 };
+  const problems = findProblems(aged);
+  const resources = report.resources.filter((row) => !isGone(row) && !isQuiet(row));
+  const links = linkRows(source, report);
+  const ends = linkEnds(source.places, links);
+  return {
+    ...{ self, version: source.version, at },
+    ...{ cluster: report.cluster, headline: summaryLine(aged, problems) },
+    // Cut off, it knows what it runs itself, and no more.
+    seesAll: wholeReport(source)?.resources.some(isUnconfirmed) === false,
+    isWell: !problems.some(({ severity }) => severity === "error"),
+    worst: problems[0]?.severity ?? "info",
+    facts: [`seen by ${self}`, ...clusterFacts(report)],
+    problems: problems.map(({ severity, text, help }) => ({ severity, text, help })),
+    nodes: report.nodes.map((node) => ({
+      ...{ name: node.name, state: node.state, role: node.role, isDc: node.isDc },
+      detail: nodeDetail(node),
+      isUnreachable: isUnreachable(node) || node.state === "unclean",
+      links: ends.get(node.name) ?? [],
+      resources: resources.filter(({ nodes }) => nodes.includes(node.name)).map(shownResource),
+    })),
+    nowhere: resources.filter(({ nodes }) => nodes.length === 0).map(shownResource),
+    addresses: addressRows(source, report),
+    services: serviceRows(report),
+    links,
+    resources: resources.map((row) => ({ id: row.id, role: shownRole(row), nodes: row.nodes })),
+    incidents: incidentsOf(timeline).slice(0, INCIDENTS_MAX).map(shownIncident),
+    changes: timeline
+      .filter(({ incident }) => incident === undefined)
+      .slice(-CHANGES_MAX)
+      .reverse()
+      .map(({ at: when, message }) => ({ at: when, message })),
+    offers: source.isControlled === true ? pageOffers(report) : [],
+    movePlaces: source.isControlled === true ? movePlaces(report) : [],
+  };
+}
+
+function waiting({ self, version }: PageSource, at: WallTime): object {
+  const headline = "this daemon has not seen the cluster yet";
+  const lists = { problems: [], nodes: [], nowhere: [], addresses: [], services: [] };
+  const rest = {
+    facts: [`seen by ${self}`],
+    links: [],
+    resources: [],
+    incidents: [],
+    changes: [],
+    offers: [],
+  };
+  return {
+    ...{ self, version, at, cluster: self, headline },
+    isWell: false,
+    seesAll: false,
+    worst: "warn",
+    ...lists,
+    ...rest,
+  };
+}
+
+/** How this node hears the others, and how the DC does: of that one only whether it does. */
+function linkRows({ self, peers }: PageSource, { dc, nodes }: StatusReport): HeardLinks[] {
+  const own = peers.map(({ node, ...heard }) => ({ from: self, to: node, ...heard }));
+  if (dc === null || dc === self) return own;
+  const others = nodes.filter(({ name, links }) => name !== dc && links.length > 0);
+  return [...own, ...others.map(({ name, links }) => ({ from: dc, to: name, links }))];
+}
+
+/** Each with its servers, in the words of `paceline server list`. */
+function serviceRows({ services = [] }: StatusReport): object[] {
+  return services.map((service) => ({
+    ...{ name: service.name, listen: listenText(service), node: service.node },
+    isWell: hasQuorum(service) && service.node !== null,
+    servers: service.servers.map((server) => ({
+      ...{ name: server.name, state: server.state, words: serverWords(server) },
+      ...{ detail: server.detail, since: server.since },
+    })),
+  }));
+}
+
+function shownResource(row: ResourceReport): object {
+  const { id, group, failed, blocked } = row;
+  const since = isUnconfirmed(row) ? null : row.since;
+  return { id, role: shownRole(row), since, group, isBad: failed || blocked !== null };
+}
+
+function addressRows({ addresses }: PageSource, report: StatusReport): object[] {
+  return addresses.flatMap(({ id, address }) =>
+    report.resources
+      .filter((row) => row.resource === id)
+      .map(({ id: resource, nodes: last, since, mayRunOn = [] }) => {
+        const nodes = last.filter((node) => !mayRunOn.includes(node));
+        return { address, resource, nodes, since: nodes.length === 0 ? null : since };
+      }),
+  );
+}
+
+function shownIncident({ entries, ...incident }: Incident): object {
+  return {
+    ...incident,
+    entries: entries.map((each) => ({
+      at: each.at,
+      phase: shownPhase(each),
+      message: each.message,
+    })),
+  };
+}
+
+/** Why a resource is where it is, a sentence each: those of `paceline explain`. */
+export function whyWords({ placements }: ExplainReport, report: StatusReport): string[] {
+  const stateOf = (name: string): string | undefined =>
+    stateWords(report.nodes.find((node) => node.name === name));
+  return placements.flatMap((placement) => placementWords(placement, stateOf, undefined));
+}

@@ -1,0 +1,92 @@
+import { LineIndex } from "../xml/line-index.ts";
+import type { XmlElement } from "../xml/xml-element.ts";
+
+/** A CIB that was made of another text, and what of that text has no place in it. */
+export interface ForeignCib {
+  /** Its elements stand where the text says what they say. */
+  readonly cib: XmlElement;
+  /** `line 12: …`, in the order of the text. */
+  readonly notes: readonly string[];
+}
+
+const SECTIONS = [
+  "crm_config",
+  "rsc_defaults",
+  "op_defaults",
+  "nodes",
+  "resources",
+  "constraints",
+  "fencing-topology",
+  "tags",
+  "acls",
+  "alerts",
+] as const;
+
+export type SectionName = (typeof SECTIONS)[number];
+
+/** The attributes of an element; those that are undefined are left out. */
+export type Fields = Readonly<Record<string, string | undefined>>;
+
+/** A CIB in the making: what reads a foreign text puts Pacemaker's own objects together here. */
+export class CibBuilder {
+  readonly #sections = new Map<SectionName, XmlElement[]>();
+  readonly #notes: { readonly offset: number; readonly text: string }[] = [];
+  readonly #lines: LineIndex;
+
+  constructor(text: string) {
+    this.#lines = new LineIndex(text);
+  }
+
+  add(section: SectionName, ...elements: readonly XmlElement[]): void {
+    const known = this.#sections.get(section);
+    if (known === undefined) this.#sections.set(section, [...elements]);
+    else for (const each of elements) known.push(each);
+  }
+
+  /** What a section has so far. */
+  of(section: SectionName): readonly XmlElement[] {
+    return this.#sections.get(section) ?? [];
+  }
+
+  /** Says what is left out, and what to do instead. */
+  note(offset: number, text: string): void {
+    this.#notes.push({ offset, text });
+  }
+
+  build(): ForeignCib {
+    const sections = SECTIONS.filter((name) => this.of(name).length > 0);
+    const children = sections.map((name) => element(name, 0, {}, this.of(name)));
+    const notes = this.#notes
+      .toSorted((a, b) => a.offset - b.offset)
+      .map(({ offset, text }) => `line ${this.#lines.positionAt(offset).line}: ${text}`);
+    // Of the last schema whose old spellings are brought up to date: such texts don't say theirs.
+    const schema = { "validate-with": "pacemaker-2.10" };
+    const cib = element("cib", 0, schema, [element("configuration", 0, {}, children)]);
+    return { cib, notes };
+  }
+}
+
+export function element(
+  name: string,
+  offset: number,
+  fields: Fields,
+  children: readonly XmlElement[] = [],
+): XmlElement {
+  const attributes = Object.entries(fields).flatMap(([key, value]) =>
+    value === undefined ? [] : [key, value],
+  );
+  return { name, attributes, children, offset };
+}
+
+/** A block of names and values, such as `instance_attributes`. */
+export function valueSet(
+  kind: string,
+  id: string,
+  offset: number,
+  values: Iterable<readonly [name: string, value: string | undefined]>,
+): XmlElement {
+  const pairs = [...values].map(([name, value]) =>
+    element("nvpair", offset, { id: `${id}-${name}`, name, value }),
+  );
+  return element(kind, offset, { id }, pairs);
+}

@@ -1,0 +1,23 @@
+import { type PolicyDefinition, primitivesIn } from "../../model/definition/policy-definition.ts";
+import { unsupportedParts } from "../../model/definition/unsupported.ts";
+import { NOWHERE, type PlaceOf } from "./imported-options.ts";
+
+/** Agents that only work in Pacemaker's own surroundings, and what does the same here. */
+const INSTEAD: Readonly<Record<string, string>> = {
+  ClusterMon: "`alerts:` reports events, and `paceline status` shows the cluster",
+  NodeUtilization: "write the capacity of nodes under `nodes:` as `utilization`",
+  "storage-mon": "a check with a command can ask smartctl, and `requires` names it",
+};
+
+/** Remarks on resources that can't run here. */
+export function foreignAgents(policy: PolicyDefinition, placeOf: PlaceOf = NOWHERE): string[] {
+  const unsupported = unsupportedParts(policy).map(
+    ({ id, owner, reason, hint }) => `- ${id}${placeOf(owner)} cannot run here: ${reason}; ${hint}`,
+  );
+  const foreign = policy.resources.flatMap(primitivesIn).flatMap(({ id, agent }) => {
+    const instead = agent?.class === "ocf" ? INSTEAD[agent.type] : undefined;
+    if (agent === undefined || instead === undefined) return [];
+    return `- ${id}${placeOf(id)} can't run here (${agent.provider}:${agent.type}): ${instead}`;
+  });
+  return [...unsupported, ...foreign];
+}

@@ -1,0 +1,83 @@
+import { parseBoolean } from "../../core/written-boolean.ts";
+import type {
+  PolicyDefinition,
+  ResourceDefinition,
+} from "../../model/definition/policy-definition.ts";
+import type { AttributeSet } from "../../model/definition/rule.ts";
+import type { ImportedOptions, PlaceOf } from "./imported-options.ts";
+
+/**
+ * Resources that were stopped or left alone, for the most part by hand. That stays in the definition, because they
+ * would start before anybody could type the command that does the same here, which a remark names.
+ */
+export function importStops(policy: PolicyDefinition, placeOf: PlaceOf): ImportedOptions {
+  const remarks = [
+    ...policy.resources.flatMap((resource) => remarksFor(resource, placeOf)),
+    ...policy.properties.flatMap(clusterRemarks),
+  ];
+  return { policy: withoutStarted(policy), remarks };
+}
+
+const COMMANDS: readonly (readonly [name: string, command: string, was: string])[] = [
+  ["target-role", "stop", "was stopped"],
+  ["is-managed", "unmanage", "was unmanaged"],
+  ["maintenance", "maintenance", "was in maintenance"],
+];
+
+function remarksFor(resource: ResourceDefinition, placeOf: PlaceOf): string[] {
+  const { id, meta } = resource;
+  // The remarks on devices name those that were stopped.
+  if (resource.kind === "primitive" && resource.agent?.class === "stonith") return [];
+  const own = COMMANDS.flatMap(([name, command, was]) => {
+    const value = meta.map(({ values }) => values.get(name)).find((each) => each !== undefined);
+    if (value === undefined || !isSet(name, value)) return [];
+    return `- ${id} ${was}${placeOf(id)}, and "${name}: ${value}" keeps it so; to set it by hand instead, remove that and run: paceline resource ${command} ${id}`;
+  });
+  return [...own, ...childrenOf(resource).flatMap((child) => remarksFor(child, placeOf))];
+}
+
+function isSet(name: string, value: string): boolean {
+  if (name === "target-role") return value.toLowerCase() === "stopped";
+  return parseBoolean(value) === (name === "maintenance");
+}
+
+function clusterRemarks({ values }: AttributeSet): string[] {
+  return ["maintenance-mode", "stop-all-resources"]
+    .filter((name) => parseBoolean(values.get(name) ?? "") === true)
+    .map(
+      (name) =>
+        `- ${name} was on, and still is: remove it when the cluster should start its resources`,
+    );
+}
+
+function childrenOf(resource: ResourceDefinition): readonly ResourceDefinition[] {
+  if (resource.kind === "group") return resource.members;
+  if (resource.kind === "primitive" || resource.child === undefined) return [];
+  return [resource.child];
+}
+
+/** `crm resource start` leaves `target-role=Started`, which says something only beside another role. */
+function withoutStarted(policy: PolicyDefinition): PolicyDefinition {
+  const all = (resource: ResourceDefinition): readonly AttributeSet[] => [
+    ...resource.meta,
+    ...childrenOf(resource).flatMap(all),
+  ];
+  const sets = [...policy.resources, ...policy.templates].flatMap(all);
+  const isSaid = [...sets, ...policy.resourceDefaults].some(({ values }) => {
+    return (values.get("target-role") ?? "started").toLowerCase() !== "started";
+  });
+  if (isSaid) return policy;
+  return { ...policy, resources: policy.resources.map(withoutRole) };
+}
+
+function withoutRole<Resource extends ResourceDefinition>(resource: Resource): Resource {
+  const meta = resource.meta.flatMap((set): AttributeSet[] => {
+    const values = new Map([...set.values].filter(([name]) => name !== "target-role"));
+    return values.size === 0 && set.values.size > 0 ? [] : [{ ...set, values }];
+  });
+  if (resource.kind === "group") {
+    return { ...resource, meta, members: resource.members.map(withoutRole) };
+  }
+  if (resource.kind === "primitive" || resource.child === undefined) return { ...resource, meta };
+  return { ...resource, meta, child: withoutRole(resource.child) };
+}

@@ -1,0 +1,236 @@
+import { isBrokenAddress } from "../../model/definition/vip-addresses.ts";
+import { addressesIn, routeText, ruleText } from "./keepalived-addresses.ts";
+import { type KeepalivedMail, mailOf, mailsIn } from "./keepalived-alerts.ts";
+import {
+  checkOf,
+  linkCheck,
+  type Tracked,
+  type TrackedCheck,
+  trackedIn,
+} from "./keepalived-checks.ts";
+import { remarkGlobals, remarkInstance, remarkRoot } from "./keepalived-keywords.ts";
+import { numberOf } from "./keepalived-numbers.ts";
+import { isAddress } from "./keepalived-places.ts";
+import type { KeepalivedRemarks } from "./keepalived-remarks.ts";
+import { type ImportedService, servicesOf } from "./keepalived-services.ts";
+import { has, type KeepalivedBlock, linesOf, settingOf } from "./keepalived-text.ts";
+
+/** What one host's keepalived.conf says, as far as paceline has a counterpart. */
+export interface KeepalivedHost {
+  readonly name: string;
+  readonly instances: readonly VrrpInstance[];
+  readonly groups: readonly SyncGroup[];
+  readonly checks: ReadonlyMap<string, TrackedCheck>;
+  readonly services: readonly ImportedService[];
+  readonly mail: KeepalivedMail;
+}
+
+export interface VrrpInstance {
+  readonly name: string;
+  readonly interface: string | undefined;
+  readonly routerId: string;
+  readonly priority: number;
+  /**
+   * When it takes the addresses back from a host of lower priority. keepalived clears `nopreempt` and
+   * `preempt_delay` where there is `state MASTER`, and the latter beside the former (vrrp.c, vrrp_complete_instance).
+   */
+  readonly failback: "always" | "never" | `after ${string}s`;
+  readonly addresses: readonly VirtualAddress[];
+  /** As ip(8) takes them. */
+  readonly routes: readonly string[];
+  readonly rules: readonly string[];
+  readonly tracked: readonly Tracked[];
+  /** `garp_master_refresh`, in seconds. */
+  readonly refresh: number | undefined;
+  readonly ownAddress: string | undefined;
+  readonly peers: readonly string[];
+  readonly notify: Notify;
+}
+
+export interface VirtualAddress {
+  readonly ip: string;
+  readonly nic: string | undefined;
+  readonly label: string | undefined;
+}
+
+/** Commands by the state that they are for, or any of them. */
+export interface Notify {
+  readonly commands: Readonly<
+    Partial<Record<"master" | "backup" | "fault" | "stop" | "any", string>>
+  >;
+  /** Undefined: as `global_defs` says. */
+  readonly mails: boolean | undefined;
+}
+
+export interface SyncGroup {
+  readonly name: string;
+  readonly members: readonly string[];
+  readonly notify: Notify;
+  readonly tracked: readonly Tracked[];
+  /** Checks with a weight count for its members' own priorities. */
+  readonly hasWeights: boolean;
+}
+
+/** What instances and groups refer to. */
+interface Known {
+  readonly checks: Map<string, TrackedCheck>;
+  /** `vrrp_strict`: no `preempt_delay` (vrrp.c, vrrp_complete_instance). */
+  readonly isStrict: boolean;
+  /** `vrrp_garp_master_refresh`, the default of the instances. */
+  readonly refresh: number | undefined;
+}
+
+const REFRESH_RANGE = [0, 2 ** 32 - 1] as const;
+
+/** The priority of the host to which the addresses belong; it never waits, and no check counts for it. */
+export const OWNER = 255;
+
+export function readHost(
+  name: string,
+  blocks: readonly KeepalivedBlock[],
+  remarks: KeepalivedRemarks,
+): KeepalivedHost {
+  const checks = new Map<string, TrackedCheck>();
+  const instances: VrrpInstance[] = [];
+  const groups: SyncGroup[] = [];
+  const globals = blocks.filter(({ words }) => words[0] === "global_defs").flatMap((b) => b.inner);
+  remarkRoot(blocks, remarks);
+  remarkGlobals(globals, remarks);
+  const refresh = numberOf(globals, "vrrp_garp_master_refresh", REFRESH_RANGE, remarks);
+  const known = { checks, refresh, isStrict: has(globals, "vrrp_strict") };
+  // In their order: keepalived tracks nothing that is defined below (vrrp_track.c, find_script_by_name).
+  for (const block of blocks) {
+    const [kind, id = ""] = block.words;
+    const check = checkOf(block, remarks);
+    if (check !== undefined) checks.set(id, check);
+    else if (kind === "vrrp_instance") instances.push(...instanceOf(block, known, remarks));
+    else if (kind === "vrrp_sync_group") groups.push(groupOf(block, known, remarks));
+  }
+  const services = servicesOf(blocks, remarks);
+  const asked = [...instances, ...groups].map(({ notify }) => notify.mails);
+  const mail = mailOf(globals, asked, services.length > 0, remarks);
+  return {
+    name,
+    instances,
+    groups,
+    checks,
+    services,
+    mail,
+  };
+}
+
+/** None: it has nothing that could run here, which is remarked. */
+function instanceOf(
+  block: KeepalivedBlock,
+  { checks, isStrict, refresh }: Known,
+  remarks: KeepalivedRemarks,
+): VrrpInstance[] {
+  const { inner, words } = block;
+  remarkInstance(inner, remarks);
+  const nic = settingOf(inner, "interface");
+  const addresses = addressesIn(inner, remarks);
+  const name = words[1] ?? "VRRP";
+  const [wrong] = linesOf(inner, "virtual_ipaddress");
+  if (addresses.length === 0 && wrong !== undefined) {
+    const why = `"${wrong.words.join(" ")}" (line ${wrong.line}) is not an address`;
+    remarks.leaveOutWhole(block, why, `vrrp_instance ${name}`);
+    return [];
+  }
+  const own = ["unicast_src_ip", "mcast_src_ip"].flatMap((word) => {
+    return inner.filter((each) => each.words[0] === word && isHostAddress(each, 1, remarks));
+  });
+  // An address watches its interface by itself.
+  const isWatched = addresses.length > 0 || nic === undefined || has(inner, "dont_track_primary");
+  const ownLink = isWatched ? [] : [linkCheck(nic, 0, checks)];
+  const instance = {
+    name,
+    interface: nic,
+    routerId: settingOf(inner, "virtual_router_id") ?? "",
+    priority: numberOf(inner, "priority", [1, OWNER], remarks) ?? 100,
+    failback: failbackOf(inner, isStrict, remarks),
+    addresses: addresses.map((each) => ({ ...each, nic: each.nic ?? nic })),
+    routes: waysIn(inner, "virtual_routes", remarks),
+    rules: waysIn(inner, "virtual_rules", remarks),
+    tracked: [...trackedIn(inner, checks, nic, remarks), ...ownLink],
+    refresh: numberOf(inner, "garp_master_refresh", REFRESH_RANGE, remarks) ?? refresh,
+    ownAddress: own[0]?.words[1],
+    peers: linesOf(inner, "unicast_peer")
+      .filter((line) => isHostAddress(line, 0, remarks))
+      .map((line) => line.words[0]!),
+    notify: notifyOf(inner, remarks),
+  };
+  return [instance];
+}
+
+/** keepalived takes no host names. */
+function isHostAddress(line: KeepalivedBlock, at: number, remarks: KeepalivedRemarks): boolean {
+  const text = line.words[at] ?? "";
+  if (isAddress(text)) return true;
+  remarks.leaveOut(line, `"${text}" is not an address`);
+  return false;
+}
+
+/** Routes or rules; keepalived skips what has no address where one belongs. */
+function waysIn(
+  inner: readonly KeepalivedBlock[],
+  list: "virtual_routes" | "virtual_rules",
+  remarks: KeepalivedRemarks,
+): string[] {
+  return linesOf(inner, list).flatMap((line) => {
+    const { words } = line;
+    const text = list === "virtual_routes" ? routeText(words) : ruleText(words);
+    const broken = words.find(isBrokenAddress);
+    if (text !== undefined && broken === undefined) return text;
+    const why =
+      broken === undefined ? "add it to the host's own by hand" : `${broken} is not an address`;
+    remarks.leaveOut(line, why, `${list} ${words.join(" ")}`);
+    return [];
+  });
+}
+
+function failbackOf(
+  inner: readonly KeepalivedBlock[],
+  isStrict: boolean,
+  remarks: KeepalivedRemarks,
+): VrrpInstance["failback"] {
+  const isOwner = Number(settingOf(inner, "priority")) === OWNER;
+  if (settingOf(inner, "state") === "MASTER") return "always";
+  if (has(inner, "nopreempt") && !isOwner) return "never";
+  const seconds = numberOf(inner, "preempt_delay", [0, 1000], remarks) ?? 0;
+  return seconds > 0 && !isStrict && !has(inner, "strict_mode") ? `after ${seconds}s` : "always";
+}
+
+function groupOf(block: KeepalivedBlock, { checks }: Known, remarks: KeepalivedRemarks): SyncGroup {
+  const { inner } = block;
+  remarkInstance(inner, remarks);
+  return {
+    name: block.words[1] ?? "group",
+    members: linesOf(inner, "group").flatMap(({ words }) => words),
+    notify: notifyOf(inner, remarks),
+    tracked: trackedIn(inner, checks, undefined, remarks),
+    hasWeights: has(inner, "sync_group_tracking_weight") || has(inner, "global_tracking"),
+  };
+}
+
+const NOTIFY_WORDS: Readonly<Record<keyof Notify["commands"], string>> = {
+  master: "notify_master",
+  backup: "notify_backup",
+  fault: "notify_fault",
+  stop: "notify_stop",
+  any: "notify",
+};
+
+function notifyOf(inner: readonly KeepalivedBlock[], remarks: KeepalivedRemarks): Notify {
+  const commands = Object.entries(NOTIFY_WORDS).flatMap(([state, word]) => {
+    const [first, ...others] = inner.filter(({ words }) => words[0] === word);
+    if (first === undefined) return [];
+    for (const each of others) {
+      remarks.leaveOut(each, "keepalived runs the first one alone; a script can run several");
+    }
+    // Only the first word is the script, quoted if it has arguments; then come a user and a group (lib/notify.c).
+    const [, command = "", user = "root"] = first.words;
+    if (user !== "root") remarks.say(first, `runs as root, not as ${user}`);
+    return [[state, command] as const];
+  });
+  return { commands: Object.fromEntries(commands), mails: mailsIn(inner) };
+}

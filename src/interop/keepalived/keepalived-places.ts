@@ -1,0 +1,61 @@
+import { isBrokenAddress } from "../../model/definition/vip-addresses.ts";
+import type { KeepalivedRemarks } from "./keepalived-remarks.ts";
+import type { KeepalivedBlock } from "./keepalived-text.ts";
+
+/** Where a virtual server listens. */
+export interface Place {
+  readonly address: string;
+  readonly port: string;
+}
+
+/** A range becomes a service for each of its addresses; with more of them nobody could read the result. */
+const RANGE_MAX = 32;
+
+const ADDRESS = /^[\d.]+$|^[\da-f:.]*:[\da-f:.]*$/i;
+
+/** An address, or those of a group. */
+export function placesOf(
+  block: KeepalivedBlock,
+  blocks: readonly KeepalivedBlock[],
+  remarks: KeepalivedRemarks,
+): readonly Place[] {
+  const [, first = "", second] = block.words;
+  const lines =
+    first === "group"
+      ? blocks
+          .filter(({ words }) => words[0] === "virtual_server_group" && words[1] === second)
+          .flatMap(({ inner }) => inner)
+      : [{ ...block, words: block.words.slice(1) }];
+  return lines.flatMap(({ words: [address = "", port = "0"], file, line }) => {
+    const addresses = addressesIn(address);
+    // A mark of the firewall, or all ports of an address.
+    if (addresses.length > 0 && port !== "0")
+      return addresses.map((each) => ({ address: each, port }));
+    const why = "a service has one address and one port: write one for each";
+    remarks.leaveOutWhole({ words: [], file, line }, why, `virtual_server ${address} ${port}`);
+    return [];
+  });
+}
+
+/** One address, or those of `10.0.0.1-10` and `fd00::a-1f`, whose last part alone differs. */
+function addressesIn(text: string): readonly string[] {
+  if (ADDRESS.test(text)) return [text];
+  const [, network = "", first = "", last = ""] =
+    /^(.*[.:])([\da-f]+)-([\da-f]+)$/i.exec(text) ?? [];
+  const base = network.includes(":") ? 16 : 10;
+  const start = Number.parseInt(first, base);
+  const length = Number.parseInt(last, base) - start + 1;
+  if (!ADDRESS.test(`${network}${first}`) || !(length >= 1 && length <= RANGE_MAX)) return [];
+  return Array.from({ length }, (_, i) => `${network}${(start + i).toString(base)}`);
+}
+
+/** With or without a length. */
+export function isAddress(text: string): boolean {
+  if (!text.includes(":")) return /^\d+(\.\d+){3}(\/\d+)?$/.test(text) && !isBrokenAddress(text);
+  return /^[\da-f]*:[\da-f]*:[\da-f:.]*(\/\d+)?$/i.test(text);
+}
+
+/** Packets are forwarded to servers of the same family. */
+export function isSameFamily(one: string, other: string): boolean {
+  return one.includes(":") === other.includes(":");
+}

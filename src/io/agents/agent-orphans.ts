@@ -1,0 +1,75 @@
+import { readdirSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Millis } from "../../core/units.ts";
+import { processStat, readProc } from "../process/proc-files.ts";
+import { killGroup } from "../process/process-group.ts";
+
+/** Set for every agent: the program it was started as. */
+export const AGENT_FILE_VARIABLE = "PACELINE_AGENT_FILE";
+
+/** Set by runner shells: `PID:START-TIME` of the agent's process. */
+export const AGENT_PROCESS_VARIABLE = "PACELINE_AGENT_PROCESS";
+
+/** An agent run that a daemon before this one began and did not see the end of. */
+export interface OrphanedRun {
+  readonly pid: number;
+  /** The program and its arguments. */
+  readonly command: string;
+}
+
+export interface SettledOrphan extends OrphanedRun {
+  readonly killed: boolean;
+}
+
+/** Monitors end by themselves in this time; what takes longer is known again after a probe. */
+const WAIT_MS = 5000;
+const POLL_MS = 20;
+
+/**
+ * Lets agent runs of an earlier daemon end, and kills those that do not, with their whole group. To be
+ * called before the first probe: else a start that is still under way and a new one could overlap,
+ * and a probe could see a resource half started.
+ */
+export async function settleOrphans(
+  runDir: string,
+  waitMs: Millis = WAIT_MS,
+): Promise<SettledOrphan[]> {
+  const orphans = findOrphans(runDir);
+  const deadline = performance.now() + waitMs;
+  let left = orphans;
+  while (left.length > 0 && performance.now() < deadline) {
+    await sleep(POLL_MS);
+    left = left.filter(({ pid }) => agentCommandOf(pid, runDir) !== undefined);
+  }
+  for (const { pid } of left) killGroup(pid);
+  return orphans.map((each) => ({ ...each, killed: left.includes(each) }));
+}
+
+/** The agent runs under way that were begun by a daemon with this run directory. */
+export function findOrphans(runDir: string): OrphanedRun[] {
+  const found: OrphanedRun[] = [];
+  for (const name of readdirSync("/proc")) {
+    const pid = Number(name);
+    if (!Number.isInteger(pid) || pid === process.pid) continue;
+    const command = agentCommandOf(pid, runDir);
+    if (command !== undefined) found.push({ pid, command });
+  }
+  return found;
+}
+
+/**
+ * The command line, if the process is an agent of ours and not a service that has inherited its
+ * variables. A runner shell names the process exactly. Without that, an agent is a session leader that
+ * runs the agent's file. agents/lib/guardian-stops applies the same rules.
+ */
+function agentCommandOf(pid: number, runDir: string): string | undefined {
+  const environ = readProc(pid, "environ").split("\0");
+  if (!environ.includes(`PACELINE_RUN_DIR=${runDir}`)) return undefined;
+  const [mark, file] = [AGENT_PROCESS_VARIABLE, AGENT_FILE_VARIABLE].map((name) =>
+    environ.find((each) => each.startsWith(`${name}=`))?.slice(name.length + 1),
+  );
+  const { state, session, startTime } = processStat(pid);
+  const args = readProc(pid, "cmdline").split("\0").filter(Boolean);
+  const isAgent = mark === undefined ? args.includes(file ?? "") : mark === `${pid}:${startTime}`;
+  return isAgent && session === pid && state !== "Z" ? args.join(" ") : undefined;
+}

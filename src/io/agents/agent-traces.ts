@@ -1,0 +1,173 @@
+import {
+  closeSync,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { EXIT_REASON } from "../../lrm/ocf-outcome.ts";
+import { describeExitCode, isActiveCode } from "../../model/agents/exit-code.ts";
+import type { AgentCommand, AgentOutcome } from "../../model/agents/operation.ts";
+import { traceFolder } from "../../model/cluster/agent-trace.ts";
+import { isSecretName, maskSecrets } from "../../model/definition/secret-mask.ts";
+
+/** How many files are kept of each action of a resource: of those that went well, and of failures. */
+const KEPT = 20;
+/** The end of what a shell did, in bytes: it is long, and the interesting part comes last. */
+const STEPS_MAX = 256 * 1024;
+/** An agent that runs wild writes megabytes a second: so large its file gets, about. */
+const RAW_MAX = 8 * 1024 * 1024;
+const RAW_CHECK_MS = 500;
+/** What a shell writes its steps to, until it has ended. */
+const STEPS = ".steps-";
+
+/** The folder of a daemon's state directory in which they are. */
+export function traceDirectory(stateDir: string): string {
+  return join(stateDir, "trace");
+}
+
+/** The outcome as it would be without a trace. */
+type Ended = (outcome: AgentOutcome) => AgentOutcome;
+
+/**
+ * Writes down what traced agents do: a file for each run, with its variables, what it printed, how it
+ * ended and, of agents with the shell library of resource-agents, every command that it ran. Secrets are
+ * masked, and only root may read it.
+ */
+export class AgentTraces {
+  readonly #directory: string;
+
+  constructor(directory: string) {
+    this.#directory = directory;
+    try {
+      // Of runs that a daemon before did not see the end of.
+      const left = readdirSync(directory).filter((name) => name.startsWith(STEPS));
+      for (const name of left) rmSync(join(directory, name), { force: true });
+    } catch {
+      // Nothing was ever traced here.
+    }
+  }
+
+  /** The variables that make an agent tell its steps, and what to do with its outcome. */
+  begin(
+    command: AgentCommand,
+    env: Readonly<Record<string, string>>,
+  ): { readonly env: Readonly<Record<string, string>>; readonly ended: Ended } {
+    const startedAt = new Date();
+    const raw = join(this.#directory, `${STEPS}${process.pid}-${command.runId}`);
+    try {
+      mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
+      writeFileSync(raw, "", { mode: 0o600 });
+    } catch {
+      return { env, ended: (outcome) => outcome };
+    }
+    const guard = setInterval(() => bound(raw), RAW_CHECK_MS);
+    guard.unref();
+    // ocf_start_trace in resource-agents' ocf-shellfuncs: `set -x` into that file.
+    const traced = { ...env, OCF_TRACE_RA: "1", OCF_TRACE_FILE: raw };
+    const ended = (outcome: AgentOutcome): AgentOutcome => {
+      clearInterval(guard);
+      const steps = tailOf(raw);
+      rmSync(raw, { force: true });
+      const whole = withReason(outcome, steps, command);
+      this.#write(command, whole, { env, steps, startedAt });
+      return whole;
+    };
+    return { env: traced, ended };
+  }
+
+  /** A disk that is full costs the trace, not the resource. */
+  #write(command: AgentCommand, outcome: AgentOutcome, more: Details): void {
+    const directory = join(this.#directory, traceFolder(command.resource));
+    const kind = `${command.action}${hasFailed(command, outcome) ? "-failed" : ""}.txt`;
+    const stamp = more.startedAt.toISOString().replaceAll(":", "-");
+    try {
+      mkdirSync(directory, { recursive: true, mode: 0o700 });
+      const text = maskSecrets(textOf(command, outcome, more), command.params);
+      writeFileSync(join(directory, `${stamp}_${kind}`), text, { mode: 0o600 });
+      const same = readdirSync(directory).filter((name) => name.endsWith(`_${kind}`));
+      for (const old of same.sort().slice(0, -KEPT)) rmSync(join(directory, old), { force: true });
+    } catch {
+      // Nothing can be written there: the result of the operation is reported as usual.
+    }
+  }
+}
+
+interface Details {
+  readonly env: Readonly<Record<string, string>>;
+  readonly steps: string;
+  readonly startedAt: Date;
+}
+
+function hasFailed(command: AgentCommand, { rc, reason }: AgentOutcome): boolean {
+  const { expectedRc = 0, action } = command;
+  if (reason !== "exited" || rc === undefined) return true;
+  return rc !== expectedRc && !(action === "monitor" && isActiveCode(rc));
+}
+
+function textOf(command: AgentCommand, outcome: AgentOutcome, details: Details): string {
+  const { resource, action, agent, expectedRc = 0 } = command;
+  const { rc, reason, durationMs, message, stdout, stderr } = outcome;
+  const name = [agent.class, agent.provider, agent.type].filter(Boolean).join(":");
+  const code = rc === undefined ? reason : `exit code ${rc} (${describeExitCode(rc)})`;
+  const wanted = rc === expectedRc ? "" : `, expected was ${expectedRc}`;
+  const variables = Object.entries(details.env)
+    .map(([key, value]) => `${key}=${isSecretName(key) ? "******" : value}`)
+    .sort();
+  const parts: readonly (readonly [string, string])[] = [
+    ["what it was given", variables.join("\n")],
+    ["standard output", stdout],
+    ["standard error", stderr],
+    ["what it did, step by step", details.steps],
+  ];
+  return [
+    `${action} of ${resource} (${name}), begun at ${details.startedAt.toISOString()}`,
+    `${code}${wanted}, after ${Math.round(durationMs)} ms${message === undefined ? "" : `: ${message}`}`,
+    ...parts.flatMap(([title, text]) => (text === "" ? [] : ["", `== ${title}`, text.trimEnd()])),
+    "",
+  ].join("\n");
+}
+
+/**
+ * A shell other than bash can only write its steps where its errors go. So the reason that the agent gave
+ * for a failure is among them, and the cluster is to know it all the same.
+ */
+function withReason(outcome: AgentOutcome, steps: string, { params }: AgentCommand): AgentOutcome {
+  const reasons = steps.split("\n").filter((line) => line.startsWith(EXIT_REASON));
+  if (reasons.length === 0 || outcome.stderr.includes(EXIT_REASON)) return outcome;
+  const stderr = [outcome.stderr, ...reasons].filter((each) => each !== "").join("\n");
+  return { ...outcome, stderr: maskSecrets(stderr, params) };
+}
+
+/** What was written is removed; the shell continues behind it, and leaves a hole that takes no space. */
+function bound(raw: string): void {
+  try {
+    const { blocks } = statSync(raw);
+    if (blocks * 512 > RAW_MAX) truncateSync(raw);
+  } catch {
+    // It has ended meanwhile.
+  }
+}
+
+function tailOf(raw: string): string {
+  try {
+    const file = openSync(raw, "r");
+    try {
+      const { size } = fstatSync(file);
+      const end = Buffer.alloc(Math.min(size, STEPS_MAX));
+      readSync(file, end, 0, end.length, size - end.length);
+      const text = end.toString("utf8").replaceAll("\0", "");
+      return size > end.length ? `… ${size - end.length} bytes before\n${text}` : text;
+    } finally {
+      closeSync(file);
+    }
+  } catch {
+    return "";
+  }
+}

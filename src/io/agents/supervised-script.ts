@@ -1,0 +1,83 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import type { Socket } from "node:net";
+import type { Millis } from "../../core/units.ts";
+import { helperWatch } from "../process/helper-watch.ts";
+import { STANDARD_PATH } from "./process-environment.ts";
+
+/** The first replacement is immediate; further ones keep this distance. */
+const REPLACE_EVERY_MS: Millis = 500;
+
+export interface SupervisedScriptOptions {
+  /** For the log and the status. */
+  readonly name: string;
+  readonly command: () => readonly [string, ...string[]];
+  /** Called for every new process, which knows nothing of the lines sent before. */
+  readonly onStart?: () => void;
+  readonly onLost?: (reason: string) => void;
+}
+
+/** A script that reads lines from the daemon and may outlive it. It is replaced if it dies or is stopped. */
+export class SupervisedScript {
+  readonly #options: SupervisedScriptOptions;
+  #child: ChildProcess | undefined;
+  #isReleased = false;
+  #replacedAt = Number.NEGATIVE_INFINITY;
+
+  constructor(options: SupervisedScriptOptions) {
+    this.#options = options;
+  }
+
+  get pid(): number | undefined {
+    return this.#child?.pid;
+  }
+
+  start(): void {
+    if (this.#isReleased) return;
+    const [file, ...args] = this.#options.command();
+    try {
+      // A session of its own: no signal for the daemon's group or terminal reaches it.
+      this.#child = spawn(file, args, {
+        cwd: "/",
+        detached: true,
+        stdio: ["pipe", "ignore", "ignore"],
+        env: { PATH: STANDARD_PATH },
+      });
+    } catch (error) {
+      this.#lost(String(error));
+      return;
+    }
+    const child = this.#child;
+    helperWatch.watch(this.#options.name, child);
+    child.on("error", ({ code, message }: NodeJS.ErrnoException) => {
+      // A missing interpreter does not appear by trying again.
+      if (code === "ENOENT") this.#options.onLost?.(message);
+      else this.#lost(message);
+    });
+    child.on("exit", (code, signal) => this.#lost(`it ended with ${signal ?? code}`));
+    // Neither the process nor its pipe may keep the daemon from exiting.
+    child.unref();
+    (child.stdin as Socket | null)?.on("error", () => undefined).unref();
+    if (child.pid !== undefined) this.#options.onStart?.();
+  }
+
+  send(lines: readonly string[]): void {
+    const stdin = this.#child?.stdin;
+    if (stdin?.writable) stdin.write(lines.map((line) => `${line}\n`).join(""));
+  }
+
+  /** Ends the script without letting it act. Unlike a line, a signal also ends one that is stopped. */
+  release(): void {
+    this.#isReleased = true;
+    helperWatch.release(this.#options.name);
+    if (this.pid !== undefined) this.#child?.kill("SIGKILL");
+  }
+
+  #lost(reason: string): void {
+    this.#child = undefined;
+    if (this.#isReleased) return;
+    this.#options.onLost?.(reason);
+    const waitMs = Math.max(0, this.#replacedAt + REPLACE_EVERY_MS - performance.now());
+    this.#replacedAt = performance.now() + waitMs;
+    setTimeout(() => this.start(), waitMs).unref();
+  }
+}

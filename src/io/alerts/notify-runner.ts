@@ -1,0 +1,104 @@
+import { readFileSync } from "node:fs";
+import { isFields } from "../../core/json-fields.ts";
+import type { Millis } from "../../core/units.ts";
+import {
+  NOTIFY_STATES,
+  type NotifySettings,
+  type NotifyState,
+  notifyArguments,
+} from "../../model/definition/notify-settings.ts";
+import { OrderedTasks } from "../process/ordered-tasks.ts";
+import { runShell } from "../process/shell-command.ts";
+import { replaceFile } from "../storage/atomic-file.ts";
+
+/** It lies in the run directory, which goes with a reboot, as the states do. */
+const FILE = "notified.json";
+
+/** keepalived gives its scripts a second when it stops (vrrp_notify.c, `TIMER_HZ`). */
+const PATIENCE_MS: Millis = 5_000;
+
+/**
+ * Runs notify scripts as keepalived does: first the one of the state, then `any` with the arguments that tell it. Those
+ * of one resource run one at a time and in order, which keepalived leaves to chance. One that hangs is killed at
+ * its timeout, one that fails is reported in the log, and neither is repeated.
+ */
+export class NotifyRunner {
+  readonly #path: string;
+  readonly #node: string;
+  readonly #warn: (message: string) => void;
+  readonly #tasks: OrderedTasks;
+  readonly #told: Map<string, NotifyState>;
+
+  constructor(runDir: string, node: string, warn: (message: string) => void) {
+    this.#path = `${runDir}/${FILE}`;
+    this.#node = node;
+    this.#warn = warn;
+    this.#tasks = new OrderedTasks(warn);
+    this.#told = readTold(this.#path);
+  }
+
+  /** The states whose scripts ran last, by resource; also those of the daemon before. */
+  get told(): ReadonlyMap<string, NotifyState> {
+    return this.#told;
+  }
+
+  run(settings: NotifySettings, state: NotifyState): void {
+    const { resource, commands, timeoutMs } = settings;
+    const own = commands.states.get(state);
+    this.#tasks.add(`notify of ${resource}`, async () => {
+      // Before they run: a daemon that is restarted meanwhile does not run them once more.
+      this.#remember(resource, state);
+      if (own !== undefined) await this.#script(resource, own, [], timeoutMs);
+      if (commands.any === undefined) return;
+      const args = notifyArguments(settings, state, this.#node);
+      await this.#script(resource, `${commands.any} "$@"`, args, timeoutMs);
+    });
+  }
+
+  /** Before the daemon ends: when all have run, or soon; what runs then goes on without it. */
+  async finish(): Promise<void> {
+    await Promise.race([
+      this.#tasks.idle(),
+      new Promise((done) => setTimeout(done, PATIENCE_MS).unref()),
+    ]);
+  }
+
+  async #script(
+    resource: string,
+    command: string,
+    args: readonly string[],
+    timeoutMs: Millis,
+  ): Promise<void> {
+    try {
+      await runShell(command, { args, timeoutMs });
+    } catch (error) {
+      const reason = error instanceof Error ? error.message : String(error);
+      this.#warn(`notify of ${resource}: ${reason}`);
+    }
+  }
+
+  #remember(resource: string, state: NotifyState): void {
+    this.#told.set(resource, state);
+    try {
+      replaceFile(this.#path, JSON.stringify(Object.fromEntries(this.#told)));
+    } catch (error) {
+      const because = error instanceof Error ? error.message : String(error);
+      this.#warn(`${this.#path} can't be written: ${because}`);
+    }
+  }
+}
+
+function readTold(path: string): Map<string, NotifyState> {
+  try {
+    const parsed: unknown = JSON.parse(readFileSync(path, "utf8"));
+    if (!isFields(parsed)) return new Map();
+    return new Map(
+      Object.entries(parsed).flatMap(([resource, state]) => {
+        const known = NOTIFY_STATES.find((each) => each === state);
+        return known === undefined ? [] : [[resource, known] as const];
+      }),
+    );
+  } catch {
+    return new Map();
+  }
+}

@@ -1,0 +1,209 @@
+import { OCF } from "../../model/agents/exit-code.ts";
+import type { AgentCommand, AgentOutcome } from "../../model/agents/operation.ts";
+import type { AddressClaim } from "../../model/network/announcement.ts";
+import { QuickRuns } from "../addresses/quick-runs.ts";
+import { AGENT_PATHS, type AgentPaths, lookUpAgent } from "../agents/agent-lookup.ts";
+import { AgentTraces } from "../agents/agent-traces.ts";
+import { type Found, MissingAgents } from "../agents/missing-agents.ts";
+import { withParamFiles } from "../agents/param-files.ts";
+import { processEnvironment } from "../agents/process-environment.ts";
+import { ProcessCalmer } from "../process/priority-reset.ts";
+import { moveToResourceCgroup } from "../process/resource-cgroup.ts";
+import { AgentRun } from "./agent-run.ts";
+import { RunnerPool } from "./runner-pool.ts";
+import { Turns, type Weight } from "./turn-queue.ts";
+
+export interface AgentExecutorOptions extends Partial<AgentPaths> {
+  /** Called exactly once for every run, never from within `run` itself. */
+  readonly onDone: (runId: number, outcome: AgentOutcome) => void;
+  /** The directory of the helper commands; goes first on the agents' PATH. */
+  readonly helperDir?: string;
+  /** How much of what an agent says is kept, in bytes per stream; the end of it counts. */
+  readonly outputMax?: number;
+  /**
+   * Keep shells ready that run agents sooner and for less than the daemon itself could, with their
+   * files in this directory, and programs that move addresses without an agent. For daemons.
+   */
+  readonly runnerDir?: string;
+  /** Where traced runs are written down. */
+  readonly traceDir?: string;
+  /** Called when another host claims an address of this node. */
+  readonly onClaim?: (claim: AddressClaim) => void;
+}
+
+const OUTPUT_MAX = 16 * 1024;
+
+/** Agents describe themselves at length: the largest of resource-agents have some 40 KB. */
+const META_DATA_MAX = 512 * 1024;
+/** These come by themselves, often, and nobody waits for them. */
+const UNHURRIED: ReadonlySet<string> = new Set(["monitor", "meta-data", "validate-all"]);
+
+/**
+ * Runs agents as processes, each in a process group of its own.
+ *
+ * It uses node:child_process and not execa: measured on the machine it was built on, execa makes a
+ * run 1.3 ms slower (3.1 instead of 1.8 ms for an empty shell) and the daemon 14 MB larger, and
+ * what it adds for ordinary use (buffering, its own timeout, waiting for the pipes) must be
+ * switched off here anyway: an agent may leave a process behind that holds its pipes.
+ *
+ * - A run is over when its process has exited, not when its pipes are closed.
+ * - At the deadline the whole group is killed. There is no SIGTERM before: the time until the
+ *   deadline is the agent's, and after it the cluster must be able to count on the end.
+ * - Every way to fail gives an outcome with a plain message; nothing is thrown.
+ */
+export class AgentExecutor {
+  readonly #options: AgentExecutorOptions;
+  readonly #paths: AgentPaths;
+  readonly #runs = new Map<number, AgentRun>();
+  readonly #calmer = new ProcessCalmer();
+  readonly #runners: RunnerPool | undefined;
+  readonly #quick: QuickRuns | undefined;
+  readonly #missing = new MissingAgents();
+  readonly #turns = new Turns();
+  readonly #traces: AgentTraces | undefined;
+
+  constructor(options: AgentExecutorOptions) {
+    this.#options = options;
+    const { runnerDir, traceDir } = options;
+    this.#traces = traceDir === undefined ? undefined : new AgentTraces(traceDir);
+    const separate = (pid: number): void => this.#separate(pid);
+    this.#runners = runnerDir === undefined ? undefined : new RunnerPool(runnerDir, separate);
+    this.#quick = runnerDir === undefined ? undefined : new QuickRuns(options.onClaim);
+    this.#paths = { ...AGENT_PATHS, ...definedOnly(options) };
+  }
+
+  get runningCount(): number {
+    const quick = this.#quick?.count ?? 0;
+    return this.#runs.size + quick + this.#missing.count + this.#turns.count;
+  }
+
+  /** Shells that wait to run agents. */
+  get runnerCount(): number {
+    return this.#runners?.readyCount ?? 0;
+  }
+
+  /**
+   * Starts the helper processes, which is best done before the first heartbeat. A fork holds the locks of all malloc
+   * arenas (glibc, malloc/arena.c, __malloc_fork_lock_parent) and of the memory map: where the main thread loses its
+   * processor meanwhile, the messaging thread is silent until it has one again.
+   */
+  prepare(hasAddresses: boolean): void {
+    this.#runners?.prepare();
+    if (hasAddresses) this.#quick?.prepare();
+  }
+
+  run(command: AgentCommand): void {
+    this.#missing.find(
+      command,
+      () => lookUpAgent(command.agent, command.action, command.params, this.#paths),
+      (found, timeoutMs) => {
+        this.#inTurn(command, () => this.#launch({ ...command, timeoutMs }, found));
+      },
+      ({ rc, message }) => this.#answerSoon(command.runId, notStarted(rc, message)),
+    );
+  }
+
+  /**
+   * Hundreds of monitors may be due at once. Those that need no process go together: then their results come
+   * together too, and reach the DC in one frame.
+   */
+  #inTurn({ runId, action }: AgentCommand, launch: () => Weight): void {
+    if (UNHURRIED.has(action)) this.#turns.add(runId, launch);
+    else launch();
+  }
+
+  #answerSoon(runId: number, outcome: AgentOutcome): void {
+    setImmediate(() => this.#options.onDone(runId, outcome));
+  }
+
+  #launch(asked: AgentCommand, found: Found): Weight {
+    const { runId } = asked;
+    const command = withParamFiles(asked);
+    if ("problem" in command) {
+      this.#answerSoon(runId, notStarted(OCF.notInstalled, command.problem));
+      return "light";
+    }
+    const isQuick = this.#quick?.begin(command, found.file, (outcome, rest) => {
+      if (outcome === undefined) this.#inTurn(rest, () => this.#launchProcess(rest, found));
+      else this.#options.onDone(runId, outcome);
+    });
+    return isQuick === true ? "light" : this.#launchProcess(command, found);
+  }
+
+  #launchProcess(command: AgentCommand, found: Found): Weight {
+    const { runId } = command;
+    const program = this.#calmer.program(found.file, found.args);
+    const env = processEnvironment(command.env, found, this.#options.helperDir);
+    const outputMax =
+      this.#options.outputMax ?? (command.action === "meta-data" ? META_DATA_MAX : OUTPUT_MAX);
+    const isUrgent = isAwaited(command);
+    let runner: number | undefined;
+    const trace = command.trace === true ? this.#traces?.begin(command, env) : undefined;
+    const run = new AgentRun(command, program, trace?.env ?? env, outputMax, (outcome) => {
+      this.#runs.delete(runId);
+      if (isUrgent && runner !== undefined) this.#calmer.calm(runner);
+      this.#options.onDone(runId, trace?.ended(outcome) ?? outcome);
+    });
+    this.#runs.set(runId, run);
+    const start = (): void => run.start((pid) => !isUrgent && this.#separate(pid));
+    if (this.#runners === undefined) start();
+    else {
+      run.startIn(this.#runners, start, (shell) => {
+        runner = shell;
+        if (isUrgent) this.#calmer.hurry(shell);
+      });
+    }
+    return "heavy";
+  }
+
+  /** Takes the daemon's priority and memory protection from a process that it has just started. */
+  #separate(pid: number): void {
+    this.#calmer.calm(pid);
+    moveToResourceCgroup(pid);
+  }
+
+  /** Drops the runs that are still waiting; those under way continue. */
+  close(): void {
+    this.#runners?.close();
+    this.#quick?.close();
+  }
+
+  /** Kills a run's whole process group; its outcome is `cancelled`. */
+  kill(runId: number): void {
+    const hasNotBegun = this.#missing.giveUp(runId) || this.#turns.giveUp(runId);
+    if (hasNotBegun) this.#answerSoon(runId, CANCELLED);
+    this.#quick?.cancel(runId);
+    this.#runs.get(runId)?.cancel();
+  }
+}
+
+/**
+ * An address's clients wait for it, on a busy machine too, and its agent leaves no service behind that
+ * would keep the daemon's priority.
+ */
+function isAwaited({ agent, action }: AgentCommand): boolean {
+  return agent.provider === "paceline" && agent.type === "vip" && !UNHURRIED.has(action);
+}
+
+const CANCELLED: AgentOutcome = {
+  rc: undefined,
+  reason: "cancelled",
+  stdout: "",
+  stderr: "",
+  durationMs: 0,
+};
+
+function notStarted(rc: number, message: string): AgentOutcome {
+  return { rc, reason: "not-started", stdout: "", stderr: "", durationMs: 0, message };
+}
+
+/** The paths that were given; an undefined one must not hide a default. */
+function definedOnly(options: Partial<AgentPaths>): Partial<AgentPaths> {
+  const { agentDirs, ocfRoot, initDir, systemdMark } = options;
+  return {
+    ...(agentDirs === undefined ? {} : { agentDirs }),
+    ...(ocfRoot === undefined ? {} : { ocfRoot }),
+    ...(initDir === undefined ? {} : { initDir }),
+    ...(systemdMark === undefined ? {} : { systemdMark }),
+  };
+}

@@ -1,0 +1,71 @@
+import { execFile } from "node:child_process";
+import { parseMetaData } from "../../lrm/ocf-metadata.ts";
+import type { AgentMetaData } from "../../model/agents/agent-meta-data.ts";
+import { formatAgentName } from "../../model/agents/agent-name.ts";
+import type { AgentName } from "../../model/definition/policy-definition.ts";
+import type { AgentPaths } from "../agents/agent-lookup.ts";
+import { findAgent, readMetaData } from "./agent-catalog.ts";
+
+const AT_ONCE = 4;
+/** For all of them: checking a file waits for it. */
+const PATIENCE_MS = 10_000;
+const META_DATA_MAX = 512 * 1024;
+const PROGRAM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
+
+/**
+ * What the agents that are installed here say of themselves, by name as in a definition. Nothing of
+ * them is run but meta-data, each once; one that is missing, or does not answer well, is left out.
+ */
+export async function readAgentFacts(
+  agents: readonly AgentName[],
+  given: Partial<AgentPaths> & { readonly path?: string } = {},
+): Promise<ReadonlyMap<string, AgentMetaData>> {
+  const asked = new Map(
+    agents.filter(describesItself).map((each) => [formatAgentName(each), each]),
+  );
+  const found = new Map<string, AgentMetaData>();
+  const queue = [...asked];
+  const end = performance.now() + PATIENCE_MS;
+  const work = async (): Promise<void> => {
+    for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
+      if (performance.now() > end) return;
+      const [name, agent] = next;
+      const xml =
+        agent.class === "ocf" ? await ocfText(agent, given) : await fenceText(agent, given);
+      const parsed = xml === undefined ? undefined : parseMetaData(xml);
+      if (parsed?.ok) found.set(name, parsed.metaData);
+    }
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, work));
+  return found;
+}
+
+function describesItself({ class: agentClass, type }: AgentName): boolean {
+  return agentClass === "ocf" || (agentClass === "stonith" && /^fence_[\w-]+$/.test(type));
+}
+
+async function ocfText(agent: AgentName, paths: Partial<AgentPaths>): Promise<string | undefined> {
+  if (findAgent(agent, paths) instanceof Error) return undefined;
+  const answer = await readMetaData(agent, paths);
+  return "xml" in answer ? answer.xml : undefined;
+}
+
+/** Fence agents take what they are asked for as lines on standard input. */
+function fenceText(
+  { type }: AgentName,
+  { path = PROGRAM_PATH }: { readonly path?: string },
+): Promise<string | undefined> {
+  const options = {
+    env: { PATH: path, LANG: "C.UTF-8" },
+    timeout: PATIENCE_MS,
+    killSignal: "SIGKILL",
+    maxBuffer: META_DATA_MAX,
+  } as const;
+  return new Promise((resolve) => {
+    const child = execFile(type, [], options, (error, stdout) => {
+      resolve(error === null ? stdout : undefined);
+    });
+    child.stdin?.on("error", () => undefined);
+    child.stdin?.end("action=metadata\n");
+  });
+}

@@ -1,0 +1,178 @@
+import { execFileSync } from "node:child_process";
+import {
+  closeSync,
+  constants,
+  existsSync,
+  openSync,
+  readFileSync,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from "node:fs";
+import { basename } from "node:path";
+import type { Millis } from "../../core/units.ts";
+import type { WatchdogOrder } from "../../fencing/self-fence.ts";
+import type { WatchdogState } from "../../model/cluster/watchdog.ts";
+import type { WatchdogFinding } from "../../model/cluster/watchdog-finding.ts";
+import { OWN_AGENT_DIR } from "../agents/agent-lookup.ts";
+import { SupervisedScript } from "../agents/supervised-script.ts";
+
+export interface WatchdogOptions {
+  /**
+   * `auto`: the hardware's, and a software one where there is none; `software`: kills the daemon and
+   * has the guardian stop all; `software-reboot`: resets the machine besides; `none`; or a device.
+   */
+  readonly use: string;
+  readonly runDir: string;
+  /** Where a letter resets the machine (software-reboot). */
+  readonly sysrqFile?: string;
+  readonly onState: (state: WatchdogState) => void;
+}
+
+const HARDWARE = "/dev/watchdog";
+const SYSRQ = "/proc/sysrq-trigger";
+
+/** From the decision to the reset, where a process decides. */
+const RESET_MS: Millis = 300;
+
+interface Dog {
+  feed(): void;
+  /** The daemon is replaced within that time, and the others wait for it. */
+  restart?(ms: Millis): void;
+  /** Ends it without a reset. */
+  release(): void;
+}
+
+/** This node's watchdog, hardware or not. Opens nothing before it is armed. */
+export class WatchdogDevice {
+  readonly #options: WatchdogOptions;
+  #dog: Dog | undefined;
+
+  constructor(options: WatchdogOptions) {
+    this.#options = options;
+  }
+
+  obey(order: WatchdogOrder): void {
+    if (order.kind === "feed") this.#feed();
+    else {
+      this.#dog?.release();
+      this.#dog = undefined;
+      if (order.kind === "arm") this.#arm(order.fireMs);
+      else this.#say("none", 0, { code: "NOT_ARMED" });
+    }
+  }
+
+  /** This process ends and another one follows within that time; hardware cannot be informed of that. */
+  expectRestart(ms: Millis): void {
+    this.#dog?.restart?.(ms);
+  }
+
+  #feed(): void {
+    try {
+      this.#dog?.feed();
+    } catch (error) {
+      this.#say("none", 0, { code: "NOT_FED", detail: messageOf(error) });
+    }
+  }
+
+  #arm(fireMs: Millis): void {
+    const { use } = this.#options;
+    const path = use === "auto" ? HARDWARE : use;
+    try {
+      if (use === "none") this.#say("none", 0, { code: "SWITCHED_OFF" });
+      else if (use.startsWith("software") || (use === "auto" && !existsSync(HARDWARE))) {
+        this.#armSoftware(fireMs, use === "software-reboot");
+      } else this.#armHardware(path, fireMs);
+    } catch (error) {
+      this.#say("none", 0, { code: "UNUSABLE", path, detail: messageOf(error) });
+    }
+  }
+
+  #armHardware(path: string, fireMs: Millis): void {
+    const isDevice = statSync(path).isCharacterDevice();
+    const actual = isDevice ? setTimeoutOf(path, fireMs) : fireMs;
+    const handle = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK);
+    this.#dog = {
+      feed: () => writeSync(handle, "\n"),
+      release: () => {
+        // The magic close: anything else leaves it running.
+        writeSync(handle, "V");
+        closeSync(handle);
+      },
+    };
+    this.#dog.feed();
+    this.#say("hardware", actual, { code: "HARDWARE", path, afterMs: actual });
+  }
+
+  #armSoftware(fireMs: Millis, reboots: boolean): void {
+    const { runDir, sysrqFile = SYSRQ } = this.#options;
+    const token = `${process.pid}.${process.hrtime.bigint()}`;
+    writeFileSync(`${runDir}/watchdog.token`, `${token}\n`, { mode: 0o600 });
+    const script = `${OWN_AGENT_DIR}/lib/bash/watchdog`;
+    const args = [script, runDir, token, String(Math.floor(fireMs / 10)), String(process.pid)];
+    let fedAt = performance.now();
+    const dog = new SupervisedScript({
+      name: "software watchdog",
+      command: () => ["/bin/bash", ...args, ...(reboots ? [sysrqFile] : [])],
+      onStart: () => {
+        // The other nodes count from the last feeding, so a replacement must not extend the deadline.
+        dog.send([`unfed ${Math.floor((performance.now() - fedAt) / 10)}`]);
+        this.#sayArmed(fireMs, reboots);
+      },
+      onLost: (detail) => this.#say("none", 0, { code: "PROCESS_GONE", detail }),
+    });
+    this.#dog = {
+      feed: () => {
+        fedAt = performance.now();
+        dog.send(["feed"]);
+      },
+      restart: (ms) => dog.send([`restart ${Math.floor(ms / 10)}`]),
+      release: () => dog.release(),
+    };
+    dog.start();
+  }
+
+  #sayArmed(fireMs: Millis, reboots: boolean): void {
+    if (reboots) {
+      this.#say("software", fireMs + RESET_MS, { code: "PROCESS_RESETS", afterMs: fireMs });
+    } else {
+      const finding = { code: "PROCESS_STOPS", afterMs: fireMs } as const;
+      this.#options.onState({ how: "software", proves: false, fireMs, finding });
+    }
+  }
+
+  #say(how: WatchdogState["how"], fireMs: Millis, finding: WatchdogFinding): void {
+    this.#options.onState({ how, proves: fireMs > 0, fireMs, finding });
+  }
+}
+
+/**
+ * Asks the hardware for that time; answers what it has set. Throws where that is not to be known. A driver
+ * outside of the kernel's watchdog core has nothing in sysfs (ipmi_watchdog.c registers a plain misc device),
+ * but wdctl asks the device itself then (util-linux, wdctl.c, read_watchdog_from_device).
+ */
+function setTimeoutOf(path: string, fireMs: Millis): Millis {
+  wdctl("--settimeout", String(Math.floor(fireMs / 1_000)), path);
+  const seconds = /^Timeout:\s+(\d+)/m.exec(wdctl(path))?.[1];
+  if (seconds !== undefined) return Number(seconds) * 1_000;
+  const name = basename(path) === "watchdog" ? "watchdog0" : basename(path);
+  return Number(readFileSync(`/sys/class/watchdog/${name}/timeout`, "utf8")) * 1_000;
+}
+
+/** What it prints; nothing where it is not installed, or the device does not do that. */
+function wdctl(...args: readonly string[]): string {
+  try {
+    return execFileSync("wdctl", args, {
+      encoding: "utf8",
+      stdio: ["ignore", "pipe", "ignore"],
+      env: { ...process.env, LC_ALL: "C" },
+      timeout: 2_000,
+    });
+  } catch {
+    return "";
+  }
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

@@ -1,0 +1,76 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { helperWatch } from "../process/helper-watch.ts";
+import { byLine } from "../process/kernel-tool.ts";
+
+/**
+ * `nft monitor` sleeps until a table is deleted, and doesn't notice that nobody reads it any more: so a
+ * shell waits with it for the end of its standard input, which comes with that of the daemon.
+ */
+const WATCH = "nft monitor destroy tables & exec >&- 2>&-; read -r _; kill $!";
+
+const NAME = "nftables monitor";
+
+const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+/** A program that flushes all rules mostly loads its own next, in the same transaction or a moment later. */
+const SETTLED_MS = 50;
+
+/** The pause before a monitor that has ended is started again. */
+const RETRY_MS = 5_000;
+
+/** Calls `onGone` when one of our tables may have been deleted by somebody else. */
+export class NftWatch {
+  readonly #onGone: () => void;
+  #monitor: ChildProcess | undefined;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(onGone: () => void) {
+    this.#onGone = onGone;
+  }
+
+  start(): void {
+    if (this.#monitor !== undefined) return;
+    const monitor = spawn("/bin/sh", ["-c", WATCH], {
+      cwd: "/",
+      env: { PATH },
+      detached: true,
+      stdio: ["pipe", "pipe", "ignore"],
+    });
+    this.#monitor = monitor;
+    helperWatch.watch(NAME, monitor);
+    monitor.on("error", () => this.#ended(monitor));
+    monitor.stdin.on("error", () => undefined);
+    monitor.stdout.on(
+      "data",
+      byLine((line) => {
+        if (/^delete table (?:inet|netdev) paceline\b/.test(line)) {
+          this.#after(SETTLED_MS, this.#onGone);
+        }
+      }),
+    );
+    monitor.stdout.on("close", () => this.#ended(monitor));
+  }
+
+  stop(): void {
+    helperWatch.release(NAME);
+    clearTimeout(this.#timer);
+    this.#monitor?.stdin?.end();
+    this.#monitor = undefined;
+  }
+
+  #ended(monitor: ChildProcess): void {
+    if (this.#monitor !== monitor) return;
+    monitor.stdin?.end();
+    this.#after(RETRY_MS, () => {
+      this.#monitor = undefined;
+      this.start();
+      this.#onGone();
+    });
+  }
+
+  #after(ms: number, act: () => void): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(act, ms);
+    this.#timer.unref();
+  }
+}

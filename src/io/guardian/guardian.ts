@@ -1,0 +1,277 @@
+import { rmSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Millis } from "../../core/units.ts";
+import type { AgentCommand, GuardEntry } from "../../model/agents/operation.ts";
+import { type GuardianHold, NO_HOLD } from "../../model/definition/grace-period.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import { AGENT_PATHS, type AgentPaths, OWN_AGENT_DIR } from "../agents/agent-lookup.ts";
+import { SupervisedScript } from "../agents/supervised-script.ts";
+import { processStat, readProc } from "../process/proc-files.ts";
+import { killGroup } from "../process/process-group.ts";
+import { removeFile } from "../storage/atomic-file.ts";
+import { RunFiles } from "../storage/run-files.ts";
+import { guardWords, parseGuardList } from "./guardian-lines.ts";
+import { GuardianTold } from "./guardian-sync.ts";
+
+export interface GuardianOptions {
+  readonly runDir: string;
+  /**
+   * How long the guardian waits for a new daemon once this one is gone. To have the addresses down
+   * within the detection time it must be some 20 ms less than that.
+   */
+  readonly graceMs: Millis;
+  readonly paths?: Partial<AgentPaths>;
+  readonly helperDir?: string;
+  /** Things the operator should know. */
+  readonly warn?: (message: string) => void;
+}
+
+/** How long a new daemon waits for a guardian which is stopping things. */
+const BUSY_WAIT_MS = 60_000;
+const BUSY_POLL_MS = 20;
+/** An operation waits for a missing agent, and runs if it appears. */
+const LOOK_UP_AGAIN_MS = 200;
+/** The list as a whole is written no more often: a node that starts hundreds of services changes it each time. */
+const SAVE_EVERY_MS = 100;
+
+/** Operations that may launch a service. */
+const LAUNCHING: ReadonlySet<string> = new Set([
+  "start",
+  "promote",
+  "demote",
+  "migrate_from",
+  "reload",
+  "reload-agent",
+]);
+
+/**
+ * The daemon's hold on its guardian: a shell (agents/lib/guardian) that outlives the daemon and, when
+ * the daemon dies and no other follows within the grace time, takes down the addresses and stops
+ * the rest. The list lies in `guardian.list` too, so that a daemon which follows takes over with it
+ * what it has not yet probed.
+ */
+export class Guardian {
+  readonly #options: GuardianOptions;
+  readonly #files: RunFiles;
+  readonly #paths: AgentPaths;
+  readonly #token: string;
+  readonly #script: SupervisedScript;
+  readonly #hangWatch: SupervisedScript;
+  #lookUpAgain: NodeJS.Timeout | undefined;
+  #released = false;
+  #graceMs: Millis;
+  #hold = NO_HOLD;
+  #patienceMs: Millis | undefined;
+  /** Resource to the words of its line, in the order in which it is to stop. */
+  #list = new Map<string, string>();
+  /** Left by an earlier daemon, and not yet known to be active or stopped. */
+  #inherited = new Map<string, string>();
+  /** The words of entries that were handed in before: hundreds come again with every change. */
+  readonly #words = new WeakMap<GuardEntry, string>();
+  readonly #told = new GuardianTold();
+  readonly #unfinished = new Set<string>();
+  #saving: NodeJS.Timeout | undefined;
+  #savedAt = Number.NEGATIVE_INFINITY;
+  #wanted: ReadonlyMap<string, string> = new Map();
+  #report: string[] = [];
+
+  constructor(options: GuardianOptions) {
+    this.#options = options;
+    this.#files = new RunFiles(options.runDir, (message) => options.warn?.(message));
+    this.#graceMs = options.graceMs;
+    this.#paths = { ...AGENT_PATHS, ...options.paths };
+    this.#token = `${process.pid}.${process.hrtime.bigint()}`;
+    const { runDir } = options;
+    const lib = `${OWN_AGENT_DIR}/lib`;
+    const grace = (): string => seconds(this.#graceMs);
+    this.#script = new SupervisedScript({
+      name: "guardian",
+      command: () => ["/bin/sh", `${lib}/guardian`, runDir, this.#token, grace()],
+      onStart: () => this.#sendAll(),
+    });
+    this.#hangWatch = new SupervisedScript({
+      name: "hang watch",
+      command: () => ["bash", `${lib}/bash/hang-watch`, runDir, String(process.pid), grace()],
+    });
+  }
+
+  /** What the guardian of an earlier daemon had to do, line by line; empty if nothing. */
+  get report(): readonly string[] {
+    return this.#report;
+  }
+
+  /** Names this daemon's guardian, and so this daemon. */
+  get token(): string {
+    return this.#token;
+  }
+
+  get pid(): number | undefined {
+    return this.#script.pid;
+  }
+
+  /**
+   * Takes over from the guardian of an earlier daemon, and starts one of our own. If the earlier one
+   * is at work already, waits for its end: what it stops must not be probed meanwhile.
+   */
+  async start(): Promise<void> {
+    if (this.pid !== undefined || this.#released) return;
+    this.#files.write("guardian.token", `${this.#token}\n`);
+    await this.#waitWhileBusy();
+    this.#report = this.#files.read("guardian.report").split("\n").filter(Boolean);
+    rmSync(this.#files.path("guardian.report"), { force: true });
+    rmSync(this.#files.path("guardian.coming"), { force: true });
+    this.#inherited = parseGuardList(this.#files.read("guardian.list"));
+    this.#script.start();
+    this.#hangWatch.start();
+  }
+
+  /** Replaces the list. `inactive`: resources known to be stopped. */
+  update(entries: readonly GuardEntry[], inactive: readonly string[] = []): void {
+    this.#list = new Map();
+    for (const entry of entries) {
+      // While a package replaces the agent, the earlier words remain the best there are.
+      const words = this.#wordsOf(entry) ?? this.#wanted.get(entry.resource);
+      if (words !== undefined) this.#list.set(entry.resource, words);
+      this.#inherited.delete(entry.resource);
+    }
+    for (const resource of inactive) this.#inherited.delete(resource);
+    this.#sendChanges();
+    clearTimeout(this.#lookUpAgain);
+    if (entries.every((entry) => this.#words.has(entry))) return;
+    this.#lookUpAgain = setTimeout(() => this.update(entries), LOOK_UP_AGAIN_MS).unref();
+  }
+
+  #wordsOf(entry: GuardEntry): string | undefined {
+    const known = this.#words.get(entry);
+    if (known !== undefined) return known;
+    const words = guardWords(entry, this.#paths, this.#options.helperDir);
+    if (words !== undefined) this.#words.set(entry, words);
+    return words;
+  }
+
+  /** To be called before an agent runs, and with `end` after it. */
+  follow(verb: "begin" | "end", { action, resource }: AgentCommand): void {
+    if (!LAUNCHING.has(action)) return;
+    if (verb === "begin") this.#unfinished.add(resource);
+    else this.#unfinished.delete(resource);
+    this.#script.send([`${verb} ${resource}`]);
+  }
+
+  /** The detection time has changed. */
+  setGrace(graceMs: Millis): void {
+    this.#graceMs = graceMs;
+    this.#sendTimes();
+  }
+
+  setHold(hold: GuardianHold): void {
+    this.#hold = hold;
+    this.#sendTimes();
+    this.#writePatience();
+  }
+
+  #sendTimes(): void {
+    const { resources, afterCrashMs, isCutOff } = this.#hold;
+    const tenths = Math.max(0, Math.floor((afterCrashMs - this.#graceMs) / 100));
+    this.#script.send([
+      `grace ${seconds(isCutOff ? 0 : this.#graceMs)}`,
+      ["hold", tenths, ...resources].join(" "),
+    ]);
+  }
+
+  /** The hang watch waits longer only while a resource that is not quick runs here. */
+  #writePatience(): void {
+    const { resources, whileStoppedMs } = this.#hold;
+    const isHeld = [...this.#wanted.keys()].some((id) => resources.includes(resourceIdOf(id)));
+    const patienceMs = isHeld ? Math.floor(whileStoppedMs) : 0;
+    if (patienceMs !== this.#patienceMs) this.#files.write("guardian.patience", `${patienceMs}\n`);
+    this.#patienceMs = patienceMs;
+  }
+
+  /** The daemon leaves cleanly: nothing is to be done when it is gone. */
+  release(): void {
+    this.#released = true;
+    clearTimeout(this.#saving);
+    rmSync(this.#files.path("guardian.list"), { force: true });
+    clearTimeout(this.#lookUpAgain);
+    this.#script.release();
+    this.#hangWatch.release();
+  }
+
+  #sendAll(): void {
+    this.#told.forget();
+    this.#sendChanges();
+    this.#sendTimes();
+    this.#script.send([...this.#unfinished].map((resource) => `begin ${resource}`));
+    this.#save(0);
+  }
+
+  #sendChanges(): void {
+    // What was inherited is of unknown order: it goes last.
+    this.#wanted = new Map([...this.#list, ...this.#inherited]);
+    const lines = this.#told.update(this.#wanted);
+    if (lines.length === 0) return;
+    this.#script.send(lines);
+    // After a stop clients may wait for the start elsewhere, and a line too many does no harm.
+    this.#save(lines.some((line) => line.startsWith("set ")) ? 0 : SAVE_EVERY_MS);
+  }
+
+  /**
+   * The file is for a daemon that follows, and what waits for this call is mostly a takeover: it is
+   * written as soon as that is on its way. The guardian itself knows already, and a daemon that follows is
+   * told of every start by the memory of the node, too.
+   */
+  #save(afterMs: Millis): void {
+    const wait = Math.max(afterMs, this.#savedAt + SAVE_EVERY_MS - performance.now());
+    this.#saving ??= setTimeout(() => {
+      this.#saving = undefined;
+      this.#savedAt = performance.now();
+      this.#files.write("guardian.list", JSON.stringify([...this.#wanted]));
+      this.#writePatience();
+    }, wait);
+  }
+
+  /** A guardian that takes too long is killed: it would go on to stop resources that this daemon has adopted. */
+  async #waitWhileBusy(): Promise<void> {
+    const deadline = performance.now() + BUSY_WAIT_MS;
+    for (let polls = 0; ; polls++) {
+      const pid = Number(this.#files.read("guardian.busy"));
+      if (!readProc(pid, "cmdline").includes("/lib/guardian\0")) return;
+      if (performance.now() > deadline || processStat(pid).state === "T") {
+        killGroup(pid);
+        this.#options.warn?.("the previous guardian did not finish its stops and was killed");
+        for (const name of ["busy", "fire"]) removeFile(this.#files.path(`guardian.${name}`));
+        return;
+      }
+      if (polls === 0)
+        this.#options.warn?.("waiting for the previous guardian to finish its stops");
+      await sleep(BUSY_POLL_MS);
+    }
+  }
+}
+
+function seconds(ms: Millis): string {
+  return (Math.max(0, ms) / 1000).toFixed(3);
+}
+
+/** What a guardian reported, in words; nothing if it had nothing to stop. */
+export function describeGuardianReport(report: readonly string[]): string[] {
+  return report.flatMap((line) => {
+    const [seconds, action, ...words] = line.split(" ");
+    const at = new Date(Number(seconds) * 1000);
+    const when = Number.isNaN(at.getTime()) ? "" : ` at ${at.toISOString()}`;
+    const before = `while no daemon ran here, its guardian${when}`;
+    if (action === "addresses-removed")
+      return [`${before} took down the addresses ${words.join(", ")}`];
+    if (action === "daemon-hung")
+      return [
+        `the daemon before this one was stopped (SIGSTOP) and did not continue: it was killed${when}`,
+      ];
+    if (action === "interrupted") return [`${before} interrupted the ${words[1]} of ${words[0]}`];
+    if (action !== "stopped" && action !== "demoted") return [];
+    const verb = action === "stopped" ? "stop" : "demote";
+    const [resource, code] = words;
+    return code === "0"
+      ? [`${before} ${action} ${resource}`]
+      : [`${before} could not ${verb} ${resource}: its agent ended with ${code}`];
+  });
+}

@@ -1,0 +1,187 @@
+import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { readFileSync } from "node:fs";
+import type { NetworkState } from "../../model/network/network-state.ts";
+import { helperWatch } from "../process/helper-watch.ts";
+import { InterfaceTable, type IpLine, readIpLine } from "./ip-lines.ts";
+import { readRoutes } from "./route-files.ts";
+
+/**
+ * `ip monitor` notices that nobody reads it any more only at the next change. So a shell waits with it
+ * for the end of its standard input, which comes with the end of the daemon, however that ends.
+ * The shell itself lets go of the output: the end of that is the end of `ip monitor`.
+ */
+const WATCH = "ip -o monitor link address & exec >&- 2>&-; read -r _; kill $!";
+
+const NAME = "network monitor";
+
+const READ_ALL = "ip -o link show && ip -o address show";
+
+/**
+ * Addresses changed while the kernel listed them, and others may be missing (rtnl_dump_filter_l in iproute2's
+ * lib/libnetlink.c).
+ */
+const INTERRUPTED = "Dump was interrupted";
+
+const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+/**
+ * After a start all is read twice, now and so much later: the watch may have begun after the first
+ * reading. So it is once changes were missed.
+ */
+const AGAIN_MS = 1_000;
+
+/** Real servers, which have the address of a service on lo, are set to answer for it to nobody. */
+const ARP_IGNORE = "/proc/sys/net/ipv4/conf/all/arp_ignore";
+
+/** Changes that come together (an interface with its addresses) are handed over together. */
+const TOGETHER_MS = 5;
+
+/** Where `ip monitor` ended, or isn't to be had (busybox). The last pause is repeated. */
+const RETRY_MS = [1_000, 10_000, 60_000, 600_000] as const;
+
+/** A monitor that has run this long did not end for lack of support. */
+const WORKED_MS = 500;
+
+/** All of a very large host; more is not read. */
+const OUTPUT_MAX = 16 * 1024 * 1024;
+
+/**
+ * Watches interfaces, addresses and routes of this host. Costs nothing while nothing changes: one `ip
+ * monitor` and the shell that ends it sleep. Hands over the whole state at the start and after every
+ * change; never anything where `ip` (iproute2) is not installed.
+ */
+export class NetworkWatch {
+  readonly #onState: (state: NetworkState) => void;
+  readonly #table = new InterfaceTable();
+  #monitor: ChildProcess | undefined;
+  #rest = "";
+  /** Changes that came while everything was being read: newer than that, or in it already. */
+  #held: IpLine[] | undefined;
+  #told = "";
+  #failures = 0;
+  #startedAt = 0;
+  readonly #timers = new Map<"tell" | "again" | "retry", NodeJS.Timeout>();
+  #closed = false;
+
+  constructor(onState: (state: NetworkState) => void) {
+    this.#onState = onState;
+    this.#watch();
+  }
+
+  /** Looks for routes anew: unlike addresses and links, they change unnoticed. */
+  readRoutes(): void {
+    if (this.#told !== "") this.#tell();
+  }
+
+  close(): void {
+    helperWatch.release(NAME);
+    this.#closed = true;
+    for (const timer of this.#timers.values()) clearTimeout(timer);
+    this.#monitor?.stdin?.end();
+  }
+
+  #watch(): void {
+    const monitor = spawn("/bin/sh", ["-c", WATCH], {
+      cwd: "/",
+      env: { PATH },
+      detached: true,
+      stdio: ["pipe", "pipe", "pipe"],
+    });
+    this.#monitor = monitor;
+    this.#startedAt = performance.now();
+    helperWatch.watch(NAME, monitor);
+    this.#rest = "";
+    monitor.on("error", () => this.#ended(monitor));
+    monitor.stdin.on("error", () => undefined);
+    monitor.stdout.on("data", (chunk: Buffer) => this.#changed(chunk.toString("latin1")));
+    monitor.stdout.on("close", () => this.#ended(monitor));
+    // "netlink receive error No buffer space available": it continues, and has missed something
+    // (rtnl_listen in iproute2's lib/libnetlink.c).
+    monitor.stderr.on("data", () => this.#after("again", AGAIN_MS, () => this.#readAll()));
+    this.#readAll();
+    this.#after("again", AGAIN_MS, () => this.#readAll());
+  }
+
+  #ended(monitor: ChildProcess): void {
+    if (this.#closed || this.#monitor !== monitor) return;
+    this.#monitor = undefined;
+    monitor.stdin?.end();
+    if (performance.now() - this.#startedAt > WORKED_MS) this.#failures = 0;
+    const pause = RETRY_MS[Math.min(this.#failures, RETRY_MS.length - 1)]!;
+    this.#failures += 1;
+    this.#after("retry", pause, () => this.#watch());
+  }
+
+  #changed(text: string): void {
+    this.#failures = 0;
+    const lines = (this.#rest + text).split("\n");
+    this.#rest = lines.pop()!;
+    const changes = ipLines(lines);
+    if (this.#held !== undefined) this.#held.push(...changes);
+    else for (const each of changes) this.#table.apply(each);
+    this.#tellSoon();
+  }
+
+  #readAll(): void {
+    if (this.#held !== undefined || this.#closed) return;
+    this.#held = [];
+    const options = { cwd: "/", env: { PATH }, maxBuffer: OUTPUT_MAX, encoding: "latin1" } as const;
+    execFile("/bin/sh", ["-c", READ_ALL], options, (error, output, complaints) => {
+      const held = this.#held ?? [];
+      this.#held = undefined;
+      if (this.#closed) return;
+      if (error === null) this.#takeAll(output, !complaints.includes(INTERRUPTED));
+      for (const each of held) this.#table.apply(each);
+      if (error === null || this.#told !== "") this.#tell();
+    });
+  }
+
+  /** An interrupted list proves what is there, but not what is gone. */
+  #takeAll(output: string, isWhole: boolean): void {
+    const lines = ipLines(output.split("\n"));
+    if (isWhole) this.#table.replace(lines);
+    else {
+      for (const each of lines) this.#table.apply(each);
+      this.#after("again", AGAIN_MS, () => this.#readAll());
+    }
+  }
+
+  #tellSoon(): void {
+    if (!this.#timers.has("tell")) this.#after("tell", TOGETHER_MS, () => this.#tell());
+  }
+
+  #tell(): void {
+    if (this.#closed || this.#held !== undefined) return;
+    const state: NetworkState = {
+      interfaces: this.#table.interfaces(answersForAll()),
+      routes: readRoutes(),
+    };
+    const text = JSON.stringify(state);
+    if (text === this.#told) return;
+    this.#told = text;
+    this.#onState(state);
+  }
+
+  #after(name: "tell" | "again" | "retry", ms: number, act: () => void): void {
+    clearTimeout(this.#timers.get(name));
+    const timer = setTimeout(() => {
+      this.#timers.delete(name);
+      act();
+    }, ms);
+    timer.unref();
+    this.#timers.set(name, timer);
+  }
+}
+
+function ipLines(lines: readonly string[]): IpLine[] {
+  return lines.map(readIpLine).filter((line) => line !== undefined);
+}
+
+/** By default an address on lo is reached through any interface (arp_ignore in Documentation/networking/ip-sysctl.rst). */
+function answersForAll(): boolean {
+  try {
+    return Number(readFileSync(ARP_IGNORE, "latin1")) === 0;
+  } catch {
+    return true;
+  }
+}

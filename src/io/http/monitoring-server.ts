@@ -1,0 +1,195 @@
+import { chmodSync } from "node:fs";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { Millis } from "../../core/units.ts";
+import type { MonitoringSettings } from "../../model/definition/definition.ts";
+import {
+  isAllowedFetch,
+  isAllowedHost,
+  isAllowedOrigin,
+  nameOf,
+} from "../../monitoring/allowed-host.ts";
+import { ControlSocketInUse, removeStaleSocket } from "../control/control-server.ts";
+
+/** What is served at one path: to GET and HEAD, and changes nothing; or to POST. */
+export type MonitoringRoute = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
+
+export interface MonitoringServerOptions {
+  readonly routes: ReadonlyMap<string, MonitoringRoute>;
+  /** Those that may change something see for themselves who asks. */
+  readonly posts?: ReadonlyMap<string, MonitoringRoute>;
+  /** Why nothing is served; undefined: all is well. Told once for each cause. */
+  readonly onTrouble: (problem: MonitoringProblem | undefined) => void;
+  /** For tests: smaller bounds. */
+  readonly retryMs?: Millis;
+  readonly patienceMs?: Millis;
+}
+
+export interface MonitoringProblem {
+  readonly message: string;
+  readonly hint: string;
+}
+
+/** A few scrapers and some open pages; the kernel refuses what comes on top. */
+const CONNECTIONS_MAX = 64;
+const HEADER_BYTES_MAX = 8 * 1024;
+
+/** Who has not sent its request by then, or does not read the answer, goes. */
+const PATIENCE_MS: Millis = 5_000;
+const SILENCE_MS: Millis = 30_000;
+
+/** A port that another program has may become free at any time. */
+const RETRY_MS: Millis = 5_000;
+
+const HINTS: Readonly<Record<string, string>> = {
+  EADDRINUSE:
+    "another program has that port: see `ss -ltnp`; or write another under monitoring: listen",
+  EADDRNOTAVAIL: "every node listens there, so use 127.0.0.1, or 0.0.0.0 with open: true",
+  EACCES: "the daemon may not open that port: choose one above 1023",
+};
+
+/**
+ * Serves metrics and the page where the definition says. Nothing that happens here ends the daemon: a
+ * port in use is told of and tried again, a slow client is closed.
+ */
+export class MonitoringServer {
+  readonly #options: MonitoringServerOptions;
+  #settings: MonitoringSettings | undefined;
+  #names: readonly string[] = [];
+  #server: Server | undefined;
+  #again: NodeJS.Timeout | undefined;
+  #told: string | undefined;
+
+  constructor(options: MonitoringServerOptions) {
+    this.#options = options;
+  }
+
+  /** `names`: by which this host may be asked for, beside those of the settings. */
+  configure(settings: MonitoringSettings | undefined, names: readonly string[]): void {
+    this.#names = [...names.map((name) => name.toLowerCase()), ...(settings?.hosts ?? [])];
+    const isSame = settings?.listen === this.#settings?.listen;
+    this.#settings = settings;
+    if (isSame) return;
+    this.close();
+    if (settings === undefined) this.#tell(undefined);
+    else void this.#open(settings.listen);
+  }
+
+  close(): void {
+    clearTimeout(this.#again);
+    this.#server?.close();
+    this.#server?.closeAllConnections();
+    this.#server = undefined;
+  }
+
+  async #open(listen: string): Promise<void> {
+    const { patienceMs = PATIENCE_MS, retryMs = RETRY_MS } = this.#options;
+    const server = createServer(
+      {
+        maxHeaderSize: HEADER_BYTES_MAX,
+        headersTimeout: patienceMs,
+        requestTimeout: patienceMs,
+        keepAliveTimeout: patienceMs,
+        connectionsCheckingInterval: patienceMs,
+      },
+      (request, response) => void this.#answer(request, response),
+    );
+    server.maxConnections = CONNECTIONS_MAX;
+    server.setTimeout(SILENCE_MS, (socket) => socket.destroy());
+    this.#server = server;
+    const failed = (error: unknown): void => {
+      // The definition has changed meanwhile.
+      if (this.#server !== server) return;
+      server.close();
+      server.closeAllConnections();
+      this.#tell(describe(listen, error));
+      this.#again = setTimeout(() => void this.#open(listen), retryMs);
+      this.#again.unref();
+    };
+    server.on("error", failed);
+    try {
+      if (listen.startsWith("/")) await removeStaleSocket(listen);
+    } catch (error) {
+      failed(error);
+      return;
+    }
+    if (this.#server !== server) return;
+    server.listen(placeOf(listen), () => {
+      // As with a port of this host, who may reach it may ask.
+      if (listen.startsWith("/")) chmodSync(listen, 0o666);
+      this.#tell(undefined);
+    });
+  }
+
+  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { host, origin } = request.headers;
+    if (!isAllowedHost(host, this.#names)) {
+      const name = nameOf(host);
+      const hint = `if ${name} is this host, say so in the definition: monitoring: { hosts: [${name}] }`;
+      refuse(response, 403, `nothing is served under this name; ${hint}`);
+      return;
+    }
+    const { "sec-fetch-site": site, "sec-fetch-mode": mode } = request.headers;
+    if (!isAllowedOrigin(origin, host) || !isAllowedFetch(site, mode)) {
+      refuse(response, 403, "requests from other sites are refused");
+      return;
+    }
+    const [path = ""] = (request.url ?? "").split("?");
+    const { routes, posts } = this.#options;
+    const post = posts?.get(path);
+    const isReading = request.method === "GET" || request.method === "HEAD";
+    if (post === undefined ? !isReading : request.method !== "POST") {
+      response.setHeader("Allow", post === undefined ? "GET, HEAD" : "POST");
+      refuse(response, 405, `this is for ${post === undefined ? "reading" : "changes"} only`);
+      return;
+    }
+    const route = post ?? routes.get(path);
+    if (route === undefined) {
+      refuse(response, 404, `known here: ${[...routes.keys()].join(" ")}`);
+      return;
+    }
+    try {
+      await route(request, response);
+    } catch (error) {
+      refuse(response, 500, error instanceof Error ? error.message : String(error));
+    }
+  }
+
+  #tell(problem: MonitoringProblem | undefined): void {
+    if (this.#told === problem?.message) return;
+    this.#told = problem?.message;
+    this.#options.onTrouble(problem);
+  }
+}
+
+/** Answers with a whole text. */
+export function send(response: ServerResponse, status: number, type: string, text: string): void {
+  if (response.headersSent || response.destroyed) return;
+  response.writeHead(status, {
+    "Content-Type": type,
+    "Content-Length": Buffer.byteLength(text),
+    "Cache-Control": "no-store",
+    "X-Content-Type-Options": "nosniff",
+  });
+  response.end(response.req.method === "HEAD" ? undefined : text);
+}
+
+function refuse(response: ServerResponse, status: number, text: string): void {
+  send(response, status, "text/plain; charset=utf-8", `${text}\n`);
+}
+
+function placeOf(listen: string): { path: string } | { host: string; port: number } {
+  if (listen.startsWith("/")) return { path: listen };
+  const colon = listen.lastIndexOf(":");
+  const host = listen.slice(0, colon).replace(/^\[|\]$/g, "");
+  return { host, port: Number(listen.slice(colon + 1)) };
+}
+
+function describe(listen: string, error: unknown): MonitoringProblem {
+  if (error instanceof ControlSocketInUse) {
+    const hint = "stop it, or write another path under monitoring: listen";
+    return { message: `no metrics at ${listen}: another program answers there`, hint };
+  }
+  const { code = "", message } = error as NodeJS.ErrnoException;
+  const hint = HINTS[code] ?? "see monitoring: listen in the definition";
+  return { message: `no metrics at ${listen}: ${message}`, hint };
+}

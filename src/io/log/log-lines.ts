@@ -1,0 +1,35 @@
+import type { WallTime } from "../../core/units.ts";
+
+/** One message: a line with its time, and those that follow without one. */
+export interface LoggedMessage {
+  readonly at: WallTime;
+  readonly text: string;
+}
+
+/** As the daemon writes it and `journalctl --output=short-iso-precise`. */
+const TIME = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d[.\d]*(?:Z|[+-]\d\d:?\d\d)) /;
+
+/** When the first line was written; undefined: it does not say. */
+export function timeOfLine(text: string): WallTime | undefined {
+  const [, time] = TIME.exec(text) ?? [];
+  return time === undefined ? undefined : Date.parse(time);
+}
+
+/** The messages of a log, and what stands before the first one. */
+export function takeApart(log: string): { preface: string; messages: LoggedMessage[] } {
+  const messages: { at: WallTime; text: string }[] = [];
+  let preface = "";
+  for (const line of log.split(/(?<=\n)/)) {
+    const at = timeOfLine(line);
+    const last = messages.at(-1);
+    if (at !== undefined) messages.push({ at, text: line });
+    else if (last === undefined) preface += line;
+    else last.text += line;
+  }
+  return { preface, messages };
+}
+
+export function logBetween(log: string, from: WallTime, to: WallTime): string {
+  const { messages } = takeApart(log);
+  return messages.flatMap(({ at, text }) => (at >= from && at <= to ? [text] : [])).join("");
+}

@@ -1,4 +1,0 @@
-import { bundleFile, runPrecompiled } from "./precompiled.ts";
-
-// The first file of the messaging thread; the program is messaging-worker-thread.ts.
-runPrecompiled(bundleFile("messaging"));

@@ -1,0 +1,87 @@
+import { connect } from "node:net";
+import type { ProbeResult } from "../../lrm/health-checks.ts";
+import type { CheckSettings } from "../../model/definition/definition.ts";
+import { failureOf } from "./probe-failure.ts";
+
+/**
+ * Runs one probe of a check; resolves with the targets that answered in time. Never rejects. `isShown`: what a
+ * command prints goes to stderr.
+ */
+export async function probe(check: CheckSettings, isShown = false): Promise<string[]> {
+  return [...(await probeWithReasons(check, isShown)).passed];
+}
+
+/** Like `probe`, and also returns the reason for each HTTP target that failed. */
+export async function probeWithReasons(
+  check: CheckSettings,
+  isShown = false,
+): Promise<ProbeResult> {
+  const { kind, timeoutMs } = check;
+  if (kind === "command") {
+    return {
+      passed: (await succeeds("sh", ["-c", check.command], timeoutMs, isShown)) ? [""] : [],
+    };
+  }
+  const reasons: Record<string, string> = {};
+  const passes = async (target: string): Promise<boolean> => {
+    if (kind !== "http") return await (kind === "ping" ? answersPing : connects)(target, timeoutMs);
+    // Loaded on demand: every daemon imports this file, and few need HTTP and TLS.
+    const { askUrl } = await import("./http-probe.ts");
+    const failure = await failureOf(timeoutMs, (late) => askUrl(target, late));
+    if (failure !== undefined) reasons[target] = failure.detail;
+    return failure === undefined;
+  };
+  const results = await Promise.all(check.targets.map(passes));
+  return { passed: check.targets.filter((_, index) => results[index]), reasons };
+}
+
+/** One echo request is answered within the time. */
+export async function answersPing(target: string, timeout: number): Promise<boolean> {
+  const seconds = String(Math.max(1, Math.ceil(timeout / 1000)));
+  return await succeeds("ping", ["-n", "-q", "-c", "1", "-W", seconds, target], timeout);
+}
+
+/** Exit code 0 within the time. A child that is late is killed with all that it started. */
+export async function succeeds(
+  command: string,
+  args: readonly string[],
+  timeout: number,
+  isShown = false,
+): Promise<boolean> {
+  const { execa } = await import("execa");
+  const child = execa(command, args, {
+    reject: false,
+    stdin: "ignore",
+    stdout: isShown ? 2 : "ignore",
+    stderr: isShown ? 2 : "ignore",
+    detached: true,
+  });
+  const timer = setTimeout(() => {
+    try {
+      if (child.pid !== undefined) process.kill(-child.pid, "SIGKILL");
+    } catch {
+      // It has just ended by itself.
+    }
+  }, timeout);
+  try {
+    return (await child).exitCode === 0;
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** A TCP connection to ADDRESS:PORT or [ADDRESS]:PORT is accepted within the time. */
+async function connects(target: string, timeout: number): Promise<boolean> {
+  const at = target.lastIndexOf(":");
+  const host = target.slice(0, at).replace(/^\[|\]$/g, "");
+  return await new Promise((done) => {
+    const socket = connect({ host, port: Number(target.slice(at + 1)) });
+    const end = (ok: boolean): void => {
+      socket.destroy();
+      done(ok);
+    };
+    socket.setTimeout(timeout, () => end(false));
+    socket.once("connect", () => end(true));
+    socket.once("error", () => end(false));
+  });
+}

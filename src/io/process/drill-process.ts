@@ -1,0 +1,29 @@
+import { spawn } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import type { PlannedDrill } from "../../model/definition/drill-result.ts";
+import { PACKAGE_ROOT } from "../package-root.ts";
+
+const PROGRAM = fileURLToPath(new URL("dist/cli/main.js", PACKAGE_ROOT));
+
+/**
+ * Runs `paceline drill` for the schedule. It goes on if this daemon ends: it puts back what it has moved, and
+ * tells the cluster what came of it.
+ */
+export function beginDrill(
+  runDir: string,
+  { name, target, probes }: PlannedDrill,
+  onEnd: (result: string) => void,
+): void {
+  const child = spawn(
+    process.execPath,
+    [
+      ...[PROGRAM, "--run-dir", runDir, "drill", "--yes", "--as", name],
+      ...probes.flatMap((probe) => ["--probe", probe]),
+      ...["--", target],
+    ],
+    { detached: true, stdio: "ignore", env: { PATH: process.env["PATH"], USER: "schedule" } },
+  );
+  child.on("error", (error) => onEnd(`could not be started: ${error.message}`));
+  child.on("exit", (code, signal) => onEnd(`ended with ${signal ?? code}`));
+  child.unref();
+}

@@ -1,0 +1,85 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { type Note, note } from "../../core/note.ts";
+import type { Millis } from "../../core/units.ts";
+import { OWN_AGENT_DIR } from "../agents/agent-lookup.ts";
+import { HelperWatch } from "../process/helper-watch.ts";
+import { ownThreadId } from "./thread-priority.ts";
+
+/** Pause before a helper that was killed is started again. */
+const RETRY_MS: Millis = 1_000;
+
+const NAME = "priority lender";
+
+/**
+ * The helper that lends the main thread real-time priority: agents/lib/perl/priority-lender, whose first lines
+ * document it. To be used by the messaging thread, once that has real time itself.
+ */
+export class PriorityLender {
+  readonly #onNote: (note: Note) => void;
+  readonly #program: string;
+  readonly #helpers = new HelperWatch();
+  #child: ChildProcess | undefined;
+  #retry: NodeJS.Timeout | undefined;
+
+  constructor(onNote: (note: Note) => void, program = `${OWN_AGENT_DIR}/lib/perl/priority-lender`) {
+    this.#onNote = onNote;
+    this.#program = program;
+    this.#helpers.onNote = onNote;
+    this.#start([]);
+  }
+
+  /** Never waits. */
+  borrow(): void {
+    this.#child?.stdin?.write("\n");
+  }
+
+  close(): void {
+    this.#helpers.release(NAME);
+    clearTimeout(this.#retry);
+    this.#child?.removeAllListeners("close").unref();
+    this.#child?.stdin?.destroy();
+    this.#child?.stderr?.destroy();
+    this.#child = undefined;
+  }
+
+  #start(further: readonly string[]): void {
+    try {
+      this.#child = spawn(this.#program, [String(process.pid), ownThreadId(), ...further], {
+        cwd: "/",
+        env: {},
+        detached: true,
+        stdio: ["pipe", "ignore", "pipe"],
+      });
+      this.#watch(this.#child);
+    } catch (error) {
+      // As for want of memory. The heartbeats of this thread must go on.
+      this.#giveUp(String(error));
+    }
+  }
+
+  #watch(child: ChildProcess): void {
+    this.#helpers.watch(NAME, child);
+    let reason = "";
+    child.on("error", ({ code, message }: NodeJS.ErrnoException) => {
+      reason = code === "ENOENT" ? `Perl or ${this.#program} is missing` : message;
+    });
+    child.stderr?.on("data", (text: Buffer) => {
+      reason = text.toString().trim();
+    });
+    // It has ended, which is handled below.
+    child.stdin?.on("error", () => undefined);
+    child.on("close", (_code, signal) => {
+      this.#child = undefined;
+      if (signal === null) this.#giveUp(reason);
+      // A filter of system calls would end the next one too (seccomp(2), SECCOMP_RET_KILL_PROCESS).
+      else if (signal === "SIGSYS") this.#giveUp("a filter of system calls forbids it");
+      else this.#retry = setTimeout(() => this.#start(["again"]), RETRY_MS);
+    });
+  }
+
+  #giveUp(reason: string): void {
+    this.#helpers.release(NAME);
+    const message = `takeovers get no real-time priority of their own, and may be slower on a busy machine: ${reason}`;
+    this.#onNote(note("info", "no-takeover-priority", message, { reason }));
+  }
+}

@@ -1,0 +1,240 @@
+// The global would be loaded at its first use, when V8 no longer takes its bytecode (v8-flags.ts).
+import { performance } from "node:perf_hooks";
+import {
+  type MessagePort,
+  parentPort,
+  type TransferListItem,
+  workerData,
+} from "node:worker_threads";
+import { type Note, note } from "../../core/note.ts";
+import { SeededRandom } from "../../core/random.ts";
+import type { Instant } from "../../core/units.ts";
+import { type CutInput, CutMessaging } from "../../messaging/isolatable-messaging.ts";
+import { MessagingMachine } from "../../messaging/messaging-machine.ts";
+import { frameRehearsal, LOSS_EVERY } from "../../messaging/messaging-warmup.ts";
+import type { Endpoint } from "../../messaging/peers/messaging-context.ts";
+import { peerQuality } from "../../messaging/peers/peer-quality.ts";
+import type { MessagingConfig, PeerEvent } from "../../model/cluster/peer.ts";
+import { randomSeed } from "../../wire/seal.ts";
+import { InterimSealer } from "../guardian/interim-sealer.ts";
+import { inPauses } from "../runtime/idle-work.ts";
+import { PriorityLender } from "../runtime/priority-lender.ts";
+import { TakeoverPriority } from "../runtime/takeover-priority.ts";
+import { ThreadOptimizer } from "../runtime/thread-optimizer.ts";
+import { goFirst, goRealTime } from "../runtime/thread-priority.ts";
+import { ThreadReader } from "../runtime/thread-stream.ts";
+import { answerDoorbell } from "../runtime/thread-wakeup.ts";
+import {
+  detached,
+  type FromThread,
+  type ThreadStart,
+  type ToThread,
+} from "./messaging-worker-port.ts";
+import { TrialAnswerer } from "./trial-responder.ts";
+import { UdpTransport } from "./udp-transport.ts";
+
+/** A slice delays a frame by no more than what the detector takes for everyday. */
+const REHEARSAL = { beginMs: 10_000, sliceMs: 1, pauseMs: 9, totalMs: 1_500 };
+const REHEARSED_INTERVALS = 3_000;
+
+/** With more nodes the real frames of the first minutes do the same, but for a loss. */
+const REHEARSED_NODES_MAX = 7;
+
+/** Drives the messaging machine with the real clock, one timer and real sockets. */
+class MessagingThread {
+  readonly #port: MessagePort;
+  readonly #machine: MessagingMachine;
+  readonly #cut: CutMessaging;
+  readonly #transport: UdpTransport;
+  readonly #trials: TrialAnswerer;
+  readonly #commands: ThreadReader;
+  readonly #interim = new InterimSealer((frames) => this.#post({ kind: "interim", frames }));
+  readonly #priority: TakeoverPriority;
+  readonly #optimizer = new ThreadOptimizer();
+  readonly #unhang: () => void;
+  /** When the pending timer fires; undefined: none is pending. */
+  #timerAt: Instant | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  readonly #untold: (PeerEvent | Note)[] = [];
+  #toldAt = 0;
+  #config: MessagingConfig;
+  #speaks = false;
+  #isLeaving = false;
+  #isClosing = false;
+  #isClosed = false;
+  readonly #onTimer = (): void => {
+    this.#timerAt = undefined;
+    // A bell that was not heard is made up for.
+    this.#listen();
+    if (this.#isClosed) return;
+    const deadline = this.#machine.nextDeadline();
+    // Nothing is due yet: the deadline has moved since the timer was set.
+    if (deadline === undefined || deadline > monotonic()) this.#arm();
+    else this.#step({ kind: "tick" });
+  };
+  #turn: NodeJS.Immediate | undefined;
+  /** Once for all frames of a turn of the event loop: each message wakes the main thread. */
+  readonly #endTurn = (): void => {
+    this.#turn = undefined;
+    if (this.#isClosed) return;
+    this.#tellNow();
+    this.#arm();
+    this.#closeIfDone();
+  };
+
+  constructor(
+    port: MessagePort,
+    { config, incarnation, keys, memory, collectsAlone }: ThreadStart,
+  ) {
+    this.#port = port;
+    this.#config = config;
+    this.#optimizer.follow(config.advertIntervalMs);
+    this.#commands = new ThreadReader(memory);
+    const random = new SeededRandom(randomSeed());
+    this.#machine = new MessagingMachine({ config, incarnation, keys, random, now: monotonic() });
+    this.#cut = new CutMessaging(this.#machine);
+    this.#tellInterim();
+    // Before the first frame: a node that has spoken once is missed when it is late.
+    const refusal = goRealTime(collectsAlone);
+    if (refusal !== undefined) this.#tell([refusal]);
+    const lender = refusal ? undefined : new PriorityLender((note) => this.#tell([note]));
+    this.#priority = new TakeoverPriority(lender);
+    this.#post({ kind: "started" });
+    const send = (link: number, to: Endpoint, bytes: Uint8Array): void =>
+      this.#transport.send(link, to, bytes);
+    this.#trials = new TrialAnswerer({ config, keys, send });
+    this.#transport = new UdpTransport({
+      config,
+      onDatagram: (link, from, bytes, isByGroup) => {
+        if (this.#trials.take(link, from, bytes)) return;
+        // Before this node speaks, every peer would look like one that does not hear it.
+        if (!this.#speaks) return;
+        this.#step({ kind: "datagram", link, from, bytes, isByGroup });
+      },
+      onHostProbeAnswered: (answered) => this.#step(answered),
+      onNote: (note) => this.#tell([note]),
+      onMute: (isMute) => this.#tell([{ kind: "mute", isMute, at: monotonic() }]),
+    });
+    const listen = (): void => this.#listen();
+    port.on("message", listen);
+    this.#unhang = answerDoorbell(listen, (port) => this.#post({ kind: "doorbell", port }));
+    this.#arm();
+    const isWorthIt = this.#optimizer.isOn && config.nodes.length <= REHEARSED_NODES_MAX;
+    const intervals = isWorthIt ? REHEARSED_INTERVALS : LOSS_EVERY;
+    const pauses = { ...REHEARSAL, workedAt: () => this.#toldAt };
+    inPauses(frameRehearsal(config, intervals), pauses, (message) => {
+      const words = `the warm-up of messaging hit a bug; real messages are not affected: ${message}`;
+      this.#tell([note("warn", "rehearsal-failed", words)]);
+    });
+  }
+
+  #tellInterim(): void {
+    this.#interim.seal(this.#machine.interimFrames());
+  }
+
+  #listen(): void {
+    for (const message of this.#commands.take()) {
+      if (!this.#isClosed) this.#take(message as ToThread);
+    }
+  }
+
+  #take(message: ToThread): void {
+    if (message.kind === "close") {
+      this.#isClosing = true;
+      this.#closeIfDone();
+      return;
+    }
+    if (message.kind === "quality") {
+      this.#post({
+        kind: "quality",
+        peers: peerQuality(this.#machine.peers.values(), monotonic()),
+      });
+      return;
+    }
+    if (message.kind === "configure") {
+      // Most definitions change nothing here, and would have up to 2000 frames sealed anew.
+      if (JSON.stringify(message.config) === JSON.stringify(this.#config)) return;
+      this.#config = message.config;
+      // It takes some milliseconds, for which peers wait as long as the former interval holds.
+      this.#optimizer.follow(message.config.advertIntervalMs);
+      this.#transport.configure(message.config);
+      this.#trials.configure(message.config);
+    }
+    if (message.kind === "keys") this.#trials.setKeys(message.keys);
+    if (message.kind === "advertise") this.#speaks = true;
+    if (message.kind === "cut-off") this.#transport.hide(message.forMs);
+    if (message.kind === "leave") this.#isLeaving = true;
+    this.#step(message);
+    if (message.kind === "configure" || message.kind === "keys") this.#tellInterim();
+  }
+
+  #step(input: CutInput): void {
+    for (const output of this.#cut.step(monotonic(), input)) {
+      if (output.kind === "transmit") this.#transport.send(output.link, output.to, output.bytes);
+      else if (output.kind === "host-probe") this.#transport.probeHost(output);
+      else if (output.kind === "join-group") this.#transport.joinAnew();
+      else if (output.kind === "main-loop-timeout") process.kill(process.pid, "SIGKILL");
+      else this.#untold.push(output);
+    }
+    this.#turn ??= setImmediate(this.#endTurn);
+  }
+
+  /** A timer that fires for nothing costs a wake-up, which is more than to set it anew. */
+  #arm(): void {
+    const deadline = this.#machine.nextDeadline();
+    if (deadline === undefined || deadline === this.#timerAt) return;
+    clearTimeout(this.#timer);
+    this.#timerAt = deadline;
+    this.#timer = setTimeout(this.#onTimer, Math.max(0, Math.ceil(deadline - monotonic())));
+  }
+
+  #tell(events: (PeerEvent | Note)[]): void {
+    this.#untold.push(...events);
+    this.#turn ??= setImmediate(this.#endTurn);
+  }
+
+  #tellNow(): void {
+    const events = this.#untold.splice(0);
+    if (events.length === 0) return;
+    this.#toldAt = performance.now();
+    if (events.some(({ kind }) => kind === "peer-down")) this.#priority.peerDown();
+    const transfer: TransferListItem[] = [];
+    const detachedEvents = events.map((event) => {
+      if (event.kind !== "message") return event;
+      const payload = detached(event.payload);
+      transfer.push(payload.buffer);
+      return { ...event, payload };
+    });
+    this.#post({ kind: "events", events: detachedEvents }, transfer);
+  }
+
+  #post(message: FromThread, transfer: TransferListItem[] = []): void {
+    this.#port.postMessage(message, transfer);
+  }
+
+  /** A goodbye under way is finished first. */
+  #closeIfDone(): void {
+    if (this.#isClosed || !this.#isClosing) return;
+    if (this.#isLeaving && this.#machine.nextDeadline() !== undefined) return;
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    this.#priority.close();
+    this.#optimizer.close();
+    this.#interim.close();
+    this.#trials.close();
+    this.#transport.close();
+    this.#unhang();
+    this.#tellNow();
+    this.#port.close();
+  }
+}
+
+/** The process-wide monotonic clock: times in events compare with the main thread's. */
+function monotonic(): Instant {
+  return Number(process.hrtime.bigint()) / 1e6;
+}
+
+if (parentPort !== null) {
+  goFirst();
+  new MessagingThread(parentPort, workerData as ThreadStart);
+}

@@ -1,0 +1,158 @@
+import { Worker } from "node:worker_threads";
+import type { Note } from "../../core/note.ts";
+import type { Millis } from "../../core/units.ts";
+import type { CutInput } from "../../messaging/isolatable-messaging.ts";
+import type { InterimFrames } from "../../messaging/peers/interim-frames.ts";
+import type {
+  MessagingCommand,
+  MessagingConfig,
+  PeerEvent,
+  PeerQuality,
+} from "../../model/cluster/peer.ts";
+import type { ClusterKey } from "../../wire/cluster-key.ts";
+import { PACKAGE_ROOT } from "../package-root.ts";
+import { COLLECT_ALONE } from "../runtime/thread-priority.ts";
+import { ThreadWriter, threadMemory } from "../runtime/thread-stream.ts";
+import { Doorbell } from "../runtime/thread-wakeup.ts";
+import { compileAlone } from "../runtime/v8-flags.ts";
+import { MessagePacker } from "./message-packer.ts";
+import type { FromThread, ThreadStart, ToThread } from "./messaging-worker-port.ts";
+
+/** A thread that does not end by itself is ended after this. */
+const CLOSE_TIMEOUT_MS = 1000;
+
+/**
+ * Bounds for the thread's heap, so that a defect there cannot take the machine's memory. The young
+ * generation is kept small because the thread lives long and makes little that lasts.
+ */
+const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 96, maxYoungGenerationSizeMb: 4 };
+
+export interface MessagingWorkerOptions {
+  readonly config: MessagingConfig;
+  /** Must rise with each start of this node. */
+  readonly incarnation: number;
+  readonly keys: readonly ClusterKey[];
+  /** What happened in one turn of the thread. */
+  readonly onEvents: (events: readonly (PeerEvent | Note)[]) => void;
+  /** The thread runs; its first frame is about to be sent. */
+  readonly onStart?: () => void;
+  /** What may be sent when this daemon is gone, again whenever keys or peers change. */
+  readonly onInterim?: (frames: InterimFrames) => void;
+  /** The thread died: without it this node is dead to its peers, and the daemon should end too. */
+  readonly onFailure: (error: Error) => void;
+  /** The compiled thread; found in `dist/bundle` unless a test says otherwise. */
+  readonly threadFile?: URL;
+}
+
+/**
+ * The main thread's handle of the messaging thread. The thread of its own keeps advertisements going
+ * while the main loop computes a large plan or collects garbage.
+ */
+export class MessagingWorker {
+  /** When the thread last had news, by `performance.now()`. */
+  heardAt = 0;
+  readonly #worker: Worker;
+  readonly #ended: Promise<void>;
+  readonly #commands: ThreadWriter;
+  readonly #packer = new MessagePacker((command) => this.#commands.write(command));
+  #doorbell: Doorbell | undefined;
+  #isClosing = false;
+  #questions: ((peers: readonly PeerQuality[]) => void)[] = [];
+
+  constructor(options: MessagingWorkerOptions) {
+    const { config, incarnation, keys } = options;
+    const memory = threadMemory();
+    const collectsAlone = process.execArgv.includes(COLLECT_ALONE);
+    const workerData: ThreadStart = { config, incarnation, keys, memory, collectsAlone };
+    // Once for all commands of a step, and after its agents were started: the thread takes the processor at once.
+    this.#commands = new ThreadWriter(memory, () => queueMicrotask(() => this.#wake()));
+    const file = new URL("dist/bundle/messaging-thread-start.cjs", PACKAGE_ROOT);
+    compileAlone(true);
+    this.#worker = new Worker(options.threadFile ?? file, {
+      workerData,
+      name: "messaging",
+      execArgv: [],
+      resourceLimits: RESOURCE_LIMITS,
+    });
+    // Not before the thread has read its bytecode, which was made after `compileAlone(true)`.
+    this.#worker.once("message", () => {
+      compileAlone(false);
+    });
+    this.#worker.on("message", (message: FromThread) => {
+      if (message.kind === "interim") options.onInterim?.(message.frames);
+      else if (message.kind === "started") options.onStart?.();
+      else if (message.kind === "quality") this.#answerQuality(message.peers);
+      else if (message.kind === "doorbell") this.#hangDoorbell(message.port);
+      else {
+        this.heardAt = performance.now();
+        options.onEvents(this.#packer.received(message.events));
+      }
+    });
+    const fail = (error: Error): void => {
+      // An error is followed by the end of the thread, which is no second failure.
+      if (!this.#isClosing) options.onFailure(error);
+      this.#isClosing = true;
+    };
+    this.#worker.on("error", fail);
+    this.#ended = new Promise((resolve) => {
+      this.#worker.on("exit", (code) => {
+        this.#commands.close();
+        this.#doorbell?.close();
+        this.#doorbell = undefined;
+        resolve();
+        fail(new Error(`the messaging thread ended (${code})`));
+      });
+    });
+  }
+
+  /** Hands a command to the messaging thread. Never waits. */
+  post(command: MessagingCommand): void {
+    this.#packer.post(command);
+  }
+
+  /** Replaces the keys: the first one seals, all are accepted. */
+  setKeys(keys: readonly ClusterKey[]): void {
+    this.#post({ kind: "keys", keys });
+  }
+
+  /** Nobody is heard, and nothing is sent, for that time: the thread sees to its end by itself. */
+  cutOff(forMs: Millis): void {
+    this.#post({ kind: "cut-off", forMs });
+  }
+
+  /** How every peer is heard, as the thread measures it. */
+  quality(): Promise<readonly PeerQuality[]> {
+    this.#post({ kind: "quality" });
+    return new Promise((resolve) => this.#questions.push(resolve));
+  }
+
+  #answerQuality(peers: readonly PeerQuality[]): void {
+    this.#questions.shift()?.(peers);
+  }
+
+  /** Ends the thread. A goodbye that was asked for is finished; none is said by itself. */
+  async close(): Promise<void> {
+    this.#isClosing = true;
+    this.#post({ kind: "close" });
+    const deadline = setTimeout(() => void this.#worker.terminate(), CLOSE_TIMEOUT_MS);
+    await this.#ended;
+    clearTimeout(deadline);
+  }
+
+  #post(message: ToThread | CutInput): void {
+    this.#packer.flush();
+    this.#commands.write(message);
+  }
+
+  #wake(): void {
+    if (this.#doorbell === undefined) this.#worker.postMessage(undefined);
+    else this.#doorbell.ring();
+  }
+
+  #hangDoorbell(port: number): void {
+    this.#doorbell = new Doorbell(port, () => {
+      this.#doorbell = undefined;
+      this.#wake();
+    });
+  }
+}

@@ -1,0 +1,147 @@
+import type { Millis } from "../../core/units.ts";
+import type { MessagingConfig } from "../../model/cluster/peer.ts";
+import { ArbiterSealer } from "../../wire/arbiter-frame.ts";
+import type { ClusterKey } from "../../wire/cluster-key.ts";
+import { randomSeed } from "../../wire/seal.ts";
+import { LEAST_TRIAL_BYTES, openTrial, sealTrial, type TrialWay } from "../../wire/trial-frame.ts";
+import { TrialSocket } from "./trial-socket.ts";
+import { groupOn } from "./udp-link.ts";
+
+/** A frame now and then is lost: so many are sent before a way counts as closed, so far apart. */
+const TIMES = 10;
+const EVERY_MS: Millis = 150;
+/** After the last one. */
+const LATE_MS: Millis = 500;
+
+/** The largest datagram is found to within so many bytes. */
+const GRAIN_BYTES = 32;
+
+/** What came of frames of one kind. */
+export interface Attempt {
+  /** Who answered, its clock beside ours, and whether it knows this node. */
+  readonly heard?: { readonly node: string; readonly offsetMs: Millis; readonly knows: boolean };
+  /** What it sent of its own accord arrived here too. */
+  readonly isBack: boolean;
+  /** It answered, but one of us cannot read the other. */
+  readonly isUnreadable: boolean;
+  /** What the kernel said: ECONNREFUSED, EHOSTUNREACH, EPERM … */
+  readonly error?: string;
+}
+
+/** What was found on one link to one node. */
+export interface LinkTrial {
+  readonly small: Attempt;
+  /** Bytes of the largest datagram that passes both ways, where the wanted ones don't. */
+  readonly largest?: number;
+  /** Absent: not tried, as there is no answer at all or no multicast is used. */
+  readonly group?: Attempt;
+}
+
+export interface TrialOptions {
+  readonly config: MessagingConfig;
+  readonly keys: readonly ClusterKey[];
+  readonly peer: string;
+  readonly link: number;
+}
+
+/** Tries one link to one node, both ways: an answer at all, then large datagrams, then the group. */
+export async function tryLink(options: TrialOptions): Promise<LinkTrial> {
+  const { maxDatagram, transport } = options.config;
+  const attempt = (way: TrialWay, bytes: number) => new Exchange(options, way, bytes).result();
+  const small = await attempt("address", LEAST_TRIAL_BYTES);
+  if (small.heard === undefined || !small.isBack) return { small };
+  const passes = async (bytes: number) => (await attempt("address", bytes)).isBack;
+  const [isWhole, group] = await Promise.all([
+    passes(maxDatagram),
+    transport === "multicast" ? attempt("group", LEAST_TRIAL_BYTES) : undefined,
+  ]);
+  const seen = { small, ...(group === undefined ? {} : { group }) };
+  if (isWhole) return seen;
+  let [largest, tooLarge] = [LEAST_TRIAL_BYTES, maxDatagram];
+  while (tooLarge - largest > GRAIN_BYTES) {
+    const middle = Math.floor((largest + tooLarge) / 2);
+    if (await passes(middle)) largest = middle;
+    else tooLarge = middle;
+  }
+  return { ...seen, largest };
+}
+
+let ids = randomSeed() % 2 ** 32;
+
+/** Frames of one kind to one node, until all that is hoped for has come or time is up. */
+class Exchange {
+  readonly #options: TrialOptions;
+  readonly #id = ids++;
+  readonly #isGroup: boolean;
+  readonly #socket: TrialSocket;
+  readonly #frame: () => Uint8Array;
+  readonly #sentAt: number[] = [];
+  #attempt: Attempt = { isBack: false, isUnreadable: false };
+  #done: (() => void) | undefined;
+
+  constructor(options: TrialOptions, way: TrialWay, bytes: number) {
+    this.#options = options;
+    const { config, keys, peer, link } = options;
+    const addressOf = (name: string) =>
+      config.nodes.find((node) => node.name === name)?.addresses[link] ?? "";
+    const port = config.port + link;
+    const own = addressOf(config.self);
+    this.#isGroup = way === "group";
+    const to = { address: this.#isGroup ? groupOn(own, config.group) : addressOf(peer), port };
+    const sealer = new ArbiterSealer(randomSeed());
+    const word = { word: "try", id: this.#id, from: config.self, way, back: true } as const;
+    this.#socket = new TrialSocket({
+      address: own,
+      ...(!this.#isGroup && { peer: to }),
+      onBytes: (answer) => this.#answered(answer),
+      onError: (error) => this.#update({ error }),
+    });
+    this.#frame = () => sealTrial(sealer, keys[0]!, config.cluster, word, bytes);
+    this.#send = () => {
+      this.#sentAt.push(Date.now());
+      this.#socket.send(this.#frame(), this.#isGroup ? to : undefined);
+    };
+  }
+
+  readonly #send: () => void;
+
+  async result(): Promise<Attempt> {
+    const done = new Promise<void>((resolve) => {
+      this.#done = resolve;
+    });
+    this.#send();
+    const timer = setInterval(() => {
+      if (this.#sentAt.length < TIMES) this.#send();
+    }, EVERY_MS);
+    const end = setTimeout(() => this.#done?.(), TIMES * EVERY_MS + LATE_MS);
+    await done;
+    clearInterval(timer);
+    clearTimeout(end);
+    this.#socket.close();
+    return this.#attempt;
+  }
+
+  #answered(bytes: Uint8Array): void {
+    const { config, keys, peer } = this.#options;
+    const word = openTrial(bytes, config.cluster, keys);
+    if (word?.word === "unreadable" && !this.#isGroup) this.#update({ isUnreadable: true });
+    if (word?.word !== "heard" && word?.word !== "back") return;
+    // All nodes answer to the group.
+    if (word.id !== this.#id || (this.#isGroup && word.node !== peer)) return;
+    if (word.word === "back") this.#update({ isBack: true });
+    else if (this.#attempt.heard === undefined) this.#heard(word);
+  }
+
+  #heard({ node, wall, knows }: { node: string; wall: number; knows: boolean }): void {
+    const now = Date.now();
+    // The answer is to one of the last frames: at worst the offset is wrong by the time between them.
+    const offsetMs = wall - (now + (this.#sentAt.at(-1) ?? now)) / 2;
+    this.#update({ heard: { node, offsetMs, knows } });
+  }
+
+  #update(news: Partial<Attempt>): void {
+    this.#attempt = { ...this.#attempt, ...news };
+    const { heard, isBack, isUnreadable } = this.#attempt;
+    if ((heard !== undefined && isBack) || isUnreadable) this.#done?.();
+  }
+}

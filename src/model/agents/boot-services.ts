@@ -1,0 +1,105 @@
+import type {
+  AgentName,
+  PolicyDefinition,
+  ResourceDefinition,
+} from "../definition/policy-definition.ts";
+import type { AttributeSet } from "../definition/rule.ts";
+
+/**
+ * What the machine starts by itself when it boots: the systemd unit (init scripts have one too, by
+ * their name) to the unit that has to be disabled for that to end, which is mostly the same.
+ */
+export type BootServices = ReadonlyMap<string, string>;
+
+/** A unit that the machine starts at boot although the cluster decides where it runs. */
+export interface StartedAtBoot {
+  /** The unit to disable, without `.service`; where systemd does not run, the init script. */
+  readonly unit: string;
+  readonly resources: readonly string[];
+}
+
+/**
+ * The transient attribute by which a node tells what it starts at boot, so that every node can say it:
+ * `nginx=web,www redis-server=cache`. Neither units nor resources have such characters in their names.
+ */
+export const STARTED_AT_BOOT = "#started-at-boot";
+
+export function writeStartedAtBoot(found: readonly StartedAtBoot[]): string | undefined {
+  const words = found.map(({ unit, resources }) => `${unit}=${resources.join(",")}`);
+  return words.length === 0 ? undefined : words.join(" ");
+}
+
+export function readStartedAtBoot(text: string | undefined): StartedAtBoot[] {
+  return (text ?? "").split(" ").flatMap((each) => {
+    const [unit, resources] = each.split("=");
+    return !unit || !resources ? [] : [{ unit, resources: resources.split(",") }];
+  });
+}
+
+/** What a person types so that it is started by the cluster alone. */
+export function disableCommand(unit: string): string {
+  const script = /^\/etc\/init\.d\/(.+)$/.exec(unit)?.[1];
+  return script === undefined ? `systemctl disable ${unit}` : `update-rc.d ${script} disable`;
+}
+
+const UNIT_TYPE = /\.(service|socket|target|mount|automount|swap|timer|path|slice|scope|device)$/;
+
+/** `nginx` is `nginx.service` (systemctl(1), "unit names"). */
+export function unitName(name: string): string {
+  return UNIT_TYPE.test(name) ? name : `${name}.service`;
+}
+
+/** The resources of a definition that a machine starts at boot, by unit. */
+export function startedAtBoot(policy: PolicyDefinition, boot: BootServices): StartedAtBoot[] {
+  const found = new Map<string, string[]>();
+  for (const [name, ids] of managedUnits(policy)) {
+    const unit = boot.get(name)?.replace(/\.service$/, "");
+    if (unit !== undefined) found.set(unit, [...(found.get(unit) ?? []), ...ids]);
+  }
+  return [...found]
+    .map(([unit, resources]) => ({ unit, resources: [...new Set(resources)].sort() }))
+    .sort((a, b) => (a.unit < b.unit ? -1 : 1));
+}
+
+/** The state of a managed unit according to systemd. `down` includes a unit that is stopping. */
+export interface UnitReport {
+  readonly resources: readonly string[];
+  readonly state: "up" | "starting" | "down";
+}
+
+/** The units that a definition manages, each with the ids of its resources. */
+export function managedUnits(policy: PolicyDefinition): Map<string, string[]> {
+  const units = new Map<string, string[]>();
+  for (const { id, agent, params } of primitives(policy)) {
+    for (const unit of servicesOf(agent, params).map(unitName)) {
+      units.set(unit, [...(units.get(unit) ?? []), id]);
+    }
+  }
+  return units;
+}
+
+function servicesOf(agent: AgentName, params: readonly AttributeSet[]): string[] {
+  if (["systemd", "lsb", "service"].includes(agent.class)) return [agent.type];
+  const isOurs = agent.provider === "paceline" && agent.type === "service";
+  return isOurs ? params.flatMap(({ values }) => values.get("unit") ?? []) : [];
+}
+
+interface Primitive {
+  readonly id: string;
+  readonly agent: AgentName;
+  readonly params: readonly AttributeSet[];
+}
+
+function primitives({ resources, templates }: PolicyDefinition): Primitive[] {
+  const within = (resource: ResourceDefinition): Primitive[] => {
+    if (resource.kind === "group") return resource.members.flatMap(within);
+    if (resource.kind !== "primitive") {
+      return resource.child === undefined ? [] : within(resource.child);
+    }
+    const template = templates.find(({ id }) => id === resource.template);
+    const agent = resource.agent ?? template?.agent;
+    const params = [...resource.params, ...(template?.params ?? [])];
+    return agent === undefined ? [] : [{ id: resource.id, agent, params }];
+  };
+  return resources.flatMap(within);
+}

@@ -1,0 +1,175 @@
+import type { Millis } from "../../core/units.ts";
+import type { AgentTrace } from "../cluster/agent-trace.ts";
+import type { DefinitionVersion, Override, TicketRecord } from "../cluster/cib.ts";
+import type { DrillResult } from "../definition/drill-result.ts";
+import type { SummaryRow } from "./plan.ts";
+
+/**
+ * What an entry of the timeline is about: a code with its facts. `timelineWords` has the sentences.
+ * Facts are stored, exchanged between releases and printed by `--json`: fields are added, never changed.
+ */
+export type TimelineFact =
+  /** The last sign of a node before it was lost. */
+  | { readonly code: "LAST_HEARTBEAT"; readonly node: string }
+  | {
+      readonly code: "NODE_LOST";
+      /** It is only silent so far, and has this long to return. */
+      readonly graceMs?: Millis;
+      readonly node: string;
+      readonly reason: "silent" | "restarted" | "stuck" | "cut";
+    }
+  /** `active`: the resources that still run there. */
+  | { readonly code: "NODE_LEFT"; readonly node: string; readonly active: readonly string[] }
+  /** As announced: a `NODE_LOST` follows if it is not back in time. */
+  | { readonly code: "NODE_RESTARTS"; readonly node: string }
+  /** `isOff`: its power devices ended the grace period early. */
+  | {
+      readonly code: "GRACE_OVER";
+      readonly node: string;
+      readonly silentMs: Millis;
+      readonly isOff: boolean;
+    }
+  /** The wait for unfenced nodes to stop their resources has ended. */
+  | { readonly code: "RELEASE_AWAITED"; readonly nodes: readonly string[] }
+  /** The node was without quorum for `ms`, and returned within the grace period. */
+  | {
+      readonly code: "INTERRUPTION";
+      readonly node: string;
+      readonly ms: Millis;
+      readonly graceMs: Millis;
+    }
+  | { readonly code: "NODE_EXPELLED"; readonly node: string; readonly silentMs: Millis }
+  | { readonly code: "NODE_BACK"; readonly node: string; readonly downMs: Millis }
+  | ({ readonly code: "DECIDED"; readonly transition: number } & FirstChanges)
+  /** A node started it by itself, as the DC had told it beforehand, for that node was lost. */
+  | {
+      readonly code: "STANDING_ORDER";
+      readonly resource: string;
+      readonly node: string;
+      readonly lost: string;
+    }
+  /**
+   * An agent changed what runs where. `stillOn`: after a stop or demote, a node where the resource, or another
+   * instance of it, stays active or promoted; absent from an older DC.
+   */
+  | ({ readonly code: "OPERATION_DONE"; readonly stillOn?: string } & OperationFact)
+  | ({
+      readonly code: "OPERATION_FAILED";
+      readonly rc: number;
+      readonly status: number;
+      readonly exitReason?: string;
+      /** A monitor found the failure, which happened at most this long before. */
+      readonly unnoticedMs?: Millis;
+    } & OperationFact)
+  /** `operation`: off, on or reboot. */
+  | {
+      readonly code: "FENCED";
+      readonly node: string;
+      readonly operation: string;
+      readonly isConfirmedByHand: boolean;
+      readonly detail: string;
+    }
+  | Coded<"FENCING_FAILED" | "UNFENCING_FAILED", { readonly node: string; readonly detail: string }>
+  /** The incident is over; `tookMs`: since its first fault. */
+  | { readonly code: "SETTLED"; readonly tookMs?: Millis }
+  | {
+      readonly code: "INCOMPLETE";
+      readonly tookMs?: Millis;
+      /** The first few; `more`: how many others there are. */
+      readonly left: readonly Undone[];
+      readonly more: number;
+    }
+  /** What an incident had left undone is done. */
+  | { readonly code: "SOLVED" }
+  | HandFact
+  | AddressFact
+  | CheckFact
+  | ServiceFact;
+
+/** A check began to fail or to pass on a node; `target`: one of several that it tries. */
+export interface CheckFact {
+  readonly code: "CHECK_TURNED";
+  readonly node: string;
+  readonly check: string;
+  readonly target?: string;
+  readonly passes: boolean;
+}
+
+/** What people did. */
+export type HandFact =
+  | Coded<"OVERRIDE_SET" | "OVERRIDE_REMOVED" | "OVERRIDE_EXPIRED", { readonly override: Override }>
+  | { readonly code: "TICKET_SET"; readonly ticket: TicketRecord; readonly author?: string }
+  | { readonly code: "TRACE_BEGUN"; readonly trace: AgentTrace }
+  | { readonly code: "TRACE_ENDED"; readonly resource: string }
+  | ({ readonly code: "DEFINITION_APPLIED" } & Pick<
+      DefinitionVersion,
+      "version" | "author" | "comment"
+    >)
+  | {
+      readonly code: "DRILL_CUT_OFF";
+      readonly node: string;
+      readonly forMs: Millis;
+      readonly author: string;
+    }
+  | ({
+      readonly code: "DRILL_ENDED";
+      readonly detail: string;
+      readonly author: string;
+    } & Pick<DrillResult, "name" | "outcome">);
+
+/** Servers that a service balances its connections over. */
+export type ServiceFact =
+  | {
+      readonly code: "SERVER_CHANGED";
+      readonly service: string;
+      readonly server: string;
+      readonly state: string;
+      readonly detail?: string;
+    }
+  | Coded<
+      "SERVICE_WORKS" | "SERVICE_FAILED",
+      {
+        readonly service: string;
+        readonly working: number;
+        readonly servers: number;
+        readonly quorum: number;
+        /** That of the working servers, where the quorum is a weight. */
+        readonly weight?: number;
+        /** The server of last resort takes the connections. */
+        readonly isSorry: boolean;
+      }
+    >;
+
+/** One member for each code, so that each can have its own sentence. */
+type Coded<Code extends string, Facts> = Code extends string
+  ? { readonly code: Code } & Facts
+  : never;
+
+interface OperationFact {
+  readonly resource: string;
+  readonly node: string;
+  readonly operation: string;
+}
+
+/** An address came or went, and the cluster did not do it. */
+export type AddressFact = Coded<
+  "ADDRESS_TAKEN" | "ADDRESS_FOUND",
+  { readonly resource: string; readonly node: string; readonly address: string }
+>;
+
+/** The first changes of a plan; `more`: how many others there are. */
+export interface FirstChanges {
+  readonly changes: readonly SummaryRow[];
+  readonly more: number;
+}
+
+/** What should run and does not, or is blocked, though nothing more can be done. */
+export type Undone =
+  | Coded<"BLOCKED" | "NOT_RUNNING", { readonly resource: string }>
+  | { readonly code: "NO_SERVERS"; readonly service: string }
+  | {
+      readonly code: "WAITING";
+      readonly resource: string;
+      readonly action: string;
+      readonly reason?: string;
+    };

@@ -1,0 +1,23 @@
+import type { SummaryRow } from "../reports/plan.ts";
+import type { FirstChanges } from "../reports/timeline-fact.ts";
+
+/** As many changes as one line names. */
+const SHOWN = 10;
+
+export function firstChanges(rows: readonly SummaryRow[]): FirstChanges {
+  return { changes: rows.slice(0, SHOWN), more: Math.max(0, rows.length - SHOWN) };
+}
+
+/** What a plan changes, and why: `start db node1, stop web node2 (no quorum), 3 more`. */
+export function changesWords({ changes, more }: FirstChanges): string {
+  return [...changes.map(changeWords), ...(more > 0 ? [`${more} more`] : [])].join(", ");
+}
+
+function changeWords({ action, resource, node, from, to, reason, blocked }: SummaryRow): string {
+  const isMove = from !== undefined && to !== undefined && from !== to;
+  const place = isMove ? `${from} -> ${to}` : (to ?? node ?? from);
+  const change = [action, resource, place].filter((word) => word !== undefined).join(" ");
+  const remarks = [blocked === true ? "blocked" : undefined, reason];
+  const remark = remarks.filter((each) => each !== undefined).join(": ");
+  return remark === "" ? change : `${change} (${remark})`;
+}

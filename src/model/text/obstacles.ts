@@ -1,0 +1,107 @@
+import { formatScore, INFINITY_SCORE } from "../definition/score.ts";
+import type { NodeScore, Placement, ScorePart } from "../reports/plan.ts";
+import type { Obstacle, StoppedReason } from "../reports/status-codes.ts";
+
+/** What keeps a resource from nodes: as values, and in words. */
+
+/** What is known of a node: "online", "standby", "offline" … */
+export type StateOf = (node: string) => string | undefined;
+
+/** Why a resource has no place. */
+export function nowhereReason(
+  { scores, managed }: Placement,
+  stateOf: StateOf,
+): Extract<StoppedReason, { code: "UNMANAGED" | "NO_CANDIDATE" | "NO_NODE" | "HELD_BACK" }> {
+  if (!managed) return { code: "UNMANAGED" };
+  if (scores.length === 0) return { code: "NO_CANDIDATE" };
+  const everywhere = bansEverywhere(scores);
+  if (everywhere.length > 0) {
+    const nodes = scores.map((each) => each.node);
+    return { code: "NO_NODE", obstacles: [{ nodes, bans: everywhere }] };
+  }
+  const alike = new Map<string, Obstacle>();
+  for (const score of scores) {
+    const why = obstacleOf(score, stateOf) ?? {};
+    const key = obstacleText(why);
+    alike.set(key, { ...why, nodes: [...(alike.get(key)?.nodes ?? []), score.node] });
+  }
+  const obstacles = [...alike.values()].sort((a, b) => b.nodes.length - a.nodes.length);
+  const isHeldBack = obstacles.some(isNone);
+  return { code: isHeldBack ? "HELD_BACK" : "NO_NODE", obstacles };
+}
+
+/** What speaks against the nodes for a resource that has no place, the most frequent first. */
+export function obstacleWords(obstacles: readonly Obstacle[]): string[] {
+  const rows = obstacles.map((each) => `${listed(each.nodes)}: ${obstacleText(each)}`);
+  const [first] = obstacles;
+  if (first !== undefined && obstacles.length === 1) {
+    if (isNone(first)) return ["nodes are suitable, but something else keeps it from starting"];
+    const { state } = first;
+    const why = state === undefined ? obstacleText(first) : `every node is ${stateText(state)}`;
+    return [`no node may run it: ${why}`];
+  }
+  if (obstacles.some(isNone)) return rows;
+  return ["no node may run it:", ...rows.map((row) => `  ${row}`)];
+}
+
+type Hindrance = Omit<Obstacle, "nodes">;
+
+function isNone({ bans, state, low }: Hindrance): boolean {
+  return bans === undefined && state === undefined && low === undefined;
+}
+
+export function obstacleText({ bans, state, low }: Hindrance): string {
+  if (bans !== undefined) return bans.map(partWords).join("; ");
+  if (state !== undefined) return `the node is ${stateText(state)}`;
+  return low === undefined ? "it is suitable" : `${formatScore(low.score)} by ${partWords(low)}`;
+}
+
+function stateText(state: string): string {
+  return state === "standby" || state === "maintenance" ? `in ${state}` : state;
+}
+
+/** What forbids every node decides alone, whatever else there is against some of them. */
+function bansEverywhere(scores: readonly NodeScore[]): ScorePart[] {
+  const [first = [], ...others] = scores.map(bansOf);
+  const isIn = (bans: readonly ScorePart[], ban: ScorePart) =>
+    bans.some((each) => partWords(each) === partWords(ban));
+  return first.filter((ban) => others.every((bans) => isIn(bans, ban))).slice(0, 2);
+}
+
+/** Each once. */
+function bansOf({ parts }: NodeScore): ScorePart[] {
+  const bans = parts.filter((part) => part.score <= -INFINITY_SCORE);
+  return [...new Map(bans.map((part) => [partWords(part), part])).values()];
+}
+
+/** That a node takes nothing now; undefined: it does. */
+export function awayWords(node: string, stateOf: StateOf): string | undefined {
+  const state = awayState(node, stateOf);
+  return state === undefined ? undefined : obstacleText({ state });
+}
+
+function awayState(node: string, stateOf: StateOf): string | undefined {
+  const state = stateOf(node);
+  return state === "online" ? undefined : state;
+}
+
+/** What keeps it from a node altogether; undefined: it might run there. */
+export function obstacleOf(score: NodeScore, stateOf: StateOf): Hindrance | undefined {
+  const bans = bansOf(score);
+  if (bans.length > 0) return { bans: bans.slice(0, 2) };
+  const state = awayState(score.node, stateOf);
+  if (state !== undefined) return { state };
+  if (score.score >= 0) return undefined;
+  const worst = score.parts.toSorted((a, b) => a.score - b.score)[0];
+  return { low: worst ?? { source: "all that counts there", score: score.score } };
+}
+
+export function partWords({ source, detail }: ScorePart): string {
+  return detail === undefined ? source : `${source}, ${detail}`;
+}
+
+/** The first few by name, the rest by number. */
+export function listed(names: readonly string[]): string {
+  if (names.length <= 4) return names.join(", ");
+  return `${names.slice(0, 3).join(", ")} and ${names.length - 3} more`;
+}

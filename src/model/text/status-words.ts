@@ -1,0 +1,169 @@
+import { type Words, wordsFrom } from "../../core/code-words.ts";
+import type { Millis } from "../../core/units.ts";
+import { formatDuration } from "../../core/written-duration.ts";
+import { FENCING_LOOP_LIMIT, FENCING_LOOP_WINDOW } from "../definition/fence-loop.ts";
+import type {
+  BlockedReason,
+  Distrust,
+  FencingHold,
+  NodeReason,
+  QuorumWait,
+  StoppedReason,
+  TransitionWait,
+} from "../reports/status-codes.ts";
+import { contactWords } from "./contact-words.ts";
+import { listed, obstacleWords } from "./obstacles.ts";
+
+/*
+ * One sentence for each code of `status-codes.ts`. The CLI shows them; the daemon also writes them
+ * into the fields that releases without codes read (`detail`, `stoppedReason`, `waitingFor` …).
+ */
+
+const NODE: Words<NodeReason> = {
+  RESTARTING: ({ leftMs }) =>
+    `its daemon restarts, what runs there stays: waited for ${Math.ceil(leftMs / 1000)} s more`,
+  NEW: () => "new in the definition: has not joined yet",
+  LEFT: ({ active = [] }) =>
+    active.length === 0 ? "left cleanly" : `left, and still runs ${active.join(", ")}`,
+  LEAVING: () => "leaving",
+  FENCED: () => "fenced",
+  LOST: ({ mayRun, contact, grace, isOwnGrace }) => {
+    const how = contactWords(contact);
+    if (isOwnGrace) return `unreachable from this side: ${how ?? "no heartbeat"}`;
+    if (grace !== undefined) {
+      const next = `${mayRun ? "fencing" : "recovery"} in ${Math.ceil(grace.leftMs / 1000)} s`;
+      const cause = how === undefined || contact?.code === "SILENT" ? "" : ` (${how})`;
+      return `silent for ${Math.floor(grace.silentMs / 1000)} s, ${next}${cause}`;
+    }
+    if (!mayRun) return how === undefined ? "lost: no heartbeat" : `lost: ${how}`;
+    const until = "it may still run resources until it is fenced";
+    return how === undefined ? `lost: ${until}` : `lost: ${how}; ${until}`;
+  },
+  UNHEARD: ({ contact }) => contactWords(contact) ?? "this side has not heard it yet",
+  UNSEEN: ({ contact }) => contactWords(contact) ?? "not seen since this DC took over",
+  NOT_JOINED: ({ contact }) =>
+    `has not joined since it was started again: ${contactWords(contact) ?? "see its log"}`,
+  NO_STATUS: () => "its status has not arrived yet",
+  OVERRIDE: ({ author, reason, expires }) => {
+    const until = expires === undefined ? "" : ` until ${new Date(expires).toISOString()}`;
+    return `by ${author}${reason ? `: ${reason}` : ""}${until}`;
+  },
+  ATTRIBUTE: ({ name }) => `by its attribute ${name}`,
+  UNTRUSTED: ({ detail, why }) => `not trusted: ${distrustWords(why) ?? detail}`,
+};
+
+const DISTRUST: Words<Distrust> = {
+  CLOCK_OFF: ({ offsetMs }) => `its clock is ${offsetText(offsetMs)} the others`,
+  DISK: ({ detail }) => `it cannot write its state: ${detail}`,
+};
+
+/** Undefined: nothing is known, or only a newer release has words for it. */
+export function distrustWords(why: Distrust | undefined): string | undefined {
+  return why === undefined ? undefined : wordsFrom(DISTRUST, why);
+}
+
+/** How a clock differs: `3 s ahead of`. */
+export function offsetText(ms: Millis): string {
+  return `${Math.round(Math.abs(ms) / 1_000)} s ${ms > 0 ? "ahead of" : "behind"}`;
+}
+
+export function nodeWords(reason: NodeReason): string | undefined {
+  return wordsFrom(NODE, reason);
+}
+
+const STOPPED: Words<StoppedReason> = {
+  NO_DC: () => "there is no DC: nothing is decided",
+  NO_QUORUM: () => "this partition has no quorum",
+  UNKNOWN: ({ nodes }) => `the status of ${listed(nodes)} has not arrived`,
+  STARTS: ({ nodes }) => `is to start on ${nodes.join(", ")}`,
+  UNMANAGED: () => "it is unmanaged, so it is not started",
+  NO_CANDIDATE: () => "no node is allowed to run it",
+  NO_NODE: ({ obstacles }) => joined(obstacleWords(obstacles)),
+  HELD_BACK: ({ obstacles }) => joined(obstacleWords(obstacles)),
+};
+
+function joined([first = "", ...others]: readonly string[]): string {
+  const rest = others.map((line) => line.trim()).join("; ");
+  if (rest === "") return first;
+  return first.endsWith(":") ? `${first} ${rest}` : `${first}; ${rest}`;
+}
+
+/** Shown as stopped only for want of knowing better. */
+export function isUnknown({ whyStopped }: { readonly whyStopped?: StoppedReason }): boolean {
+  return whyStopped?.code === "UNKNOWN" || whyStopped?.code === "NO_DC";
+}
+
+/** Whether a node is absent without having left or been fenced, so that it may run anything. */
+export function isUnreachable({ why }: { readonly why?: NodeReason }): boolean {
+  return why?.code === "LOST" || why?.code === "UNHEARD" || why?.code === "UNSEEN";
+}
+
+export function stoppedWords(reason: StoppedReason): string | undefined {
+  return wordsFrom(STOPPED, reason);
+}
+
+const BLOCKED: Words<BlockedReason> = {
+  FAILED: ({ nodes }) => {
+    const places = nodes.length === 0 ? "" : ` on ${nodes.join(" and ")}`;
+    return `it failed${places}; fix the cause, then clean it up`;
+  },
+  ACTIVE_TWICE: ({ nodes }) =>
+    `it is active on ${nodes.join(" and ")}, but should be active only once`,
+  TICKET_FROZEN: ({ ticket }) => `ticket ${ticket} is lost, and its loss-policy is freeze`,
+  LEFT_ACTIVE: ({ node }) =>
+    `${node} left and still runs it; it starts nowhere else until ${node} is back or confirmed off`,
+  WAITS_FOR_OPERATOR: () => "it waits until somebody acts",
+};
+
+export function blockedWords(reason: BlockedReason): string | undefined {
+  return wordsFrom(BLOCKED, reason);
+}
+
+const QUORUM: Words<QuorumWait> = {
+  WAIT_FOR_ALL: ({ nodes }) =>
+    `waiting for ${nodes.join(", ")}, not seen since the start (wait-for-all)`,
+};
+
+export function quorumWaitWords(wait: QuorumWait): string | undefined {
+  return wordsFrom(QUORUM, wait);
+}
+
+const TRANSITION: Words<TransitionWait> = {
+  RESTARTING: ({ nodes }) => `the daemon of ${nodes.join(", ")} to be back`,
+  LETTING_GO: ({ nodes }) => `${nodes.join(", ")} to release what runs there`,
+  GRACE_PERIOD: ({ nodes, leftMs }) =>
+    `the grace period of ${nodes.join(", ")}, which ends in ${Math.ceil(leftMs / 1000)} s`,
+  OWN_GRACE: ({ leftMs }) =>
+    `the grace period of this side; no-quorum-policy applies in ${Math.ceil(leftMs / 1000)} s`,
+  NO_STATUS: ({ nodes }) => `the status of ${nodes.join(", ")}`,
+};
+
+export function transitionWaitWords(wait: TransitionWait): string | undefined {
+  return wordsFrom(TRANSITION, wait);
+}
+
+const HOLD: Words<FencingHold> = {
+  FENCING_LOOP: ({ target, times, windowMs, leftMs }) =>
+    `${target} was fenced ${times} times within ${formatDuration(windowMs)} ` +
+    `(${FENCING_LOOP_LIMIT}, ${FENCING_LOOP_WINDOW}): for the next ` +
+    `${formatDuration(Math.max(1, Math.ceil(leftMs / 60_000)) * 60_000)} the cluster does not fence ` +
+    `it by itself, and what it may still run starts nowhere else. ` +
+    `Find out why it is lost again and again, then run \`paceline fence off ${target}\` ` +
+    `or, if it is off, \`paceline fence confirm ${target}\``,
+};
+
+export function fencingHoldWords(hold: FencingHold): string | undefined {
+  return wordsFrom(HOLD, hold);
+}
+
+/** All that is held back, in one text; null: nothing. An older DC sends the text alone. */
+export function heldBackText({
+  holds = [],
+  held,
+}: {
+  readonly holds?: readonly FencingHold[];
+  readonly held: string | null;
+}): string | null {
+  const words = holds.map(fencingHoldWords);
+  return words.length === 0 || words.includes(undefined) ? held : words.join("; ");
+}

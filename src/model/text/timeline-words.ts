@@ -1,0 +1,135 @@
+import { type Words, wordsFrom } from "../../core/code-words.ts";
+import { type Note, type NoteLevel, note } from "../../core/note.ts";
+import { spanText } from "../../core/span-text.ts";
+import type { Millis } from "../../core/units.ts";
+import { describeResult, isDegradedCode } from "../agents/exit-code.ts";
+import { traceWords } from "../cluster/agent-trace.ts";
+import type { Override, TicketRecord } from "../cluster/cib.ts";
+import { quorumText } from "../reports/service-report.ts";
+import type { TimelineFact, Undone } from "../reports/timeline-fact.ts";
+import { changesWords } from "./change-words.ts";
+import { doneWords } from "./operation-words.ts";
+import { overrideWords } from "./override-words.ts";
+
+const UNDONE: Words<Undone> = {
+  BLOCKED: ({ resource }) => `${resource} is blocked`,
+  NOT_RUNNING: ({ resource }) => `${resource} does not run`,
+  NO_SERVERS: ({ service }) => `service ${service} does not work`,
+  WAITING: ({ resource, action, reason }) =>
+    `${resource} waits to ${action}${reason === undefined ? "" : ` (${reason})`}`,
+};
+
+export function undoneWords(undone: Undone): string {
+  return wordsFrom(UNDONE, undone) ?? undone.code;
+}
+
+const WORDS: Words<TimelineFact> = {
+  LAST_HEARTBEAT: ({ node }) => `last heartbeat of ${node}`,
+  NODE_LOST: ({ node, reason, graceMs }) => {
+    const how = reason === "cut" ? "cut: not all members hear each other" : reason;
+    if (graceMs === undefined || reason === "restarted") return `${node} is lost (${how})`;
+    const cause = reason === "silent" ? "" : ` (${reason === "stuck" ? "its daemon hangs" : how})`;
+    return `${node} is silent${cause}, and has ${spanText(graceMs)} to return`;
+  },
+  GRACE_OVER: ({ node, silentMs, isOff }) =>
+    `${node} is lost: ${isOff ? "its power devices report that it is off" : `it has been silent for ${spanText(silentMs)}`}`,
+  RELEASE_AWAITED: ({ nodes }) => `waited for ${nodes.join(", ")} to release resources`,
+  INTERRUPTION: ({ node, ms, graceMs }) =>
+    `${node} rode out an interruption of ${spanText(ms)} (grace period: ${spanText(graceMs)})`,
+  NODE_EXPELLED: ({ node, silentMs }) =>
+    `${node} is expelled: it was silent for ${spanText(silentMs)} within a minute`,
+  NODE_LEFT: ({ node, active }) =>
+    `${node} left ${active.length === 0 ? "cleanly" : `and still runs ${active.join(", ")}`}`,
+  NODE_RESTARTS: ({ node }) => `${node} restarts its daemon, and leaves its resources running`,
+  NODE_BACK: ({ node, downMs }) =>
+    `${node} is back: it went down about ${spanText(downMs)} ago, without leaving the cluster`,
+  DECIDED: ({ transition, ...changes }) => `transition ${transition}: ${changesWords(changes)}`,
+  STANDING_ORDER: ({ resource, node, lost }) =>
+    `${node} starts ${resource} by its standing order for the loss of ${lost}`,
+  OPERATION_DONE: ({ resource, node, operation }) =>
+    `${resource} ${doneWords(operation) ?? operation} on ${node}`,
+  OPERATION_FAILED: ({ resource, node, operation, exitReason, ...result }) => {
+    const why = exitReason ? `: ${exitReason}` : "";
+    if (isDegradedCode(result.rc)) return `${resource} runs on ${node}, but is degraded${why}`;
+    return `${operation} of ${resource} failed on ${node}: ${describeResult(result)}${why}`;
+  },
+  FENCED: ({ node, operation, isConfirmedByHand, detail }) => {
+    const outcome = isConfirmedByHand ? "confirmed-by-operator" : "succeeded";
+    return `${operation} of ${node} ${outcome}: ${detail}`;
+  },
+  FENCING_FAILED: ({ node, detail }) => `fencing of ${node} failed: ${detail}`,
+  UNFENCING_FAILED: ({ node, detail }) => `unfencing of ${node} failed: ${detail}`,
+  SETTLED: ({ tookMs }) => `all is settled${sinceFault(tookMs)}`,
+  INCOMPLETE: ({ tookMs, left, more }) => {
+    const rest = more > 0 ? [`${more} more`] : [];
+    const words = [...left.map(undoneWords), ...rest].join(", ");
+    return `nothing more can be done${sinceFault(tookMs)}: ${words}`;
+  },
+  SOLVED: () => "all is well again",
+  OVERRIDE_SET: ({ override }) =>
+    `${overrideWords(override)}, by ${override.author}${remarks(override)}`,
+  OVERRIDE_REMOVED: ({ override }) => `undone: ${overrideWords(override)}`,
+  OVERRIDE_EXPIRED: ({ override }) => `expired: ${overrideWords(override)}`,
+  TICKET_SET: ({ ticket, author }) =>
+    `${ticketWords(ticket)}${author === undefined ? "" : `, by ${author}`}`,
+  TRACE_BEGUN: ({ trace }) => `${traceWords(trace)}, by ${trace.author}${remarks(trace)}`,
+  TRACE_ENDED: ({ resource }) => `${resource} is no longer traced`,
+  DEFINITION_APPLIED: ({ version, author, comment }) => {
+    const why = comment === undefined ? "" : `: ${comment}`;
+    return `definition ${version} is in force, by ${author}${why}`;
+  },
+  DRILL_CUT_OFF: ({ node, forMs, author }) =>
+    `drill: ${author} has ${node} cut off from the other nodes for ${spanText(forMs)}`,
+  DRILL_ENDED: ({ name, outcome, detail, author }) =>
+    `drill of ${name} ${outcome}: ${detail} (${author})`,
+  ADDRESS_TAKEN: ({ resource, node, address }) =>
+    `${address} of ${resource} was taken away on ${node}, not by the cluster: it is put up again`,
+  ADDRESS_FOUND: ({ resource, node, address }) =>
+    `${address} of ${resource} is up on ${node}, and the cluster did not put it there: it checks whether ${resource} runs here`,
+  CHECK_TURNED: ({ node, check, target, passes }) => {
+    const of = target === undefined ? "" : ` of ${target}`;
+    return `check ${check}${of} ${passes ? "passes" : "fails"} on ${node}`;
+  },
+  SERVER_CHANGED: ({ service, server, state, detail }) =>
+    `server ${server} of ${service} is ${state}${detail === undefined ? "" : `: ${detail}`}`,
+  SERVICE_WORKS: ({ service, working, servers }) =>
+    `service ${service} works again: ${working} of ${servers} servers work`,
+  SERVICE_FAILED: ({ service, working, servers, quorum, weight, isSorry }) => {
+    const rest = isSorry ? "; the server of last resort serves" : "";
+    return `service ${service} does not work: ${quorumText(working, servers, quorum, weight)}${rest}`;
+  },
+};
+
+/** The sentence of an entry, for people, and for releases that know no facts. */
+export function timelineWords(fact: TimelineFact): string {
+  return wordsFrom(WORDS, fact) ?? fact.code;
+}
+
+/** What the log and the timeline tell alike. */
+export interface ToldFact<F extends TimelineFact = TimelineFact> {
+  readonly fact: F;
+  readonly note: Note;
+}
+
+export function toldFact<F extends TimelineFact>(
+  level: NoteLevel,
+  event: string,
+  fact: F,
+  fields: Note["fields"] & object,
+): ToldFact<F> {
+  return { fact, note: note(level, event, timelineWords(fact), fields) };
+}
+
+export function ticketWords({ id, granted, standby }: TicketRecord): string {
+  const state = granted ? "granted" : "not granted";
+  return `ticket ${id} is ${state}${standby ? ", in standby" : ""}`;
+}
+
+function remarks({ reason, expires }: Pick<Override, "reason" | "expires">): string {
+  const until = expires === undefined ? "" : ` until ${new Date(expires).toISOString()}`;
+  return `${until}${reason === undefined ? "" : `: ${reason}`}`;
+}
+
+function sinceFault(tookMs: Millis | undefined): string {
+  return tookMs === undefined ? "" : ` ${spanText(tookMs)} after the fault`;
+}

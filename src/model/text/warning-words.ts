@@ -1,0 +1,189 @@
+import { spanText } from "../../core/span-text.ts";
+import { formatDuration } from "../../core/written-duration.ts";
+import { disableCommand } from "../agents/boot-services.ts";
+import { FENCING_LOOP_WINDOW } from "../definition/fence-loop.ts";
+import { type InterfaceFault, interfaceFaultWords } from "../network/interface-fault.ts";
+import type { WarningValues } from "../reports/status-codes.ts";
+import type { StatusWarning } from "../reports/status-report.ts";
+import { distrustWords, offsetText } from "./status-words.ts";
+
+/*
+ * What each warning of a daemon says and advises. To add one: its code and values in
+ * `status-codes.ts`, its words here, and a call of `warning` where it is found.
+ */
+
+interface WarningText {
+  readonly message: string;
+  /** What to do. */
+  readonly hint: string;
+}
+
+const WARNINGS: {
+  readonly [C in keyof WarningValues]: (values: WarningValues[C]) => WarningText;
+} = {
+  NO_DC: ({ quorum }) => ({
+    message: "there is no DC: nothing is decided, nothing is started",
+    hint: quorum ?? "the view of the cluster has not formed yet",
+  }),
+  STATE_LOST: ({ nodes, absent }) => ({
+    message: `${nodes.join(", ")} lost the stored state: nothing is started until the last change is found on another node`,
+    hint: `${absent.length === 0 ? "if this persists, no node has it" : `start ${absent.join(", ")}`}; to continue without it (see \`paceline help recovery\`): paceline node recover`,
+  }),
+  STATE_CONFLICT: ({ node, others }) => ({
+    message: `the stored state of ${others.join(", ")} contradicts that of ${node}: they cannot replicate changes`,
+    hint: "compare `paceline config show` on both sides; on the nodes whose state is to be discarded: systemctl stop paceline; rm -r /var/lib/paceline; systemctl start paceline",
+  }),
+  STATE_NOT_WRITTEN: ({ node, detail }) => ({
+    message: `${node} cannot write its state, and takes no part in decisions: ${detail}`,
+    hint: `free space or repair the file system on ${node}; it then continues automatically`,
+  }),
+  NO_FAILOVER: ({ nodes, needed }) => ({
+    message:
+      needed.length === 0
+        ? "the cluster cannot fail over or commit changes: too few nodes can write their state"
+        : `the cluster could not fail over if ${needed.join(" or ")} failed: too few other nodes can write their state`,
+    hint: `repair the state directory on ${nodes.join(", ")}`,
+  }),
+  CUT_OFF: ({ until }) => ({
+    message: `this node is cut off from the others for a drill, until ${new Date(until).toISOString()}`,
+    hint: "nothing to do: it ends by itself; `paceline history` on another node says who asked for it",
+  }),
+  EXPELLED: ({ until }) => ({
+    message: `this node kept falling silent, and is expelled until ${new Date(until).toISOString()}`,
+    hint: "check its network and its load; `paceline history` lists the interruptions",
+  }),
+  GRACE_NOT_IN_FORCE: ({ nodes }) => ({
+    message: `the grace period is not in force until ${nodes.join(", ")} ${nodes.length === 1 ? "has" : "have"} acknowledged it: a short interruption may stop resources or fence a node`,
+    hint: "run paceline 0.3 or later on every node, or remove nodes that are gone from the definition",
+  }),
+  GRACE_NEARLY_OVER: ({ node, ms, graceMs }) => ({
+    message: `within the last hour ${node} was without quorum for ${spanText(ms)}, close to the grace period of ${spanText(graceMs)}`,
+    hint: "find the cause (`paceline history` has the times), or raise properties: { grace-period: … }",
+  }),
+  LEFT_OUT: ({ version }) => ({
+    message: `definition ${version} of the cluster does not name this node: it runs nothing here`,
+    hint: "apply a definition that names it on a node of the cluster; or, if that is intended: systemctl disable --now paceline",
+  }),
+  OUTDATED: ({ nodes }) => ({
+    message: `a newer definition is in force on ${nodes.join(", ")}, but this node does not have it`,
+    hint: "see whether it names this node: `paceline config show` there; if not, apply one that does, or here: systemctl disable --now paceline",
+  }),
+  UNTRUSTED: ({ node, reason, why }) => ({
+    message: `${node} is not trusted: ${distrustWords(why) ?? reason}`,
+    hint: "repair it: it is then trusted again automatically; until then untrusted-node-policy decides what happens to it",
+  }),
+  CLOCK_OFF: ({ node, offsetMs }) => ({
+    message: `the clock of ${node} is ${offsetText(offsetMs)} the others`,
+    hint: "set it, and keep it synchronised (chrony, systemd-timesyncd)",
+  }),
+  INTERFACE_FAULT: ({ node, resources, active, fault }) => ({
+    message:
+      active.length > 0
+        ? `${active.join(", ")} on ${node} cannot be reached: ${interfaceFaultWords(fault)}`
+        : `${node} cannot take over ${resources.join(", ")}: ${interfaceFaultWords(fault)}`,
+    hint: FAULT_HINTS[fault.code],
+  }),
+  HEARD_ELSEWHERE: ({ node, address }) => ({
+    message: `a daemon that calls itself ${node} speaks from ${address}, which is not an address of ${node} here: it is ignored`,
+    hint: `if it belongs to a copy of this cluster, give that one a name (cluster:), a key, fencing devices and a tie-breaker of its own, or it switches off the machines of this one; if ${node} has moved, write its new address under nodes: in cluster.yaml on every node, then: systemctl restart paceline`,
+  }),
+  NAME_CONFLICT: ({ node, address, agoMs }) => ({
+    message: `another daemon ran as ${node} too, at ${address}, last heard ${Math.round(agoMs / 1000)} s ago; it was told to stop`,
+    hint: "give each host its own name with --node, and start it again",
+  }),
+  PLAN_FAILED: ({ times, detail }) => ({
+    message: `no plan can be made${times === 1 ? "" : ` (tried ${times} times)`}, a defect of the policy engine: ${detail}; what runs is left as it is`,
+    hint: "please report it, with the log of this node; undo the last change if there was one",
+  }),
+  UNFENCING_FAILED: ({ target, times, detail }) => ({
+    message: `unfencing of ${target} ${failedText(times)}: ${detail}; what requires it does not start there`,
+    hint: `repair the device (paceline fence test ${target}); it is retried automatically`,
+  }),
+  FENCING_FAILED: ({ target, times, detail, isSpared }) => ({
+    message: `fencing of ${target} ${failedText(times)}: ${detail}; what it may still run starts nowhere else`,
+    hint: isSpared
+      ? `bring the other nodes back; or cut its power all the same: paceline fence reboot ${target}`
+      : `repair the device; or if you know that ${target} is off: paceline fence confirm ${target}`,
+  }),
+  FENCE_DEVICE_DISTRUSTED: ({ device, target }) => ({
+    message: `fencing device ${device} reported ${target} as off while it was running, and is not trusted until it reports "on" while ${target} is online`,
+    hint: `it is broken, wired to another machine, or a redundant outlet that is off (\`fence on\` restores it); correct that, then: paceline fence test ${target}`,
+  }),
+  FENCE_DEVICE_UNSAFE: ({ device, reason, remedy }) => ({
+    message: `fencing device ${device} is unsafe and is not used: ${reason}`,
+    hint: remedy,
+  }),
+  FENCE_DEVICES_UNCHECKED: ({ devices }) => ({
+    message: `fencing is not verified yet: the first check of ${devices.join(", ")} has not finished`,
+    hint: "paceline fence status",
+  }),
+  WATCHDOG_UNPROVEN: ({ nodes }) => ({
+    message: `${nodes.join(", ")} cannot be fenced, so the cluster cannot fail over from there: there is no device, and no watchdog that resets the machine in time`,
+    hint: "provide /dev/watchdog (modprobe softdog) or use pacelined --watchdog software-reboot, then restart the daemon",
+  }),
+  MAYBE_OFF: ({ target }) => ({
+    message: `${target} is not switched on automatically while this side has no quorum`,
+    hint: `if a fencing has left it off: paceline fence on ${target}`,
+  }),
+  LEFT_OFF: ({ target, detail }) => ({
+    message: `${target} was fenced, but its power could not be switched on again: ${detail}`,
+    hint: `repair the device, and it is retried automatically; to leave the node off: paceline fence off ${target}`,
+  }),
+  FENCING_LOOP: ({ target, times, windowMs }) => ({
+    message:
+      `${target} was fenced ${times} times in a day, and each time the cluster did it by ` +
+      `itself; ${FENCING_LOOP_WINDOW} is too short to see a loop in that`,
+    hint:
+      "find out why it is lost again and again; to stop such loops: " +
+      `properties: { ${FENCING_LOOP_WINDOW}: ${formatDuration(windowMs)} } or more`,
+  }),
+  STARTED_AT_BOOT: ({ unit, resources, nodes }) => ({
+    message: `${nodes.join(", ")} ${nodes.length > 1 ? "start" : "starts"} ${unit} at every boot, even while ${resources.join(", ")} runs on another node`,
+    hint: `leave that to the cluster; on ${nodes.join(", ")}: ${disableCommand(unit)}`,
+  }),
+  LEFT_ACTIVE: ({ node, resources }) => ({
+    message: `${node} left and still runs ${resources.join(", ")}, which is unmanaged there; the cluster does not start it elsewhere until ${node} is back or confirmed off`,
+    hint: `start its daemon: systemctl start paceline; or if you know that ${node} is off: paceline fence confirm ${node}`,
+  }),
+  LEAVE_WAITS: ({ node, resources, targets, patienceMs }) => ({
+    message: `${node} wants to leave: ${resources.join(", ")} goes first, and waits for the fencing of ${targets.join(", ")}`,
+    hint:
+      `if you know that ${targets.join(", ")} is off: paceline fence confirm ${targets[0]}; else ${node} stops it ` +
+      `by itself and goes, ${patienceMs / 1_000} s after it was told to`,
+  }),
+};
+
+const FAULT_HINTS: Readonly<Record<InterfaceFault["code"], string>> = {
+  "no-carrier":
+    "check its cable and the switch. For an address that needs no link, set link_check: false",
+  down: "enable it: ip link set INTERFACE up; the cluster notices automatically",
+  unsteady:
+    "check its cable and the switch; it is used again once it has been steady for some seconds",
+  missing: "create or rename it, or correct the parameter nic; the cluster notices automatically",
+  "no-route":
+    "give this node an address in the same network, or name an interface with the parameter nic",
+};
+
+/** A warning with its words, which older releases show as they are. */
+export function warning<C extends keyof WarningValues>(
+  code: C,
+  severity: StatusWarning["severity"],
+  values: WarningValues[C],
+  about: Pick<StatusWarning, "node" | "resource"> = {},
+): StatusWarning {
+  return { code, severity, ...WARNINGS[code](values), ...about, values };
+}
+
+/** The words of a warning: this release's, or those that came with a code that it does not know. */
+export function warningText({ code, message, hint, values }: StatusWarning): {
+  readonly message: string;
+  readonly hint: string | null;
+} {
+  const known: Readonly<Record<string, ((values: never) => WarningText) | undefined>> = WARNINGS;
+  const words = values === undefined ? undefined : known[code]?.(values as never);
+  return words ?? { message, hint };
+}
+
+function failedText(times: number): string {
+  return times === 1 ? "failed" : `failed ${times} times`;
+}

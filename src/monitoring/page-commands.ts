@@ -1,0 +1,134 @@
+import { type Fields, isFields } from "../core/json-fields.ts";
+import type { OverrideKind } from "../model/cluster/cib.ts";
+import { overrideId } from "../model/cluster/override-id.ts";
+import type { ControlFailure, ManualChange } from "../model/reports/control.ts";
+import type { ResourceReport, StatusReport } from "../model/reports/status-report.ts";
+
+/** What the status page can have done, each as the command line does it. */
+const ACTIONS = [
+  "standby",
+  "online",
+  "maintenance",
+  "ready",
+  "migrate",
+  "unmigrate",
+  "cleanup",
+] as const;
+type PageAction = (typeof ACTIONS)[number];
+
+export interface PageWish {
+  readonly action: PageAction;
+  /** A node, or a resource of the top level. */
+  readonly target: string;
+  /** Where to. */
+  readonly node?: string;
+  /** Only say what would come of it. */
+  readonly isPreview: boolean;
+}
+
+/** Undefined: that is no wish. */
+export function readWish(value: unknown): PageWish | undefined {
+  const fields: Fields = isFields(value) ? value : {};
+  const { target, node, preview } = fields;
+  const action = ACTIONS.find((each) => each === fields["action"]);
+  if (action === undefined || typeof target !== "string" || target === "") return undefined;
+  if ((action === "migrate") !== (typeof node === "string")) return undefined;
+  const place = typeof node === "string" ? { node } : {};
+  return { action, target, ...place, isPreview: preview !== false };
+}
+
+export function wishWords({ action, target, node }: PageWish): string {
+  return `${action} ${target}${node === undefined ? "" : ` to ${node}`}`;
+}
+
+/** Which overrides each action takes back. */
+const ENDED: Partial<Record<PageAction, readonly OverrideKind[]>> = {
+  online: ["standby"],
+  ready: ["maintenance", "unmanage"],
+  unmigrate: ["migrate", "ban"],
+};
+
+/** What is to be changed for a wish; or why there is nothing to change. */
+export function changeFor(
+  { action, target, node }: PageWish,
+  { overrides, resources }: StatusReport,
+  author: string,
+): ManualChange | ControlFailure {
+  const kinds = ENDED[action];
+  if (kinds !== undefined) {
+    const ended = overrides.filter((each) => each.target === target && kinds.includes(each.kind));
+    if (ended.length > 0) return { remove: ended.map(({ id }) => id) };
+    const message = `nothing of that kind was set by hand for ${target}`;
+    const hint = "what the definition says is changed by `paceline config edit`";
+    return { ok: false, code: "NOTHING_SET", message, hint };
+  }
+  if (action === "cleanup") return { cleanup: { resource: target } };
+  if (action !== "migrate") {
+    const kind = action === "standby" ? "standby" : "maintenance";
+    return { override: { id: overrideId(kind, target), kind, target, author } };
+  }
+  const rows = resources.filter((row) => topOf(row) === target);
+  const role = rows.some(({ promotable }) => promotable) ? { role: "Promoted" } : {};
+  const place = node === undefined ? {} : { node };
+  const id = overrideId("migrate", target, node);
+  // A ban from there would win over the move.
+  const banned = overrides.filter((each) => each.id === overrideId("ban", target, node));
+  return {
+    override: { id, kind: "migrate", target, ...place, ...role, author },
+    ...(banned.length > 0 && { remove: banned.map((each) => each.id) }),
+  };
+}
+
+/** What the page offers to do with a node or a resource. */
+export interface Offer {
+  readonly label: string;
+  readonly target: string;
+  /** It can be moved, to each of `movePlaces`: the page has a choice for each. */
+  readonly isMovable?: true;
+  readonly choices: readonly {
+    readonly words: string;
+    readonly action: PageAction;
+  }[];
+}
+
+/** Nodes that can run something. */
+export function movePlaces({ nodes }: StatusReport): string[] {
+  return nodes.filter(({ role }) => role !== "witness").map(({ name }) => name);
+}
+
+export function pageOffers(report: StatusReport): Offer[] {
+  const { resources, overrides } = report;
+  const isSet = (target: string, ...kinds: readonly OverrideKind[]): boolean =>
+    overrides.some((each) => each.target === target && kinds.includes(each.kind));
+  const maintenance = (target: string): Offer["choices"][number] =>
+    isSet(target, "maintenance", "unmanage")
+      ? { words: "end maintenance", action: "ready" }
+      : { words: "start maintenance: it is left as it is", action: "maintenance" };
+  const ofNodes = movePlaces(report).map((target): Offer => {
+    const standby: Offer["choices"][number] = isSet(target, "standby")
+      ? { words: "end standby", action: "online" }
+      : { words: "put in standby: all moves away", action: "standby" };
+    return { label: `node ${target}`, target, choices: [standby, maintenance(target)] };
+  });
+  const tops = new Map(resources.filter(({ orphan }) => !orphan).map((row) => [topOf(row), row]));
+  const ofResources = [...tops].map(([target, row]): Offer => {
+    const isMovable = row.clone === null || row.promotable;
+    const back = { words: "undo the move", action: "unmigrate" } as const;
+    return {
+      label: `resource ${target}`,
+      target,
+      ...(isMovable && { isMovable }),
+      choices: [
+        ...(isSet(target, "migrate", "ban") ? [back] : []),
+        maintenance(target),
+        { words: "clear failures", action: "cleanup" },
+      ],
+    };
+  });
+  return [...ofNodes, ...ofResources];
+}
+
+/** What it is a part of, as the definition names that, or itself. */
+function topOf({ clone, group, resource }: ResourceReport): string {
+  return clone ?? group ?? resource;
+}

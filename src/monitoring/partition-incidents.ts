@@ -1,0 +1,29 @@
+import type { Millis, WallTime } from "../core/units.ts";
+import type { TimelineEntry } from "../model/reports/control.ts";
+
+/** Both sides of a cut miss each other within this time. */
+const NEAR_MS: Millis = 60_000;
+
+/**
+ * A timeline that tells each cut once. A node that is cut off records that all others are lost, and the others
+ * that it is. Those who had quorum went on, so what counts is their story: by the other one everything would
+ * have been down that the others ran all the time.
+ */
+export function toldOnce(timeline: readonly TimelineEntry[]): readonly TimelineEntry[] {
+  const begun = new Map<string, { readonly at: WallTime; readonly by: string | undefined }>();
+  for (const { incident, lacksQuorum, at, origin } of timeline) {
+    if (incident === undefined || lacksQuorum !== true || begun.has(incident)) continue;
+    begun.set(incident, { at, by: origin?.split("/")[0] });
+  }
+  if (begun.size === 0) return timeline;
+  const missed = timeline.filter(
+    ({ phase, resource, incident = "" }) =>
+      phase === "fault" && resource === undefined && !begun.has(incident),
+  );
+  const isOfCutOff = (incident: string): boolean => {
+    const { at = 0, by } = begun.get(incident) ?? {};
+    return missed.some((each) => each.node === by && Math.abs(each.at - at) <= NEAR_MS);
+  };
+  const dropped = new Set([...begun.keys()].filter(isOfCutOff));
+  return timeline.filter(({ incident = "" }) => !dropped.has(incident));
+}

@@ -1,0 +1,76 @@
+import { lexer, type Token, type Tokens } from "marked";
+import type { Paint } from "./paint.ts";
+import { wrapped } from "./word-wrap.ts";
+
+const WIDTH = 80;
+/** A first column wider than this goes on a line of its own. */
+const TERM_MAX = 26;
+
+/** A page of the manual, which is written in Markdown, as lines for a terminal. */
+export function manualText(markdown: string, paint: Paint): string[] {
+  const lines = lexer(markdown).flatMap((token) => blockLines(token, paint));
+  while (lines.at(-1) === "") lines.pop();
+  return lines;
+}
+
+function blockLines(token: Token, paint: Paint): string[] {
+  switch (token.type) {
+    case "heading":
+      return [paint("bold", inlineText(token as Tokens.Heading)), ""];
+    case "paragraph":
+      return [...wrapped(inlineText(token as Tokens.Paragraph), WIDTH), ""];
+    case "code":
+      return [...(token as Tokens.Code).text.split("\n").map((line) => `    ${line}`), ""];
+    case "list":
+      return [...(token as Tokens.List).items.flatMap(itemLines), ""];
+    case "table":
+      return [...tableLines(token as Tokens.Table), ""];
+    default:
+      return [];
+  }
+}
+
+function itemLines(item: Tokens.ListItem): string[] {
+  const text = item.tokens.map((token) => inlineText(token)).join(" ");
+  return wrapped(text, WIDTH - 4).map((line, i) => `${i === 0 ? "  - " : "    "}${line}`);
+}
+
+/** Two columns stand side by side; of more, each row is a small block of its own. */
+function tableLines({ header, rows }: Tokens.Table): string[] {
+  const heads = header.map((cell) => inlineText(cell));
+  const cells = rows.map((row) => row.map((cell) => inlineText(cell)));
+  if (heads.length > 2) {
+    return cells.flatMap(([first = "", ...others]) => [
+      ...wrapped(first, WIDTH - 2).map((line) => `  ${line}`),
+      ...others.flatMap((text, i) => indented(`${heads[i + 1]}: ${text}`, 6)),
+    ]);
+  }
+  const terms = cells.map(([term = ""]) => term.length).filter((length) => length <= TERM_MAX);
+  const indent = Math.max(0, ...terms) + 4;
+  return cells.flatMap(([term = "", text = ""]) => {
+    const lines = indented(text, indent);
+    if (term.length > TERM_MAX) return [`  ${term}`, ...lines];
+    return [`  ${term.padEnd(indent - 2)}${lines[0]?.trimStart() ?? ""}`, ...lines.slice(1)];
+  });
+}
+
+function indented(text: string, indent: number): string[] {
+  return wrapped(text, WIDTH - indent).map((line) => " ".repeat(indent) + line);
+}
+
+/** What a reader sees of it: no marks, and of a link to another page the command that shows the page. */
+function inlineText(token: Token | Tokens.TableCell): string {
+  if ("tokens" in token && token.tokens !== undefined) {
+    const text = token.tokens.map((part) => inlineText(part)).join("");
+    const page = "type" in token && token.type === "link" ? linkedPage(token.href) : undefined;
+    if (page === undefined) return text;
+    const command = `paceline help ${page}`;
+    return text === page ? command : `${text} (${command})`;
+  }
+  return "text" in token && typeof token.text === "string" ? token.text.replaceAll("\n", " ") : "";
+}
+
+/** The page of the manual, or the file of all settings, that a link leads to. */
+export function linkedPage(href: string): string | undefined {
+  return /(?:^|\/)([a-z-]+)\.(?:md|yaml)(?:#.*)?$/.exec(href)?.[1];
+}

@@ -1,0 +1,45 @@
+import type { AvailabilityReport } from "../../monitoring/availability.ts";
+import { clockText } from "../format/time-text.ts";
+import { coverage, sectionsOf } from "./availability-view.ts";
+
+/** Black on white, one column, and no table is cut where a page of paper ends. */
+const STYLE = `body { font: 11pt/1.5 system-ui, sans-serif; max-width: 60rem; margin: 2rem auto; padding: 0 1rem; }
+h1 { font-size: 1.5rem; } h2 { font-size: 1.1rem; margin-top: 2rem; }
+table { border-collapse: collapse; width: 100%; }
+td { border-bottom: 1px solid #bbb; padding: .3rem .8rem .3rem 0; vertical-align: top; }
+tr { break-inside: avoid; } h2 { break-after: avoid; }`;
+
+/** The report as a page of its own: it loads nothing, and can be printed. */
+export function availabilityPage(report: AvailabilityReport): string {
+  // The year matters on paper: it is printed where it isn't the present one.
+  const at = clockText(report.at, 0);
+  const title = `Availability of ${report.cluster}`;
+  const sections = sectionsOf(report).map(({ title: heading, rows }) => {
+    const lines = rows.map(
+      (row) => `<tr>${row.map((cell) => `<td>${escaped(cell)}</td>`).join("")}</tr>`,
+    );
+    return `<h2>${escaped(heading)}</h2>\n<table>\n${lines.join("\n")}\n</table>`;
+  });
+  return `<!doctype html>
+<html lang="en">
+<head><meta charset="utf-8"><title>${escaped(title)}</title>
+<style>
+${STYLE}
+</style></head>
+<body>
+<h1>${escaped(title)}</h1>
+<p>At ${at}: ${escaped(coverage(report))}.</p>
+${sections.join("\n")}
+</body>
+</html>
+`;
+}
+
+/** Names and messages stay text. */
+function escaped(text: string): string {
+  return text
+    .replaceAll("&", "&amp;")
+    .replaceAll("<", "&lt;")
+    .replaceAll(">", "&gt;")
+    .replaceAll('"', "&quot;");
+}

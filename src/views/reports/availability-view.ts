@@ -1,0 +1,129 @@
+import { spanText } from "../../core/span-text.ts";
+import type { Millis, WallTime } from "../../core/units.ts";
+import type {
+  AvailabilityReport,
+  IncidentSummary,
+  ResourceAvailability,
+} from "../../monitoring/availability.ts";
+import { columns } from "../format/columns.ts";
+import { type Paint, plain } from "../format/paint.ts";
+import { agoText, clockText } from "../format/time-text.ts";
+
+/** A heading with its rows, for a terminal and for a page alike. */
+export interface ReportSection {
+  readonly title: string;
+  readonly rows: readonly (readonly string[])[];
+}
+
+/** `paceline report`: how available everything was, and what the failovers took. */
+export function availabilityView(report: AvailabilityReport, paint: Paint): string {
+  const lines = [
+    `${paint("bold", plain(report.cluster))}: ${coverage(report)}`,
+    ...sectionsOf(report).flatMap(({ title, rows }) => [
+      "",
+      paint("bold", title),
+      ...columns(rows, "  "),
+    ]),
+  ];
+  return `${lines.join("\n")}\n`;
+}
+
+/** From when on the figures are, and why not from earlier. */
+export function coverage({ at, from, recordedFrom, isWhole }: AvailabilityReport): string {
+  if (from === null) return "nothing has been recorded yet";
+  const span = `the last ${spanText(at - from)}, since ${clockText(from, at)}`;
+  if (!isWhole) return `${span}; the timeline does not reach back further`;
+  return recordedFrom === null ? span : `${span}; recorded since ${clockText(recordedFrom, at)}`;
+}
+
+export function sectionsOf(report: AvailabilityReport): ReportSection[] {
+  const { resources, incidents, fencingDevices, at, from } = report;
+  // Where nobody makes drills, nobody misses them.
+  const missing = resources.some(({ lastDrill }) => lastDrill !== null) ? "never drilled" : "";
+  const sections = [
+    {
+      title: "Availability",
+      rows: resources.map((row) => resourceRow(row, at, from ?? at, missing)),
+    },
+    { title: incidentTitle(report), rows: incidents.map((each) => incidentRow(each, at)) },
+    {
+      title: "Fence devices",
+      rows: fencingDevices.map(({ name, agent, lastCheck }) => [
+        plain(name),
+        plain(agent),
+        lastCheck === null
+          ? "not checked yet"
+          : `${lastCheck.ok ? "answered" : "FAILED"} ${agoText(lastCheck.at, at)}`,
+        lastCheck === null || lastCheck.ok ? "" : plain(lastCheck.detail),
+      ]),
+    },
+  ];
+  return sections.filter(({ rows }) => rows.length > 0);
+}
+
+/** What a cluster takes until everything has been started for the first time. */
+const BEGINNING_MS: Millis = 60_000;
+
+function resourceRow(
+  row: ResourceAvailability,
+  at: WallTime,
+  from: WallTime,
+  missing: string,
+): string[] {
+  const { resource, availability, downMs, outages, plannedMs, lastDrill } = row;
+  const times = outages === 1 ? "once" : `${outages} times`;
+  return [
+    plain(resource),
+    shareText(availability),
+    outages === 0 ? "never down" : `down ${times}, for ${spanText(downMs)}`,
+    plannedMs === 0 ? "" : `stopped or moved on purpose for ${spanText(plannedMs)}`,
+    lastDrill === null
+      ? missing
+      : `${lastDrill.outcome === "passed" ? "drilled" : "drill failed"} ${agoText(lastDrill.at, at)}`,
+    row.from > from + BEGINNING_MS ? `known since ${clockText(row.from, at)}` : "",
+  ];
+}
+
+/** With as many nines as it has, and one digit more; only what was never down has 100 %. */
+export function shareText(share: number): string {
+  const missing = (1 - share) * 100;
+  if (missing <= 0) return "100 %";
+  const digits = Math.min(7, Math.max(1, 1 - Math.floor(Math.log10(missing) + 1e-9)));
+  // Rounded up, but not for what binary fractions add.
+  const units = Math.ceil(missing * 10 ** digits - 1e-6);
+  return `${(100 - units / 10 ** digits).toFixed(digits)} %`;
+}
+
+function incidentTitle({ incidents, failovers, meanRecoveryMs }: AvailabilityReport): string {
+  const others = incidents.length - failovers;
+  const counts = [
+    `${failovers} ${failovers === 1 ? "failover" : "failovers"}`,
+    ...(others === 0 ? [] : [`${others} other ${others === 1 ? "incident" : "incidents"}`]),
+  ];
+  const mean =
+    meanRecoveryMs === null ? "" : `; recovered after ${spanText(meanRecoveryMs)} on average`;
+  return `${counts.join(", ")}${mean}`;
+}
+
+function incidentRow(
+  { from, tookMs, left, isFailover, fault, phases }: IncidentSummary,
+  at: WallTime,
+) {
+  const end = tookMs === null ? "not over yet" : spanText(tookMs);
+  return [
+    clockText(from, at),
+    left ? `${end}, not all was well` : end,
+    isFailover ? "failover" : "on the spot",
+    plain(fault),
+    phasesText(phases),
+  ];
+}
+
+export function phasesText(phases: IncidentSummary["phases"]): string {
+  return phases
+    .filter(({ ms }) => ms > 0)
+    .map(({ phase, ms }) => `${PHASE_NAMES[phase] ?? phase} ${spanText(ms)}`)
+    .join(", ");
+}
+
+const PHASE_NAMES: Readonly<Record<string, string>> = { stable: "settling" };

@@ -1,0 +1,65 @@
+import type { Contact, NodeReason } from "../../model/reports/status-codes.ts";
+import type { NodeReport, StatusReport } from "../../model/reports/status-report.ts";
+import { contactAdvice } from "../../model/text/contact-words.ts";
+import { nodeWords } from "../../model/text/status-words.ts";
+import { type Problem, problem } from "./problem.ts";
+
+/** Nodes that are away because somebody wanted it: not worth an alarm. */
+const ON_PURPOSE: ReadonlySet<NodeReason["code"]> = new Set(["LEFT"]);
+
+export function nodeProblems(node: NodeReport, report: StatusReport): Problem[] {
+  const words = nodeDetail(node);
+  const detail = words === null ? "" : `: ${words}`;
+  switch (node.state) {
+    case "unclean":
+      return [
+        problem(
+          "error",
+          node.why?.code === "LOST"
+            ? `node ${node.name} is ${words}`
+            : `node ${node.name} is unclean${detail || ": it may still run resources"}`,
+          report.fencing.enabled && !isAlive(node)
+            ? `if you know that it is off: paceline fence confirm ${node.name}`
+            : adviceFor(node),
+        ),
+      ];
+    case "offline": {
+      const text = `node ${node.name} is offline${detail}`;
+      if (node.why !== undefined && ON_PURPOSE.has(node.why.code)) return [problem("info", text)];
+      return [problem("warn", text, adviceFor(node))];
+    }
+    case "pending":
+      return [problem("warn", `node ${node.name} is joining${detail}`)];
+    default:
+      return linkProblems(node);
+  }
+}
+
+function contactOf({ why }: NodeReport): Contact | undefined {
+  return why !== undefined && "contact" in why ? why.contact : undefined;
+}
+
+/** To confirm that it is off would be wrong. */
+function isAlive(node: NodeReport): boolean {
+  const code = contactOf(node)?.code;
+  return code !== undefined && !["NEVER", "SILENT", "CRASHED"].includes(code);
+}
+
+function adviceFor(node: NodeReport): string | undefined {
+  const contact = contactOf(node);
+  if (contact === undefined) return `on ${node.name}: systemctl status paceline`;
+  return contactAdvice(node.name, contact);
+}
+
+/** Why a node is in its state; null: that is plain. */
+export function nodeDetail({ why, detail }: NodeReport): string | null {
+  return (why === undefined ? undefined : nodeWords(why)) ?? detail;
+}
+
+function linkProblems(node: NodeReport): Problem[] {
+  const down = node.links.filter((link) => !link.up);
+  if (down.length === 0 || down.length === node.links.length) return [];
+  const names = down.map((link) => `${link.link} (${link.address})`).join(", ");
+  const help = `the node is reached over its other links; find out why: paceline node check ${node.name}`;
+  return [problem("warn", `node ${node.name}: link ${names} is down`, help)];
+}

@@ -1,0 +1,160 @@
+import { spanText } from "../../core/span-text.ts";
+import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
+import { isUnknown } from "../../model/text/status-words.ts";
+import { columns } from "../format/columns.ts";
+import { type Paint, plain, type Style } from "../format/paint.ts";
+import { remainingText } from "../format/time-text.ts";
+import { isGone } from "./problem.ts";
+
+/** The resources as a tree: a clone or group, then what is in it. */
+export function resourceLines(report: StatusReport, paint: Paint): string[] {
+  const lines: Line[] = [];
+  const done = new Set<ResourceReport>();
+  const shown = report.resources.filter((each) => !isGone(each));
+  for (const resource of shown) {
+    if (done.has(resource)) continue;
+    const family = shown.filter((each) => sameFamily(each, resource));
+    for (const each of family) done.add(each);
+    lines.push(...familyLines(family, resource, report, paint));
+  }
+  return columns(
+    lines.map((line) => [`${"  ".repeat(line.depth)}${line.cells[0]}`, ...line.cells.slice(1)]),
+    "  ",
+  );
+}
+
+interface Line {
+  readonly depth: number;
+  readonly cells: readonly string[];
+}
+
+function sameFamily(a: ResourceReport, b: ResourceReport): boolean {
+  if (b.clone !== null) return a.clone === b.clone;
+  if (b.group !== null) return a.clone === null && a.group === b.group;
+  return a === b;
+}
+
+function familyLines(
+  family: readonly ResourceReport[],
+  first: ResourceReport,
+  report: StatusReport,
+  paint: Paint,
+): Line[] {
+  if (first.clone !== null) return cloneLines(family, first, report, paint);
+  if (first.group === null) return [{ depth: 0, cells: resourceCells(first, report, paint) }];
+  return groupLines(family, first.group, 0, report, paint);
+}
+
+function groupLines(
+  members: readonly ResourceReport[],
+  group: string,
+  depth: number,
+  report: StatusReport,
+  paint: Paint,
+): Line[] {
+  const head = { depth, cells: [`${paint("bold", plain(group))} ${paint("dim", "group")}`] };
+  const rows = members.map((member) => ({
+    depth: depth + 1,
+    cells: resourceCells(member, report, paint),
+  }));
+  return [head, ...rows];
+}
+
+/** Instances of a clone; those that are stopped on purpose are one line together. */
+function cloneLines(
+  family: readonly ResourceReport[],
+  first: ResourceReport,
+  report: StatusReport,
+  paint: Paint,
+): Line[] {
+  const kind = first.promotable ? "clone, promotable" : "clone";
+  const lines: Line[] = [
+    { depth: 0, cells: [`${paint("bold", plain(first.clone ?? ""))} ${paint("dim", kind)}`] },
+  ];
+  const groups = new Set(family.map((each) => each.group));
+  for (const group of groups) {
+    const rows = family.filter((each) => each.group === group);
+    if (group !== null) lines.push(...groupLines(rows, group, 1, report, paint));
+    else {
+      for (const row of rows.filter((each) => !isQuiet(each))) {
+        lines.push({ depth: 1, cells: resourceCells(row, report, paint) });
+      }
+      const quiet = rows.filter(isQuiet).length;
+      const text = `${quiet} ${quiet === 1 ? "instance" : "instances"} stopped`;
+      if (quiet > 0) lines.push({ depth: 1, cells: [paint("dim", text)] });
+    }
+  }
+  return lines;
+}
+
+/** Stopped, and nobody wants it otherwise. */
+export function isQuiet(resource: ResourceReport): boolean {
+  const { role, failed, blocked, stoppedReason, pending, missingOn } = resource;
+  if (missingOn !== undefined) return false;
+  return role === "Stopped" && !failed && !blocked && stoppedReason === null && pending === null;
+}
+
+/** It may run already, so whatever must be careful counts it as running; it is not usable yet. */
+function isStarting({ role, pending }: ResourceReport): boolean {
+  return role !== "Stopped" && pending?.operation === "start";
+}
+
+/** Whether an instance can serve clients now. */
+export function isServing({ role, failed, pending, mayRunOn }: ResourceReport): boolean {
+  if (role === "Stopped" || failed || mayRunOn !== undefined) return false;
+  return !["start", "stop"].includes(pending?.operation ?? "");
+}
+
+/** Whether the reported role is a guess, because a node has not reported or cannot be reached. */
+export function isUnconfirmed(resource: ResourceReport): boolean {
+  return isUnknown(resource) || resource.mayRunOn !== undefined;
+}
+
+/** Its role for people: a report says `Stopped` also where nothing is known. */
+export function shownRole(resource: ResourceReport): string {
+  return isUnconfirmed(resource) ? "Unknown" : resource.role;
+}
+
+function resourceCells(resource: ResourceReport, report: StatusReport, paint: Paint): string[] {
+  const { nodes } = resource;
+  return [
+    plain(resource.id),
+    paint(roleStyle(resource), isStarting(resource) ? "Starting" : shownRole(resource)),
+    nodes.map(plain).join(", ") || "-",
+    paint("dim", plain(resource.agent)),
+    notes(resource, report).map(plain).join(", "),
+  ];
+}
+
+function roleStyle(resource: ResourceReport): Style {
+  if (resource.failed || resource.blocked !== null) return "red";
+  if (isUnconfirmed(resource)) return "yellow";
+  if (resource.role !== "Stopped") return resource.role === "Unpromoted" ? "cyan" : "green";
+  return resource.targetRole === "Stopped" ? "dim" : "yellow";
+}
+
+function notes(resource: ResourceReport, report: StatusReport): string[] {
+  const { pending } = resource;
+  const found: string[] = [];
+  if (pending !== null) {
+    const span = spanText(report.at - pending.since);
+    found.push(`${pending.operation} on ${pending.node} for ${span}`);
+  }
+  if (resource.mayRunOn !== undefined) found.push(`may run on ${resource.mayRunOn.join(" or ")}`);
+  else if (resource.missingOn !== undefined) found.push(`${resource.missingOn} is offline`);
+  if (resource.blocked !== null) found.push("BLOCKED");
+  if (resource.failed) found.push("FAILED");
+  if (resource.orphan) found.push(resource.clone === null ? "orphan" : "one too many");
+  if (!resource.managed) found.push("unmanaged");
+  if (resource.targetRole === "Stopped") found.push("stopped on purpose");
+  const { failback } = resource;
+  if (failback !== undefined) {
+    found.push(`goes back to ${failback.node} in ${remainingText(failback.at, report.at)}`);
+  }
+  for (const { node, count } of resource.failcounts) {
+    const text =
+      count >= 1_000_000 ? "fatal failure" : count === 1 ? "1 failure" : `${count} failures`;
+    if (count > 0) found.push(`${text} on ${node}`);
+  }
+  return found;
+}

@@ -1,0 +1,76 @@
+import type { ServerState } from "../../model/network/service-health.ts";
+import {
+  hasQuorum,
+  type ServerReport,
+  type ServiceReport,
+} from "../../model/reports/service-report.ts";
+import type { StatusReport } from "../../model/reports/status-report.ts";
+import { type Paint, plain, type Style } from "../format/paint.ts";
+import { agoText } from "../format/time-text.ts";
+
+const STYLES: Readonly<Record<ServerState, Style>> = {
+  unknown: "dim",
+  up: "green",
+  suspected: "yellow",
+  down: "red",
+  maintenance: "yellow",
+};
+
+/** A line for each service, and one for each of its servers that does not simply work; `all`: for every one. */
+export function serviceRows(
+  { services = [], at }: Pick<StatusReport, "services" | "at">,
+  paint: Paint,
+  all = false,
+): string[][] {
+  return services.flatMap((service) => {
+    const shown = service.servers.filter((each) => all || each.state !== "up" || each.otherwise);
+    return [headRow(service, paint), ...shown.map((each) => serverRow(each, at, paint))];
+  });
+}
+
+function headRow(service: ServiceReport, paint: Paint): string[] {
+  const { name, node, working, servers, isSorry } = service;
+  const count = `${working} of ${servers.length} servers`;
+  return [
+    paint("bold", plain(name)),
+    listenText(service),
+    node === null ? paint("red", "nowhere") : `on ${plain(node)}`,
+    hasQuorum(service) ? count : paint("red", count),
+    isSorry ? paint("red", "the server of last resort serves") : "",
+  ];
+}
+
+/** `10.0.0.100:80`, and what else is not tcp. */
+export function listenText({ address, port, protocol }: ServiceReport): string {
+  return `${placeText(address, port)}${protocol === "tcp" ? "" : `/${protocol}`}`;
+}
+
+function placeText(address: string, port: number): string {
+  return plain(address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`);
+}
+
+function serverRow(server: ServerReport, at: number, paint: Paint): string[] {
+  const { name, address, port, state, since, weight, fullWeight } = server;
+  const isSlow = state === "up" && weight > 0 && weight < fullWeight;
+  const share = weight === fullWeight ? "" : ` of ${fullWeight}`;
+  return [
+    `  ${plain(name)}`,
+    placeText(address, port),
+    paint(STYLES[state], serverWords(server)),
+    since === null ? "" : agoText(since, at).replace(/ ago$/, ""),
+    `weight ${weight}${share}`,
+    [plain(server.detail ?? ""), isSlow ? "slow start" : "", ...otherwiseWords(server)]
+      .filter((each) => each !== "")
+      .join("; "),
+  ];
+}
+
+/** Its state; taken out by hand, how. */
+export function serverWords({ state, takenOut }: ServerReport): string {
+  if (takenOut === undefined) return state === "unknown" ? "not checked yet" : state;
+  return takenOut === "drain" ? "drained" : "disabled";
+}
+
+function otherwiseWords({ otherwise = [] }: ServerReport): string[] {
+  return otherwise.map(({ node, state }) => `${state} as ${plain(node)} sees it`);
+}

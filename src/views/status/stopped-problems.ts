@@ -1,0 +1,66 @@
+import type { ScoreCause } from "../../model/reports/plan.ts";
+import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
+import { listed } from "../../model/text/obstacles.ts";
+import { stoppedWords } from "../../model/text/status-words.ts";
+import { isGone, type Problem } from "./problem.ts";
+
+/** Why a resource is stopped although it should run; null: it runs, or is meant not to. */
+export function stoppedText({ whyStopped, stoppedReason }: ResourceReport): string | null {
+  return (whyStopped === undefined ? undefined : stoppedWords(whyStopped)) ?? stoppedReason;
+}
+
+/** What bans a resource from nodes, where that has a command of its own. */
+export function banCauses({ whyStopped }: ResourceReport): readonly ScoreCause[] {
+  if (whyStopped === undefined || !("obstacles" in whyStopped)) return [];
+  const bans = whyStopped.obstacles.flatMap((each) => each.bans ?? []);
+  return bans.flatMap(({ cause }) => cause ?? []);
+}
+
+/** What would help where a ticket is what is wanted. */
+export function missingTicket(resource: ResourceReport, report: StatusReport): string | undefined {
+  const wanted = banCauses(resource).flatMap((cause) =>
+    cause.code === "TICKET" ? [cause.ticket] : [],
+  );
+  const ticket = report.tickets?.find(
+    ({ id }) => id === resource.awaitsTicket || wanted.includes(id),
+  );
+  if (ticket === undefined) return undefined;
+  return ticket.granted
+    ? `paceline ticket activate ${ticket.id}`
+    : `once no other site has it: paceline ticket grant ${ticket.id}`;
+}
+
+/** What does not run for one and the same reason is one problem, where it was found first. */
+export function oncePerReason(found: readonly Problem[], report: StatusReport): Problem[] {
+  const keyOf = ({ severity, isExpected, stopped }: Problem) =>
+    `${severity} ${isExpected} ${stopped?.reason}`;
+  const alike = new Map<string, ResourceReport[]>();
+  for (const each of found) {
+    if (each.stopped === undefined) continue;
+    alike.set(keyOf(each), [...(alike.get(keyOf(each)) ?? []), each.stopped.row]);
+  }
+  const merged: Problem[] = [];
+  const told = new Set<string>();
+  for (const each of found) {
+    const rows = each.stopped === undefined ? [] : (alike.get(keyOf(each)) ?? []);
+    if (rows.length < 2) merged.push(each);
+    else if (!told.has(keyOf(each))) {
+      told.add(keyOf(each));
+      merged.push({ ...each, rows, text: theyDoNotRun(rows, each.stopped?.reason ?? "", report) });
+    }
+  }
+  return merged;
+}
+
+function theyDoNotRun(rows: readonly ResourceReport[], reason: string, report: StatusReport) {
+  const names = [...new Set(rows.map((row) => (isWhole(row, rows, report) ? row.clone : row.id)))];
+  const verb = names.length === 1 ? "does" : "do";
+  return `${listed(names.map(String))} ${verb} not run: ${reason}`;
+}
+
+/** Whether all instances of its clone are among them: then the clone is meant. */
+function isWhole({ clone }: ResourceReport, rows: readonly ResourceReport[], report: StatusReport) {
+  if (clone === null) return false;
+  const all = report.resources.filter((each) => each.clone === clone && !isGone(each));
+  return all.every((each) => rows.includes(each));
+}
