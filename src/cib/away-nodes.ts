@@ -1,5 +1,6 @@
 import type { Cib, FencingRecord } from "../model/cluster/cib.ts";
 import type { LeftActive } from "../model/cluster/cluster-status.ts";
+import { resourceIdOf } from "../model/definition/instance-id.ts";
 
 /**
  * The nodes that the next definition removes, although they are not recorded as departed or off. The cluster
@@ -50,7 +51,7 @@ export interface LeftResource {
 export function forgottenActive(cib: Cib, next: ReadonlySet<string>): LeftResource[] {
   return (cib.departures ?? []).flatMap(({ node }) =>
     leftActive(cib, node)
-      .map(({ resource }) => ({ resource: resource.replace(/:\d+$/, ""), node }))
+      .map(({ resource }) => ({ resource: resourceIdOf(resource), node }))
       .filter(({ resource }) => !next.has(resource)),
   );
 }

@@ -4,6 +4,7 @@ import { isServerOverride, type Override } from "../model/cluster/cib.ts";
 import { overrideId } from "../model/cluster/override-id.ts";
 import type { Definition } from "../model/definition/definition.ts";
 import type { Diagnostic } from "../model/definition/diagnostic.ts";
+import { resourceIdOf } from "../model/definition/instance-id.ts";
 import { serverIds } from "../model/definition/service-definition.ts";
 import {
   type FoundResource,
@@ -110,7 +111,7 @@ function unknownNode(definition: Definition, name: string): Diagnostic {
 function unknownResource(definition: Definition, name: string, orNode: boolean): Diagnostic {
   const known = walkResources(definition.policy).map((found) => found.resource.id);
   if (/:\d+$/.test(name)) {
-    const base = name.replace(/:\d+$/, "");
+    const base = resourceIdOf(name);
     if (known.includes(base)) {
       const message = `${name} is one instance of a clone: its instances cannot be told apart`;
       return diagnostic("UNKNOWN_RESOURCE", message, `use the clone that ${base} belongs to`);

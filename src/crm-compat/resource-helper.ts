@@ -1,4 +1,5 @@
 import { overrideId } from "../model/cluster/override-id.ts";
+import { resourceIdOf } from "../model/definition/instance-id.ts";
 import type { StatusReport } from "../model/reports/status-report.ts";
 import {
   authorOf,
@@ -87,7 +88,7 @@ function locate(context: HelperContext, report: StatusReport, options: ParsedOpt
 }
 
 async function ban(context: HelperContext, options: ParsedOptions): Promise<number> {
-  const asked = baseName(resourceOf(options));
+  const asked = resourceIdOf(resourceOf(options));
   const target = cloneAround(await context.ask({ method: "status" }), asked) ?? asked;
   const node = options.get("node") ?? (await localNode(context));
   const id = overrideId("ban", target, node);
@@ -102,7 +103,7 @@ function cloneAround({ resources }: StatusReport, id: string): string | undefine
 }
 
 async function clear(context: HelperContext, options: ParsedOptions): Promise<number> {
-  const asked = baseName(resourceOf(options));
+  const asked = resourceIdOf(resourceOf(options));
   const node = options.get("node");
   const report = await context.ask({ method: "status" });
   const { overrides } = report;
@@ -180,8 +181,3 @@ export const crmFailcount: Helper = async (context, args) => {
   context.out(`${text}\n`);
   return 0;
 };
-
-/** The definition knows a clone's resource, not its instances. */
-function baseName(resource: string): string {
-  return resource.replace(/:\d+$/, "");
-}

@@ -2,6 +2,7 @@ import type { Logger } from "pino";
 import { maskDefinition } from "../config/yaml/definition-secrets.ts";
 import { NodeMachine } from "../controller/node.ts";
 import { AGENT_CHANGED } from "../controller/retries/retry-surroundings.ts";
+import { errorText } from "../core/error-text.ts";
 import { COMMIT, VERSION } from "../core/version.ts";
 import { AgentFileWatch } from "../io/agents/agent-file-watch.ts";
 import { settleOrphans } from "../io/agents/agent-orphans.ts";
@@ -80,7 +81,7 @@ export async function runDaemon(call: DaemonCall): Promise<void> {
     await start(options, prepared, log);
   } catch (error) {
     const code = error instanceof StartFailure ? error.code : DAEMON_EXIT.failed;
-    process.stderr.write(`pacelined: ${error instanceof Error ? error.message : String(error)}\n`);
+    process.stderr.write(`pacelined: ${errorText(error)}\n`);
     process.exit(code);
   }
 }
@@ -255,7 +256,7 @@ function startHelpers(
   try {
     return new HelperPipe(runDir, helperAnswers(node, handler));
   } catch (error) {
-    warn(error instanceof Error ? error.message : String(error));
+    warn(errorText(error));
     return undefined;
   }
 }

@@ -1,6 +1,7 @@
 import type { CheckResult, CheckRun } from "../balancing/balancer-events.ts";
 import type { NodeInput, NodeOutput, StoredWrite } from "../controller/contracts/node-io.ts";
 import { takeNext } from "../controller/joined-losses.ts";
+import { errorText } from "../core/error-text.ts";
 import type { Machine } from "../core/machine.ts";
 import type { Note } from "../core/note.ts";
 import type { Instant, Millis, WallTime } from "../core/units.ts";
@@ -287,7 +288,7 @@ export class Driver {
   #persist(token: number, writes: readonly StoredWrite[]): void {
     this.#world.persist(writes).then(
       () => this.push({ kind: "stored", token }),
-      (error: unknown) => this.push({ kind: "store-failed", token, message: errorMessage(error) }),
+      (error: unknown) => this.push({ kind: "store-failed", token, message: errorText(error) }),
     );
   }
 
@@ -314,14 +315,14 @@ export class Driver {
     }
     run.then(
       (outcome) => this.push({ kind: "device-done", runId, outcome }),
-      (error: unknown) => failed(errorMessage(error)),
+      (error: unknown) => failed(errorText(error)),
     );
   }
 
   #readLog({ id, from, to }: Extract<NodeOutput, { kind: "read-log" }>): void {
     const read = (text: string) => this.push({ kind: "log-read", id, text });
     const text = this.#world.readLog?.(from, to) ?? Promise.resolve("");
-    text.then(read, (error: unknown) => read(`${errorMessage(error)}\n`));
+    text.then(read, (error: unknown) => read(`${errorText(error)}\n`));
   }
 
   #askTieBreaker(ask: TieBreakerAsk): void {
@@ -331,7 +332,7 @@ export class Driver {
     const failed = (detail: string) => answered({ kind: "failed", detail });
     const question = this.#world.askTieBreaker?.(ask);
     if (question === undefined) setImmediate(() => failed("this program asks no tie-breaker"));
-    else question.then(answered, (error: unknown) => failed(errorMessage(error)));
+    else question.then(answered, (error: unknown) => failed(errorText(error)));
   }
 
   #run(command: AgentCommand): void {
@@ -345,14 +346,10 @@ export class Driver {
             rc: undefined,
             reason: "not-started",
             stdout: "",
-            stderr: errorMessage(error),
+            stderr: errorText(error),
             durationMs: 0,
           },
         }),
     );
   }
-}
-
-function errorMessage(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

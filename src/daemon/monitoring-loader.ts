@@ -1,3 +1,4 @@
+import { errorText } from "../core/error-text.ts";
 import type { Definition } from "../model/definition/definition.ts";
 import { EventCounts } from "../monitoring/event-counts.ts";
 import type { Monitoring, MonitoringOptions } from "./monitoring.ts";
@@ -26,7 +27,7 @@ export class MonitoringDoor {
         if (this.#definition === definition) monitoring.configure(definition);
       },
       (error: unknown) => {
-        const message = `no metrics: ${error instanceof Error ? error.message : String(error)}`;
+        const message = `no metrics: ${errorText(error)}`;
         this.#options.onTrouble({ message, hint: "install paceline again" });
       },
     );

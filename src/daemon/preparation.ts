@@ -4,6 +4,7 @@ import { newerCib } from "../cib/cib-codec.ts";
 import { loadRaftState } from "../consensus/raft-codec.ts";
 import type { LoadedRaft } from "../consensus/raft-types.ts";
 import { INCARNATION_KEY } from "../controller/peers/outlived-node.ts";
+import { errorText } from "../core/error-text.ts";
 import { type Host, ownNode, thisHost } from "../io/host/own-node.ts";
 import { FileStorage } from "../io/storage/file-storage.ts";
 import { readKeyFile } from "../io/storage/key-file.ts";
@@ -135,7 +136,7 @@ function makeDirectory(path: string, mode: number): void {
   try {
     mkdirSync(path, { recursive: true, mode });
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorText(error);
     throw new StartFailure(`cannot make the directory ${path}: ${reason}`, DAEMON_EXIT.failed);
   }
 }

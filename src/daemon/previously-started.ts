@@ -2,6 +2,7 @@ import { primitivesOf } from "../controller/reports/resource-reports.ts";
 import type { StartedMemory } from "../io/guardian/started-resources-file.ts";
 import type { StartedResource } from "../model/agents/operation.ts";
 import type { Definition } from "../model/definition/definition.ts";
+import { resourceIdOf } from "../model/definition/instance-id.ts";
 
 /**
  * What earlier daemons left running here. The guardian of an older release does not tell `service` from
@@ -11,7 +12,7 @@ export function remembered(memory: StartedMemory, { policy }: Definition): Start
   const agents = new Map(primitivesOf(policy.resources).map(({ id, agent }) => [id, agent]));
   return memory.load().map((started) => {
     const { request } = started;
-    const agent = agents.get(request.resource.replace(/:\d+$/, ""));
+    const agent = agents.get(resourceIdOf(request.resource));
     const isIt = agent?.class === "service" && agent.type === request.agent.type;
     return isIt ? { ...started, request: { ...request, agent } } : started;
   });

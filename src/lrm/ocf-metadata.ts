@@ -1,4 +1,5 @@
 import { DOMParser, type Element, type Node } from "@xmldom/xmldom";
+import { errorText } from "../core/error-text.ts";
 import type {
   AgentAction,
   AgentMetaData,
@@ -37,7 +38,7 @@ export function parseMetaData(text: string): MetaDataResult {
     if (root?.tagName !== "resource-agent") return failure("no <resource-agent> element");
     return { ok: true, metaData: readAgent(root) };
   } catch (error) {
-    return failure(errors[0] ?? (error instanceof Error ? error.message : String(error)));
+    return failure(errors[0] ?? errorText(error));
   }
 }
 

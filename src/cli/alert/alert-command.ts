@@ -1,4 +1,5 @@
 import { loadDefinition } from "../../config/load-definition.ts";
+import { errorText } from "../../core/error-text.ts";
 import { spanText } from "../../core/span-text.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import type { Millis } from "../../core/units.ts";
@@ -98,7 +99,7 @@ async function send(settings: AlertSettings, message: AlertMessage): Promise<Sen
   const options = { withinMs: RETRY_FOR_MS, retries, isShown: true };
   const error = await deliver(() => settings, message, options).then(
     () => undefined,
-    (reason: unknown) => (reason instanceof Error ? reason.message : String(reason)),
+    (reason: unknown) => errorText(reason),
   );
   return {
     ...(recipient === undefined ? {} : { recipient: maskValue("", recipient, true) }),

@@ -1,3 +1,4 @@
+import { errorText } from "../../core/error-text.ts";
 import { type ExitCode, exitCodeOf } from "./cli-exit-codes.ts";
 
 /** What a command throws to end with a message: what is wrong, and what to do about it. */
@@ -35,7 +36,7 @@ export function shownError(error: unknown): ShownError {
     readonly details?: unknown;
     readonly path?: unknown;
   };
-  const message = error instanceof Error ? error.message : String(error);
+  const message = errorText(error);
   const code = typeof fields.code === "string" ? fields.code : "INTERNAL";
   return {
     code,

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import { gunzipSync } from "node:zlib";
 import { foreignFile, isOwnDefinition } from "../../config/yaml/foreign-files.ts";
+import { errorText } from "../../core/error-text.ts";
 import { decodeWritten } from "../../core/written-text.ts";
 import { type DecodedXml, decodeXml } from "../../interop/xml/xml-encoding.ts";
 import { CliError } from "../common/cli-error.ts";
@@ -70,7 +71,7 @@ function readBytes(path: string, hint?: string): Uint8Array {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") {
       throw new CliError("NO_FILE", `no such file: ${path}`, hint);
     }
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorText(error);
     throw new CliError("NO_FILE", `cannot read ${path}: ${message}`);
   }
 }
@@ -81,7 +82,7 @@ function unpack(path: string, bytes: Uint8Array): Uint8Array {
     if (start.startsWith("\x1f\x8b")) return gunzipSync(bytes, { maxOutputLength: TEXT_MAX });
     return start === "BZh" ? bunzip(bytes) : bytes;
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorText(error);
     throw new CliError("NO_FILE", `cannot unpack ${path}: ${message}`, "unpack it first");
   }
 }

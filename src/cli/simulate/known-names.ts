@@ -1,4 +1,5 @@
 import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { AgentName, PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { NodeReport } from "../../policy/outcome/report.ts";
 import { reportOf } from "../../policy/outcome/simulation.ts";
@@ -29,7 +30,7 @@ export function knownNames(
   for (const { id, agent } of report.resources) {
     const name = agentNameOf(agent);
     resources.set(id, name);
-    resources.set(id.replace(/:\d+$/, ""), name);
+    resources.set(resourceIdOf(id), name);
   }
   const needed = definition.constraints.flatMap((each) =>
     each.kind === "ticket" ? [each.ticket] : [],

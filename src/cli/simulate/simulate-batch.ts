@@ -1,4 +1,5 @@
 import { createInterface } from "node:readline/promises";
+import { errorText } from "../../core/error-text.ts";
 import { plan } from "../../policy/make-plan.ts";
 import { simulate } from "../../policy/outcome/simulation.ts";
 import type { CliContext } from "../common/cli-context.ts";
@@ -24,6 +25,6 @@ function answer(line: string, now: number): unknown {
     const input = readSimulationInput(cib, time, now);
     return simulationJson(simulate(plan, input.definition, input.status, input.now));
   } catch (error) {
-    return { error: error instanceof Error ? error.message : String(error) };
+    return { error: errorText(error) };
   }
 }

@@ -1,3 +1,4 @@
+import { errorText } from "../../core/error-text.ts";
 import type { WallTime } from "../../core/units.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import { doSlice, inOneGo, type Work } from "../../policy/state/work.ts";
@@ -67,7 +68,7 @@ export class PlanRun {
     try {
       return act();
     } catch (error) {
-      const message = error instanceof Error ? error.message : String(error);
+      const message = errorText(error);
       const before = this.#problem;
       const where =
         error instanceof Error ? (error.stack ?? "").split("\n", STACK_LINES).slice(1) : [];

@@ -1,3 +1,4 @@
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import { interfaceFaultResource, readInterfaceFault } from "../../model/network/interface-fault.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
 import { warning } from "../../model/text/warning-words.ts";
@@ -30,7 +31,6 @@ export function interfaceWarnings(source: Source): StatusWarning[] {
 function isActive({ plan }: Source, resource: string, node: string): boolean {
   return (plan?.placements ?? []).some(
     (placement) =>
-      placement.resource.replace(/:\d+$/, "") === resource &&
-      placement.current.nodes.includes(node),
+      resourceIdOf(placement.resource) === resource && placement.current.nodes.includes(node),
   );
 }

@@ -1,6 +1,7 @@
 import type { Millis } from "../../core/units.ts";
 import type { LocalStatus } from "../../model/agents/operation.ts";
 import type { FencingRecord } from "../../model/cluster/cib.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { MeasuredTimes } from "./failover-times.ts";
 
 /** What operations and fencings have taken, as far as the nodes and the CIB remember it. */
@@ -12,7 +13,7 @@ export function measuredTimes(
   for (const { resource, runs = [] } of statuses.flatMap(({ history }) => history)) {
     for (const { operation, failed, tookMs } of runs) {
       if (failed || tookMs === undefined) continue;
-      const key = `${operation} ${resource.replace(/:\d+$/, "")}`;
+      const key = `${operation} ${resourceIdOf(resource)}`;
       operations.set(key, Math.max(tookMs, operations.get(key) ?? 0));
     }
   }

@@ -1,5 +1,6 @@
 import type { WallTime } from "../../core/units.ts";
 import { isTrue } from "../../core/written-boolean.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type {
   PrimitiveDefinition,
   ResourceDefinition,
@@ -128,7 +129,7 @@ function row(
   among: Siblings = { spare: false, taken: new Set() },
 ): ResourceReport {
   const id = placement?.resource ?? primitive?.id ?? "";
-  const base = primitive?.id ?? id.replace(/:\d+$/, "");
+  const base = primitive?.id ?? resourceIdOf(id);
   const chain = chainTo(source.definition.policy.resources, base);
   const clone = chain.find((entry) => entry.kind === "clone");
   const hereOnly = placement === undefined && source.activeHere.includes(id);

@@ -1,6 +1,7 @@
 import type { Millis, WallTime } from "../../core/units.ts";
 import { isDegradedCode } from "../../model/agents/exit-code.ts";
 import type { LocalStatus } from "../../model/agents/operation.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import { addressConflictName } from "../../model/network/announcement.ts";
 import { readStrayAddress, strayAddressName } from "../../model/network/stray-address.ts";
 import type { TimelineEntry } from "../../model/reports/control.ts";
@@ -143,7 +144,7 @@ const SLOW_MS: Millis = 10_000;
 function slow({ id, pending }: Row, { wall, longest }: TroubleSource): ResourceTrouble | undefined {
   if (pending === null) return undefined;
   const { operation, node, since, timeoutMs } = pending;
-  const longestMs = longest(id, operation) ?? longest(id.replace(/:\d+$/, ""), operation);
+  const longestMs = longest(id, operation) ?? longest(resourceIdOf(id), operation);
   const limit = longestMs === undefined ? timeoutMs / 2 : 4 * longestMs;
   if (wall - since < Math.max(SLOW_MS, limit)) return undefined;
   return {

@@ -1,3 +1,4 @@
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { Placement, Plan } from "../../model/reports/plan.ts";
 
 /** The operations after which a resource no longer serves on a node. */
@@ -71,5 +72,5 @@ function endingsOf({ current, next, managed, blocked, failed }: Placement): Endi
 
 /** The same for all instances of a clone. */
 function keyOf(resource: string, detail: string): string {
-  return `${resource.replace(/:\d+$/, "")} ${detail}`;
+  return `${resourceIdOf(resource)} ${detail}`;
 }

@@ -1,3 +1,4 @@
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
@@ -23,7 +24,7 @@ export function rememberedOf(
       (status.get(member)?.history ?? [])
         .map((history) => history.resource)
         .filter((name) => {
-          return wanted === undefined || wanted.has(name.replace(/:\d+$/, "")) || wanted.has(name);
+          return wanted === undefined || wanted.has(resourceIdOf(name)) || wanted.has(name);
         })
         .map((name) => ({ resource: name, node: member })),
     );

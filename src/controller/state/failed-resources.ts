@@ -3,6 +3,7 @@ import { parseDuration } from "../../core/written-duration.ts";
 import { EXECUTION } from "../../model/agents/exit-code.ts";
 import type { LocalStatus } from "../../model/agents/operation.ts";
 import type { OperationRecord } from "../../model/cluster/cluster-status.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type {
   PolicyDefinition,
   PrimitiveDefinition,
@@ -95,7 +96,7 @@ export function failedStops(
 
 /** `web:1` is an instance of `web`. */
 export function withoutNumber(resource: string): string {
-  return resource.replace(/:\d+$/, "");
+  return resourceIdOf(resource);
 }
 
 const FAILCOUNT = /^fail-count-(.+)#(.+)_(\d+)$/;

@@ -3,6 +3,7 @@ import { parseDuration } from "../../core/written-duration.ts";
 import { describeResult, EXECUTION } from "../../model/agents/exit-code.ts";
 import type { LocalStatus } from "../../model/agents/operation.ts";
 import type { OperationRecord } from "../../model/cluster/cluster-status.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type {
   PolicyDefinition,
   ResourceDefinition,
@@ -111,7 +112,7 @@ export function metaValue(
   instance: string,
   name: string,
 ): string | undefined {
-  const id = instance.replace(/:\d+$/, "");
+  const id = resourceIdOf(instance);
   const chain = chainTo(policy.resources, id);
   for (const resource of chain.reverse()) {
     const template = resource.kind === "primitive" ? resource.template : undefined;

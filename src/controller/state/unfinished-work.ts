@@ -1,3 +1,4 @@
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { NodeScore, Placement, Plan } from "../../model/reports/plan.ts";
 import type { Undone } from "../../model/reports/timeline-fact.ts";
@@ -23,7 +24,7 @@ export function leftUndone(plan: Plan, policy: PolicyDefinition): Undone[] {
   }
   for (const { resource, action, reason, blocked } of plan.summary) {
     if (blocked !== true || resource === undefined) continue;
-    const id = resource.replace(/:\d+$/, "");
+    const id = resourceIdOf(resource);
     if ([...left.values()].some((undone) => "resource" in undone && undone.resource === id))
       continue;
     add({ code: "WAITING", resource, action, ...(reason === undefined ? {} : { reason }) });
@@ -39,7 +40,7 @@ function isNowhere({ current, next }: Placement): boolean {
 export function placementsByPrimitive(plan: Plan | undefined): Map<string, Placement[]> {
   const placed = new Map<string, Placement[]>();
   for (const placement of plan?.placements ?? []) {
-    const id = placement.resource.replace(/:\d+$/, "");
+    const id = resourceIdOf(placement.resource);
     const known = placed.get(id);
     if (known === undefined) placed.set(id, [placement]);
     else known.push(placement);

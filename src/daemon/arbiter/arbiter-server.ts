@@ -1,3 +1,4 @@
+import { errorText } from "../../core/error-text.ts";
 import { applyToRegister, type RegisterState } from "../../model/cluster/vote-register.ts";
 import {
   ARBITER_VERSION,
@@ -107,7 +108,7 @@ export class ArbiterDesk {
       save(this.#registers);
     } catch (error) {
       // It may or may not be on the disk, so neither answer would be true: none is given.
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorText(error);
       log("error", `cannot write the registers: ${reason}`);
       if (before === undefined) this.#registers.delete(cluster);
       else this.#registers.set(cluster, before);

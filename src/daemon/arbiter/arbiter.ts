@@ -1,6 +1,7 @@
 import { createSocket } from "node:dgram";
 import { isIPv6 } from "node:net";
 import type { Logger } from "pino";
+import { errorText } from "../../core/error-text.ts";
 import { createServiceNotifier } from "../../io/host/service-notify.ts";
 import { createLog, type LogOptions } from "../../io/log/log.ts";
 import { readKeyFile } from "../../io/storage/key-file.ts";
@@ -35,7 +36,7 @@ export async function runArbiter(options: ArbiterOptions): Promise<void> {
   try {
     file = openRegisterFile(options.stateDir);
   } catch (error) {
-    return fail(`cannot use ${options.stateDir}: ${messageOf(error)}`, DAEMON_EXIT.failed);
+    return fail(`cannot use ${options.stateDir}: ${errorText(error)}`, DAEMON_EXIT.failed);
   }
   if (file.damaged !== undefined) {
     log.error({ event: "arbiter" }, `the registers could not be read; kept as ${file.damaged}`);
@@ -65,10 +66,6 @@ export async function runArbiter(options: ArbiterOptions): Promise<void> {
   const clusters = `${desk.clusters} ${desk.clusters === 1 ? "cluster" : "clusters"}`;
   log.info({ event: "started" }, `arbiter on ${options.listen}, knows ${clusters}`);
   await createServiceNotifier(process.env).notify({ ready: true, status: "arbiter" });
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 /** One file of keys. `cluster`: only that one uses them. */

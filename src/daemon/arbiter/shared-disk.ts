@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { errorText } from "../../core/error-text.ts";
 import { SharedSlots, SLOT_BYTES, SLOT_COUNT } from "../../io/storage/shared-slots.ts";
 import {
   type DiskAction,
@@ -54,7 +55,7 @@ export class SharedDisk {
       return await this.#perform(request);
     } catch (error) {
       await this.#reopen();
-      const detail = error instanceof Error ? error.message : String(error);
+      const detail = errorText(error);
       return { kind: "failed", detail };
     } finally {
       this.#busy = false;

@@ -4,6 +4,7 @@ import { diffDefinitions } from "../../config/diff/diff-definitions.ts";
 import { decodeDefinition, loadDefinition } from "../../config/load-definition.ts";
 import { hasSecrets } from "../../config/yaml/definition-secrets.ts";
 import { renderDiagnostics } from "../../config/yaml/render-diagnostics.ts";
+import { errorText } from "../../core/error-text.ts";
 import { replaceFile, rewriteFile } from "../../io/storage/atomic-file.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 
@@ -207,7 +208,7 @@ export class DefinitionFile {
       this.#keepCopy(text);
       return isOurs ? {} : { kept: { as, changes: changesOf(text, current ?? "") } };
     } catch (error) {
-      this.problem = error instanceof Error ? error.message : String(error);
+      this.problem = errorText(error);
       return { problem: this.problem };
     }
   }

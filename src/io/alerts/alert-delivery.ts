@@ -1,3 +1,4 @@
+import { errorText } from "../../core/error-text.ts";
 import { parseDuration } from "../../core/written-duration.ts";
 import { alertWords } from "../../model/definition/alert-selection.ts";
 import type { AlertSettings } from "../../model/definition/definition.ts";
@@ -69,7 +70,7 @@ export async function deliver(
       else await postWebhook(url, JSON.stringify(message), timeoutOf(settings));
       return;
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorText(error);
       const pauseMs = Math.max(
         Math.min(PAUSE_FIRST_MS * 2 ** (attempts - 1), PAUSE_MAX_MS),
         error instanceof WebhookRefusal ? error.retryAfterMs : 0,

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { errorText } from "../../core/error-text.ts";
 import { isAbout } from "../../model/definition/alert-selection.ts";
 import type { AlertSettings } from "../../model/definition/definition.ts";
 import { maskValue } from "../../model/definition/secret-mask.ts";
@@ -88,7 +89,7 @@ export class AlertSender {
       this.#pending.delete(message);
       this.#clear(name, message);
     } catch (error) {
-      this.#giveUp(name, message, error instanceof Error ? error.message : String(error));
+      this.#giveUp(name, message, errorText(error));
     }
   }
 

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { errorText } from "../../core/error-text.ts";
 import { isFields } from "../../core/json-fields.ts";
 import type { Millis } from "../../core/units.ts";
 import {
@@ -72,7 +73,7 @@ export class NotifyRunner {
     try {
       await runShell(command, { args, timeoutMs });
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorText(error);
       this.#warn(`notify of ${resource}: ${reason}`);
     }
   }
@@ -82,7 +83,7 @@ export class NotifyRunner {
     try {
       replaceFile(this.#path, JSON.stringify(Object.fromEntries(this.#told)));
     } catch (error) {
-      const because = error instanceof Error ? error.message : String(error);
+      const because = errorText(error);
       this.#warn(`${this.#path} can't be written: ${because}`);
     }
   }

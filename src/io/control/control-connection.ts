@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { errorText } from "../../core/error-text.ts";
 import type { ControlEvent, ControlReply, ControlRequest } from "../../model/reports/control.ts";
 import {
   type ClientFrame,
@@ -117,7 +118,7 @@ export class ControlConnection {
     try {
       reply = await this.#handler(request);
     } catch (error) {
-      const message = error instanceof Error ? error.message : String(error);
+      const message = errorText(error);
       this.#trouble(`control request ${request.method} failed: ${message}`);
       reply = {
         ok: false,

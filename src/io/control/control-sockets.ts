@@ -1,4 +1,5 @@
 import { chmodSync, chownSync, statSync } from "node:fs";
+import { errorText } from "../../core/error-text.ts";
 import type { Millis } from "../../core/units.ts";
 import type { DefinitionVersion } from "../../model/cluster/cib.ts";
 import type { AccessSettings } from "../../model/definition/definition.ts";
@@ -125,7 +126,7 @@ export class ControlDoors {
       chownSync(door.path, -1, group);
       chmodSync(door.path, 0o660);
     } catch (error) {
-      this.#options.onTrouble(`${door.path}: ${error instanceof Error ? error.message : error}`);
+      this.#options.onTrouble(`${door.path}: ${errorText(error)}`);
     }
   }
 }

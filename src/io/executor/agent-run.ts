@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
+import { errorText } from "../../core/error-text.ts";
 import type { AgentCommand, AgentOutcome } from "../../model/agents/operation.ts";
 import { maskSecrets } from "../../model/definition/secret-mask.ts";
 import { OutputTail } from "../process/output-tail.ts";
@@ -228,10 +229,6 @@ function startProblem(error: unknown, file: string): { rc: number; message: stri
     case "ENOMEM":
       return { rc: 1, message: `${file}: no process could be made (${code}): is a limit reached?` };
     default:
-      return { rc: 1, message: `${file} could not be started: ${describe(error)}` };
+      return { rc: 1, message: `${file} could not be started: ${errorText(error)}` };
   }
-}
-
-function describe(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

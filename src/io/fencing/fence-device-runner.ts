@@ -1,4 +1,5 @@
 import type { ResultPromise } from "execa";
+import { errorText } from "../../core/error-text.ts";
 import type { DeviceCommand, DeviceOutcome, FenceAgentFacts } from "../../fencing/fence-types.ts";
 import { maskSecrets } from "../../model/definition/secret-mask.ts";
 import { OutputTail } from "../process/output-tail.ts";
@@ -61,7 +62,7 @@ export class FenceDeviceRunner {
       if (running.cancelled) return { ok: false, detail: "cancelled" };
       return this.#outcome(command, call, await this.#call(call, command.timeoutMs, running));
     } catch (error) {
-      const detail = error instanceof Error ? error.message : String(error);
+      const detail = errorText(error);
       if (error instanceof UnknownAction) return { ok: false, detail, unsupported: true };
       return { ok: false, detail, ...(error instanceof CallProblem ? { permanent: true } : {}) };
     } finally {

@@ -10,6 +10,7 @@ import {
   writeSync,
 } from "node:fs";
 import { basename } from "node:path";
+import { errorText } from "../../core/error-text.ts";
 import type { Millis } from "../../core/units.ts";
 import type { WatchdogOrder } from "../../fencing/self-fence.ts";
 import type { WatchdogState } from "../../model/cluster/watchdog.ts";
@@ -71,7 +72,7 @@ export class WatchdogDevice {
     try {
       this.#dog?.feed();
     } catch (error) {
-      this.#say("none", 0, { code: "NOT_FED", detail: messageOf(error) });
+      this.#say("none", 0, { code: "NOT_FED", detail: errorText(error) });
     }
   }
 
@@ -84,7 +85,7 @@ export class WatchdogDevice {
         this.#armSoftware(fireMs, use === "software-reboot");
       } else this.#armHardware(path, fireMs);
     } catch (error) {
-      this.#say("none", 0, { code: "UNUSABLE", path, detail: messageOf(error) });
+      this.#say("none", 0, { code: "UNUSABLE", path, detail: errorText(error) });
     }
   }
 
@@ -171,8 +172,4 @@ function wdctl(...args: readonly string[]): string {
   } catch {
     return "";
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

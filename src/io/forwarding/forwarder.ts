@@ -1,4 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { errorText } from "../../core/error-text.ts";
 import { type SyncPlace, type SyncSteps, syncSteps } from "../../forwarding/connection-sync.ts";
 import { DIRECT_TABLE } from "../../forwarding/direct-rules.ts";
 import { type DividedTable, divide, wantsIpvs } from "../../forwarding/forwarding-backends.ts";
@@ -302,7 +303,7 @@ export class Forwarder {
       mkdirSync(this.#options.runDir, { recursive: true });
       replaceFile(this.#undoFile, lines.map((line) => `${line}\n`).join(""));
     } catch (error) {
-      const because = error instanceof Error ? error.message : String(error);
+      const because = errorText(error);
       this.#warnOnce(`${this.#undoFile} can't be written: ${because}`);
     }
   }

@@ -1,5 +1,6 @@
 import { chmodSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { errorText } from "../../core/error-text.ts";
 import type { Millis } from "../../core/units.ts";
 import type { MonitoringSettings } from "../../model/definition/definition.ts";
 import {
@@ -150,7 +151,7 @@ export class MonitoringServer {
     try {
       await route(request, response);
     } catch (error) {
-      refuse(response, 500, error instanceof Error ? error.message : String(error));
+      refuse(response, 500, errorText(error));
     }
   }
 

@@ -1,3 +1,5 @@
+import { errorText } from "../../core/error-text.ts";
+
 /** More than that waiting for one receiver are no news but a log. */
 const WAITING_MAX = 100;
 
@@ -41,7 +43,7 @@ export class OrderedTasks {
       try {
         await task.run();
       } catch (error) {
-        this.#warn(`${receiver}: ${error instanceof Error ? error.message : String(error)}`);
+        this.#warn(`${receiver}: ${errorText(error)}`);
       }
     }
     this.#working.delete(receiver);

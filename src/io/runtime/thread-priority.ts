@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { readlinkSync } from "node:fs";
 import { constants, setPriority } from "node:os";
+import { errorText } from "../../core/error-text.ts";
 import { type Note, note } from "../../core/note.ts";
 
 /** The messaging thread goes before others if we are allowed to say so, and real time is refused. */
@@ -69,6 +70,6 @@ function askKernel(): string | undefined {
     });
     return status === 0 ? undefined : (error?.message ?? stderr.trim());
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return errorText(error);
   }
 }

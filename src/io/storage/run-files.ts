@@ -1,5 +1,6 @@
 import { close, existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { errorText } from "../../core/error-text.ts";
 import { replaceFile } from "./atomic-file.ts";
 
 /** Small files in the run directory. One that is gone or full must not stop what needs them. */
@@ -36,7 +37,7 @@ export class RunFiles {
       mkdirSync(dirname(path), { recursive: true, mode: this.#mode });
       replaceFile(path, text);
     } catch (error) {
-      const because = error instanceof Error ? error.message : String(error);
+      const because = errorText(error);
       this.#warn(`${path} can't be written: ${because}`);
     }
     if (former !== undefined) close(former, () => {});

@@ -1,3 +1,4 @@
+import { errorText } from "../../core/error-text.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
 
 /** What can be wrong with the state directory, for the operator. */
@@ -43,7 +44,7 @@ export function takesNothing({ code }: Diagnostic): boolean {
 export function fromSystemError(what: string, error: unknown): Diagnostic {
   const errno = error instanceof Error && "code" in error ? String(error.code) : "";
   const known = BY_ERRNO[errno];
-  const reason = error instanceof Error ? error.message : String(error);
+  const reason = errorText(error);
   if (known === undefined) {
     return stateProblem(
       "STATE_IO",

@@ -1,6 +1,7 @@
 import { closeSync, fstatSync, openSync, readFileSync, statSync } from "node:fs";
 import { appendFile, rename, utimes } from "node:fs/promises";
 import { join } from "node:path";
+import { errorText } from "../../core/error-text.ts";
 import { isFields } from "../../core/json-fields.ts";
 import type { WallTime } from "../../core/units.ts";
 import type { TimelineEntry } from "../../model/reports/control.ts";
@@ -120,7 +121,7 @@ export class TimelineFile {
       this.#isTorn = false;
       this.#isFailing = false;
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorText(error);
       if (!this.#isFailing) this.#warn(`cannot write the timeline to disk: ${reason}`);
       this.#isFailing = true;
     }

@@ -1,5 +1,6 @@
 import { createSocket, type Socket } from "node:dgram";
 import { networkInterfaces } from "node:os";
+import { errorText } from "../../core/error-text.ts";
 import { canonical } from "../../messaging/identity/origin-watch.ts";
 import type { Endpoint } from "../../messaging/peers/messaging-context.ts";
 
@@ -235,7 +236,7 @@ export class UdpLink {
     if (this.#isClosed || this.#retry !== undefined) return;
     this.#closeSockets();
     const { code = "" } = error as NodeJS.ErrnoException;
-    this.#report({ code, port: this.#options.port, message: describe(error) });
+    this.#report({ code, port: this.#options.port, message: errorText(error) });
     this.#retry = setTimeout(() => this.#open(), RETRY_MS);
   }
 
@@ -310,8 +311,4 @@ function isOfThisHost(address: string): boolean {
 
 function isLoopback(address: string): boolean {
   return address.startsWith("127.") || address === "::1";
-}
-
-function describe(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,4 +1,5 @@
 import type { WallTime } from "../../core/units.ts";
+import { resourceIdOf } from "../definition/instance-id.ts";
 import type { AttributeRecord } from "./cib.ts";
 
 /** Somebody wants to see what the agent of a resource does, step by step, on every node. */
@@ -64,5 +65,5 @@ export function traceWords({ resource, operation }: AgentTrace): string {
 
 /** Where the runs of a resource are written down; instances of a clone share the folder. */
 export function traceFolder(resource: string): string {
-  return resource.replace(/:\d+$/, "").replace(/[^\w.-]|^\.+/g, "_");
+  return resourceIdOf(resource).replace(/[^\w.-]|^\.+/g, "_");
 }

@@ -1,3 +1,4 @@
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { Plan, PlanAction, SummaryRow } from "../../model/reports/plan.ts";
 import type { ClusterReport, NodeReport, ResourceReport } from "../../policy/outcome/report.ts";
 import type { Simulation } from "../../policy/outcome/simulation.ts";
@@ -124,7 +125,7 @@ function outcomeLines(before: ClusterReport, after: ClusterReport, paint: Paint)
 function placesByName(report: ClusterReport): Map<string, string> {
   const places = new Map<string, string[]>();
   for (const { id, clone, unique, role, nodes } of report.resources) {
-    const name = clone !== null && !unique ? id.replace(/:\d+$/, "") : id;
+    const name = clone !== null && !unique ? resourceIdOf(id) : id;
     const list = places.get(name) ?? [];
     places.set(name, list);
     if (role !== "Stopped") list.push(...nodes.map((node) => `${role} on ${node}`));
