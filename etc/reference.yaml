@@ -41,7 +41,7 @@ quorum:                               # votequorum's options, and tie-breakers
   # arbiter: 10.0.0.9:7799            # a `pacelined --arbiter` outside the cluster
   # arbiter-key-file: /etc/paceline/arbiter.key   # a separate key, to keep the cluster key off the arbiter
 
-# Most properties are Pacemaker's cluster options. Two defaults differ: no-quorum-policy is ignore for
+# Most properties are Pacemaker's cluster options. By default, no-quorum-policy is ignore for
 # two nodes that hold only addresses and have no tie-breaker, and fencing-enabled is true if there are devices.
 properties:
   no-quorum-policy: stop              # stop, freeze, ignore, demote, suicide
@@ -55,7 +55,7 @@ properties:
   untrusted-node-policy: move         # warn, fence: for a node with an unwritable disk or a wrong clock
   clock-offset-limit: 5min            # from the majority of the clocks; 0: no limit
   concurrent-fencing: true
-  priority-fencing-delay: 0s
+  priority-fencing-delay: 0s          # default 2s for two nodes: see `paceline help quorum`
   symmetric-cluster: true
   maintenance-mode: false
   start-failure-is-fatal: true

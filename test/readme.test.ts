@@ -45,6 +45,19 @@ describe.each(["README.md", ...MANUAL])("%s", (page) => {
       }
     });
 
+  test("every link to a section finds its heading", () => {
+    for (const [link, file, anchor] of text.matchAll(/\]\(([^)#:]*)#([^)]+)\)/g)) {
+      const target = file ? readFileSync(join(ROOT, dirname(page), file), "utf8") : text;
+      const anchors = [...target.matchAll(/^#+ (.+)$/gm)].map(([, title = ""]) =>
+        title
+          .toLowerCase()
+          .replace(/[^\w -]/g, "")
+          .replaceAll(" ", "-"),
+      );
+      expect(anchors, link).toContain(anchor);
+    }
+  });
+
   test("every npm script, file and page that it names exists", () => {
     const scripts = [...text.matchAll(/npm (?:run )?([a-z]+(?::[a-z]+)?)\b/g)]
       .map((match) => match[1] ?? "")
@@ -63,4 +76,17 @@ describe.each(["README.md", ...MANUAL])("%s", (page) => {
 test("the README lists every page of the manual", () => {
   const text = readFileSync(join(ROOT, "README.md"), "utf8");
   expect(MANUAL.filter((page) => !text.includes(`](${page})`))).toEqual([]);
+});
+
+test("the README quotes its failover times from the measurements", () => {
+  const rows = (page: string): string[][] =>
+    readFileSync(join(ROOT, page), "utf8")
+      .split("\n")
+      .map((line) => line.match(/[\d.]+ m?s(?= \|)/g) ?? [])
+      .filter((times) => times.length > 0);
+  const quoted = rows("README.md");
+  expect(quoted.length).toBeGreaterThan(0);
+  for (const times of quoted) {
+    expect(rows("src/manual/measurements.md")).toContainEqual(expect.arrayContaining(times));
+  }
 });

@@ -212,10 +212,10 @@ function sectionsOf(text: string): { readonly title: string; readonly body: stri
   });
 }
 
-/** What the README says that it prints. */
+/** The README's sample of the demo's output. */
 function readmeSample(): string {
   const readme = readFileSync(join(ROOT, "README.md"), "utf8");
-  return /What it prints[^`]*```text\n([\s\S]*?)```/.exec(readme)?.[1] ?? "no sample";
+  return /Sample output[^`]*```text\n([\s\S]*?)```/.exec(readme)?.[1] ?? "no sample";
 }
 
 /** Its lines, whoever it was and however long it took. */

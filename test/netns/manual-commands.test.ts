@@ -59,6 +59,7 @@ describe.skipIf(lacks(NAMESPACES, IPMI))(
       "definition",
       "networks",
       "operation",
+      "alerts",
       "drills",
       "pacemaker",
       "fencing",
@@ -70,7 +71,7 @@ describe.skipIf(lacks(NAMESPACES, IPMI))(
 );
 
 describe.skipIf(lacks(NAMESPACES)).each([
-  ["resources", ["resources", "database", "maintenance", "backup"]],
+  ["resources", ["resources", "database", "maintenance", "backup", "upgrades"]],
   ["constraints", ["constraints"]],
 ])("the example cluster of the page %s", { timeout: 120_000 }, (example, pages) => {
   let lab: Lab;

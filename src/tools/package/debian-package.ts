@@ -67,7 +67,7 @@ Section: admin
 Priority: optional
 Description: cluster resource manager
  Keeps virtual IPs and services running on the healthy machines of a small
- cluster, and nowhere twice: one daemon per machine, one YAML file, one command.
+ cluster: one daemon per machine, one YAML file, one command.
  .
  Brings the Node.js that it runs on.
 `;

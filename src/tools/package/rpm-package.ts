@@ -63,7 +63,7 @@ Suggests: resource-agents, fence-agents-all, nftables, conntrack-tools, ipvsadm
 
 %description
 Keeps virtual IPs and services running on the healthy machines of a small
-cluster, and nowhere twice: one daemon per machine, one YAML file, one command.
+cluster: one daemon per machine, one YAML file, one command.
 Brings the Node.js that it runs on.
 
 %install
