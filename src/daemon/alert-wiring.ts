@@ -9,8 +9,8 @@ import { AlertWatch } from "./alerts/alert-watch.ts";
 import { NotifyWatch } from "./alerts/notify-watch.ts";
 import type { RealWorld } from "./real-world.ts";
 
-/** A node's machine, observed to send alerts and run notify scripts. */
-export function overheard(
+/** Wraps a node's machine to send alerts and run notify scripts. */
+export function watchForAlerts(
   machine: NodeMachine,
   { node, runDir }: { readonly node: string; readonly runDir: string },
   { alerts, notify: settings = [] }: Definition,

@@ -4,35 +4,35 @@ import { bootServiceDirectories, readBootServices } from "../io/host/boot-servic
 import type { BootServices } from "../model/agents/boot-services.ts";
 
 /** `systemctl enable` changes several links at once. */
-const CALM_MS: Millis = 500;
+const DEBOUNCE_MS: Millis = 500;
 
-/** Tells what the machine starts when it boots, now and whenever somebody has changed it. */
+/** Reports the services that the host starts at boot, initially and after every change. */
 export class BootWatch {
   readonly #onChange: (services: BootServices) => void;
   #watchers: FSWatcher[] = [];
-  #said = "";
+  #reported = "";
   #timer: NodeJS.Timeout | undefined;
 
   constructor(onChange: (services: BootServices) => void) {
     this.#onChange = onChange;
-    this.#look();
+    this.#scan();
   }
 
-  #look(): void {
+  #scan(): void {
     this.#timer = undefined;
     for (const watcher of this.#watchers) watcher.close();
     this.#watchers = bootServiceDirectories().flatMap((directory) => this.#watch(directory));
     const services = readBootServices();
     const text = JSON.stringify([...services]);
-    if (text !== this.#said) this.#onChange(services);
-    this.#said = text;
+    if (text !== this.#reported) this.#onChange(services);
+    this.#reported = text;
   }
 
-  /** Where the kernel has no watches left the next start of the daemon looks again. */
+  /** If the kernel has no inotify watches left, changes go unnoticed until the daemon restarts. */
   #watch(directory: string): FSWatcher[] {
     try {
       const watcher = watch(directory, { persistent: false }, () => {
-        this.#timer ??= setTimeout(() => this.#look(), CALM_MS).unref();
+        this.#timer ??= setTimeout(() => this.#scan(), DEBOUNCE_MS).unref();
       });
       return [watcher.on("error", () => watcher.close())];
     } catch {

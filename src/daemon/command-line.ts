@@ -8,7 +8,7 @@ import { runDaemon } from "./daemon.ts";
 const LEVELS: readonly LogLevel[] = ["error", "warn", "info", "debug"];
 const FORMATS: readonly LogFormat[] = ["text", "json"];
 
-/** `pacelined` as it was called. */
+/** Parses the arguments of `pacelined` and runs a node or an arbiter. */
 export async function runCommandLine(): Promise<void> {
   const options = readOptions();
   const log = { level: options.logLevel, format: options.logFormat };
@@ -56,7 +56,7 @@ function readOptions(): Options {
   return program.opts<Options>();
 }
 
-/** What `pacelined` takes; its manual page is made from it. */
+/** The options of `pacelined`. Its man page is generated from them. */
 export function daemonProgram(): Command {
   return new Command("pacelined")
     .description("The paceline cluster daemon. Runs in the foreground.")
@@ -71,11 +71,11 @@ export function daemonProgram(): Command {
       "directory for the state that must survive a restart",
       "/var/lib/paceline",
     )
-    .option("--run-dir <dir>", "control socket and guardian", "/run/paceline")
-    .option("--agent-dir <dir...>", "further directories with paceline's own agents")
+    .option("--run-dir <dir>", "directory for the control socket and the guardian", "/run/paceline")
+    .option("--agent-dir <dir...>", "additional directories with paceline's own agents")
     .addOption(new Option("--log-level <level>").choices(LEVELS).default("info"))
     .addOption(
-      new Option("--log-format <format>", "json: one object a line, for log collectors")
+      new Option("--log-format <format>", "json: one object per line, for log collectors")
         .choices(FORMATS)
         .default("text"),
     )
@@ -92,7 +92,10 @@ export function daemonProgram(): Command {
     )
     .option("--arbiter", "run as an arbiter: decide even splits for clusters, run nothing")
     .option("--listen <address:port>", "arbiter: where to listen", "0.0.0.0:7799")
-    .option("--key-file <file...>", "arbiter: the key, or CLUSTER=FILE for each cluster's own")
+    .option(
+      "--key-file <file...>",
+      "arbiter: a key file for all clusters, or CLUSTER=FILE for one cluster",
+    )
     .exitOverride((error) => {
       process.exit(error.exitCode === 0 ? DAEMON_EXIT.ok : DAEMON_EXIT.stayDown);
     });

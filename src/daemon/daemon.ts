@@ -15,11 +15,12 @@ import { removeInterim } from "../io/guardian/interim-heartbeats.ts";
 import { ReturnPromise } from "../io/guardian/restart-deadline.ts";
 import { StartedMemory } from "../io/guardian/started-resources-file.ts";
 import { HostLoad } from "../io/host/host-load.ts";
+import { monotonic } from "../io/host/monotonic-clock.ts";
 import { NetworkWatch } from "../io/host/network-watch.ts";
 import { isServiceRestart } from "../io/host/service-job.ts";
 import { createServiceNotifier, type ServiceNotifier } from "../io/host/service-notify.ts";
 import { UnitWatch } from "../io/host/unit-watch.ts";
-import { createLog, type LogOptions } from "../io/log/log.ts";
+import { createLog } from "../io/log/log.ts";
 import { RecentLog } from "../io/log/recent-log.ts";
 import { helperWatch } from "../io/process/helper-watch.ts";
 import { managedUnits } from "../model/agents/boot-services.ts";
@@ -27,7 +28,7 @@ import type { Definition } from "../model/definition/definition.ts";
 import type { Diagnostic } from "../model/definition/diagnostic.ts";
 import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
 import { agentEnvironment, agentPaths, makeExecutor, makeGuardian } from "./agent-setup.ts";
-import { overheard, reportAlertTrouble } from "./alert-wiring.ts";
+import { reportAlertTrouble, watchForAlerts } from "./alert-wiring.ts";
 import type { AlertWatch } from "./alerts/alert-watch.ts";
 import { RunWatch } from "./alerts/run-watch.ts";
 import { TieBreakers } from "./arbiter/tie-breakers.ts";
@@ -35,39 +36,31 @@ import { BootWatch } from "./boot-watch.ts";
 import { DAEMON_EXIT } from "./common/exit-codes.ts";
 import { EditedFile } from "./definition/edited-file.ts";
 import { Driver } from "./driver.ts";
-import { listenToFiles } from "./file-changes.ts";
+import { watchFiles } from "./file-changes.ts";
 import { helperAnswers } from "./helper-answers.ts";
 import { kernelForwarder } from "./kernel-forwarding.ts";
 import { withLinkFigures } from "./link-figures.ts";
 import { localPlanners } from "./local-planner.ts";
 import { LocalTroubles } from "./local-troubles.ts";
 import { localHandler } from "./local-view.ts";
-import { MonitoringDoor } from "./monitoring-loader.ts";
+import { MonitoringLoader } from "./monitoring-loader.ts";
 import { nodeOptions } from "./node-options.ts";
-import { describeDiagnostic, type Preparation, prepare, StartFailure } from "./preparation.ts";
+import {
+  type DaemonArguments,
+  type DaemonOptions,
+  describeDiagnostic,
+  type Preparation,
+  prepare,
+  StartFailure,
+} from "./preparation.ts";
 import { remembered } from "./previously-started.ts";
-import { monotonic, RealWorld } from "./real-world.ts";
+import { RealWorld } from "./real-world.ts";
 import { startMessaging } from "./start-messaging.ts";
-import { openTimeline, tellOfDownTime } from "./stored-timeline.ts";
+import { openTimeline, reportDowntime } from "./stored-timeline.ts";
 import { rehearseSoon } from "./warmup-schedule.ts";
 
-export interface DaemonOptions {
-  readonly config: string;
-  readonly node: string;
-  readonly stateDir: string;
-  readonly runDir: string;
-  readonly agentDirs: readonly string[];
-  readonly log: LogOptions;
-  /** Which watchdog; see WatchdogOptions. Opened only where the definition wants one. */
-  readonly watchdog?: string;
-  readonly sysrqFile?: string;
-}
-
-/** As the daemon is called: without a name it finds out which node it is. */
-export type DaemonCall = Omit<DaemonOptions, "node"> & { readonly node?: string };
-
-/** Runs a node until it has to leave. Everything real is put together here, and only here. */
-export async function runDaemon(call: DaemonCall): Promise<void> {
+/** Runs a node until it exits. This is the only place that connects the machine to real I/O. */
+export async function runDaemon(call: DaemonArguments): Promise<void> {
   try {
     const prepared = await prepare(call);
     const options = { ...call, node: prepared.node };
@@ -87,7 +80,7 @@ export async function runDaemon(call: DaemonCall): Promise<void> {
 }
 
 async function start(options: DaemonOptions, prepared: Preparation, log: Logger): Promise<void> {
-  tellDamage(prepared, log);
+  logDamage(prepared, log);
   const guardian = makeGuardian(options, prepared.definition, log);
   const memory = new StartedMemory(options.runDir, (text) => log.warn({ event: "memory" }, text));
   const leftHere = remembered(memory, prepared.definition);
@@ -123,47 +116,47 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
     timeline: kept.entries,
     ...promise.taken(monotonic()),
   });
-  const { watched, scripts } = overheard(machine, options, prepared.definition, log, world);
-  const driver = new Driver(counted(watched, world), world);
+  const { watched, scripts } = watchForAlerts(machine, options, prepared.definition, log, world);
+  const driver = new Driver(withOperationCounts(watched, world), world);
   world.executor = makeExecutor(options, prepared.definition, world, driver);
   world.load = new HostLoad((perCore) => driver.push({ kind: "host-load", perCore }));
   world.watchdogDevice = makeWatchdog(options, driver);
   const troubles = new LocalTroubles(options.node, prepared.definition.messaging.keyFile);
   world.forwarder = kernelForwarder(options, prepared.definition, driver, troubles, log);
   helperWatch.onNote = (note) => {
-    troubles.overhear(note, Date.now());
+    troubles.handleNote(note, Date.now());
     world.note(note);
   };
   await guardian.start();
   memory.own(guardian.token, leftHere);
-  await tellOfBefore(guardian, options.runDir, log);
+  await logLeftovers(guardian, options.runDir, log);
   world.messenger = startMessaging(options, prepared, { machine, driver, log, troubles });
   const traces = traceDirectory(options.stateDir);
   const handler = localHandler(world, driver, { file: prepared.file, troubles, traces });
   world.agentFiles = watchAgentFiles(options, handler);
   reportAlertTrouble(world.alerts, handler);
-  const doorParts = { world, handler, log, troubles };
-  await openDoors(options, prepared.definition, doorParts);
-  world.monitoring = monitoringDoor(options.node, doorParts);
+  const endpointParts = { world, handler, log, troubles };
+  await openControlEndpoints(options, prepared.definition, endpointParts);
+  world.monitoring = makeMonitoring(options.node, endpointParts);
   world.monitoring.configure(prepared.definition);
   listenToHost(driver, world, prepared.definition);
-  listenToFiles({ ...options, ...prepared, log, troubles, world });
+  watchFiles({ ...options, ...prepared, log, troubles, world });
   world.learnFenceAgents(prepared.definition);
   driver.push({ kind: "tick" });
-  tellOfDownTime(driver, kept, leftHere.length > 0, guardian.report);
+  reportDowntime(driver, kept, leftHere.length > 0, guardian.report);
   watchDisk(prepared, troubles, driver);
   troubles.nodes(prepared.definition.nodes);
   world.troubles = troubles;
-  await announce(prepared, notifier, world, log);
+  await reportReady(prepared, notifier, world, log);
 }
 
-/** The machine, with its operations counted for the metrics. */
-function counted(machine: AlertWatch, world: RealWorld): RunWatch {
+/** Wraps the machine to count its operations for the metrics. */
+function withOperationCounts(machine: AlertWatch, world: RealWorld): RunWatch {
   return new RunWatch(machine, (run) => world.monitoring?.counts.ended(run.command, run.outcome));
 }
 
 /** Reports the start to the log and to systemd. */
-async function announce(
+async function reportReady(
   { node, definition, incarnation }: Preparation,
   notifier: ServiceNotifier,
   world: RealWorld,
@@ -188,11 +181,11 @@ function watchDisk({ storage }: Preparation, troubles: LocalTroubles, driver: Dr
     driver.push({ kind: "store-failed", token: 0, message: describeDiagnostic(problem) });
   };
   storage.onTrouble(tell);
-  // It may have begun before.
+  // The problem may predate the listener.
   tell(storage.problem);
 }
 
-/** The coordinator sees it by an attribute of this node, and tries at once what had failed. */
+/** Sets a node attribute when an agent's file changes, so that the DC retries failed resources at once. */
 function watchAgentFiles(
   options: DaemonOptions,
   handler: (request: ControlRequest) => Promise<ControlReply>,
@@ -204,19 +197,19 @@ function watchAgentFiles(
   });
 }
 
-/** What is behind the sockets and ports that others ask at. */
-interface DoorParts {
+/** The parts that serve the daemon's sockets and ports. */
+interface EndpointParts {
   readonly world: RealWorld;
   readonly handler: (request: ControlRequest) => Promise<ControlReply>;
   readonly log: Logger;
   readonly troubles: LocalTroubles;
 }
 
-/** For the command line, and for agents. */
-async function openDoors(
+/** Opens the control sockets for the CLI and the helper pipe for agents. */
+async function openControlEndpoints(
   options: DaemonOptions,
   { access = {} }: Definition,
-  { world, handler, log, troubles }: DoorParts,
+  { world, handler, log, troubles }: EndpointParts,
 ): Promise<void> {
   const warn = (message: string): void => log.warn({ event: "control" }, message);
   const onMissing = (groups: readonly string[]): void => troubles.groups(groups);
@@ -232,11 +225,11 @@ async function openDoors(
   world.helpers = startHelpers(options, handler, warn);
 }
 
-function monitoringDoor(
+function makeMonitoring(
   node: string,
-  { world, handler: ask, log, troubles }: DoorParts,
-): MonitoringDoor {
-  return new MonitoringDoor({
+  { world, handler: ask, log, troubles }: EndpointParts,
+): MonitoringLoader {
+  return new MonitoringLoader({
     ...{ node, version: VERSION, ask },
     quality: async () => (await world.messenger?.quality()) ?? [],
     onTrouble: (problem) => {
@@ -247,7 +240,7 @@ function monitoringDoor(
   });
 }
 
-/** Without it the helper commands of agents work too, but slower. */
+/** Opens the helper pipe. The helper commands of agents also work without it, but more slowly. */
 function startHelpers(
   { runDir, node }: DaemonOptions,
   handler: (request: ControlRequest) => Promise<ControlReply>,
@@ -261,8 +254,8 @@ function startHelpers(
   }
 }
 
-/** What came of the things that the daemon before left running. */
-async function tellOfBefore(guardian: Guardian, runDir: string, log: Logger): Promise<void> {
+/** Logs the guardian's actions since the previous daemon ended, and waits for or kills that daemon's agents. */
+async function logLeftovers(guardian: Guardian, runDir: string, log: Logger): Promise<void> {
   for (const message of describeGuardianReport(guardian.report)) {
     log.warn({ event: "guardian-acted" }, message);
   }
@@ -275,7 +268,7 @@ async function tellOfBefore(guardian: Guardian, runDir: string, log: Logger): Pr
   }
 }
 
-function tellDamage({ damage }: Preparation, log: Logger): void {
+function logDamage({ damage }: Preparation, log: Logger): void {
   for (const each of damage) {
     log.warn({ event: "state-damaged", code: each.code }, describeDiagnostic(each));
   }
@@ -291,7 +284,7 @@ function makeWatchdog(options: DaemonOptions, driver: Driver): WatchdogDevice {
   });
 }
 
-/** Watches of this host, and what is reported to it. */
+/** Watches the host's network, units, boot services and signals. */
 function listenToHost(driver: Driver, world: RealWorld, { policy }: Definition): void {
   world.network = new NetworkWatch((state) => {
     driver.push({ kind: "network", state });
@@ -299,7 +292,7 @@ function listenToHost(driver: Driver, world: RealWorld, { policy }: Definition):
   });
   world.units = new UnitWatch((report) => driver.push({ kind: "unit-state", ...report }));
   world.units.configure(managedUnits(policy));
-  // What starts at boot is read later: the node has more urgent things to do.
+  // The boot services are read later, because the node has more urgent work.
   setImmediate(() => {
     new BootWatch((services) => driver.push({ kind: "boot-services", services }));
   });

@@ -22,64 +22,58 @@ import type { GuardianHold } from "../model/definition/grace-period.ts";
 import type { ForwardingTable } from "../model/network/forwarding.ts";
 import type { ControlEvent, ControlReply, TimelineEntry } from "../model/reports/control.ts";
 
-/** The world as the driver sees it: one method for each kind of output. */
+/** Performs the machine's outputs, with one method for each kind. A world omits the methods it cannot support. */
 export interface World {
   /** Monotonic, in milliseconds. */
   now(): Instant;
   wall(): WallTime;
   messaging(command: MessagingCommand): void;
-  /** Worlds without a command line leave this out. */
   beginDrill?(drill: PlannedDrill): void;
-  /** Worlds without a network leave this out. */
   cutOff?(forMs: Millis): void;
   persist(writes: readonly StoredWrite[]): Promise<void>;
   run(command: AgentCommand): Promise<AgentOutcome>;
   kill(runId: number): void;
-  /** Worlds without fencing devices leave these out: every call fails then, and says so. */
+  /** If omitted, every call of a fencing device fails. */
   runDevice?(command: DeviceCommand): Promise<DeviceOutcome>;
   killDevice?(runId: number): void;
-  /** Worlds without a watchdog leave this out: it is never said to be armed. */
+  /** If omitted, the watchdog is never reported as armed. */
   watchdog?(order: WatchdogOrder): void;
-  /** Worlds without a tie-breaker leave this out: every question fails then. */
+  /** If omitted, every tie-breaker request fails. */
   askTieBreaker?(ask: TieBreakerAsk): Promise<TieBreakerAnswer>;
-  /** Worlds that don't watch the network leave this out. */
   readRoutes?(): void;
-  /** Worlds that keep no log leave this out. */
   readLog?(from: WallTime, to: WallTime): Promise<string>;
   /** Probes a check once; resolves with the targets that answered, and never rejects. */
   probe(check: CheckSettings): Promise<ProbeResult>;
-  /** Worlds without servers to check leave this out: no check ever ends. */
+  /** If omitted, server checks never finish. */
   checkServer?(run: CheckRun): Promise<CheckResult>;
-  /** Worlds whose kernel forwards nothing leave this out. */
   forward?(table: ForwardingTable): void;
   reply(requestId: number, reply: ControlReply): void;
   guard(entries: readonly GuardEntry[], inactive: readonly string[]): void;
   guardHold(hold: GuardianHold): void;
-  /** Worlds where nothing outlives this process leave this out. */
+  /** Records a started resource for the next daemon. */
   remember?(resource: string, started: StartedResource | undefined): void;
-  /** Tells the subscribers of the control socket. */
+  /** Sends an event to the subscribers of the control socket. */
   publish(event: ControlEvent): void;
-  /** Worlds without a disk leave this out. */
   keepTimeline?(entries: readonly TimelineEntry[]): void;
   definition(committed: Extract<NodeOutput, { kind: "definition" }>): void;
   /**
-   * `guardMs`: the guardian is to wait for so long before it acts. `isAwaited`: so long at least the
-   * others wait for the next daemon.
+   * `guardMs` is how long the guardian waits before it acts. If `isAwaited` is set, the other nodes wait at least
+   * that long for the next daemon.
    */
   exit(code: number, reason: string, guardMs?: Millis, isAwaited?: boolean): void;
   note(note: Note): void;
 }
 
 /**
- * Longest time between two beacons to the messaging worker that the main loop is alive; a quarter
- * of the time after which it says that it is stuck, and each costs both threads a wake-up.
+ * The longest time between two beacons, which tell the messaging worker that the main loop is alive. It is a
+ * quarter of the time after which the worker reports the loop as stuck. Each beacon wakes both threads.
  */
 const BEACON_MS: Millis = 2_500;
 
-/** A long queue is taken for so long at a time: agents and sockets get on only between two turns. */
+/** The time slice for a long queue. Agents and sockets make progress only between slices. */
 const TURN_MS: Millis = 20;
 
-/** A tick this late says that the main loop did not run: worth telling, it explains a lot. */
+/** A tick this late is logged as a stall of the main loop. */
 const LATE_MS: Millis = 1_000;
 
 /**
@@ -94,7 +88,7 @@ export class Driver {
   #timerAt: Instant = Number.POSITIVE_INFINITY;
   #beaconAt: Instant = Number.NEGATIVE_INFINITY;
   #soon: NodeJS.Immediate | undefined;
-  /** Time taken since other callbacks were last let in. */
+  /** The time spent since the driver last yielded to other callbacks. */
   #turnMs: Millis = 0;
   #isTickQueued = false;
   #draining = false;
@@ -112,9 +106,9 @@ export class Driver {
   }
 
   /**
-   * Takes them at the end of this turn of the event loop. Node hands over up to a thousand messages of a thread in a
-   * row (src/node_messaging.cc, MessagePort::OnMessage): if each were taken at once, answers that cause further
-   * answers would keep timers and agents waiting for minutes.
+   * Processes the inputs at the end of this turn of the event loop. Node delivers up to a thousand messages of a
+   * thread in a row (src/node_messaging.cc, MessagePort::OnMessage). If each were processed at once, replies that
+   * cause further replies could starve timers and agents for minutes.
    */
   pushSoon(inputs: readonly NodeInput[]): void {
     this.#drainSoon();
@@ -142,7 +136,7 @@ export class Driver {
     } finally {
       this.#draining = false;
     }
-    // Results come as a row of microtasks, and nothing is sent before the last one.
+    // Results arrive as consecutive microtasks, and nothing is sent until the last one has run.
     this.#turnMs += this.#world.now() - begin;
     if (this.#queue.length > 0 || this.#turnMs >= TURN_MS) this.#drainSoon();
     this.#arm();
@@ -171,7 +165,7 @@ export class Driver {
       this.#machine.nextDeadline() ?? Number.POSITIVE_INFINITY,
       this.#beaconAt + BEACON_MS,
     );
-    // A timer that is overdue stays: the machine may no longer name a deadline that has passed, and needs its tick.
+    // An overdue timer is kept: the machine needs its tick even if it no longer reports that deadline.
     if (this.#timer !== undefined && (at === this.#timerAt || this.#timerAt <= now)) return;
     clearTimeout(this.#timer);
     this.#timerAt = at;
@@ -190,7 +184,7 @@ export class Driver {
         fields: { ms: Math.round(late) },
       });
     }
-    // What was answered meanwhile comes first: nobody is late because this process was.
+    // Pending replies are processed first, so that a local delay does not time out other nodes.
     this.#isTickQueued = true;
     const heardUntil = this.#world.now();
     setImmediate(() => this.push({ kind: "tick", heardUntil }));
@@ -310,7 +304,7 @@ export class Driver {
       this.push({ kind: "device-done", runId, outcome: { ok: false, detail } });
     const run = this.#world.runDevice?.(command);
     if (run === undefined) {
-      setImmediate(() => failed("this program runs no fencing devices"));
+      setImmediate(() => failed("this program does not support fencing devices"));
       return;
     }
     run.then(
@@ -331,7 +325,8 @@ export class Driver {
       this.push({ kind: "tie-breaker-answer", id, answer });
     const failed = (detail: string) => answered({ kind: "failed", detail });
     const question = this.#world.askTieBreaker?.(ask);
-    if (question === undefined) setImmediate(() => failed("this program asks no tie-breaker"));
+    if (question === undefined)
+      setImmediate(() => failed("this program does not support tie-breakers"));
     else question.then(answered, (error: unknown) => failed(errorText(error)));
   }
 

@@ -17,7 +17,7 @@ export interface FileChangesOptions {
 }
 
 /** The key file is read again when it changes; the definition only on request. */
-export function listenToFiles(options: FileChangesOptions): void {
+export function watchFiles(options: FileChangesOptions): void {
   const { config, definition, keys, world, troubles, log } = options;
   const watch = new KeyWatch({
     path: definition.messaging.keyFile,
@@ -35,8 +35,8 @@ export function listenToFiles(options: FileChangesOptions): void {
   process.on("SIGHUP", () => {
     log.info({ event: "reload" }, `received SIGHUP: applying ${config}`);
     watch.look();
-    applyDefinition(options, ["--comment", "SIGHUP"], (isApplied, said) => {
-      log[isApplied ? "info" : "error"]({ event: "reload" }, said);
+    applyDefinition(options, ["--comment", "SIGHUP"], (isApplied, output) => {
+      log[isApplied ? "info" : "error"]({ event: "reload" }, output);
     });
   });
 }

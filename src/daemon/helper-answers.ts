@@ -4,8 +4,8 @@ import { runHelper } from "../crm-compat/run-helper.ts";
 import type { HelperAnswer, HelperCall } from "../io/agents/helper-pipe.ts";
 import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
 
-/** As long as a command of its own would wait for the daemon. */
-const PATIENCE_MS: Millis = 30_000;
+/** The same timeout that a helper command has as a separate process. */
+const TIMEOUT_MS: Millis = 30_000;
 
 /** Runs the helper commands of agents within the daemon. */
 export function helperAnswers(
@@ -13,12 +13,12 @@ export function helperAnswers(
   handle: (request: ControlRequest) => Promise<ControlReply>,
 ): (call: HelperCall) => Promise<HelperAnswer> {
   const ask = async (request: ControlRequest): Promise<unknown> => {
-    const reply = await inTime(handle(request));
+    const reply = await withTimeout(handle(request));
     if (reply.ok) return reply.result;
     throw Object.assign(new Error(reply.message), { code: reply.code });
   };
   return async ({ command, resource, args }) => {
-    const said = { stdout: "", stderr: "" };
+    const output = { stdout: "", stderr: "" };
     const context: HelperContext = {
       command,
       env: {
@@ -26,22 +26,22 @@ export function helperAnswers(
         ...(resource === "" ? {} : { OCF_RESOURCE_INSTANCE: resource }),
       },
       out: (text) => {
-        said.stdout += text;
+        output.stdout += text;
       },
       err: (text) => {
-        said.stderr += text;
+        output.stderr += text;
       },
       ask: ask as HelperContext["ask"],
     };
-    return { code: await runHelper(context, args), ...said };
+    return { code: await runHelper(context, args), ...output };
   };
 }
 
-async function inTime(reply: Promise<ControlReply>): Promise<ControlReply> {
+async function withTimeout(reply: Promise<ControlReply>): Promise<ControlReply> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<ControlReply>((resolve) => {
-    const message = `no answer within ${PATIENCE_MS / 1_000} s`;
-    timer = setTimeout(() => resolve({ ok: false, code: "TIMED_OUT", message }), PATIENCE_MS);
+    const message = `no answer within ${TIMEOUT_MS / 1_000} s`;
+    timer = setTimeout(() => resolve({ ok: false, code: "TIMED_OUT", message }), TIMEOUT_MS);
   });
   try {
     return await Promise.race([reply, late]);

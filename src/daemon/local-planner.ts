@@ -4,16 +4,13 @@ import { plan, planning } from "../policy/make-plan.ts";
 
 let zone: string | undefined;
 
-/** By its IANA name. The first answer takes 15 ms, and most nodes of a large cluster never need one. */
+/** The IANA name of the host's time zone. It is cached, because the first lookup takes 15 ms. */
 export function localTimeZone(): string {
   zone ??= Intl.DateTimeFormat().resolvedOptions().timeZone;
   return zone;
 }
 
-/**
- * The policy engine, told where the coordinator stands: dates in rules that name no offset are
- * local time there, as in Pacemaker.
- */
+/** The policy engine with this host's time zone. As in Pacemaker, dates without an offset are local to the DC. */
 export function localPlanners(): { planner: Planner; slicedPlanner: SlicedPlanner } {
   const here = (status: ClusterStatus): ClusterStatus => ({ ...status, timeZone: localTimeZone() });
   return {

@@ -11,10 +11,10 @@ import { letPass } from "../model/text/firewall-words.ts";
 import { forwardingWords } from "../model/text/forwarding-words.ts";
 import { GROUP_HINT, groupMissed } from "../model/text/multicast-words.ts";
 
-/** Dropped frames are reported once a minute while they arrive: after two minutes they have ceased. */
+/** Dropped frames are reported once a minute, so two minutes without a report mean that they have stopped. */
 const FRAMES_CEASE_MS: Millis = 2 * 60_000;
 
-/** What a dropped frame means to a person who looks for a missing node; KEYFILE: the one here. */
+/** The explanation for each reason to drop a frame. KEYFILE stands for the local key file. */
 const FRAMES: Readonly<Record<string, { readonly message: string; readonly hint: string }>> = {
   "unknown-key": {
     message: "is sealed with a key that this node does not have",
@@ -34,12 +34,12 @@ const FRAMES: Readonly<Record<string, { readonly message: string; readonly hint:
   },
 };
 
-/** By the system's code. */
+/** Hints for an unusable link, by errno. */
 const LINKS: Readonly<Record<string, string>> = {
   EADDRNOTAVAIL:
     "no interface of this host has that address: see `ip addr`; if the host has moved, write its new address under `nodes` in cluster.yaml on every node, then: systemctl restart paceline",
-  EADDRINUSE: "another program, or another daemon, has that port: see `ss -ulpn`",
-  EPERM: `let that port pass, out and in: ${letPass("PORT")}`,
+  EADDRINUSE: "another program or daemon is using that port: see `ss -ulpn`",
+  EPERM: `allow that port in both directions: ${letPass("PORT")}`,
   EACCES: "the daemon may not open that port: run it as root, or choose a port above 1023",
 };
 const LINK_HINT = "look at the interface and its address: `ip addr`";
@@ -53,9 +53,9 @@ export class LocalTroubles {
   readonly #keyFile: string;
   readonly #links = new Map<unknown, StatusWarning>();
   readonly #frames = new Map<unknown, { readonly warning: StatusWarning; readonly at: WallTime }>();
-  /** By multicast group: who does not get what is sent there, and when that was noticed. */
+  /** For each multicast group, the nodes that do not receive it and when that was noticed. */
   readonly #groupless = new Map<string, Map<string, WallTime>>();
-  /** By node: what it does not get. */
+  /** Warnings about dropped large datagrams, by node. */
   readonly #sizes = new Map<string, StatusWarning>();
   readonly #helpers = new Map<unknown, StatusWarning>();
   #storage: StatusWarning | undefined;
@@ -70,8 +70,8 @@ export class LocalTroubles {
     this.#keyFile = keyFile;
   }
 
-  /** Takes the notes of the messaging layer and of the helper watch. */
-  overhear(entry: Note, at: WallTime): void {
+  /** Handles a note of the messaging layer or the helper watch. */
+  handleNote(entry: Note, at: WallTime): void {
     const { link, reason, from, code, port, helper } = entry.fields ?? {};
     if (entry.event === HELPER_RESTORED) this.#helpers.delete(helper);
     else if (entry.event === HELPER_LOST) {
@@ -84,7 +84,7 @@ export class LocalTroubles {
       this.#groupless.set(String(group), missing.set(String(node), at));
     } else if (entry.event === "large-dropped") {
       const node = String(entry.fields?.["node"]);
-      const hint = `see what size passes: paceline node check ${node}; then correct the MTU on the way, or lower messaging: { max-datagram: … }`;
+      const hint = `find the largest size that passes: paceline node check ${node}; then correct the MTU along the path, or lower messaging: { max-datagram: … }`;
       this.#sizes.set(node, this.#warning("LARGE_DROPPED", "warn", entry.message, hint));
     } else if (entry.event === "large-pass") this.#sizes.delete(String(entry.fields?.["node"]));
     else if (entry.event === "link-usable") this.#links.delete(link);
@@ -102,13 +102,13 @@ export class LocalTroubles {
     }
   }
 
-  /** A node is heard again: it may be the one whose frames were dropped. If not, they are reported again. */
+  /** Clears the frame warnings when a peer comes up, since it may have caused them. Otherwise they recur. */
   peerHeard(): void {
     this.#frames.clear();
     this.#groupless.clear();
   }
 
-  /** Writing state fails, or (undefined) succeeds again. */
+  /** Sets or clears the warning that the state cannot be written. */
   storage(problem: Diagnostic | undefined): void {
     if (problem === undefined) this.#storage = undefined;
     else {
@@ -118,28 +118,28 @@ export class LocalTroubles {
     }
   }
 
-  /** The definition lets groups in that this host does not have. */
+  /** Sets the groups that the definition grants access to but that do not exist on this host. */
   groups(missing: readonly string[]): void {
     const names = missing.join(", ");
-    const message = `${this.#node} has no group ${names}, which access: in the definition names: only root may use paceline there`;
+    const message = `${this.#node} has no group ${names}, which the definition lists under access:, so only root may use paceline there`;
     const hint = `on ${this.#node}: groupadd --system ${missing[0]}`;
     this.#groups =
       missing.length === 0 ? undefined : this.#warning("NO_GROUP", "warn", message, hint);
   }
 
-  /** All that the definition in force names. */
+  /** Sets the nodes of the active definition. */
   nodes(nodes: readonly NodeSettings[]): void {
     const others = nodes.filter(({ name }) => name !== this.#node);
     this.#others = new Map(others.map(({ name, addresses }) => [name, addresses]));
   }
 
-  /** Metrics can't be served where the definition says; undefined: they can. */
+  /** Sets or clears the warning that metrics cannot be served at the configured address. */
   monitoring(problem: { readonly message: string; readonly hint: string } | undefined): void {
     this.#monitoring =
       problem && this.#warning("MONITORING_CLOSED", "warn", problem.message, problem.hint);
   }
 
-  /** What the kernel of this node cannot do for services as they are defined. */
+  /** Sets the warnings about services that this node's kernel cannot forward as defined. */
   forwarding(services: readonly ServiceForwarding[]): void {
     this.#forwarding = services.flatMap(({ name, by, remarks }) =>
       remarks.map((remark) => {
@@ -149,7 +149,7 @@ export class LocalTroubles {
     );
   }
 
-  /** The key file was changed, and can't be used; undefined: it can. */
+  /** Sets or clears the warning that the changed key file is unusable. */
   keys(problem: { readonly message: string; readonly hint: string } | undefined): void {
     if (problem === undefined) this.#keys = undefined;
     else {
@@ -173,7 +173,7 @@ export class LocalTroubles {
     return [...own, ...this.#helpers.values(), ...network, ...this.#forwarding];
   }
 
-  /** One for all nodes: a switch forgets a group for many at once. */
+  /** One warning covers all nodes of a group, because a switch usually drops it for many at once. */
   #groupsMissed(at: WallTime): StatusWarning[] {
     return [...this.#groupless].flatMap(([group, missing]) => {
       const nodes = [...missing].filter(([, told]) => at - told < FRAMES_CEASE_MS);

@@ -33,10 +33,7 @@ export function localHandler(
   };
 }
 
-/**
- * A status report with what only the outer layer of the node that answers knows: whether somebody
- * has edited its cluster.yaml and not applied it, and what is wrong with the node itself.
- */
+/** Adds local facts to a status report: unapplied edits of cluster.yaml, and this node's own problems. */
 export function withLocalView(
   request: ControlRequest,
   reply: ControlReply,
@@ -67,7 +64,7 @@ function outdatedWarnings({ path, problem }: DefinitionFile, node: string): Stat
   return [{ code: "FILE_NOT_WRITTEN", severity: "warn", message, hint, node }];
 }
 
-/** Somebody edited the file while others changed the definition: theirs is in force. */
+/** Warns of a local edit that was superseded by another change of the definition. */
 function keptWarnings({ path, keptAs }: DefinitionFile, node: string): StatusWarning[] {
   if (keptAs === undefined) return [];
   return [

@@ -1,7 +1,7 @@
 #!/usr/bin/env -S node --single-threaded-gc --max-semi-space-size=2 --v8-pool-size=1
 /**
- * The first file of `pacelined` says at once when Node.js is too old for the others. Node.js from 10 on
- * can read it: it has no import statement, so that it is a script as well as a module.
+ * The entry point of `pacelined`, which checks the version of Node.js before it loads anything else. It has no
+ * import statement, so Node.js 10 and later can parse it as either a script or a module.
  */
 {
   // The flags above:

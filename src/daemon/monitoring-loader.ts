@@ -3,8 +3,8 @@ import type { Definition } from "../model/definition/definition.ts";
 import { EventCounts } from "../monitoring/event-counts.ts";
 import type { Monitoring, MonitoringOptions } from "./monitoring.ts";
 
-/** Loads what serves metrics once a definition wants them: most daemons never need it. */
-export class MonitoringDoor {
+/** Loads the monitoring server when a definition first enables it. Most daemons never need it. */
+export class MonitoringLoader {
   readonly counts: EventCounts = new EventCounts(Date.now());
   readonly #options: MonitoringOptions;
   #definition: Definition | undefined;
@@ -28,7 +28,7 @@ export class MonitoringDoor {
       },
       (error: unknown) => {
         const message = `no metrics: ${errorText(error)}`;
-        this.#options.onTrouble({ message, hint: "install paceline again" });
+        this.#options.onTrouble({ message, hint: "reinstall paceline" });
       },
     );
   }

@@ -1,5 +1,6 @@
 import { hostname } from "node:os";
 import type { Instant, Millis } from "../core/units.ts";
+import { monotonic } from "../io/host/monotonic-clock.ts";
 import {
   formatFor,
   type MetricsFormat,
@@ -26,9 +27,8 @@ import { clusterMetrics } from "../monitoring/cluster-metrics.ts";
 import type { EventCounts } from "../monitoring/event-counts.ts";
 import { healthProblems, type Observed } from "../monitoring/observed.ts";
 import { type AddressResource, addressResources } from "../policy/address-resources.ts";
-import { monotonic } from "./real-world.ts";
 import { PageControl } from "./web/page-control.ts";
-import { PageQuestions } from "./web/page-queries.ts";
+import { PageQueries } from "./web/page-queries.ts";
 import { StatusPage } from "./web/status-page.ts";
 
 export interface MonitoringOptions {
@@ -38,22 +38,22 @@ export interface MonitoringOptions {
   readonly ask: (request: ControlRequest) => Promise<ControlReply>;
   readonly quality: () => Promise<readonly PeerQuality[]>;
   readonly onTrouble: (problem: MonitoringProblem | undefined) => void;
-  /** What people did from the page, or tried to. */
+  /** Logs actions that users perform or attempt on the status page. */
   readonly onControl: (level: "info" | "warn", message: string) => void;
 }
 
 /**
- * The DC makes a plan for each status, and every node may be scraped. So a node rests after an answer,
- * the longer the more it took to make; less so for a person who watches.
+ * The DC makes a plan for each status, and every node may be scraped. A node therefore pauses after each answer,
+ * in proportion to the time it took. The pause is shorter for the status page.
  */
 const SCRAPED = { restMs: 1_000, share: 20 };
 const WATCHED = { restMs: 100, share: 1 };
 const REST_MAX_MS: Millis = 10_000;
 
-/** Incidents are counted once they are over; between two scrapes there are fewer entries. */
+/** Finished incidents are counted from this many entries, more than accumulate between two scrapes. */
 const TIMELINE_ENTRIES = 200;
 
-/** What a daemon tells to monitoring: it looks when somebody asks, and never by itself. */
+/** Serves metrics, the health check and the status page. It queries the cluster only on demand. */
 export class Monitoring {
   readonly #options: MonitoringOptions;
   readonly #server: MonitoringServer;
@@ -63,24 +63,24 @@ export class Monitoring {
   #cluster = "";
   #report: StatusReport | undefined;
   #peers: readonly PeerQuality[] = [];
-  #toldAt: Instant | undefined;
-  #looking: Promise<void> | undefined;
+  #reportedAt: Instant | undefined;
+  #refreshing: Promise<void> | undefined;
   #timeline: readonly TimelineEntry[] = [];
   #addresses: readonly AddressResource[] = [];
   #places: ReadonlyMap<string, readonly string[]> = new Map();
-  #lookedAt: Instant = Number.NEGATIVE_INFINITY;
-  #lookMs: Millis = 0;
+  #refreshedAt: Instant = Number.NEGATIVE_INFINITY;
+  #refreshMs: Millis = 0;
   #isAnswered = false;
   readonly #written = new Map<MetricsFormat, { at: Instant; metrics: WrittenMetrics }>();
 
   constructor(options: MonitoringOptions) {
     this.#options = options;
     const text = "text/plain; charset=utf-8";
-    const questions = new PageQuestions();
+    const questions = new PageQueries();
     const { ask } = options;
     this.#control = new PageControl({
       ...{ questions, ask, log: options.onControl, now: monotonic },
-      onTrouble: (problem) => this.#tell("control", problem),
+      onTrouble: (problem) => this.#setProblem("control", problem),
     });
     this.#page = new StatusPage({
       ...{ questions, ask },
@@ -106,7 +106,7 @@ export class Monitoring {
       },
     });
     this.#server = new MonitoringServer({
-      onTrouble: (problem) => this.#tell("server", problem),
+      onTrouble: (problem) => this.#setProblem("server", problem),
       posts: new Map([["/control", this.#control.route]]),
       routes: new Map<string, MonitoringRoute>([
         ...this.#page.routes(),
@@ -149,7 +149,7 @@ export class Monitoring {
   }
 
   /** If both fail, the problem of the server is reported. */
-  #tell(part: "server" | "control", problem: MonitoringProblem | undefined): void {
+  #setProblem(part: "server" | "control", problem: MonitoringProblem | undefined): void {
     const first = (): MonitoringProblem | undefined =>
       this.#troubles.get("server") ?? this.#troubles.get("control");
     const before = first()?.message;
@@ -157,7 +157,7 @@ export class Monitoring {
     if (first()?.message !== before) this.#options.onTrouble(first());
   }
 
-  /** Written once a second at most, however many ask. */
+  /** Renders the metrics at most once a second, regardless of the number of clients. */
   async #write(format: MetricsFormat): Promise<WrittenMetrics> {
     const known = this.#written.get(format);
     if (known !== undefined && monotonic() - known.at < SCRAPED.restMs) return known.metrics;
@@ -168,25 +168,25 @@ export class Monitoring {
     return metrics;
   }
 
-  /** How long it should not ask again. */
+  /** The time left until the cluster may be queried again. */
   #restMs({ restMs, share }: typeof SCRAPED): Millis {
-    const wanted = Math.min(Math.max(restMs, this.#lookMs * share), REST_MAX_MS);
-    return this.#lookedAt + wanted - monotonic();
+    const wanted = Math.min(Math.max(restMs, this.#refreshMs * share), REST_MAX_MS);
+    return this.#refreshedAt + wanted - monotonic();
   }
 
   async #observe(pace: typeof SCRAPED): Promise<Observed> {
     if (this.#restMs(pace) <= 0) {
-      this.#looking ??= this.#look().finally(() => {
-        this.#looking = undefined;
+      this.#refreshing ??= this.#refresh().finally(() => {
+        this.#refreshing = undefined;
       });
     }
-    await this.#looking;
+    await this.#refreshing;
     const { node: self, version } = this.#options;
-    const ageMs = this.#toldAt === undefined ? undefined : monotonic() - this.#toldAt;
+    const ageMs = this.#reportedAt === undefined ? undefined : monotonic() - this.#reportedAt;
     return { self, version, ageMs, report: this.#report, peers: this.#peers };
   }
 
-  async #look(): Promise<void> {
+  async #refresh(): Promise<void> {
     const began = monotonic();
     const { counts } = this.#options;
     const [report, timeline, peers] = await Promise.all([
@@ -194,10 +194,10 @@ export class Monitoring {
       this.#ask({ method: "timeline", limit: TIMELINE_ENTRIES }),
       this.#options.quality(),
     ]);
-    this.#lookedAt = monotonic();
-    const isTold = report !== undefined && report.isOwnView !== true;
+    this.#refreshedAt = monotonic();
+    const isFromDc = report !== undefined && report.isOwnView !== true;
     // Time spent waiting for a silent DC is not load.
-    this.#lookMs = isTold ? this.#lookedAt - began : 0;
+    this.#refreshMs = isFromDc ? this.#refreshedAt - began : 0;
     this.#peers = peers;
     if (timeline !== undefined) {
       counts.incidents(timeline);
@@ -206,8 +206,8 @@ export class Monitoring {
     this.#isAnswered = report !== undefined;
     if (report === undefined) return;
     this.#report = report;
-    if (!isTold) return;
-    this.#toldAt = began - report.ageMs;
+    if (!isFromDc) return;
+    this.#reportedAt = began - report.ageMs;
     counts.fencings(report.fencing.history);
   }
 

@@ -5,12 +5,12 @@ import { VERSION } from "../core/version.ts";
 import { localPlanners, localTimeZone } from "./local-planner.ts";
 import type { Preparation } from "./preparation.ts";
 
-/** What a node's machine gets to know of this host and of its state on disk. */
+/** The options of the node's machine that come from this host and its stored state. */
 export function nodeOptions(
   { node, incarnation, definition, raft }: Preparation,
   now: Instant,
 ): Omit<NodeOptions, "environment"> {
-  // Any node may have to plan in its first takeover.
+  // Fills the cache now, because any node may have to plan during its first takeover.
   localTimeZone();
   return {
     self: node,
@@ -27,7 +27,7 @@ export function nodeOptions(
   };
 }
 
-/** A new one with every boot of the machine; absent where there is no /proc. */
+/** The kernel's boot id; absent without /proc. */
 function bootOf(): { readonly boot?: string } {
   try {
     return { boot: readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim() };

@@ -6,17 +6,32 @@ import type { LoadedRaft } from "../consensus/raft-types.ts";
 import { INCARNATION_KEY } from "../controller/peers/outlived-node.ts";
 import { errorText } from "../core/error-text.ts";
 import { type Host, ownNode, thisHost } from "../io/host/own-node.ts";
+import type { LogOptions } from "../io/log/log.ts";
 import { FileStorage } from "../io/storage/file-storage.ts";
 import { readKeyFile } from "../io/storage/key-file.ts";
 import type { Definition } from "../model/definition/definition.ts";
 import type { Diagnostic } from "../model/definition/diagnostic.ts";
 import type { ClusterKey } from "../wire/cluster-key.ts";
 import { DAEMON_EXIT } from "./common/exit-codes.ts";
-import type { DaemonCall } from "./daemon.ts";
 import { DefinitionFile } from "./definition/definition-file.ts";
 import { OutputMask } from "./output-mask.ts";
 
-/** A start that cannot succeed: the message is for a person, the code for systemd. */
+export interface DaemonOptions {
+  readonly config: string;
+  readonly node: string;
+  readonly stateDir: string;
+  readonly runDir: string;
+  readonly agentDirs: readonly string[];
+  readonly log: LogOptions;
+  /** The watchdog to use; see WatchdogOptions. It is opened only if the definition needs one. */
+  readonly watchdog?: string;
+  readonly sysrqFile?: string;
+}
+
+/** The options from the command line. Without `node`, the daemon identifies its node by host name or address. */
+export type DaemonArguments = Omit<DaemonOptions, "node"> & { readonly node?: string };
+
+/** A fatal error at startup, with a message for the operator and an exit code for systemd. */
 export class StartFailure extends Error {
   readonly code: number;
   constructor(message: string, code: number) {
@@ -27,7 +42,7 @@ export class StartFailure extends Error {
 
 /** Everything that was read from the disk before the node begins to act. */
 export interface Preparation {
-  /** Which node of the definition this is. */
+  /** This node's name in the definition. */
   readonly node: string;
   readonly file: DefinitionFile;
   readonly definition: Definition;
@@ -40,8 +55,8 @@ export interface Preparation {
   readonly damage: readonly Diagnostic[];
 }
 
-/** Reads definition, key and state; a problem of any of them is a `StartFailure`. */
-export async function prepare(options: DaemonCall): Promise<Preparation> {
+/** Reads the definition, keys and state. Throws a `StartFailure` if any of them is unusable. */
+export async function prepare(options: DaemonArguments): Promise<Preparation> {
   const file = new DefinitionFile(options.config, join(options.stateDir, "cluster.yaml"));
   const host = options.node === undefined ? thisHost() : { name: options.node, addresses: [] };
   const { definition, node, mistake } = loadLocal(file, host);
@@ -53,7 +68,7 @@ export async function prepare(options: DaemonCall): Promise<Preparation> {
   makeDirectory(options.runDir, 0o755);
   makeDirectory(options.stateDir, 0o700);
   const opened = await FileStorage.open(options.stateDir, {
-    // No other node has the state of a single voter: what can be read of it is better than nothing.
+    // No other node has a copy of a single voter's state, so the readable part is salvaged.
     salvage: definition.nodes.filter((node) => node.votes > 0).length === 1,
   });
   if (!opened.ok) {
@@ -100,9 +115,9 @@ function stayDown(message: string): StartFailure {
 }
 
 /**
- * The file, or, where a mistake in it would keep this node out, the definition that was in force here last:
- * a cluster goes by what it has committed, whatever stands in the file. Without a file, or with one that
- * names other nodes, it is not meant to run.
+ * Loads the definition file. If it has errors, falls back to the definition that was last active here, since the
+ * cluster uses the committed definition anyway. If the file is missing or does not list this node, the daemon must
+ * not run.
  */
 function loadLocal(
   file: DefinitionFile,
@@ -137,11 +152,11 @@ function makeDirectory(path: string, mode: number): void {
     mkdirSync(path, { recursive: true, mode });
   } catch (error) {
     const reason = errorText(error);
-    throw new StartFailure(`cannot make the directory ${path}: ${reason}`, DAEMON_EXIT.failed);
+    throw new StartFailure(`cannot create the directory ${path}: ${reason}`, DAEMON_EXIT.failed);
   }
 }
 
-/** Rises with every start, even if the clock went back: a peer must know old frames from new. */
+/** Increases with every start, even if the clock went back, so that peers can tell old frames from new. */
 async function nextIncarnation(
   storage: FileStorage,
   values: ReadonlyMap<string, Uint8Array>,
@@ -151,7 +166,7 @@ async function nextIncarnation(
   const next = Math.max(Date.now(), Number.isSafeInteger(last) ? last + 1 : 0);
   const bytes = new TextEncoder().encode(String(next));
   const isKept = storage.persist([{ key: INCARNATION_KEY, bytes }]);
-  // A disk that cannot be written must not stop the node: the clock continues without it.
+  // An unwritable disk must not stop the node; the clock alone then provides the incarnation.
   if (storage.problem === undefined) await isKept;
   return next;
 }

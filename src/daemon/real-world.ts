@@ -19,6 +19,7 @@ import type { Guardian } from "../io/guardian/guardian.ts";
 import type { ReturnPromise } from "../io/guardian/restart-deadline.ts";
 import type { StartedMemory } from "../io/guardian/started-resources-file.ts";
 import type { HostLoad } from "../io/host/host-load.ts";
+import { monotonic } from "../io/host/monotonic-clock.ts";
 import type { NetworkWatch } from "../io/host/network-watch.ts";
 import type { UnitWatch } from "../io/host/unit-watch.ts";
 import { logNote } from "../io/log/log.ts";
@@ -50,7 +51,7 @@ import { DefinitionSync } from "./definition/definition-sync.ts";
 import type { EditedFile } from "./definition/edited-file.ts";
 import type { World } from "./driver.ts";
 import type { LocalTroubles } from "./local-troubles.ts";
-import type { MonitoringDoor } from "./monitoring-loader.ts";
+import type { MonitoringLoader } from "./monitoring-loader.ts";
 import type { OutputMask } from "./output-mask.ts";
 
 export interface RealParts {
@@ -71,7 +72,7 @@ export interface RealParts {
   readonly onFenceAgents: (facts: ReadonlyMap<string, FenceAgentFacts>) => void;
 }
 
-/** The outputs of a node performed on the real machine. */
+/** Performs a node's outputs on the real host. */
 export class RealWorld implements World {
   readonly #parts: RealParts;
   readonly #replies = new Map<number, (reply: ControlReply) => void>();
@@ -83,7 +84,7 @@ export class RealWorld implements World {
   #requestCount = 0;
   /** This node has held standing orders since its start. */
   hasHeldOrders = false;
-  /** Set once they exist; nothing is performed before. */
+  /** These are set during startup. Until then, outputs for them are ignored. */
   executor: AgentExecutor | undefined;
   messenger: MessagingWorker | undefined;
   server: ControlDoors | undefined;
@@ -93,7 +94,7 @@ export class RealWorld implements World {
   agentFiles: AgentFileWatch | undefined;
   units: UnitWatch | undefined;
   load: HostLoad | undefined;
-  monitoring: MonitoringDoor | undefined;
+  monitoring: MonitoringLoader | undefined;
   forwarder: Forwarder | undefined;
   troubles: LocalTroubles | undefined;
 
@@ -112,7 +113,7 @@ export class RealWorld implements World {
     return Date.now();
   }
 
-  /** Registers a request whose reply the node will give under the id returned. */
+  /** Registers a request and returns the id under which the node will reply. */
   expectReply(resolve: (reply: ControlReply) => void): number {
     this.#requestCount += 1;
     this.#replies.set(this.#requestCount, resolve);
@@ -194,7 +195,7 @@ export class RealWorld implements World {
   runDevice(command: DeviceCommand): Promise<DeviceOutcome> {
     return this.#devices.run(command);
   }
-  /** Asks the fence agents of a definition what they do when a node joins. */
+  /** Reads the metadata of the definition's fence agents, which says whether they unfence. */
   learnFenceAgents({ fencing }: Definition): void {
     const agents = new Set(fencing.devices.map((device) => device.agent));
     const installed = [...agents].filter((agent) => agent.startsWith("fence_"));
@@ -264,9 +265,4 @@ export class RealWorld implements World {
  */
 export function guardianGraceMs(advertIntervalMs: Millis): Millis {
   return Math.max(5, advertIntervalMs * 1.4 - 20);
-}
-
-/** The process-wide monotonic clock, in milliseconds; the messaging thread reads the same one. */
-export function monotonic(): number {
-  return Number(process.hrtime.bigint()) / 1e6;
 }

@@ -14,7 +14,7 @@ import type { Driver } from "./driver.ts";
 import type { LocalTroubles } from "./local-troubles.ts";
 import type { Preparation } from "./preparation.ts";
 
-/** What the messaging thread starts with, and who hears from it. */
+/** The parts that configure the messaging thread and receive its events. */
 interface MessagingUsers {
   readonly machine: NodeMachine;
   readonly driver: Driver;
@@ -35,7 +35,7 @@ export function startMessaging(
     onEvents: (events) => {
       const news = events.filter((event) => event.kind !== "note");
       for (const told of events.filter((event) => event.kind === "note")) {
-        troubles.overhear(told, Date.now());
+        troubles.handleNote(told, Date.now());
         logNote(log, told);
       }
       if (news.some(({ kind }) => kind === "peer-up")) {

@@ -14,7 +14,7 @@ export function openTimeline(
 }
 
 /** `isListed`: the run directory lists something that the previous daemon left running. */
-export function tellOfDownTime(
+export function reportDowntime(
   driver: Driver,
   kept: KeptTimeline,
   isListed: boolean,
@@ -25,8 +25,8 @@ export function tellOfDownTime(
 }
 
 /**
- * Since when the resources of this node have been down, if the previous daemon could not tell the other nodes.
- * A reboot deletes the list of what it ran, and its guardian reports what it had to stop.
+ * The time at which this node's resources went down, if the previous daemon could not tell the other nodes. A
+ * reboot deletes the list of started resources, and the guardian reports those that it had to stop.
  */
 function downSince(
   { aliveUntil, hasEnded }: Pick<KeptTimeline, "aliveUntil" | "hasEnded">,

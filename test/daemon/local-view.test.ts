@@ -66,7 +66,7 @@ test("the file stays where its link leads, and its owner's", () => {
 
 test("a switch that forgets the group for many is one warning", () => {
   for (const node of ["node3", "node2", "node3"]) {
-    troubles.overhear(note("warn", "group-missed", "", { node, group: "239.255.77.1" }), NOW);
+    troubles.handleNote(note("warn", "group-missed", "", { node, group: "239.255.77.1" }), NOW);
   }
   const said = asked().warnings.filter(({ code }) => code === "MULTICAST_MISSED");
   expect(said.map(({ message }) => message)).toEqual([
@@ -206,28 +206,28 @@ describe("what is wrong with the node that is asked", () => {
   test("a link that cannot be used is said first, until it can", () => {
     const message = "link 0 (10.0.0.1) does not work: bind EADDRINUSE 10.0.0.1:7700";
     const fields = { ...link, code: "EADDRINUSE", port: 7700 };
-    troubles.overhear(note("warn", "link-unusable", message, fields), NOW);
+    troubles.handleNote(note("warn", "link-unusable", message, fields), NOW);
     expect(told()).toEqual([
-      `node1 can neither send nor receive on a link: ${message} → another program, or another daemon, has that port: see \`ss -ulpn\``,
+      `node1 can neither send nor receive on a link: ${message} → another program or daemon is using that port: see \`ss -ulpn\``,
     ]);
-    troubles.overhear(note("info", "link-usable", "works again", link), NOW);
+    troubles.handleNote(note("info", "link-usable", "works again", link), NOW);
     expect(told()).toEqual([]);
   });
 
   test("so are frames under another key, while they arrive", () => {
     const fields = { reason: "not-authentic", from: "10.0.0.3", count: 1 };
-    troubles.overhear(note("warn", "frames-dropped", "…", fields), NOW - 60_000);
+    troubles.handleNote(note("warn", "frames-dropped", "…", fields), NOW - 60_000);
     expect(told()).toEqual([
       "node1 rejects what 10.0.0.3 sends: it is sealed with another key of the same number → copy /srv/cluster.key from a healthy node to the other, mode 0600",
     ]);
-    troubles.overhear(note("info", "frames-dropped", "…", { reason: "noise" }), NOW);
-    troubles.overhear(note("warn", "frames-dropped", "…", fields), NOW - 200_000);
+    troubles.handleNote(note("info", "frames-dropped", "…", { reason: "noise" }), NOW);
+    troubles.handleNote(note("warn", "frames-dropped", "…", fields), NOW - 200_000);
     expect(told()).toEqual([]);
   });
 
   test("a node that was no part of the definition, until it is heard", () => {
     const fields = { reason: "unknown-sender", from: "10.0.0.3", count: 1 };
-    troubles.overhear(note("warn", "frames-dropped", "…", fields), NOW - 1_000);
+    troubles.handleNote(note("warn", "frames-dropped", "…", fields), NOW - 1_000);
     expect(told()).toHaveLength(1);
     troubles.peerHeard();
     expect(told()).toEqual([]);
@@ -235,9 +235,9 @@ describe("what is wrong with the node that is asked", () => {
 
   test("a node that large datagrams do not reach, until they do", () => {
     const node = { node: "node2" };
-    troubles.overhear(note("warn", "large-dropped", "Dropped.", node), NOW - 900_000);
+    troubles.handleNote(note("warn", "large-dropped", "Dropped.", node), NOW - 900_000);
     expect(told()).toEqual([expect.stringContaining("paceline node check node2")]);
-    troubles.overhear(note("info", "large-pass", "They pass.", node), NOW);
+    troubles.handleNote(note("info", "large-pass", "They pass.", node), NOW);
     expect(told()).toEqual([]);
   });
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { foretell } from "../../src/daemon/web/page-answers.ts";
-import { PageQuestions } from "../../src/daemon/web/page-queries.ts";
+import { previewChange } from "../../src/daemon/web/page-answers.ts";
+import { PageQueries } from "../../src/daemon/web/page-queries.ts";
 import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { sampleReport } from "../monitoring/sample-report.ts";
 
@@ -19,7 +19,7 @@ test("a DC that can't foretell anything is not asked, and the page says what hel
         result: { changes: [], quorate: true, phases: [], unmeasured: [] },
       } as const;
     };
-    return foretell(new PageQuestions(), answer, status, { lost: "n2" });
+    return previewChange(new PageQueries(), answer, status, { lost: "n2" });
   };
   expect(await ask(undefined)).toMatchObject({
     status: 409,

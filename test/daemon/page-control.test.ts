@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { PageControl } from "../../src/daemon/web/page-control.ts";
-import { PageQuestions } from "../../src/daemon/web/page-queries.ts";
+import { PageQueries } from "../../src/daemon/web/page-queries.ts";
 import { type MonitoringProblem, MonitoringServer } from "../../src/io/http/monitoring-server.ts";
 import type { ControlReply, ControlRequest } from "../../src/model/reports/control.ts";
 import { sampleReport } from "../monitoring/sample-report.ts";
@@ -38,7 +38,7 @@ describe.skipIf(lacks(ROOT_USER))("control from the status page", () => {
     writeFileSync(tokenFile, TOKEN, { mode: 0o600 });
     [now, asked, logged, problems] = [0, [], [], []];
     control = new PageControl({
-      questions: new PageQuestions(),
+      questions: new PageQueries(),
       ask: async (request) => {
         asked.push(request);
         return answer(request);

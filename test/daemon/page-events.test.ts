@@ -1,7 +1,7 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
-import { PageQuestions } from "../../src/daemon/web/page-queries.ts";
+import { PageQueries } from "../../src/daemon/web/page-queries.ts";
 import type { PageSource } from "../../src/daemon/web/page-state.ts";
 import { StatusPage } from "../../src/daemon/web/status-page.ts";
 import { sampleReport } from "../monitoring/sample-report.ts";
@@ -17,7 +17,7 @@ test("an open page hears of a change that came while the daemon was looking", as
   const page = new StatusPage({
     look: () => new Promise((resolve) => looks.push(resolve)),
     ask: async () => ({ ok: false, code: "NO_DC", message: "there is no DC" }),
-    questions: new PageQuestions(),
+    questions: new PageQueries(),
     onError: (error) => errors.push(error),
   });
   const routes = new Map(page.routes());
@@ -59,7 +59,7 @@ test("what was shown in the middle of a change is looked at again soon, without 
   const page = new StatusPage({
     look: async () => ({ ...SOURCE, report: reports[looks++] ?? sampleReport() }),
     ask: async () => ({ ok: false, code: "NO_DC", message: "there is no DC" }),
-    questions: new PageQuestions(),
+    questions: new PageQueries(),
     onError: (error) => expect.unreachable(String(error)),
   });
   const events = new Map(page.routes()).get("/events");

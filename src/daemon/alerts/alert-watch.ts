@@ -13,10 +13,10 @@ import type { DrillResult } from "../../model/definition/drill-result.ts";
 import type { TimelineEntry } from "../../model/reports/control.ts";
 import { ChangedAttributes } from "./changed-attributes.ts";
 import { EndedFencings } from "./ended-fencings.ts";
-import { IncidentTurns } from "./incident-boundaries.ts";
+import { IncidentBoundaries } from "./incident-boundaries.ts";
 import { type EndedRun, WatchedRuns } from "./watched-runs.ts";
 
-/** Something to tell of. The variables are Pacemaker's (Pacemaker Explained, "Alerts"). */
+/** An event that alerts report. The variables are Pacemaker's (Pacemaker Explained, "Alerts"). */
 export interface AlertEvent {
   readonly subject: "nodes" | "fencing" | "resources" | "attributes" | "incidents" | typeof TURNS;
   /** `CRM_alert_*` without that prefix. */
@@ -25,16 +25,16 @@ export interface AlertEvent {
 
 export type AlertListener = (alerts: readonly AlertSettings[], event: AlertEvent) => void;
 
-/** What is watched: a node's machine. */
+/** A node's machine, with the state that its observers read. */
 export interface WatchedNode extends Machine<NodeInput, NodeOutput> {
   observe(): Pick<NodeBelief, "view" | "cib" | "isCibCurrent">;
-  /** Its own transient attributes. */
+  /** The node's transient attributes. */
   attributes(): Readonly<Record<string, string>>;
 }
 
 const META_INTERVAL = "OCF_RESKEY_CRM_meta_interval";
 
-/** Runs that look at things and change nothing. */
+/** Actions that do not change the state of a resource and send no alert. */
 const SILENT: ReadonlySet<string> = new Set(["meta-data", "validate-all", "announce", "notify"]);
 
 /** Timeline phases that begin and end an incident. */
@@ -49,11 +49,11 @@ const PHASES: ReadonlySet<string> = new Set(["fault", "stable"]);
 export class AlertWatch implements Machine<NodeInput, NodeOutput> {
   readonly #node: WatchedNode;
   readonly #self: string;
-  readonly #tell: AlertListener;
+  readonly #listener: AlertListener;
   readonly #runs = new WatchedRuns();
   /** The last exit code of each recurring monitor: the same code again sends no alert. */
   readonly #monitored = new Map<string, number | undefined>();
-  readonly #turns = new IncidentTurns();
+  readonly #boundaries = new IncidentBoundaries();
   readonly #fencings: EndedFencings;
   readonly #attributes: ChangedAttributes;
   #alerts: readonly AlertSettings[];
@@ -68,7 +68,7 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
     this.#node = node;
     this.#self = self;
     this.#alerts = alerts;
-    this.#tell = tell;
+    this.#listener = tell;
     this.#members = new Set([self]);
     this.#fencings = new EndedFencings(node.observe().cib.fencing);
     this.#attributes = new ChangedAttributes(self);
@@ -86,13 +86,12 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
     for (const output of outputs) {
       if (output.kind === "definition") this.#configure(output.definition?.alerts ?? this.#alerts);
     }
-    // Without alerts there is nothing to look for.
-    if (this.#alerts.length > 0) this.#look(ended, outputs);
+    if (this.#alerts.length > 0) this.#observe(ended, outputs);
     return outputs;
   }
 
   #configure(alerts: readonly AlertSettings[]): void {
-    // What happened while nobody was to be told is no news.
+    // Events from before the first alert was configured are not reported.
     if (this.#alerts.length === 0) {
       const { view, cib } = this.#node.observe();
       if (view !== undefined) this.#members = new Set(view.members);
@@ -102,7 +101,7 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
     this.#alerts = alerts;
   }
 
-  #look(ended: EndedRun | undefined, outputs: readonly NodeOutput[]): void {
+  #observe(ended: EndedRun | undefined, outputs: readonly NodeOutput[]): void {
     if (ended !== undefined) this.#ended(ended);
     for (const output of outputs) {
       if (output.kind === "timeline") this.#incident(output.entry);
@@ -111,20 +110,20 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
     const { view, cib } = this.#node.observe();
     if (view !== undefined) this.#nodes(view.members);
     for (const record of this.#fencings.take(cib.fencing)) {
-      this.#say("fencing", fencingVariables(record));
+      this.#emit("fencing", fencingVariables(record));
     }
     this.#attributeChanges();
   }
 
   #attributeChanges(): void {
-    // Reading them costs time in every step.
+    // Reading the attributes would otherwise cost time in every step.
     const isWanted = this.#alerts.some((alert) => isAbout(alert, "attributes"));
-    const sight = isWanted
+    const snapshot = isWanted
       ? { ...this.#node.observe(), transient: this.#node.attributes() }
       : undefined;
-    for (const [name, value] of this.#attributes.take(sight)) {
+    for (const [name, value] of this.#attributes.take(snapshot)) {
       const variables = { attribute_name: name, attribute_value: value };
-      this.#say("attributes", { kind: "attribute", node: this.#self, ...variables });
+      this.#emit("attributes", { kind: "attribute", node: this.#self, ...variables });
     }
   }
 
@@ -133,7 +132,7 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
     if (command.isRetry === true && !(command.action === "start" && outcome.rc === 0)) return;
     const interval = command.env[META_INTERVAL] ?? "0";
     if (command.action === "monitor") {
-      // A probe asks what is so; only an answer that changed is news.
+      // Probes send no alert, and a recurring monitor sends one only when its result changes.
       const key = `${command.resource} ${interval}`;
       const known = this.#monitored.get(key);
       this.#monitored.set(key, outcome.rc);
@@ -141,14 +140,14 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
         return;
       }
     }
-    this.#say("resources", resourceVariables(this.#self, command, outcome, interval));
+    this.#emit("resources", resourceVariables(this.#self, command, outcome, interval));
   }
 
   /** Reported like a start, so that a script routes the address in a provider's network again. */
   #kept({ message, fields }: Note): void {
     const outcome = { rc: 0, durationMs: 0, message };
     const command = { action: "start", resource: String(fields?.["resource"]) };
-    this.#say("resources", resourceVariables(this.#self, command, outcome, "0"));
+    this.#emit("resources", resourceVariables(this.#self, command, outcome, "0"));
   }
 
   #nodes(members: readonly string[]): void {
@@ -159,23 +158,23 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
   }
 
   #nodeChanged(node: string, desc: string): void {
-    this.#say("nodes", { kind: "node", node, desc });
+    this.#emit("nodes", { kind: "node", node, desc });
   }
 
   #incident(entry: TimelineEntry): void {
     if (entry.origin?.split("/")[0] !== this.#self) return;
     if (entry.drill !== undefined) {
       const variables = drillVariables(this.#self, entry.message, entry.drill);
-      for (const subject of ["incidents", TURNS] as const) this.#say(subject, variables);
+      for (const subject of ["incidents", TURNS] as const) this.#emit(subject, variables);
     }
-    if (PHASES.has(entry.phase)) this.#say("incidents", incidentVariables(this.#self, entry));
-    for (const turn of this.#turns.after(entry)) {
-      this.#say(TURNS, incidentVariables(this.#self, turn));
+    if (PHASES.has(entry.phase)) this.#emit("incidents", incidentVariables(this.#self, entry));
+    for (const turn of this.#boundaries.after(entry)) {
+      this.#emit(TURNS, incidentVariables(this.#self, turn));
     }
   }
 
-  #say(subject: AlertEvent["subject"], variables: AlertEvent["variables"]): void {
-    this.#tell(this.#alerts, { subject, variables });
+  #emit(subject: AlertEvent["subject"], variables: AlertEvent["variables"]): void {
+    this.#listener(this.#alerts, { subject, variables });
   }
 }
 

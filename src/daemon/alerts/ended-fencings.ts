@@ -5,8 +5,8 @@ import type { FencingRecord } from "../../model/cluster/cib.ts";
 const NOT_ENDED: readonly FencingRecord["outcome"][] = ["pending", "withdrawn"];
 
 /**
- * Finds the fencings that end while this daemon runs, each once. The earlier ones appear in the CIB too, when the
- * log is applied after the start, and all appear again when a snapshot replaces it.
+ * Reports each fencing that ends while this daemon runs, once. Earlier fencings must be skipped: they appear in
+ * the CIB when the log is replayed at startup, and again when a snapshot is installed.
  */
 export class EndedFencings {
   #records: readonly FencingRecord[];
@@ -21,7 +21,7 @@ export class EndedFencings {
     this.#since = Math.min(this.#since ?? wall, wall);
   }
 
-  /** Those of the CIB's records that have ended since the last call. */
+  /** Returns the records of the fencings that have ended since the last call. */
   take(records: readonly FencingRecord[]): FencingRecord[] {
     if (records === this.#records) return [];
     const known = new Set(this.#records.map(keyOf));
@@ -31,7 +31,7 @@ export class EndedFencings {
 
   #isNews({ outcome, over, finishedAt }: FencingRecord): boolean {
     if (NOT_ENDED.includes(outcome) || over) return false;
-    // By the DC's clock. Where that is far behind, the DC at least reports the fencing.
+    // `finishedAt` comes from the DC's clock. If that is far behind, at least the DC reports the fencing.
     return finishedAt === undefined || finishedAt >= (this.#since ?? finishedAt);
   }
 }

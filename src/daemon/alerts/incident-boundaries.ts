@@ -1,28 +1,28 @@
 import type { TimelineEntry } from "../../model/reports/control.ts";
 
 /**
- * Finds the beginning and the end of each incident in what a node records, for alerts that are about
- * nothing else. Every member records that a node is lost, but only the DC records what is done about it. So
- * the beginning is reported with the first such step, and by one node.
+ * Finds the beginning and the end of each incident in a node's timeline entries. Every member records the loss of
+ * a node, but only the DC records the recovery. The beginning is therefore reported with the DC's first step, so
+ * that only one node reports it.
  */
-export class IncidentTurns {
+export class IncidentBoundaries {
   #beginning: TimelineEntry | undefined;
   /** The incident that was reported last. */
-  #told: string | undefined;
+  #reported: string | undefined;
 
-  /** What is to be reported after this entry, in order. */
+  /** Returns the entries to report after this one, in order. */
   after(entry: TimelineEntry): TimelineEntry[] {
     const { incident, phase, ends } = entry;
     if (ends !== undefined) return [{ ...entry, incident: ends, phase: "stable" }];
     if (incident === undefined) return [];
     if (phase === "fault" || phase === "detection") {
-      const isNew = incident !== this.#told && incident !== this.#beginning?.incident;
+      const isNew = incident !== this.#reported && incident !== this.#beginning?.incident;
       if (isNew) this.#beginning = entry;
       return [];
     }
     const beginning = this.#beginning?.incident === incident ? [this.#beginning] : [];
     this.#beginning = undefined;
-    this.#told = incident;
+    this.#reported = incident;
     return phase === "stable" ? [...beginning, entry] : beginning;
   }
 }

@@ -8,7 +8,7 @@ import { interfaceFaultName, readInterfaceFault } from "../../model/network/inte
 import type { WatchedNode } from "./alert-watch.ts";
 import { type EndedRun, WatchedRuns } from "./watched-runs.ts";
 
-/** What became of a resource on this node. */
+/** The new state of a resource on this node. */
 export interface NotifyChange {
   readonly settings: NotifySettings;
   readonly state: NotifyState;
@@ -16,16 +16,16 @@ export interface NotifyChange {
 
 export interface NotifyPorts {
   readonly settings: readonly NotifySettings[];
-  /** The last state reported of each resource, also by the previous daemon. */
+  /** The last reported state of each resource, including reports by the previous daemon. */
   readonly told: ReadonlyMap<string, NotifyState>;
   readonly tell: (change: NotifyChange) => void;
 }
 
-/** The state of a primitive on this node, by the last run of its agent that shows it. */
+/** The state of a primitive on this node, according to the last conclusive run of its agent. */
 type Condition = "active" | "inactive" | "failed" | "not-startable";
 
-/** After these a resource or a check may be in another state, even if nothing else follows. */
-const TELLING: ReadonlySet<NodeInput["kind"]> = new Set(["agent-done", "probed", "network"]);
+/** Inputs that can change the state of a resource or check without causing any output. */
+const STATE_INPUTS: ReadonlySet<NodeInput["kind"]> = new Set(["agent-done", "probed", "network"]);
 
 const META_INTERVAL = "OCF_RESKEY_CRM_meta_interval";
 
@@ -46,18 +46,18 @@ const META_INTERVAL = "OCF_RESKEY_CRM_meta_interval";
 export class NotifyWatch implements WatchedNode {
   readonly #node: WatchedNode;
   readonly #tell: NotifyPorts["tell"];
-  readonly #told: Map<string, NotifyState>;
+  readonly #reported: Map<string, NotifyState>;
   readonly #runs = new WatchedRuns();
   readonly #conditions = new Map<string, Condition>();
   #settings: readonly NotifySettings[];
-  /** No longer defined, and not yet stopped here. */
+  /** Resources that were removed from the definition but have not stopped here yet. */
   #removed: readonly NotifySettings[] = [];
   #isLeaving = false;
 
   constructor(node: WatchedNode, { settings, told, tell }: NotifyPorts) {
     this.#node = node;
     this.#settings = settings;
-    this.#told = new Map(told);
+    this.#reported = new Map(told);
     this.#tell = tell;
   }
 
@@ -90,9 +90,9 @@ export class NotifyWatch implements WatchedNode {
       }
     }
     if (this.#settings.length + this.#removed.length === 0) return outputs;
-    // To read the attributes costs something, and in an idle cluster nothing follows from most steps.
-    if (outputs.length === 0 && !TELLING.has(input.kind)) return outputs;
-    this.#look(kept);
+    // Reading the attributes is costly, and most steps of an idle cluster have no effect.
+    if (outputs.length === 0 && !STATE_INPUTS.has(input.kind)) return outputs;
+    this.#reportChanges(kept);
     if (this.#isLeaving && outputs.some(({ kind }) => kind === "exit")) this.#left();
     return outputs;
   }
@@ -100,32 +100,33 @@ export class NotifyWatch implements WatchedNode {
   #define(settings: readonly NotifySettings[]): void {
     const names = new Set(settings.map(({ resource }) => resource));
     const gone = [...this.#settings, ...this.#removed].filter(({ resource }) => {
-      return !names.has(resource) && this.#told.has(resource);
+      return !names.has(resource) && this.#reported.has(resource);
     });
     this.#removed = gone;
     this.#settings = settings;
   }
 
-  #look(kept: ReadonlySet<string>): void {
+  #reportChanges(kept: ReadonlySet<string>): void {
     const attributes = this.#node.attributes();
     for (const settings of this.#settings) {
       const { resource, members } = settings;
       const state = this.#stateOf(settings, attributes);
       const isKept = state === "MASTER" && members.some((member) => kept.has(member));
-      if (state !== undefined && (isKept || state !== this.#told.get(resource))) {
-        this.#say({ settings, state });
+      if (state !== undefined && (isKept || state !== this.#reported.get(resource))) {
+        this.#report({ settings, state });
       }
     }
     for (const settings of this.#removed) {
       const isActive = settings.members.some((each) => this.#conditions.get(each) === "active");
       if (isActive) continue;
-      if (this.#told.get(settings.resource) !== "STOP") this.#say({ settings, state: "STOP" });
+      if (this.#reported.get(settings.resource) !== "STOP")
+        this.#report({ settings, state: "STOP" });
       this.#removed = this.#removed.filter((each) => each !== settings);
     }
   }
 
-  #say(change: NotifyChange): void {
-    this.#told.set(change.settings.resource, change.state);
+  #report(change: NotifyChange): void {
+    this.#reported.set(change.settings.resource, change.state);
     this.#tell(change);
   }
 
@@ -149,7 +150,8 @@ export class NotifyWatch implements WatchedNode {
 
   #left(): void {
     for (const settings of this.#settings) {
-      if (this.#told.get(settings.resource) !== "STOP") this.#say({ settings, state: "STOP" });
+      if (this.#reported.get(settings.resource) !== "STOP")
+        this.#report({ settings, state: "STOP" });
     }
   }
 
@@ -173,7 +175,7 @@ function conditionAfter(
     case "stop":
     case "migrate_to":
       if (rc !== OCF.success) return "failed";
-      // After a start that failed it is stopped, and can't run here until somebody cleans up.
+      // After a failed start, the resource cannot run here until it is cleaned up.
       return before === "not-startable" ? before : "inactive";
     case "monitor": {
       if (isActive) return "active";

@@ -4,8 +4,8 @@ import type { Instant } from "../../core/units.ts";
 import { type EndedRun, WatchedRuns } from "./watched-runs.ts";
 
 /**
- * Observes a node's machine, and reports each run of an agent whose result counts. The exit code alone does not
- * tell that: the machine may discard it, and repeat the run.
+ * Observes a node's machine and reports each agent run whose result counts. The exit code is not enough to decide
+ * that, because the machine may discard a result and repeat the run.
  */
 export class RunWatch implements Machine<NodeInput, NodeOutput> {
   readonly #node: Machine<NodeInput, NodeOutput>;

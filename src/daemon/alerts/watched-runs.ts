@@ -7,7 +7,7 @@ export interface EndedRun {
   readonly outcome: AgentOutcome;
 }
 
-/** Pairs the runs of agents that a node's machine begins with their ends. It has to see every step. */
+/** Matches agent runs with their results. It must see every step of the machine. */
 export class WatchedRuns {
   readonly #running = new Map<number, AgentCommand>();
 

@@ -11,7 +11,7 @@ import {
 } from "../../wire/arbiter-frame.ts";
 import type { ClusterKey } from "../../wire/cluster-key.ts";
 
-/** Clusters that one arbiter keeps a register for: a bound for its memory and its file. */
+/** The most clusters that one arbiter serves. This bounds its memory and its file. */
 const CLUSTERS_MAX = 1_000;
 
 export interface ArbiterKeys {
@@ -21,33 +21,33 @@ export interface ArbiterKeys {
   readonly clusterKeys: ReadonlyMap<string, readonly ClusterKey[]>;
 }
 
-export interface ArbiterDeskOptions extends ArbiterKeys {
+export interface ArbiterServerOptions extends ArbiterKeys {
   readonly registers: ReadonlyMap<string, RegisterState>;
   readonly sealer: ArbiterSealer;
-  /** Must be durable when it returns: the answer is a promise. */
+  /** The registers must be durable when this returns, because nodes rely on the reply. */
   readonly save: (registers: ReadonlyMap<string, RegisterState>) => void;
   readonly log: (level: "info" | "warn" | "error", message: string) => void;
 }
 
 /**
- * Answers the frames of nodes. What is not authentic is counted and not answered, so that nobody
- * learns anything from it and nobody else is sent anything.
+ * Answers the frames of nodes. Unauthenticated frames are counted but not answered, so the arbiter reveals nothing
+ * and cannot be used to reflect traffic.
  */
-export class ArbiterDesk {
-  readonly #options: ArbiterDeskOptions;
+export class ArbiterServer {
+  readonly #options: ArbiterServerOptions;
   readonly #registers: Map<string, RegisterState>;
   #keys: readonly ClusterKey[] = [];
   #keysById: ReadonlyMap<string, readonly ClusterKey[]> = new Map();
   dropped = 0;
-  #hasToldOfLater = false;
+  #hasWarnedOfFormat = false;
 
-  constructor(options: ArbiterDeskOptions) {
+  constructor(options: ArbiterServerOptions) {
     this.#options = options;
     this.#registers = new Map(options.registers);
     this.setKeys(options);
   }
 
-  /** Only these are accepted from now on. */
+  /** Replaces the accepted keys. */
   setKeys({ keys, clusterKeys }: ArbiterKeys): void {
     const own = [...clusterKeys].map(
       ([cluster, each]) => [arbiterClusterId(cluster), each] as const,
@@ -60,7 +60,7 @@ export class ArbiterDesk {
     return this.#registers.size;
   }
 
-  /** The reply to a frame; undefined: there is none. Never throws. */
+  /** Returns the reply to a frame, if there is one. Never throws. */
   answer(bytes: Uint8Array, from: string): Uint8Array | undefined {
     const { sealer } = this.#options;
     const keysOf = (id: string) => this.#keysById.get(id) ?? this.#keys;
@@ -72,42 +72,45 @@ export class ArbiterDesk {
     const named = Buffer.from(bytes.subarray(7, 15)).toString("hex");
     if (request === undefined || key === undefined || named !== id) {
       this.dropped += 1;
-      this.#tellOfLater(bytes, from);
+      this.#warnOfNewerFormat(bytes, from);
       return undefined;
     }
     const { cluster, node, token } = request;
     const before = this.#registers.get(cluster);
     const after = applyToRegister(before, request.request);
     if (after !== before && after !== undefined) {
-      if (!this.#keep(cluster, node, after)) return undefined;
+      if (!this.#store(cluster, node, after)) return undefined;
     }
     const reply: ArbiterReply = { token, state: after };
     return sealer.seal("reply", key, cluster, reply);
   }
 
-  /** Once: anybody can send such frames. */
-  #tellOfLater(bytes: Uint8Array, from: string): void {
+  /** Warns only once, because such frames are not authenticated. */
+  #warnOfNewerFormat(bytes: Uint8Array, from: string): void {
     const version = laterVersion(bytes);
-    if (version === undefined || this.#hasToldOfLater) return;
-    this.#hasToldOfLater = true;
+    if (version === undefined || this.#hasWarnedOfFormat) return;
+    this.#hasWarnedOfFormat = true;
     this.#options.log(
       "warn",
-      `a node at ${from} asks in format ${version}; this arbiter reads up to ${ARBITER_VERSION}, and does not answer: upgrade paceline here`,
+      `a node at ${from} uses format ${version}; this arbiter supports up to ${ARBITER_VERSION} and does not answer: upgrade paceline here`,
     );
   }
 
-  #keep(cluster: string, node: string, state: RegisterState): boolean {
+  #store(cluster: string, node: string, state: RegisterState): boolean {
     const { save, log } = this.#options;
     const before = this.#registers.get(cluster);
     if (before === undefined && this.#registers.size >= CLUSTERS_MAX) {
-      log("warn", `no room for cluster ${cluster}: ${CLUSTERS_MAX} clusters are kept already`);
+      log(
+        "warn",
+        `no room for cluster ${cluster}: ${CLUSTERS_MAX} clusters are already registered`,
+      );
       return false;
     }
     this.#registers.set(cluster, state);
     try {
       save(this.#registers);
     } catch (error) {
-      // It may or may not be on the disk, so neither answer would be true: none is given.
+      // The change may or may not be on disk, so no reply would be reliable.
       const reason = errorText(error);
       log("error", `cannot write the registers: ${reason}`);
       if (before === undefined) this.#registers.delete(cluster);

@@ -12,7 +12,7 @@ import type { ClusterKey } from "../../wire/cluster-key.ts";
 import { randomSeed } from "../../wire/seal.ts";
 import { DAEMON_EXIT } from "../common/exit-codes.ts";
 import { KeyWatch } from "../common/key-watch.ts";
-import { ArbiterDesk, type ArbiterKeys } from "./arbiter-server.ts";
+import { type ArbiterKeys, ArbiterServer } from "./arbiter-server.ts";
 
 export interface ArbiterOptions {
   /** ADDRESS:PORT or [ADDRESS]:PORT. */
@@ -41,7 +41,7 @@ export async function runArbiter(options: ArbiterOptions): Promise<void> {
   if (file.damaged !== undefined) {
     log.error({ event: "arbiter" }, `the registers could not be read; kept as ${file.damaged}`);
   }
-  const desk = new ArbiterDesk({
+  const server = new ArbiterServer({
     ...arbiterKeys(files),
     registers: file.registers,
     sealer: new ArbiterSealer(randomSeed()),
@@ -51,24 +51,26 @@ export async function runArbiter(options: ArbiterOptions): Promise<void> {
   const { host, port } = splitPlace(options.listen);
   const socket = createSocket(isIPv6(host) ? "udp6" : "udp4");
   socket.on("message", (bytes, from) => {
-    const reply = desk.answer(bytes, from.address);
-    // A lost reply is asked for again, so an error of the network needs no more than that.
+    const reply = server.answer(bytes, from.address);
+    // Send errors are ignored: the node repeats a request that gets no reply.
     if (reply !== undefined) socket.send(reply, from.port, from.address, () => undefined);
   });
   socket.once("error", (error) => fail(`cannot listen on ${options.listen}: ${error.message}`, 1));
   await new Promise<void>((resolve) => socket.bind(port, host, resolve));
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, () => process.exit(0));
-  const watches = files.map((file) => watchKeys(file, () => desk.setKeys(arbiterKeys(files)), log));
+  const watches = files.map((file) =>
+    watchKeys(file, () => server.setKeys(arbiterKeys(files)), log),
+  );
   process.on("SIGHUP", () => {
     log.info({ event: "reload" }, "received SIGHUP: reading the key files again");
     for (const watch of watches) watch.look();
   });
-  const clusters = `${desk.clusters} ${desk.clusters === 1 ? "cluster" : "clusters"}`;
+  const clusters = `${server.clusters} ${server.clusters === 1 ? "cluster" : "clusters"}`;
   log.info({ event: "started" }, `arbiter on ${options.listen}, knows ${clusters}`);
   await createServiceNotifier(process.env).notify({ ready: true, status: "arbiter" });
 }
 
-/** One file of keys. `cluster`: only that one uses them. */
+/** A key file. If `cluster` is set, the keys apply to that cluster only. */
 interface ArbiterKeyFile {
   readonly path: string;
   readonly cluster: string | undefined;
@@ -97,7 +99,7 @@ function arbiterKeys(files: readonly ArbiterKeyFile[]): ArbiterKeys {
   return { keys: shared.flatMap(({ keys }) => keys), clusterKeys: new Map(own) };
 }
 
-/** A cluster changes its keys without a stop; the arbiter, which has them too, goes along. */
+/** Reloads a changed key file, so that clusters can rotate keys without restarting the arbiter. */
 function watchKeys(file: ArbiterKeyFile, onChange: () => void, log: Logger): KeyWatch {
   const { path } = file;
   return new KeyWatch({

@@ -18,24 +18,24 @@ export interface SharedDiskOptions {
   readonly cluster: string;
   readonly self: string;
   readonly nodes: readonly string[];
-  /** The first seals, any opens. */
+  /** The first key seals frames; any key may open them. */
   readonly keys: readonly ClusterKey[];
 }
 
 const LENGTH_BYTES = 4;
 
-/** How often a request that others overtook is tried again, and how long the next by name waits. */
+/** The attempts for a contended request, and the back-off per position in name order. */
 const ATTEMPTS_MAX = 5;
 const GIVE_WAY_MS = 50;
 
-/** The slot of a node: by its name alone, so that it stays the same when the definition changes. */
+/** The slot of a node. It depends only on the name, so it survives changes of the definition. */
 export function slotOf(name: string): number {
   let hash = 0x811c9dc5;
   for (const byte of Buffer.from(name)) hash = Math.imul(hash ^ byte, 0x01000193) >>> 0;
   return hash % SLOT_COUNT;
 }
 
-/** The vote register on a shared disk; see `disk-register.ts`. One question at a time. */
+/** The vote register on a shared disk; see `disk-register.ts`. Handles one request at a time. */
 export class SharedDisk {
   readonly #options: SharedDiskOptions;
   readonly #sealer = new ArbiterSealer(randomSeed());
@@ -48,7 +48,7 @@ export class SharedDisk {
 
   /** Resolves with the answer, or with `failed`; never rejects. A disk that hangs answers late. */
   async ask(request: RegisterRequest): Promise<TieBreakerAnswer> {
-    // Two at once would write the slot against each other.
+    // Concurrent requests would overwrite each other in this node's slot.
     if (this.#busy) return { kind: "failed", detail: "the disk has not answered yet" };
     this.#busy = true;
     try {
@@ -84,13 +84,13 @@ export class SharedDisk {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       const answer = await this.#attempt(this.#slots, request);
       if (answer !== undefined) return answer;
-      // The first by name continues at once, so that two never stop each other forever.
+      // The first node in name order retries at once, which prevents a livelock.
       await sleep(place * GIVE_WAY_MS);
     }
     return { kind: "failed", detail: "other nodes are writing to it" };
   }
 
-  /** Undefined: others wanted the same change at the same time. */
+  /** Resolves with undefined if another node was changing the register at the same time. */
   async #attempt(
     disk: SharedSlots,
     request: RegisterRequest,
@@ -125,7 +125,7 @@ export class SharedDisk {
     for (const [index, bytes] of all.entries()) {
       if (bytes[0] === 0 && bytes.every((byte) => byte === 0)) continue;
       const content = this.#decode(bytes);
-      // What cannot be read may hide a promise, so nothing is decided beside it.
+      // An unreadable slot may contain a promise, so no decision is safe.
       if (content === undefined || slotOf(content.node) !== index) {
         throw new Error(
           `slot ${index} of ${this.#options.path} belongs to another cluster, or is damaged`,

@@ -10,13 +10,13 @@ import { SharedDisk } from "./shared-disk.ts";
 /** How long a ping target has to answer. */
 const PING_TIMEOUT_MS = 1_000;
 
-/** The tie-breakers of a definition, asked for real. Connections are made with the first question. */
+/** Queries the tie-breakers of a definition. Connections are opened on first use. */
 export class TieBreakers {
   readonly #node: string;
   #keys: readonly ClusterKey[];
   #definition: Definition;
   #arbiter: ArbiterClient | undefined;
-  /** With which it is asked. */
+  /** The keys that `#arbiter` was created with. */
   #arbiterKeys: readonly ClusterKey[] = [];
   #disk: SharedDisk | undefined;
 
@@ -26,7 +26,6 @@ export class TieBreakers {
     this.#keys = keys;
   }
 
-  /** Another definition is in force. */
   configure(definition: Definition): void {
     this.#definition = definition;
     this.close();
@@ -44,7 +43,7 @@ export class TieBreakers {
     this.#disk = undefined;
   }
 
-  /** Resolves with the answer or with `failed`; may reject where something unforeseen happens. */
+  /** Resolves with the answer or with `failed`. May reject on an unexpected error. */
   async ask(ask: TieBreakerAsk): Promise<TieBreakerAnswer> {
     if (ask.means === "ping") return await this.#ping();
     if (ask.request === undefined) return { kind: "failed", detail: "nothing was asked" };

@@ -3,19 +3,19 @@ import { isDeepStrictEqual } from "node:util";
 import { type KeyFileProblem, readKeyFile } from "../../io/storage/key-file.ts";
 import type { ClusterKey } from "../../wire/cluster-key.ts";
 
-/** A change of keys is made by hand, node after node. */
-const LOOK_EVERY_MS = 1_000;
+/** Polling is fast enough, because operators rotate keys one node at a time. */
+const POLL_MS = 1_000;
 
 export interface KeyWatchOptions {
   readonly path: string;
-  /** Those that are in use. */
+  /** The keys in use. */
   readonly keys: readonly ClusterKey[];
   readonly onKeys: (keys: readonly ClusterKey[]) => void;
-  /** The file can't be used, and the keys stay as they were; undefined: it can again. */
+  /** Called when the file becomes unusable (the old keys stay in use), and with undefined when it recovers. */
   readonly onProblem: (problem: KeyFileProblem | undefined) => void;
 }
 
-/** Takes up the keys of the cluster when their file changes, so that they can be changed without a stop. */
+/** Reloads the cluster's keys when their file changes, so that they can be rotated without a restart. */
 export class KeyWatch {
   readonly #options: KeyWatchOptions;
   #keys: readonly ClusterKey[];
@@ -24,7 +24,7 @@ export class KeyWatch {
   constructor(options: KeyWatchOptions) {
     this.#options = options;
     this.#keys = options.keys;
-    watchFile(options.path, { interval: LOOK_EVERY_MS, persistent: false }, () => this.look());
+    watchFile(options.path, { interval: POLL_MS, persistent: false }, () => this.look());
   }
 
   look(): void {

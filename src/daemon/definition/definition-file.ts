@@ -8,7 +8,7 @@ import { errorText } from "../../core/error-text.ts";
 import { replaceFile, rewriteFile } from "../../io/storage/atomic-file.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 
-/** `paceline config diff` shows all: the log is to say what kind of difference it is. */
+/** The log shows only the first changes; `paceline config diff` shows all. */
 const CHANGES_MAX = 10;
 
 /** The local cluster.yaml: read at start, replaced when the cluster commits another text. */
@@ -16,13 +16,13 @@ export class DefinitionFile {
   readonly path: string;
   readonly #copy: string | undefined;
   #committed: string | undefined;
-  /** A committed text that may not be the newest: what stands in the file may be newer. */
+  /** A committed text that may be outdated; the file may hold a newer one. */
   #older: string | undefined;
-  /** Where the last text is that was replaced without having been applied. */
+  /** The path of the backup of the last edit that was replaced without being applied. */
   #kept: string | undefined;
   /** The text in force here when the daemon last ended, if the file has been edited since. */
   #editedFrom: string | undefined;
-  /** What was found when the file was last looked at: it is read again only if it was touched. */
+  /** The result of the last comparison. The file is read again only if its metadata changes. */
   #looked: { readonly mark: string; readonly differs: boolean } | undefined;
 
   #keptText: string | undefined;
@@ -38,7 +38,7 @@ export class DefinitionFile {
     this.#copy = copy;
   }
 
-  /** The definition that was in force here last; undefined: nothing usable is kept. */
+  /** Loads the definition that was last active here, if a usable copy exists. */
   loadCopy(): Definition | undefined {
     const text = this.#readCopy();
     return text === undefined ? undefined : loadDefinition(text, { inForce: true }).definition;
@@ -54,8 +54,8 @@ export class DefinitionFile {
   }
 
   /**
-   * At the start of the daemon: somebody may have edited the file since the last one ended. An edit of
-   * the text that is still in force is then left where it is, to be applied.
+   * Called at startup to detect an edit made since the previous daemon ended. An edit of the text that is still
+   * active is left in place, so that it can be applied.
    */
   noticeEdit(): void {
     const copy = this.#readCopy();
@@ -68,7 +68,7 @@ export class DefinitionFile {
     try {
       if (from !== to) chmodSync(this.path, to);
     } catch {
-      // A read-only file is as its owner provided it.
+      // A read-only file keeps its mode.
     }
   }
 
@@ -77,11 +77,11 @@ export class DefinitionFile {
     try {
       replaceFile(this.#copy, text, { mode: 0o600, lasting: true });
     } catch {
-      // A disk that refuses is reported elsewhere.
+      // Write failures of the state directory are reported elsewhere.
     }
   }
 
-  /** Loads the file; a problem is a text for the person who wrote it. */
+  /** Loads the file, or describes the problem for its author. */
   load(): { definition: Definition } | { problem: string } {
     let bytes: Uint8Array;
     try {
@@ -107,13 +107,13 @@ export class DefinitionFile {
       : { definition };
   }
 
-  /** As it was committed, if it was: without what Windows put around it. */
+  /** The file's text, decoded in the same way as for a commit (Windows editors use other encodings). */
   #text(): string {
     const bytes = readFileSync(this.path);
     return decodeDefinition(bytes).text ?? bytes.toString();
   }
 
-  /** Whether the file is another text than the one that was committed last; false before any was. */
+  /** Whether the file differs from the last committed text; false if none was committed. */
   differs(): boolean {
     if (this.#committed === undefined) return false;
     let mark = "absent";
@@ -140,14 +140,14 @@ export class DefinitionFile {
     }
   }
 
-  /** A text that somebody wrote and the cluster never took, until that file is gone. */
+  /** The path of the backup of an edit that was never applied, as long as that file exists. */
   get keptAs(): string | undefined {
     return this.#kept !== undefined && existsSync(this.#kept) ? this.#kept : undefined;
   }
 
   /**
-   * The node goes by this committed text until it hears which is the newest. The file is left alone;
-   * returns whether it holds another text.
+   * Notes the committed text that the node uses until it learns the newest one. Returns whether the file differs
+   * from it; the file is not changed.
    */
   expect(text: string): boolean {
     this.#older = text;
@@ -159,10 +159,9 @@ export class DefinitionFile {
   }
 
   /**
-   * Puts the newest committed text in place. A text that was never committed is kept beside it, because
-   * someone wrote it; returns where, and what it would have changed. `edited`: the file is left alone,
-   * since it was edited from just this text. One of the `earlier` committed texts is not an edit: it
-   * may come from a backup or a system image.
+   * Writes the newest committed text to the file. An edit that was never committed is backed up, and `kept` gives
+   * its path and its changes. `edited` means that the file was left alone, because it is an edit of exactly this
+   * text. One of the `earlier` committed texts is not an edit: it may come from a backup or a system image.
    */
   replace(
     text: string,
@@ -180,7 +179,7 @@ export class DefinitionFile {
     this.#looked = undefined;
     this.problem = undefined;
     let current: string | undefined;
-    // It may hold passwords, and what mode it has on the other nodes is not known here.
+    // The file may hold passwords, and its mode on the other nodes is unknown.
     let mode = 0o600;
     try {
       current = this.#text();
@@ -214,7 +213,7 @@ export class DefinitionFile {
   }
 }
 
-/** A file with secrets is not for all users. A mode such as 0640 was chosen for a group, and stays. */
+/** A file with secrets must not be world-readable. A mode such as 0640 was chosen for a group, and stays. */
 function modeFor(text: string, mode: number): number {
   return (mode & 0o007) !== 0 && hasSecrets(text) ? mode & 0o700 : mode;
 }
@@ -224,7 +223,7 @@ function commitsAs(written: string, committed: string): boolean {
   return written === committed || keepAddressNames(written, committed) === committed;
 }
 
-/** What a text that was not applied would change in the committed one, in a few lines. */
+/** Summarizes how an unapplied text differs from the committed one. */
 function changesOf(committed: string, written: string): string[] {
   const { definition, diagnostics } = loadDefinition(written, { file: "" });
   if (definition === undefined) {

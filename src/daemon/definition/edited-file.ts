@@ -3,15 +3,14 @@ import { join } from "node:path";
 import type { Logger } from "pino";
 import { applyDefinition } from "./reload.ts";
 
-/** While nodes are being restarted there may be no coordinator, or another one each time. */
+/** While nodes restart, the DC may be missing or change repeatedly. */
 const TRIES = 20;
 const PAUSE_MS = 3000;
 
 /**
- * A cluster.yaml that was edited before a restart. Who stops or restarts the daemon, or the machine, means
- * the file to be in force then, as with most services: it is applied, if the definition that it was
- * edited from still is. On several nodes at once the same edit is applied once. After a crash, which
- * not intended, the file is left alone: `status` names it.
+ * Handles a cluster.yaml that was edited before a restart. As with most services, operators expect a restart to
+ * activate the file. It is therefore applied, provided that the definition it is based on is still active. The
+ * same edit on several nodes is applied once. After a crash the file is left alone, and `status` reports it.
  */
 export class EditedFile {
   readonly #options: { readonly config: string; readonly runDir: string };
@@ -35,16 +34,16 @@ export class EditedFile {
     }
   }
 
-  /** The daemon ends on request. */
+  /** Records that the daemon was stopped on request. */
   stopped(): void {
     try {
       writeFileSync(this.#endMark, "");
     } catch {
-      // The next start takes it for a crash, and leaves an edited file alone.
+      // The next start assumes a crash and leaves an edited file alone.
     }
   }
 
-  /** The definition in force is `version`, and the file was edited from that. */
+  /** Handles an edit that is based on `version`, the active definition. */
   found(version: number): void {
     const { config } = this.#options;
     const edited = `${config} was edited since this daemon ended`;
@@ -59,10 +58,10 @@ export class EditedFile {
 
   #apply(version: number, tries: number): void {
     const how = ["--comment", "edited before a restart", "--base", String(version)];
-    applyDefinition(this.#options, how, (isApplied, said, mayRetry) => {
+    applyDefinition(this.#options, how, (isApplied, output, mayRetry) => {
       if (mayRetry && tries > 1) {
         setTimeout(() => this.#apply(version, tries - 1), PAUSE_MS).unref();
-      } else this.#log[isApplied ? "info" : "error"]({ event: "definition-edited" }, said);
+      } else this.#log[isApplied ? "info" : "error"]({ event: "definition-edited" }, output);
     });
   }
 }

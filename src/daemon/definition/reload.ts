@@ -4,12 +4,12 @@ import { PACKAGE_ROOT } from "../../io/package-root.ts";
 
 const COMMAND = fileURLToPath(new URL("dist/cli/main.js", PACKAGE_ROOT));
 
-/** Exit codes of `paceline`: no daemon, no quorum or coordinator, timed out. */
-const NOT_NOW: readonly number[] = [3, 4, 7];
+/** Exit codes of `paceline`: no daemon, no quorum or DC, timed out. */
+const RETRYABLE_EXIT_CODES: readonly number[] = [3, 4, 7];
 
 /**
- * SIGHUP asks many daemons to read their files again. Here that is `paceline config apply`, as for
- * `systemctl reload`: the definition is one for all nodes, and is checked before it is in force.
+ * Runs `paceline config apply`, as `systemctl reload` does. The daemon cannot simply read the file again, because
+ * the definition is shared by all nodes and must be validated first.
  */
 export function applyDefinition(
   { config, runDir }: { readonly config: string; readonly runDir: string },
@@ -28,5 +28,7 @@ export function applyDefinition(
   child.stdout.on("data", hear);
   child.stderr.on("data", hear);
   child.on("error", (error) => onEnd(false, error.message, false));
-  child.on("close", (code) => onEnd(code === 0, said.trim(), NOT_NOW.includes(code ?? 0)));
+  child.on("close", (code) =>
+    onEnd(code === 0, said.trim(), RETRYABLE_EXIT_CODES.includes(code ?? 0)),
+  );
 }

@@ -11,11 +11,11 @@ import type {
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { changeCells } from "../../views/explain/changes-view.ts";
 import { whatIfLines } from "../../views/explain/what-if-view.ts";
-import type { PageQuestions } from "./page-queries.ts";
+import type { PageQueries } from "./page-queries.ts";
 
 export type AskDaemon = (request: ControlRequest) => Promise<ControlReply>;
 
-/** What the page gets when it asks for something; its script shows it. */
+/** The response to a request from the page's script. */
 export interface PageAnswer {
   readonly status: number;
   readonly body:
@@ -38,11 +38,11 @@ export function refused({ message, hint }: Pick<ControlFailure, "message" | "hin
 }
 
 /**
- * The effect of a change, in the words of the command line. A DC of the first release would never
- * answer, which its status shows beforehand.
+ * Describes the effect of a change as the CLI does. A DC of release 0.1 would never answer, so its features are
+ * checked first.
  */
-export async function foretell(
-  questions: PageQuestions,
+export async function previewChange(
+  questions: PageQueries,
   ask: AskDaemon,
   status: StatusReport | undefined,
   what: Omit<WhatIfRequest, "method">,

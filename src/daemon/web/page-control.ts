@@ -6,24 +6,30 @@ import type { MonitoringSettings } from "../../model/definition/definition.ts";
 import type { ControlRequest, ManualChange } from "../../model/reports/control.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { changeFor, type PageWish, readWish, wishWords } from "../../monitoring/page-commands.ts";
-import { type AskDaemon, foretell, type PageAnswer, refused, sendAnswer } from "./page-answers.ts";
-import type { PageQuestions } from "./page-queries.ts";
+import {
+  type AskDaemon,
+  type PageAnswer,
+  previewChange,
+  refused,
+  sendAnswer,
+} from "./page-answers.ts";
+import type { PageQueries } from "./page-queries.ts";
 
 export interface PageControlOptions {
-  readonly questions: PageQuestions;
+  readonly questions: PageQueries;
   readonly ask: AskDaemon;
-  /** Why nothing can be changed though the definition allows it; undefined: it can. */
+  /** Reports why control is unavailable although the definition enables it; undefined clears the problem. */
   readonly onTrouble: (problem: MonitoringProblem | undefined) => void;
-  /** What was done, or refused, and from where. */
+  /** Logs performed and refused actions with the client's address. */
   readonly log: (level: "info" | "warn", message: string) => void;
   readonly now: () => Instant;
 }
 
-/** After a wrong token an address must wait so long before its next try. */
+/** The time that a client address must wait after sending a wrong token. */
 const PAUSE_MS: Millis = 2_000;
 const PAUSED_MAX = 1_000;
 
-/** A token file that is missing or wrong may be mended at any time. */
+/** A missing or invalid token file may be repaired at any time. */
 const RETRY_MS: Millis = 5_000;
 
 const BODY_BYTES_MAX = 4_096;
@@ -33,14 +39,14 @@ const OFF = {
   hint: "see `control` in `paceline help monitoring`",
 };
 
-/** What people do from the status page: only where the definition wants it, and with the token. */
+/** Performs actions from the status page. They must be enabled in the definition and require the token. */
 export class PageControl {
   readonly #options: PageControlOptions;
-  /** Address to when it may try again, oldest first. */
+  /** The time at which each client address may try again, oldest first. */
   readonly #paused = new Map<string, Instant>();
   #tokenFile: string | undefined;
   #isOffered = false;
-  #again: NodeJS.Timeout | undefined;
+  #retry: NodeJS.Timeout | undefined;
 
   constructor(options: PageControlOptions) {
     this.#options = options;
@@ -52,27 +58,27 @@ export class PageControl {
 
   configure(settings: MonitoringSettings | undefined): void {
     this.#tokenFile = settings?.tokenFile;
-    this.#look();
+    this.#readToken();
   }
 
   close(): void {
-    clearTimeout(this.#again);
+    clearTimeout(this.#retry);
   }
 
   readonly route: MonitoringRoute = async (request, response) => {
     sendAnswer(response, await this.#answer(request, response));
   };
 
-  /** The token, read anew each time: a file that was changed counts at once. */
-  #look(): string | undefined {
-    clearTimeout(this.#again);
+  /** The token is read for every request, so that a changed file takes effect at once. */
+  #readToken(): string | undefined {
+    clearTimeout(this.#retry);
     const read = this.#tokenFile === undefined ? undefined : readPageToken(this.#tokenFile);
     const problem = read !== undefined && "problem" in read ? read.problem : undefined;
     this.#isOffered = read !== undefined && problem === undefined;
     this.#options.onTrouble(problem);
     if (problem !== undefined) {
-      this.#again = setTimeout(() => this.#look(), RETRY_MS);
-      this.#again.unref();
+      this.#retry = setTimeout(() => this.#readToken(), RETRY_MS);
+      this.#retry.unref();
     }
     return read !== undefined && "token" in read ? read.token : undefined;
   }
@@ -81,13 +87,13 @@ export class PageControl {
     const from = request.socket.remoteAddress?.replace(/^::ffff:/, "") ?? "a local socket";
     const refusal = this.#refuse(request, from);
     if (refusal !== undefined) {
-      // What it still sends is not read.
+      // The rest of the request is not read.
       response.setHeader("Connection", "close");
       return refusal;
     }
     const wish = readWish(await readJson(request));
     if (wish === undefined)
-      return { ...refused({ message: "that can't be done here" }), status: 400 };
+      return { ...refused({ message: "that action is not supported" }), status: 400 };
     const status = await this.#options.ask({ method: "status" });
     if (!status.ok) return refused(status);
     const author = `page ${from}`;
@@ -95,14 +101,14 @@ export class PageControl {
     const change = changeFor(wish, report, author);
     if ("ok" in change) return refused(change);
     const { questions, ask } = this.#options;
-    if (wish.isPreview) return await foretell(questions, ask, report, change);
+    if (wish.isPreview) return await previewChange(questions, ask, report, change);
     return await this.#act(wish, change, author);
   }
 
   #refuse({ headers }: IncomingMessage, from: string): PageAnswer | undefined {
-    const token = this.#look();
+    const token = this.#readToken();
     if (token === undefined) return { ...refused(OFF), status: 403 };
-    // A page of another site can't send this type without asking first, and that is refused.
+    // A cross-origin page cannot send this content type without a preflight request, which is refused.
     if (!/^application\/json\s*(;|$)/i.test(headers["content-type"] ?? "")) {
       return { ...refused({ message: "only JSON is accepted" }), status: 415 };
     }
@@ -143,7 +149,7 @@ export class PageControl {
   }
 }
 
-/** Undefined: it is too long, or no JSON. */
+/** Resolves with undefined if the body is too long or is not JSON. */
 async function readJson(request: IncomingMessage): Promise<unknown> {
   const parts: Buffer[] = [];
   let size = 0;

@@ -10,7 +10,7 @@ export interface Page {
   readonly policy: string;
 }
 
-/** The page in one piece, with the scripts that lie beside it. */
+/** Reads the page and inlines its scripts. */
 export function readPage(): Page {
   const html = readFileSync(new URL("page.html", FOLDER), "utf8").replace(
     /<script src="([a-z-]+\.js)"><\/script>/g,

@@ -1,18 +1,18 @@
 import type { Millis } from "../../core/units.ts";
 
-/** A person asks a few, and a page asks again for explanations when things change. */
+/** Users send few queries, but a page requests its explanations again after each change. */
 const WAITING_MAX = 50;
 
-/** The DC makes a plan for each: it is to have four fifths of the time for itself. */
+/** Each query makes the DC plan. The pause leaves it four fifths of its time for other work. */
 const REST_SHARE = 4;
 const REST_MAX_MS: Millis = 5_000;
 
-/** What pages ask of the DC: one question after the other, with a rest after each. */
-export class PageQuestions {
+/** Sends the queries of status pages to the DC one at a time, with a pause after each. */
+export class PageQueries {
   #turn: Promise<void> = Promise.resolve();
   #waiting = 0;
 
-  /** Undefined: too many wait. */
+  /** Resolves with undefined if too many queries are waiting. */
   async ask<Answer>(question: () => Promise<Answer>): Promise<Answer | undefined> {
     if (this.#waiting >= WAITING_MAX) return undefined;
     this.#waiting += 1;

@@ -19,24 +19,24 @@ import { listenText, serverWords } from "../../views/status/service-view.ts";
 import { clusterFacts, summaryLine } from "../../views/status/status-view.ts";
 
 export interface PageSource extends Observed {
-  /** False: nobody answered, as while a DC is elected; the report is the one before. */
+  /** False if the last query failed, as during an election; `report` is then the previous one. */
   readonly isAnswered: boolean;
   readonly timeline: readonly TimelineEntry[];
   readonly addresses: readonly AddressResource[];
   /** The addresses of each node, one for each link. */
   readonly places: ReadonlyMap<string, readonly string[]>;
-  /** People may change things from the page. */
+  /** Whether the page offers control actions. */
   readonly isControlled?: boolean;
 }
 
 const INCIDENTS_MAX = 10;
 const CHANGES_MAX = 20;
 
-/** What the page shows, as its script takes it; texts are those of `paceline status`. */
+/** The data for the page's script. The texts are those of `paceline status`. */
 export function pageState(source: PageSource, at: WallTime): object {
   const { report, self, ageMs, timeline } = source;
   if (report === undefined) return waiting(source, at);
-  // The answer may have been kept for a while, or be the last one for long.
+  // The report may be cached, or be the last one received a long time ago.
   const aged = report.isOwnView === true ? report : { ...report, ageMs: ageMs ?? 0 };
   const problems = findProblems(aged);
   const resources = report.resources.filter((row) => !isGone(row) && !isQuiet(row));
@@ -45,7 +45,7 @@ export function pageState(source: PageSource, at: WallTime): object {
   return {
     ...{ self, version: source.version, at },
     ...{ cluster: report.cluster, headline: summaryLine(aged, problems) },
-    // Cut off, it knows what it runs itself, and no more.
+    // An isolated node knows only its own resources.
     seesAll: wholeReport(source)?.resources.some(isUnconfirmed) === false,
     isWell: !problems.some(({ severity }) => severity === "error"),
     worst: problems[0]?.severity ?? "info",
@@ -95,7 +95,7 @@ function waiting({ self, version }: PageSource, at: WallTime): object {
   };
 }
 
-/** How this node hears the others, and how the DC does: of that one only whether it does. */
+/** The links of this node, with their measurements, and those of the DC, with their state only. */
 function linkRows({ self, peers }: PageSource, { dc, nodes }: StatusReport): HeardLinks[] {
   const own = peers.map(({ node, ...heard }) => ({ from: self, to: node, ...heard }));
   if (dc === null || dc === self) return own;
@@ -103,7 +103,7 @@ function linkRows({ self, peers }: PageSource, { dc, nodes }: StatusReport): Hea
   return [...own, ...others.map(({ name, links }) => ({ from: dc, to: name, links }))];
 }
 
-/** Each with its servers, in the words of `paceline server list`. */
+/** The services and their servers, worded as in `paceline server list`. */
 function serviceRows({ services = [] }: StatusReport): object[] {
   return services.map((service) => ({
     ...{ name: service.name, listen: listenText(service), node: service.node },
@@ -143,8 +143,8 @@ function shownIncident({ entries, ...incident }: Incident): object {
   };
 }
 
-/** Why a resource is where it is, a sentence each: those of `paceline explain`. */
-export function whyWords({ placements }: ExplainReport, report: StatusReport): string[] {
+/** The sentences of `paceline explain` about the placement of a resource. */
+export function explanationLines({ placements }: ExplainReport, report: StatusReport): string[] {
   const stateOf = (name: string): string | undefined =>
     stateWords(report.nodes.find((node) => node.name === name));
   return placements.flatMap((placement) => placementWords(placement, stateOf, undefined));

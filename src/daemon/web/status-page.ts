@@ -3,27 +3,27 @@ import type { Millis } from "../../core/units.ts";
 import { EventStreams } from "../../io/http/event-streams.ts";
 import { type MonitoringRoute, send } from "../../io/http/monitoring-server.ts";
 import type { ExplainReport } from "../../model/reports/control.ts";
-import { type AskDaemon, foretell, sendAnswer, TOO_MANY } from "./page-answers.ts";
+import { type AskDaemon, previewChange, sendAnswer, TOO_MANY } from "./page-answers.ts";
 import { type Page, readPage } from "./page-file.ts";
-import type { PageQuestions } from "./page-queries.ts";
-import { type PageSource, pageState, whyWords } from "./page-state.ts";
+import type { PageQueries } from "./page-queries.ts";
+import { explanationLines, type PageSource, pageState } from "./page-state.ts";
 
 export interface StatusPageOptions {
-  /** As things are now, or nearly so: it rests between two looks. */
+  /** Fetches the current state. Calls are rate-limited, so it may be slightly old. */
   readonly look: () => Promise<PageSource>;
   readonly onError: (error: unknown) => void;
   readonly ask: AskDaemon;
-  readonly questions: PageQuestions;
+  readonly questions: PageQueries;
 }
 
-/** Changes come in bursts: what follows within this time is shown together. Between two looks there is a rest anyway. */
-const GATHER_MS: Millis = 20;
+/** Changes come in bursts. Those within this time are shown together. */
+const DEBOUNCE_MS: Millis = 20;
 
 /** Ages and link quality change constantly; and a page that gets no updates says that it is out of date. */
-const AGAIN_MS: Millis = 5_000;
+const REFRESH_MS: Millis = 5_000;
 
-/** What is under way, or is this node's own view, may end without an event here. */
-const SOON_MS: Millis = 500;
+/** A transition, or a period with only the local view, may end without an event on this node. */
+const FAST_REFRESH_MS: Millis = 500;
 
 /** The page at `/`. While it is not open anywhere, it costs nothing. */
 export class StatusPage {
@@ -31,9 +31,9 @@ export class StatusPage {
   readonly #streams = new EventStreams();
   #page: Page | undefined;
   #timer: NodeJS.Timeout | undefined;
-  /** Something has changed since the last look began. */
+  /** Whether anything has changed since the last refresh began. */
   #isOutdated = false;
-  #isLooking = false;
+  #isRefreshing = false;
 
   constructor(options: StatusPageOptions) {
     this.#options = options;
@@ -51,7 +51,7 @@ export class StatusPage {
   /** Something that the page shows may have changed. */
   changed(): void {
     if (this.#streams.size === 0 || this.#isOutdated) return;
-    this.#outdated(GATHER_MS);
+    this.#outdated(DEBOUNCE_MS);
   }
 
   close(): void {
@@ -71,20 +71,20 @@ export class StatusPage {
     } else this.#outdated(0);
   }
 
-  /** What is being looked at now may be of before: there is another look after it. */
+  /** Schedules a refresh. One in progress may have missed the change, so another follows it. */
   #outdated(ms: Millis): void {
     this.#isOutdated = true;
-    if (!this.#isLooking) this.#showIn(ms);
+    if (!this.#isRefreshing) this.#showIn(ms);
   }
 
   #showIn(ms: Millis): void {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
-      // Nothing that goes wrong here may end the daemon; the page says that it hears nothing.
+      // An error here must not end the daemon. The page shows that it gets no updates.
       this.#show().catch((error: unknown) => {
-        this.#isLooking = false;
+        this.#isRefreshing = false;
         this.#options.onError(error);
-        this.#showIn(AGAIN_MS);
+        this.#showIn(REFRESH_MS);
       });
     }, ms);
     this.#timer.unref();
@@ -92,18 +92,18 @@ export class StatusPage {
 
   async #show(): Promise<void> {
     this.#isOutdated = false;
-    this.#isLooking = true;
+    this.#isRefreshing = true;
     const source = await this.#options.look();
-    this.#isLooking = false;
+    this.#isRefreshing = false;
     this.#streams.send(JSON.stringify(pageState(source, Date.now())));
     if (this.#streams.size === 0) return;
     this.#showIn(this.#pauseAfter(source));
   }
 
   #pauseAfter({ isAnswered, report }: PageSource): Millis {
-    if (!isAnswered || this.#isOutdated) return GATHER_MS;
+    if (!isAnswered || this.#isOutdated) return DEBOUNCE_MS;
     const isAtRest = report?.isOwnView !== true && report?.transition.state === "idle";
-    return isAtRest ? AGAIN_MS : SOON_MS;
+    return isAtRest ? REFRESH_MS : FAST_REFRESH_MS;
   }
 
   async #explain(url: string, response: ServerResponse): Promise<void> {
@@ -114,7 +114,7 @@ export class StatusPage {
     if (reply === undefined) sendAnswer(response, TOO_MANY);
     else if (!reply.ok || report === undefined) sendAnswer(response, { status: 404, body: [] });
     else {
-      const body = whyWords(reply.result as ExplainReport, report);
+      const body = explanationLines(reply.result as ExplainReport, report);
       sendAnswer(response, { status: 200, body });
     }
   }
@@ -123,7 +123,7 @@ export class StatusPage {
     const lost = parameterOf(url, "node");
     const { questions, ask, look } = this.#options;
     const { report } = await look();
-    sendAnswer(response, await foretell(questions, ask, report, { lost }));
+    sendAnswer(response, await previewChange(questions, ask, report, { lost }));
   }
 }
 

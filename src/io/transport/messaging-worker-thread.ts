@@ -1,4 +1,5 @@
 // The global would be loaded at its first use, when V8 no longer takes its bytecode (v8-flags.ts).
+
 import { performance } from "node:perf_hooks";
 import {
   type MessagePort,
@@ -17,6 +18,7 @@ import { peerQuality } from "../../messaging/peers/peer-quality.ts";
 import type { MessagingConfig, PeerEvent } from "../../model/cluster/peer.ts";
 import { randomSeed } from "../../wire/seal.ts";
 import { InterimSealer } from "../guardian/interim-sealer.ts";
+import { monotonic } from "../host/monotonic-clock.ts";
 import { inPauses } from "../runtime/idle-work.ts";
 import { PriorityLender } from "../runtime/priority-lender.ts";
 import { TakeoverPriority } from "../runtime/takeover-priority.ts";
@@ -227,11 +229,6 @@ class MessagingThread {
     this.#tellNow();
     this.#port.close();
   }
-}
-
-/** The process-wide monotonic clock: times in events compare with the main thread's. */
-function monotonic(): Instant {
-  return Number(process.hrtime.bigint()) / 1e6;
 }
 
 if (parentPort !== null) {

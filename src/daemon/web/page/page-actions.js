@@ -1,10 +1,10 @@
 "use strict";
-/* What the page asks and does: "what if this node dies now?", and control where the definition allows it. */
+/* The page's what-if queries and, if the definition allows them, its controls. */
 
-/** What a person asked last: an answer to an earlier question is not shown. */
+/** The number of the latest query. Answers to earlier ones are not shown. */
 let questions = 0;
 
-/** Asks, and shows the answer; `act`: what a button below it does, with its words. */
+/** Runs a query and shows the answer. `act` is the action and label of an optional button below it. */
 async function ask(title, question, act) {
   questions += 1;
   const own = questions;
@@ -32,7 +32,7 @@ function showAnswer(title, { rows = [], lines = [], problem, hint }, act) {
   $("ask-close").onclick = () => $("ask").close();
 }
 
-/** What the daemon answers; a sentence where that is no JSON. */
+/** Parses the daemon's response. A body that is not JSON is treated as an error message. */
 async function answerOf(request) {
   try {
     const text = await (await request).text();
@@ -49,7 +49,7 @@ function whatIfButton(name) {
   return button;
 }
 
-/** Typed once, and forgotten with the page. */
+/** The token is entered once and kept only while the page is open. */
 let token = "";
 let offers = [];
 let offersText;
@@ -57,7 +57,7 @@ let offersText;
 function showOffers(next, places = []) {
   $("s-control").hidden = next.length === 0;
   const text = JSON.stringify([next, places]);
-  // What is being chosen stays as it is unless something else is on offer.
+  // The user's selection is left alone unless the choices have changed.
   if (next.length === 0 || text === offersText) return;
   offersText = text;
   const moves = places.map((node) => ({ words: `move to ${node}`, action: "migrate", node }));
@@ -103,7 +103,7 @@ function preview() {
 }
 
 async function post(wish) {
-  // A browser can't even send it, and would say that nobody answers.
+  // A browser refuses to send such a header, which would look like a daemon that does not answer.
   if (!/^[\x21-\x7e]*$/.test(token)) {
     token = "";
     return { problem: "the token is wrong", hint: "it has letters, digits and -._~+/= only" };

@@ -1,13 +1,13 @@
 "use strict";
-/* Draws the nodes as people do on paper: a box each, in it what it runs, below it its ends of the links. */
+/* Draws each node as a box, with its resources inside and its links below. */
 
 const UNKNOWN = "not known from here";
 const ENDS = { up: "good", down: "bad", unknown: "quiet" };
 
-/** Node to its card: its button stays the same. */
+/** The card of each node, reused so that its button is not replaced. */
 const cards = new Map();
 
-/** How long ago something began, in whole units: what changes all the time can't be read. */
+/** An age in whole units, because a figure that changes constantly is hard to read. */
 const age = (at, now) => span(Math.max(0, Math.floor((now - at) / 1000) * 1000));
 
 function held({ id, role, since: at, isBad }, now) {
@@ -15,7 +15,7 @@ function held({ id, role, since: at, isBad }, now) {
   return make("li", {}, make("span", { class: isBad && "bad" }, isBad ? `✗ ${id}` : id), make("span", { class: "quiet" }, state.join(" ")));
 }
 
-/** Members of a group stand together, under its name. */
+/** Lists resources, with the members of a group under its name. */
 function heldList(resources, now) {
   const groups = new Map();
   for (const each of resources) {
@@ -53,7 +53,7 @@ function node(each, now, seesAll) {
   return cell;
 }
 
-/** What should run, and does not. */
+/** The card for resources that run on no node. */
 function nowhere(resources, now) {
   if (resources.length === 0) return [];
   return [make("div", { class: "node" }, make("article", { class: "card nowhere", "aria-label": "on no node" }, make("div", {}, make("h3", { class: "bad" }, "On no node"), heldList(resources, now))))];
@@ -65,5 +65,5 @@ function link({ from, to, links, roundTripMs, latenessMs, lossShare }) {
   return row(["", "to", "", "round trip", "jitter", "loss"], [from, to, states, lasts(roundTripMs), lasts(latenessMs), share(lossShare)]);
 }
 
-/** What the DC says of others has no figures: it is of use where something is down. */
+/** The DC's links have no measurements, so they are shown only if one is down. */
 const isWorthARow = ({ links, roundTripMs }, self) => roundTripMs !== undefined || self || links.some(({ up }) => !up);

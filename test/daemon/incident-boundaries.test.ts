@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { IncidentTurns } from "../../src/daemon/alerts/incident-boundaries.ts";
+import { IncidentBoundaries } from "../../src/daemon/alerts/incident-boundaries.ts";
 import type { TimelineEntry } from "../../src/model/reports/control.ts";
 
 /** What is told, by the phases and numbers of the entries. */
 function told(...entries: readonly (readonly [incident: string | undefined, phase: string])[]) {
-  const turns = new IncidentTurns();
+  const turns = new IncidentBoundaries();
   return entries.flatMap(([incident, phase], index) => {
     const entry = { at: index, phase, message: `${phase} ${index}` } as TimelineEntry;
     const whole = incident === undefined ? entry : { ...entry, incident };
@@ -28,7 +28,7 @@ test("a node that only sees another one go leaves the telling to the DC", () => 
 });
 
 test("what an incident left ends with a message of its own, once it is solved", () => {
-  const turns = new IncidentTurns();
+  const turns = new IncidentBoundaries();
   const entry = { at: 9, phase: "note", message: "all is well again", ends: "a" } as const;
   expect(turns.after(entry)).toMatchObject([{ incident: "a", phase: "stable" }]);
 });

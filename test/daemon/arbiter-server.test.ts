@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { ArbiterDesk } from "../../src/daemon/arbiter/arbiter-server.ts";
+import { ArbiterServer } from "../../src/daemon/arbiter/arbiter-server.ts";
 import type { RegisterRequest, RegisterState } from "../../src/model/cluster/vote-register.ts";
 import {
   ArbiterSealer,
@@ -16,11 +16,11 @@ class DeskLab {
   saved: ReadonlyMap<string, RegisterState> = new Map();
   readonly log: string[] = [];
   isDiskFull = false;
-  readonly desk: ArbiterDesk;
+  readonly desk: ArbiterServer;
   readonly #sealer = new ArbiterSealer(7);
 
   constructor(registers: ReadonlyMap<string, RegisterState> = new Map()) {
-    this.desk = new ArbiterDesk({
+    this.desk = new ArbiterServer({
       keys: [SHARED],
       clusterKeys: new Map([["bank", [OWN]]]),
       registers,
@@ -120,7 +120,7 @@ describe("the arbiter", () => {
       expect(lab.desk.answer(frame, "10.0.0.1")).toBeUndefined();
     }
     expect(lab.log).toEqual([
-      "warn: a node at 10.0.0.1 asks in format 2; this arbiter reads up to 1, and does not answer: upgrade paceline here",
+      "warn: a node at 10.0.0.1 uses format 2; this arbiter supports up to 1 and does not answer: upgrade paceline here",
     ]);
     expect(lab.saved.size).toBe(0);
   });
