@@ -2,8 +2,8 @@ import type { Command } from "commander";
 import { createPaint } from "../views/format/paint.ts";
 import { wrapped } from "../views/format/word-wrap.ts";
 import { usageError } from "./common/cli-error.ts";
+import type { ProgramHost } from "./common/command-maker.ts";
 import { helpTopics, topicText } from "./common/help-topics.ts";
-import type { ProgramHost } from "./program.ts";
 
 /** `paceline help resource migrate` (commander's own goes one level deep only), `paceline help quorum`. */
 export function addHelpCommand(program: Command, { host }: ProgramHost): void {

@@ -3,9 +3,8 @@ import { VERSION_WITH_COMMIT } from "../core/version.ts";
 import { addAgentCommands } from "./agent/program-agent.ts";
 import { addAlertCommands } from "./alert/program-alert.ts";
 import { addCheckCommands } from "./check/program-check.ts";
-import type { CliContext } from "./common/cli-context.ts";
-import { EXIT_CODE_HELP, type ExitCode } from "./common/cli-exit-codes.ts";
-import { commandMaker, prepareCommand } from "./common/command-maker.ts";
+import { EXIT_CODE_HELP } from "./common/cli-exit-codes.ts";
+import { commandMaker, type ProgramHost, prepareCommand } from "./common/command-maker.ts";
 import { addConfigCommands } from "./config/program-config.ts";
 import { addDrillCommand } from "./drill/program-drill.ts";
 import { addFenceCommands } from "./fence/program-fence.ts";
@@ -13,18 +12,11 @@ import { addImportCommands } from "./import/program-import.ts";
 import { addNodeCommands } from "./node/program-node.ts";
 import { addHelpCommand, topicList } from "./program-help.ts";
 import { addResourceCommands } from "./resource/program-resource.ts";
-import type { CliProcess, GlobalOptions } from "./run-cli.ts";
 import { addServerCommands } from "./server/program-server.ts";
 import { addSetupCommands } from "./setup/program-setup.ts";
 import { addSimulateCommands } from "./simulate/program-simulate.ts";
 import { addStatusCommands } from "./status/program-status.ts";
 import { addTicketCommands } from "./ticket/program-ticket.ts";
-
-export interface ProgramHost {
-  readonly host: CliProcess;
-  readonly makeContext: (globals: GlobalOptions) => CliContext;
-  readonly setExit: (code: ExitCode) => void;
-}
 
 /** The whole command line. Each command family has its own folder. */
 export function buildProgram(programHost: ProgramHost): Command {

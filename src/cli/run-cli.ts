@@ -1,22 +1,12 @@
 import { CommanderError } from "commander";
 import type { Diagnostic } from "../model/definition/diagnostic.ts";
 import { createPaint, plain } from "../views/format/paint.ts";
-import { type CliContext, printJson } from "./common/cli-context.ts";
+import { type CliContext, type CliProcess, printJson } from "./common/cli-context.ts";
 import { type ShownError, shownError } from "./common/cli-error.ts";
 import { EXIT } from "./common/cli-exit-codes.ts";
+import type { GlobalOptions } from "./common/command-maker.ts";
 import { withWholeWaits } from "./common/program-options.ts";
 import { buildProgram } from "./program.ts";
-
-/** The process around the CLI, so that tests can run it inside theirs. */
-export interface CliProcess {
-  readonly env: Readonly<Record<string, string | undefined>>;
-  readonly color: boolean;
-  readonly interactive: boolean;
-  out(text: string): void;
-  err(text: string): void;
-  now(): number;
-  ask(question: string): Promise<string>;
-}
 
 /** Runs one command line; resolves with the exit code and never rejects. */
 export async function runCli(args: readonly string[], host: CliProcess): Promise<number> {
@@ -42,12 +32,6 @@ export async function runCli(args: readonly string[], host: CliProcess): Promise
     printError(used ?? makeContext(host, {}), shown);
     return shown.exit;
   }
-}
-
-export interface GlobalOptions {
-  readonly runDir?: string;
-  readonly json?: boolean;
-  readonly color?: boolean;
 }
 
 const RUN_DIR = "/run/paceline";

@@ -1,3 +1,4 @@
+import { escapeMarkup } from "../core/markup-text.ts";
 import { nodeNumber } from "../core/node-number.ts";
 import type { NodeReport, ResourceReport, StatusReport } from "../model/reports/status-report.ts";
 import { HELPER_EXIT, type Helper, HelperError, noSuch } from "./helper-context.ts";
@@ -221,17 +222,8 @@ function element(
   attributes: Readonly<Record<string, string | number | boolean>>,
   empty: boolean,
 ): string {
-  const words = Object.entries(attributes).map(([key, value]) => `${key}="${escaped(value)}"`);
+  const words = Object.entries(attributes).map(
+    ([key, value]) => `${key}="${escapeMarkup(String(value))}"`,
+  );
   return `<${[name, ...words].join(" ")}${empty ? "/" : ""}>`;
-}
-
-const ENTITIES: Readonly<Record<string, string>> = {
-  "&": "&amp;",
-  "<": "&lt;",
-  ">": "&gt;",
-  '"': "&quot;",
-};
-
-function escaped(value: string | number | boolean): string {
-  return String(value).replace(/[&<>"]/g, (character) => ENTITIES[character] as string);
 }

@@ -1,5 +1,6 @@
 import { overrideId } from "../model/cluster/override-id.ts";
 import { resourceIdOf } from "../model/definition/instance-id.ts";
+import { INFINITY_SCORE } from "../model/definition/score.ts";
 import type { StatusReport } from "../model/reports/status-report.ts";
 import {
   authorOf,
@@ -174,7 +175,7 @@ export const crmFailcount: Helper = async (context, args) => {
     .flatMap((each) => each.failcounts)
     .filter((each) => each.node === node)
     .reduce((sum, each) => Math.max(sum, each.count), 0);
-  const value = count >= 1_000_000 ? "INFINITY" : String(count);
+  const value = count >= INFINITY_SCORE ? "INFINITY" : String(count);
   const text = options.has("quiet")
     ? value
     : `scope=status  name=fail-count-${resource} value=${value}`;

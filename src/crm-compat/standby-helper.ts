@@ -1,3 +1,4 @@
+import { isTrue } from "../core/written-boolean.ts";
 import { overrideId } from "../model/cluster/override-id.ts";
 import { authorOf, type Helper, type HelperContext, localNode } from "./helper-context.ts";
 import { type OptionTable, parseOptions } from "./helper-options.ts";
@@ -33,7 +34,7 @@ export async function answerStandby(
     const { overrides } = await context.ask({ method: "status" });
     const state = overrides.some((override) => override.id === id) ? "on" : "off";
     context.out(quiet ? `${state}\n` : `scope=nodes  name=standby value=${state}\n`);
-  } else if (/^(on|true|yes|y|1)$/i.test(value)) {
+  } else if (isTrue(value)) {
     const override = { id, kind: "standby", target: node, author: authorOf(context) } as const;
     await context.ask({ method: "override-set", override });
   } else await context.ask({ method: "override-remove", ids: [id] });

@@ -1,3 +1,4 @@
+import { resourceIdOf } from "../model/definition/instance-id.ts";
 import type { TimelineEntry } from "../model/reports/control.ts";
 
 /** After these a resource serves where it did not before. */
@@ -31,7 +32,7 @@ function neededNothing(id: string, incident: readonly TimelineEntry[]): boolean 
   if (end === undefined || mayBeLeft(id, end)) return false;
   return !incident.some(
     ({ resource, operation }) =>
-      BEGINNINGS.includes(operation) && resource?.replace(/:\d+$/, "") === id,
+      BEGINNINGS.includes(operation) && resource !== undefined && resourceIdOf(resource) === id,
   );
 }
 

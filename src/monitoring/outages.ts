@@ -1,4 +1,5 @@
 import type { Millis, WallTime } from "../core/units.ts";
+import { resourceIdOf } from "../model/definition/instance-id.ts";
 import type { TimelineEntry } from "../model/reports/control.ts";
 import { onsetOf } from "../model/reports/incident-times.ts";
 import type { ResourceReport } from "../model/reports/status-report.ts";
@@ -86,7 +87,7 @@ function eventsOf(
     if (phase === "stable") return entry.left === true ? [] : [{ ...event, kind: "settled" }];
     const isNode = resource === undefined && phase === "fault" && node !== "";
     if (isNode) return harmless.has(entry) ? [] : [{ ...event, kind: "failed" }];
-    if (resource?.replace(/:\d+$/, "") !== id) return [];
+    if (resource === undefined || resourceIdOf(resource) !== id) return [];
     if (phase === "fault") {
       return [
         {

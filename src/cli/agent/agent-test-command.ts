@@ -1,5 +1,7 @@
 import { hostname } from "node:os";
 import { fileURLToPath } from "node:url";
+import { checkForeignParams } from "../../config/checks/agent-param-checks.ts";
+import { SourceText } from "../../config/yaml/source-text.ts";
 import { parseDuration } from "../../core/written-duration.ts";
 import { AgentExecutor } from "../../io/executor/agent-executor.ts";
 import { ocfEnvironment } from "../../lrm/ocf-environment.ts";
@@ -20,7 +22,6 @@ import {
   stepsOf,
   type TrialStep,
 } from "./agent-trial.ts";
-import { adviseOnParams } from "./params-advice.ts";
 import { type TestedResource, testedResource } from "./tested-resource.ts";
 import { whileLeftAlone } from "./trial-guard.ts";
 
@@ -182,4 +183,23 @@ function describe({ paint }: CliContext, result: StepResult): string {
   const what = `${action}${when === "" ? "" : ` ${when}`} (${durationMs} ms)`;
   if (ok) return `${paint("green", "✓")} ${what}\n`;
   return `${paint("red", "✗")} ${what}: ${said}\n  → ${otherwise}\n`;
+}
+
+const NOWHERE = { start: 0, end: 0 };
+
+/** Says on standard error what `config check` would say of parameters that were typed. */
+function adviseOnParams(
+  context: CliContext,
+  agent: AgentName,
+  params: Readonly<Record<string, string>>,
+  metaData: AgentMetaData,
+): void {
+  const written = Object.entries(params).map(
+    ([name, text]) => [name, { text, span: NOWHERE, keySpan: NOWHERE }] as const,
+  );
+  const use = { id: agent.type, agent, isTemplate: false, span: NOWHERE, operations: [] };
+  const uses = [{ ...use, params: new Map(written) }];
+  for (const { message, hint } of checkForeignParams(uses, () => metaData, new SourceText(""))) {
+    context.err(`warning: ${message}\n  hint: ${hint}\n`);
+  }
 }

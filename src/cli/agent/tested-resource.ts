@@ -2,6 +2,7 @@ import { loadDefinition } from "../../config/load-definition.ts";
 import { ownNode, thisHost } from "../../io/host/own-node.ts";
 import { withoutRunMeta } from "../../lrm/as-started.ts";
 import type { Definition } from "../../model/definition/definition.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { AgentName } from "../../model/definition/policy-definition.ts";
 import { plan } from "../../policy/make-plan.ts";
 import { type CliContext, withClient } from "../common/cli-context.ts";
@@ -67,7 +68,8 @@ function probeOf(
   const probe = plan(policy, status, Date.now()).actions.find(
     ({ kind, operation, intervalMs, resource, node: on }) =>
       [kind, operation, intervalMs, on].join() === ["resource", "monitor", 0, here].join() &&
-      resource?.replace(/:\d+$/, "") === id,
+      resource !== undefined &&
+      resourceIdOf(resource) === id,
   );
   if (probe?.agent === undefined) return undefined;
   const { agent, params = {}, meta = {} } = probe;

@@ -13,7 +13,7 @@ import { plain } from "../../views/format/paint.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
-import { requireFeature } from "../resource/fail-command.ts";
+import { requireFeature } from "../common/report-names.ts";
 
 interface Trial {
   readonly check: string;

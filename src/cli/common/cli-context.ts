@@ -1,7 +1,19 @@
 import type { WallTime } from "../../core/units.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import type { Paint } from "../../views/format/paint.ts";
+import { usageError } from "./cli-error.ts";
 import { patient } from "./retrying-client.ts";
+
+/** The process around the CLI, so that tests can run it inside theirs. */
+export interface CliProcess {
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly color: boolean;
+  readonly interactive: boolean;
+  out(text: string): void;
+  err(text: string): void;
+  now(): number;
+  ask(question: string): Promise<string>;
+}
 
 /** What a command may use of the outside. Tests hand in another one. */
 export interface CliContext {
@@ -53,4 +65,14 @@ export async function confirm(
   if (!context.interactive) return false;
   const answer = await context.ask(`${question} [y/N] `);
   return /^y(es)?$/i.test(answer.trim());
+}
+
+/** Like `confirm`, but throws a usage error if there is neither a terminal nor `--yes`. */
+export async function confirmOrThrow(
+  context: CliContext,
+  question: string,
+  yes: boolean,
+): Promise<boolean> {
+  if (yes || context.interactive) return await confirm(context, question, yes);
+  throw usageError(`not done, because there is no terminal to ask on: ${question}`, "if so: --yes");
 }

@@ -1,7 +1,18 @@
 import type { Command } from "commander";
-import type { ProgramHost } from "../program.ts";
-import type { CliContext } from "./cli-context.ts";
+import type { CliContext, CliProcess } from "./cli-context.ts";
 import { EXIT, type ExitCode } from "./cli-exit-codes.ts";
+
+export interface GlobalOptions {
+  readonly runDir?: string;
+  readonly json?: boolean;
+  readonly color?: boolean;
+}
+
+export interface ProgramHost {
+  readonly host: CliProcess;
+  readonly makeContext: (globals: GlobalOptions) => CliContext;
+  readonly setExit: (code: ExitCode) => void;
+}
 
 /** A command's work: loads its module only when it is called, so that the others start quickly. */
 export type Action<Options> = (

@@ -1,4 +1,5 @@
 import { didYouMean } from "../../core/suggestion.ts";
+import { type Feature, missingFeature } from "../../model/cluster/feature.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { CliError } from "./cli-error.ts";
 
@@ -47,4 +48,10 @@ export function resourceNames(report: StatusReport): string[] {
 export function activeNodes(rows: readonly ResourceReport[], role?: string): string[] {
   const counted = role === "Promoted" ? rows.filter((row) => row.role === role) : rows;
   return [...new Set(counted.flatMap((row) => row.nodes))].sort();
+}
+
+/** Refuses what that node's daemon, or the coordinator, is too old for. */
+export function requireFeature(report: StatusReport, node: string, feature: Feature): void {
+  const missing = missingFeature(report, node, feature);
+  if (missing !== undefined) throw new CliError("UNSUPPORTED", missing.message, missing.hint);
 }

@@ -66,3 +66,18 @@ function failed(report: StatusReport, target: string, message: string, explain =
   const text = reason === undefined ? message : `${message} (${reason})`;
   return new CliError("NOT_REACHED", text, command ?? `paceline explain ${explain}`);
 }
+
+/** Nothing runs there any more; what is unmanaged may. */
+export function isEmpty(node: string): Verify {
+  return (report) => {
+    const left = report.resources.filter((each) => each.managed && each.nodes.includes(node));
+    if (left.length === 0) return `nothing runs on ${node}`;
+    const names = left.map((each) => each.id).join(", ");
+    const first = left[0];
+    return new CliError(
+      "NOT_REACHED",
+      `still on ${node}: ${names}`,
+      first?.blocked?.command ?? `paceline explain ${first?.resource ?? ""}`,
+    );
+  };
+}

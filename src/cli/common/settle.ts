@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { spanText } from "../../core/span-text.ts";
 import type { Millis, WallTime } from "../../core/units.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
@@ -32,9 +33,7 @@ export async function settle(client: ControlClient, timeoutMs: Millis): Promise<
       const over = code === "TIMED_OUT" || code === "NO_ANSWER" || leftMs <= 0;
       if (!over && !PASSING.has(code)) throw error;
       if (over) throw await notSettled(client, timeoutMs);
-      await new Promise((resolve) => {
-        setTimeout(resolve, RETRY_MS);
-      });
+      await sleep(RETRY_MS);
     }
   }
 }
@@ -74,9 +73,7 @@ export async function settleCalmly(
     const passedMs = performance.now() - started;
     since ??= report.at - passedMs;
     if (timeoutMs - passedMs < 2 * CALM_CHECK_MS || !isShaky(report, since)) return report;
-    await new Promise((resolve) => {
-      setTimeout(resolve, CALM_CHECK_MS);
-    });
+    await sleep(CALM_CHECK_MS);
   }
 }
 

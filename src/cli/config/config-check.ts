@@ -1,6 +1,12 @@
 import { renderDiagnostics } from "../../config/yaml/render-diagnostics.ts";
 import { worstFailoverTimes } from "../../controller/reports/failover-times.ts";
+import { countText } from "../../core/count-text.ts";
+import type { WallTime } from "../../core/units.ts";
+import type { Definition } from "../../model/definition/definition.ts";
 import { moveLimits } from "../../model/network/service-limits.ts";
+import { nextHolding } from "../../policy/rules/holding-times.ts";
+import { plain } from "../../views/format/paint.ts";
+import { clockText } from "../../views/format/time-text.ts";
 import { longestFailovers } from "../../views/reports/failover-view.ts";
 import { type CliContext, printJson } from "../common/cli-context.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
@@ -8,7 +14,6 @@ import { type CheckedSource, readDefinition } from "../common/definition-source.
 import { checkWithAgents } from "./agent-checks.ts";
 import { checkWithBoot } from "./boot-checks.ts";
 import { checkFailovers } from "./failover-checks.ts";
-import { nextDrillLines, nextDrills } from "./next-drills.ts";
 
 /** `paceline config check [file]`: all errors at once, with line, column and a hint. */
 export async function checkConfig(
@@ -36,7 +41,7 @@ export async function checkConfig(
     printJson(context, { valid, errors, warnings, ...more });
   } else {
     showDiagnostics(context, source);
-    const counts = `${counted(errors, "error")}, ${counted(warnings, "warning")}`;
+    const counts = `${countText(errors, "error")}, ${countText(warnings, "warning")}`;
     if (!valid) context.err(`${source.file}: ${counts}\n`);
     else {
       context.out(`${source.file}: ${summary(source, warnings)}\n`);
@@ -69,10 +74,33 @@ function summary(source: CheckedSource, warnings: number): string {
   const size =
     definition === undefined
       ? ""
-      : ` (cluster ${definition.cluster}, ${counted(definition.nodes.length, "node")}, ${counted(definition.policy.resources.length, "resource")})`;
-  return `valid${warnings === 0 ? "" : `, with ${counted(warnings, "warning")}`}${size}`;
+      : ` (cluster ${definition.cluster}, ${countText(definition.nodes.length, "node")}, ${countText(definition.policy.resources.length, "resource")})`;
+  return `valid${warnings === 0 ? "" : `, with ${countText(warnings, "warning")}`}${size}`;
 }
 
-function counted(number: number, noun: string): string {
-  return `${number} ${noun}${number === 1 ? "" : "s"}`;
+const YEAR_SECONDS = 366 * 86_400;
+
+/** When each drill of the definition is due next; null: not within a year. */
+function nextDrills(
+  definition: Definition | undefined,
+  now: WallTime,
+): Readonly<Record<string, WallTime | null>> {
+  const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
+  const times = (definition?.drills ?? []).map(({ name, schedule }) => {
+    const next = nextHolding(schedule, Math.ceil(now / 1_000), YEAR_SECONDS, timeZone);
+    return [name, next === undefined ? null : next * 1_000] as const;
+  });
+  return Object.fromEntries(times);
+}
+
+function nextDrillLines(times: Readonly<Record<string, WallTime | null>>, now: WallTime): string[] {
+  return Object.entries(times).map(([name, at]) => {
+    const when =
+      at === null
+        ? "not due within a year"
+        : at - now < 1_000
+          ? "due now"
+          : `next ${clockText(at, now)}`;
+    return `drill ${plain(name)}: ${when}`;
+  });
 }

@@ -22,12 +22,17 @@ import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { type CheckedSource, readDefinition } from "../common/definition-source.ts";
 import { isWell } from "../common/health-verdict.ts";
-import { waitMs } from "../common/program-options.ts";
+import { type WaitOptions, waitMs, type YesOptions } from "../common/program-options.ts";
 import { settleAndVerify } from "../common/settle.ts";
 import { checkWithAgents } from "./agent-checks.ts";
 import { countDiagnostics, showDiagnostics } from "./config-check.ts";
 import { checkFailovers } from "./failover-checks.ts";
-import type { ApplyOptions } from "./program-config.ts";
+
+export interface ApplyOptions extends WaitOptions, YesOptions {
+  readonly comment?: string;
+  readonly base?: number;
+  readonly dryRun?: boolean;
+}
 
 /** `paceline config show [version]`: the text as written, comments and all. */
 export async function showConfig(

@@ -7,8 +7,7 @@ import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { type CheckedSource, checkBytes } from "../common/definition-source.ts";
 import { countDiagnostics, showDiagnostics } from "./config-check.ts";
-import { applySource } from "./config-command.ts";
-import type { ApplyOptions } from "./program-config.ts";
+import { type ApplyOptions, applySource } from "./config-command.ts";
 
 /**
  * `paceline config edit`: the definition in force in the operator's editor, until it is valid or

@@ -1,20 +1,9 @@
 import type { Command } from "commander";
 import { type CommandMaker, commandGroup } from "../common/command-maker.ts";
-import {
-  readCount,
-  WAIT,
-  type WaitOptions,
-  YES,
-  type YesOptions,
-} from "../common/program-options.ts";
+import { readCount, WAIT, YES } from "../common/program-options.ts";
+import type { ApplyOptions } from "./config-command.ts";
 
 const load = () => import("./config-command.ts");
-
-export interface ApplyOptions extends WaitOptions, YesOptions {
-  readonly comment?: string;
-  readonly base?: number;
-  readonly dryRun?: boolean;
-}
 
 /** `paceline config …`: the definition, from the file to the cluster and back. */
 export function addConfigCommands(program: Command, maker: CommandMaker): void {

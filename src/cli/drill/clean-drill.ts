@@ -1,15 +1,11 @@
-import type { Millis } from "../../core/units.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { overrideFor } from "../common/override-change.ts";
 import { settle } from "../common/settle.ts";
-import { HELD_MS, putBack } from "./drill-return.ts";
+import { HELD_MS, putBack, SETTLE_MS } from "./drill-return.ts";
 import type { DrillMoves } from "./drill-run.ts";
 import type { Drill } from "./drill-target.ts";
-
-/** Slow databases need this long to stop. */
-const SETTLE_MS: Millis = 600_000;
 
 /** The clean way: what somebody would do by hand. */
 export function cleanMoves(context: CliContext, client: ControlClient, drill: Drill): DrillMoves {

@@ -4,19 +4,17 @@ import { maskByForm } from "../../model/definition/secret-mask.ts";
 import type { SummaryRow } from "../../model/reports/plan.ts";
 import { changesView } from "../../views/explain/changes-view.ts";
 import { cutOffText, legText, legView } from "../../views/reports/drill-view.ts";
-import { type CliContext, confirm, printJson, withClient } from "../common/cli-context.ts";
+import { type CliContext, confirmOrThrow, printJson, withClient } from "../common/cli-context.ts";
 import { shownError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { overrideFor } from "../common/override-change.ts";
 import type { YesOptions } from "../common/program-options.ts";
+import { requireFeature } from "../common/report-names.ts";
 import { settle } from "../common/settle.ts";
-import { requireFeature } from "../resource/fail-command.ts";
 import { cleanMoves } from "./clean-drill.ts";
 import { requireAnswers } from "./drill-leg.ts";
-import { refuseOutage } from "./drill-outlook.ts";
-import { recordDrill } from "./drill-record.ts";
-import { type DrillLegs, type DrillMoves, runDrill } from "./drill-run.ts";
-import { type Drill, drillOf } from "./drill-target.ts";
+import { type DrillLegs, type DrillMoves, recordDrill, runDrill } from "./drill-run.ts";
+import { type Drill, drillOf, refuseOutage } from "./drill-target.ts";
 import { cutOffOf, hardMoves } from "./hard-drill.ts";
 
 export interface DrillOptions extends YesOptions {
@@ -121,11 +119,8 @@ async function isAgreed(
   if (warning !== undefined) say(`${warning}\n`);
   const what = name === node ? `What runs on ${node}` : name;
   const question = `${what} is out of service for a moment, twice. Continue?`;
-  if (!yes && !context.interactive) {
-    const message = `not done, because there is no terminal to ask on: ${question}`;
-    throw usageError(message, "if so: --yes");
-  }
-  return await confirm(context, question, yes);
+
+  return await confirmOrThrow(context, question, yes);
 }
 
 function show(context: CliContext, { name, node }: Drill, { away, back }: DrillLegs): void {

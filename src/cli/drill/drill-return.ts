@@ -14,7 +14,8 @@ import type { Drill, Placed } from "./drill-target.ts";
 /** What a drill has set ends by itself after this time, should the command be killed. */
 export const HELD_MS: Millis = 1_800_000;
 
-const SETTLE_MS: Millis = 600_000;
+/** Long enough for a slow database to stop. */
+export const SETTLE_MS: Millis = 600_000;
 /** The daemon here may just be restarting. */
 const INSIST_MS: Millis = 30_000;
 const AGAIN_MS: Millis = 500;

@@ -1,5 +1,9 @@
+import type { DrillOutcome } from "../../model/definition/drill-result.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import type { SummaryRow } from "../../model/reports/plan.ts";
 import type { DrillLeg } from "../../views/reports/drill-view.ts";
-import type { CliContext } from "../common/cli-context.ts";
+import { authorOf, type CliContext, withClient } from "../common/cli-context.ts";
+import { shownError } from "../common/cli-error.ts";
 import { Interruption } from "../common/interruption.ts";
 import { measured, type Observers } from "./drill-leg.ts";
 
@@ -33,5 +37,27 @@ export async function runDrill(
     return { away, back: await measured(observers, interruption, () => moves.back()) };
   } finally {
     interruption.end();
+  }
+}
+
+/** Keeps what came of a drill in the timeline. An earlier release has no place for it. */
+export async function recordDrill(
+  context: CliContext,
+  name: string,
+  outcome: DrillOutcome,
+  detail: string,
+  changes: readonly SummaryRow[] = [],
+): Promise<void> {
+  const moved = changes.flatMap(({ resource }) =>
+    resource === undefined ? [] : resourceIdOf(resource),
+  );
+  const result = { name, outcome, resources: [...new Set(moved)] };
+  const author = authorOf(context);
+  try {
+    await withClient(context, (client) =>
+      client.request({ method: "drill", action: "record", result, detail, author }),
+    );
+  } catch (error) {
+    context.err(`the result is missing in the timeline: ${shownError(error).message}\n`);
   }
 }

@@ -7,13 +7,11 @@ import type { StatusReport } from "../../model/reports/status-report.ts";
 import { authorOf, type CliContext, withClient } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { settle } from "../common/settle.ts";
-import { putBack } from "./drill-return.ts";
+import { putBack, SETTLE_MS } from "./drill-return.ts";
 import type { DrillMoves } from "./drill-run.ts";
 import type { Drill } from "./drill-target.ts";
 
 type CutOff = Extract<DrillRequest, { action: "cut-off" }>;
-
-const SETTLE_MS: Millis = 600_000;
 
 /** The others take over in this time, as far as it is known, and there is some to look at it. */
 const FACTOR = 2;

@@ -12,11 +12,11 @@ import { agoText, clockText } from "../../views/format/time-text.ts";
 import {
   authorOf,
   type CliContext,
-  confirm,
+  confirmOrThrow,
   printJson,
   withClient,
 } from "../common/cli-context.ts";
-import { CliError, usageError } from "../common/cli-error.ts";
+import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { currentStatus } from "../common/override-change.ts";
 import type { YesOptions } from "../common/program-options.ts";
@@ -161,12 +161,7 @@ export async function fenceNode(
     context.out(`${name} is off already\n`);
     return EXIT.ok;
   }
-  if (question !== undefined && !(await confirm(context, question, options.yes === true))) {
-    if (!context.interactive)
-      throw usageError(
-        `not done, because there is no terminal to ask on: ${question}`,
-        "if so: --yes",
-      );
+  if (question !== undefined && !(await confirmOrThrow(context, question, options.yes === true))) {
     context.err("nothing was done\n");
     return EXIT.failed;
   }

@@ -1,7 +1,7 @@
 import { hasSbdHeader, SharedSlots } from "../../io/storage/shared-slots.ts";
 import { plain } from "../../views/format/paint.ts";
-import { type CliContext, confirm, printJson } from "../common/cli-context.ts";
-import { CliError, usageError } from "../common/cli-error.ts";
+import { type CliContext, confirmOrThrow, printJson } from "../common/cli-context.ts";
+import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import type { YesOptions } from "../common/program-options.ts";
 
@@ -19,13 +19,7 @@ export async function wipeSbd(
     throw new CliError("NO_SBD_HEADER", `${disk} has no SBD header, and was not changed`, hint);
   }
   const question = `This erases the first megabyte of ${plain(disk)}. A node that still runs sbd may reset itself. Continue?`;
-  if (!(await confirm(context, question, options.yes === true))) {
-    if (!context.interactive) {
-      throw usageError(
-        `not done, because there is no terminal to ask on: ${question}`,
-        "if so: --yes",
-      );
-    }
+  if (!(await confirmOrThrow(context, question, options.yes === true))) {
     context.err("nothing was done\n");
     return EXIT.failed;
   }

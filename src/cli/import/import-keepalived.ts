@@ -15,7 +15,7 @@ import type { CliContext } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
 import { readForeignText, refuseOtherKind } from "../simulate/cib-text.ts";
-import { writeOut } from "./imported-cluster.ts";
+import { givenAddresses, writeOut } from "./imported-cluster.ts";
 
 export interface ImportKeepalivedOptions {
   readonly cluster?: string;
@@ -65,7 +65,7 @@ export function importKeepalivedCommand(
     const message = `${given[0]?.file} has no vrrp_instance and no virtual_server that could be imported`;
     throw new CliError("NOTHING_TO_IMPORT", message, found.remarks.reason ?? guess);
   }
-  const cluster = clusterOf(hosts, options.cluster, addressesOf(options.address ?? []));
+  const cluster = clusterOf(hosts, options.cluster, givenAddresses(options.address ?? []));
   const { definition } = loadDefinition(writePlain(cluster.plain, []), { simulation: true });
   const text = writePlain(cluster.plain, [
     "Imported from keepalived. Before use:",
@@ -153,14 +153,4 @@ function filesOf(path: string): readonly string[] {
     .filter((name) => matches.test(name) && !name.startsWith("."))
     .sort()
     .map((name) => join(directory, name));
-}
-
-function addressesOf(given: readonly string[]): ReadonlyMap<string, readonly string[]> {
-  const byNode = new Map<string, string[]>();
-  for (const text of given) {
-    const [, node = "", address = ""] = /^([^=]+)=(.+)$/.exec(text) ?? [];
-    if (address === "") throw usageError(`--address ${text}`, "NODE=ADDRESS");
-    byNode.set(node, [...(byNode.get(node) ?? []), address]);
-  }
-  return byNode;
 }

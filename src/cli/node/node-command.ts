@@ -3,11 +3,11 @@ import type { StatusReport } from "../../model/reports/status-report.ts";
 import {
   authorOf,
   type CliContext,
-  confirm,
+  confirmOrThrow,
   printJson,
   withClient,
 } from "../common/cli-context.ts";
-import { CliError, usageError } from "../common/cli-error.ts";
+import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import {
   currentStatus,
@@ -18,6 +18,7 @@ import {
 } from "../common/override-change.ts";
 import type { OverrideOptions, YesOptions } from "../common/program-options.ts";
 import { knownNode } from "../common/report-names.ts";
+import { isEmpty } from "../common/resource-verdicts.ts";
 
 /** A drain waits as long as slow databases need to stop. */
 const DRAIN_WAIT_MS = 600_000;
@@ -67,13 +68,7 @@ export async function readyNode(
 export async function recoverNodes(context: CliContext, options: YesOptions): Promise<ExitCode> {
   const question =
     "Changes that no running node has stored will be lost, so resources that were stopped by hand may start. Continue?";
-  if (!(await confirm(context, question, options.yes === true))) {
-    if (!context.interactive) {
-      throw usageError(
-        `not done, because there is no terminal to ask on: ${question}`,
-        "if so: --yes",
-      );
-    }
+  if (!(await confirmOrThrow(context, question, options.yes === true))) {
     context.err("nothing was done\n");
     return EXIT.failed;
   }
@@ -123,21 +118,6 @@ function notSet(report: StatusReport, node: string, kind: OverrideKind): string 
     `${node} is in ${kind} by the definition, not by hand`,
     `change attributes of ${node} there: paceline config edit`,
   );
-}
-
-/** Nothing runs there any more; what is unmanaged may. */
-export function isEmpty(node: string): Verify {
-  return (report) => {
-    const left = report.resources.filter((each) => each.managed && each.nodes.includes(node));
-    if (left.length === 0) return `nothing runs on ${node}`;
-    const names = left.map((each) => each.id).join(", ");
-    const first = left[0];
-    return new CliError(
-      "NOT_REACHED",
-      `still on ${node}: ${names}`,
-      first?.blocked?.command ?? `paceline explain ${first?.resource ?? ""}`,
-    );
-  };
 }
 
 const isQuiet: Verify = () => "everything there is left as it is";

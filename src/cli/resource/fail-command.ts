@@ -1,4 +1,3 @@
-import { type Feature, missingFeature } from "../../model/cluster/feature.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { blockedText } from "../../views/status/resource-problems.ts";
 import { stoppedText } from "../../views/status/stopped-problems.ts";
@@ -6,10 +5,10 @@ import { authorOf, type CliContext, printJson, withClient } from "../common/cli-
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { waitMs } from "../common/program-options.ts";
-import { knownNode, knownRows } from "../common/report-names.ts";
+import { knownNode, knownRows, requireFeature } from "../common/report-names.ts";
 import { isStarted } from "../common/resource-verdicts.ts";
 import { settle } from "../common/settle.ts";
-import type { PlaceOptions } from "./program-resource.ts";
+import type { PlaceOptions } from "./resource-command.ts";
 
 /** `paceline resource fail RESOURCE`: something that runs well is recovered as if it had failed. */
 export async function failResource(
@@ -95,10 +94,4 @@ function notActive(
   const why = reason === undefined ? "" : ` (${reason})`;
   const message = `${target} does not run, so it cannot fail${why}`;
   return new CliError("NOT_ACTIVE", message, `paceline explain ${target}`);
-}
-
-/** Refuses what that node's daemon, or the coordinator, is too old for. */
-export function requireFeature(report: StatusReport, node: string, feature: Feature): void {
-  const missing = missingFeature(report, node, feature);
-  if (missing !== undefined) throw new CliError("UNSUPPORTED", missing.message, missing.hint);
 }

@@ -1,13 +1,14 @@
 import type { Command } from "commander";
-import { type Action, type CommandMaker, commandGroup } from "../common/command-maker.ts";
-import { OVERRIDE, type OverrideOptions, WAIT } from "../common/program-options.ts";
+import {
+  type Action,
+  type CommandMaker,
+  commandGroup,
+  type OptionSpec,
+} from "../common/command-maker.ts";
+import { OVERRIDE, WAIT } from "../common/program-options.ts";
+import type { PlaceOptions } from "./resource-command.ts";
 
 const load = () => import("./resource-command.ts");
-
-export interface PlaceOptions extends OverrideOptions {
-  readonly role?: string;
-  readonly node?: string;
-}
 
 const ROLE = ["--role <role>", "Promoted: move only the promoted instance of a clone"] as const;
 
@@ -18,7 +19,7 @@ export function addResourceCommands(program: Command, maker: CommandMaker): void
     spec: string,
     description: string,
     action: Action<PlaceOptions>,
-    options: Parameters<CommandMaker["add"]>[4] = OVERRIDE,
+    options: readonly OptionSpec[] = OVERRIDE,
   ) => maker.add<PlaceOptions>(resource, spec, description, action, options);
   add(
     "migrate <resource> [node]",
@@ -81,7 +82,7 @@ type Add = (
   spec: string,
   description: string,
   action: Action<PlaceOptions>,
-  options?: Parameters<CommandMaker["add"]>[4],
+  options?: readonly OptionSpec[],
 ) => Command;
 
 /** For those who write or debug agents. */

@@ -16,7 +16,11 @@ import { type OverrideOptions, waitMs } from "../common/program-options.ts";
 import { activeNodes, knownNode, knownRows, rowsOf } from "../common/report-names.ts";
 import { isFine, isOff, isOn, isStarted, isStopped } from "../common/resource-verdicts.ts";
 import { settleAndVerify } from "../common/settle.ts";
-import type { PlaceOptions } from "./program-resource.ts";
+
+export interface PlaceOptions extends OverrideOptions {
+  readonly role?: string;
+  readonly node?: string;
+}
 
 type Id = string | undefined;
 

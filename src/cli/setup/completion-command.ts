@@ -1,3 +1,4 @@
+import type { Command } from "commander";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { type CliContext, withClient } from "../common/cli-context.ts";
 import { usageError } from "../common/cli-error.ts";
@@ -6,11 +7,15 @@ import { resourceNames } from "../common/report-names.ts";
 import { bashCompletion } from "./completion-script.ts";
 
 /** `paceline completion bash`. */
-export function completionCommand(context: CliContext, shell: string): Promise<ExitCode> {
+export function completionCommand(
+  context: CliContext,
+  program: Command,
+  shell: string,
+): Promise<ExitCode> {
   if (shell !== "bash") {
     throw usageError(`there is no completion for ${shell}`, "paceline completion bash");
   }
-  context.out(bashCompletion());
+  context.out(bashCompletion(program));
   return Promise.resolve(EXIT.ok);
 }
 

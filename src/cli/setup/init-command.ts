@@ -1,11 +1,25 @@
+import { writeFile } from "node:fs/promises";
 import { initTemplate, SPLIT_CHOICES, type SplitChoice } from "../../config/write/init-template.ts";
+import { hasSecrets } from "../../config/yaml/definition-secrets.ts";
 import type { CliContext } from "../common/cli-context.ts";
-import { usageError } from "../common/cli-error.ts";
+import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { checkBytes } from "../common/definition-source.ts";
 import { joinCluster, writeCluster } from "./join-file.ts";
-import { writeNewFile } from "./new-file.ts";
-import type { InitOptions } from "./program-setup.ts";
+
+export interface InitOptions {
+  readonly twoNode?: boolean;
+  readonly cluster?: string;
+  readonly node?: readonly string[];
+  readonly vip?: string;
+  readonly split?: string;
+  readonly witness?: string;
+  readonly tieBreaker?: string;
+  readonly output?: string;
+  readonly write?: boolean;
+  readonly join?: string;
+  readonly directory?: string;
+}
 
 /** `paceline init`: writes a first definition; asks a person for what the options don't say. */
 export async function initCommand(context: CliContext, options: InitOptions): Promise<ExitCode> {
@@ -125,4 +139,15 @@ async function askOptional(context: CliContext, question: string): Promise<strin
 /** Until there is an answer: without it the definition would not load. */
 async function askIfPossible(context: CliContext, question: string): Promise<string | undefined> {
   return context.interactive ? await askFor(context, "", question) : undefined;
+}
+
+/** Writes a definition that was made for somebody; an existing one is somebody's work. */
+async function writeNewFile(context: CliContext, file: string, text: string): Promise<void> {
+  try {
+    await writeFile(file, text, { flag: "wx", mode: hasSecrets(text) ? 0o600 : 0o644 });
+  } catch (error) {
+    if ((error as { code?: unknown }).code !== "EEXIST") throw error;
+    throw new CliError("FILE_EXISTS", `${file} already exists: nothing was written`);
+  }
+  context.out(`wrote ${file}; check it with: paceline config check ${file}\n`);
 }

@@ -1,16 +1,24 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import type { Command } from "commander";
 import { columns } from "../../views/format/columns.ts";
 import { type CliContext, printJson } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { DEFAULT_DEFINITION, readDefinition } from "../common/definition-source.ts";
+import type { YesOptions } from "../common/program-options.ts";
 import { bootDiagnostics } from "../config/boot-checks.ts";
 import { carryOutStep, type StepResult } from "./install-files.ts";
 import { type InstallRole, installSteps, packageRoot, type Step } from "./install-steps.ts";
 import { carryOutTree } from "./install-tree.ts";
-import type { InstallOptions } from "./program-setup.ts";
 import { hasSystemd, systemctl } from "./service-manager.ts";
+
+export interface InstallOptions extends YesOptions {
+  readonly root?: string;
+  readonly prefix?: string;
+  readonly dryRun?: boolean;
+  readonly arbiter?: boolean;
+}
 
 /**
  * `paceline install`: puts agents, service, example definition, completion and a new key in place.
@@ -18,12 +26,13 @@ import { hasSystemd, systemctl } from "./service-manager.ts";
  */
 export async function installCommand(
   context: CliContext,
+  program: Command,
   options: InstallOptions,
 ): Promise<ExitCode> {
   const root = options.root ?? "/";
   const role = options.arbiter === true ? "arbiter" : "node";
   refuseForPackage(AFTER_PACKAGE[role]);
-  const steps = installSteps(options.prefix ?? "/usr/local", root, role);
+  const steps = installSteps(program, options.prefix ?? "/usr/local", root, role);
   const results = carryOut(steps, root, options.dryRun === true);
   if (context.json) printJson(context, { dryRun: options.dryRun === true, steps: results });
   else {

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { Command } from "commander";
 import { createKeyFile } from "../../io/storage/key-file.ts";
 import { CliError } from "../common/cli-error.ts";
 import { bashCompletion } from "./completion-script.ts";
@@ -25,14 +26,19 @@ export type InstallRole = "node" | "arbiter";
 export type Step = InstallStep | TreeStep;
 
 /** All that an installation consists of, in order. */
-export function installSteps(prefix: string, root: string, role: InstallRole): Step[] {
+export function installSteps(
+  cli: Command,
+  prefix: string,
+  root: string,
+  role: InstallRole,
+): Step[] {
   const source = packageRoot();
   const home = programHome(source, prefix, root);
   const program: Step[] = [
     ...(isSame(join(root, home), source) ? [] : [programStep(source, home)]),
     commandStep(`${prefix}/bin/paceline`, "cli", source, home),
     commandStep(`${prefix}/bin/pacelined`, "daemon", source, home),
-    completionStep(prefix),
+    completionStep(cli, prefix),
   ];
   if (role === "arbiter") {
     const key: InstallStep = {
@@ -163,12 +169,12 @@ export function needrestartStep(source: string): FileStep {
   return fileStep(join(source, "systemd/needrestart.conf"), NEEDRESTART_FILE);
 }
 
-export function completionStep(prefix: string): FileStep {
+export function completionStep(cli: Command, prefix: string): FileStep {
   return {
     kind: "file",
     path: `${prefix}/share/bash-completion/completions/paceline`,
     mode: 0o644,
-    content: Buffer.from(bashCompletion()),
+    content: Buffer.from(bashCompletion(cli)),
   };
 }
 

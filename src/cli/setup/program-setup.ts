@@ -1,35 +1,9 @@
 import type { Command } from "commander";
 import type { CommandMaker } from "../common/command-maker.ts";
-import { collect, YES, type YesOptions } from "../common/program-options.ts";
-
-export interface InitOptions {
-  readonly twoNode?: boolean;
-  readonly cluster?: string;
-  readonly node?: readonly string[];
-  readonly vip?: string;
-  readonly split?: string;
-  readonly ping?: string;
-  readonly witness?: string;
-  readonly tieBreaker?: string;
-  readonly output?: string;
-  readonly write?: boolean;
-  readonly join?: string;
-  readonly directory?: string;
-}
-
-export interface InstallOptions extends YesOptions {
-  readonly root?: string;
-  readonly prefix?: string;
-  readonly dryRun?: boolean;
-  readonly arbiter?: boolean;
-}
-
-export interface UninstallOptions extends YesOptions {
-  readonly root?: string;
-  readonly prefix?: string;
-  readonly dryRun?: boolean;
-  readonly purge?: boolean;
-}
+import { collect, YES } from "../common/program-options.ts";
+import type { InitOptions } from "./init-command.ts";
+import type { InstallOptions } from "./install-command.ts";
+import type { UninstallOptions } from "./uninstall-command.ts";
 
 /** Setting up: init, install, uninstall, completion. */
 export function addSetupCommands(program: Command, maker: CommandMaker): void {
@@ -61,7 +35,7 @@ export function addSetupCommands(program: Command, maker: CommandMaker): void {
     "install",
     "put agents, service, example definition and a new key in place; safe to repeat",
     async (context, _args, options) =>
-      (await import("./install-command.ts")).installCommand(context, options),
+      (await import("./install-command.ts")).installCommand(context, program, options),
     [
       ["--arbiter", "run as an arbiter for other clusters, not as a node"],
       ["--root <dir>", "install below this directory (packaging, tests)"],
@@ -89,7 +63,7 @@ export function addSetupCommands(program: Command, maker: CommandMaker): void {
     "completion <shell>",
     'completion for bash: eval "$(paceline completion bash)"',
     async (context, [shell]) =>
-      (await import("./completion-command.ts")).completionCommand(context, shell ?? ""),
+      (await import("./completion-command.ts")).completionCommand(context, program, shell ?? ""),
   );
   maker.add(program, "complete-names <kind>", undefined, async (context, [kind]) =>
     (await import("./completion-command.ts")).completeNames(context, kind ?? ""),

@@ -11,12 +11,19 @@ import { dirname, join } from "node:path";
 import { type CliContext, confirm, printJson } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import type { YesOptions } from "../common/program-options.ts";
 import { asRoot, refuseForPackage } from "./install-command.ts";
 import { AGENT_DIR, CONFIG_DIR, NEEDRESTART_FILE, NODE_UNITS } from "./install-steps.ts";
 import { isReleaseOf } from "./install-tree.ts";
 import { isLauncher } from "./launch-command.ts";
-import type { UninstallOptions } from "./program-setup.ts";
 import { hasSystemd, systemctl } from "./service-manager.ts";
+
+export interface UninstallOptions extends YesOptions {
+  readonly root?: string;
+  readonly prefix?: string;
+  readonly dryRun?: boolean;
+  readonly purge?: boolean;
+}
 
 const UNITS = [...NODE_UNITS, "paceline-arbiter.service"] as const;
 

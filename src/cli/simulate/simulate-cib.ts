@@ -1,11 +1,15 @@
+import { didYouMean } from "../../core/suggestion.ts";
+import { explainReport } from "../../model/reports/explain-report.ts";
 import { plan } from "../../policy/make-plan.ts";
 import { type Simulation, simulate } from "../../policy/outcome/simulation.ts";
 import { applyWhatIfs } from "../../policy/outcome/what-if.ts";
-import type { CliContext } from "../common/cli-context.ts";
+import { explainText } from "../../views/explain/simulate-explain.ts";
+import { type CliContext, printJson } from "../common/cli-context.ts";
+import { CliError } from "../common/cli-error.ts";
 import { reportDiagnostics } from "./cib-diagnostics.ts";
 import { knownNames } from "./known-names.ts";
 import { readSimulationInput } from "./simulate-input.ts";
-import { parseWhatIfs, type WhatIfOptions } from "./what-if-options.ts";
+import { parseWhatIfs, requireNode, type WhatIfOptions } from "./what-if-options.ts";
 
 /** Which CIB, as of when, and with what changed. */
 export interface CibOptions extends WhatIfOptions {
@@ -25,4 +29,30 @@ export function simulateCib(
   const seconds = Math.floor(now / 1000);
   const changes = parseWhatIfs(options, () => knownNames(definition, status, seconds));
   return simulate(plan, definition, applyWhatIfs(status, changes, seconds), now, explain);
+}
+
+/** Tells why a simulated plan has a resource where it has it, or why not on a node. */
+export function printExplanation(
+  context: CliContext,
+  simulation: Simulation,
+  resource: string,
+  node: string | undefined,
+): void {
+  const report = explainReport(simulation.plan, resource);
+  if (report === undefined) throw unknownResource(simulation, resource);
+  if (node !== undefined) {
+    requireNode(
+      node,
+      simulation.before.nodes.map((each) => each.name),
+    );
+  }
+  if (context.json) printJson(context, report);
+  else context.out(explainText(simulation, report.placements, node, context.paint));
+}
+
+function unknownResource({ plan }: Simulation, name: string): CliError {
+  const known = plan.placements.flatMap((each) => [each.resource, each.group, each.collective]);
+  const names = [...new Set(known.filter((each) => each !== undefined))];
+  const hint = didYouMean(name, names);
+  return new CliError("UNKNOWN_RESOURCE", `there is no resource ${name}`, hint);
 }

@@ -3,9 +3,8 @@ import { planDot, simulationText } from "../../views/explain/simulate-view.ts";
 import { type CliContext, printJson } from "../common/cli-context.ts";
 import { usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
-import { printExplanation } from "./explain-simulation.ts";
 import { simulateBatch } from "./simulate-batch.ts";
-import { simulateCib } from "./simulate-cib.ts";
+import { printExplanation, simulateCib } from "./simulate-cib.ts";
 import { simulationJson } from "./simulate-json.ts";
 import type { WhatIfOptions } from "./what-if-options.ts";
 

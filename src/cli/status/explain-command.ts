@@ -4,8 +4,7 @@ import { type CliContext, printJson, withClient } from "../common/cli-context.ts
 import { usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { knownNode, rowsOf, unknownResource } from "../common/report-names.ts";
-import { printExplanation } from "../simulate/explain-simulation.ts";
-import { simulateCib } from "../simulate/simulate-cib.ts";
+import { printExplanation, simulateCib } from "../simulate/simulate-cib.ts";
 import { givenWhatIfs, type WhatIfOptions } from "../simulate/what-if-options.ts";
 
 export interface ExplainOptions extends WhatIfOptions {

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { failoverLines } from "../../views/reports/failover-view.ts";
@@ -46,7 +47,7 @@ async function watchStatus(context: CliContext): Promise<ExitCode> {
       if (code === "PERMISSION_DENIED" || code === "INTERNAL") throw error;
       draw(context, `${context.paint("red", message)}\n(trying again)\n`);
     }
-    await pause(RECONNECT_MS);
+    await sleep(RECONNECT_MS);
   }
 }
 
@@ -64,8 +65,8 @@ async function watchOne(context: CliContext, client: ControlClient): Promise<voi
       changed = resolve;
     });
     show(context, await client.request({ method: "status" }));
-    await Promise.race([nextChange, pause(REFRESH_MS)]);
-    await pause(PAUSE_MS);
+    await Promise.race([nextChange, sleep(REFRESH_MS)]);
+    await sleep(PAUSE_MS);
   }
 }
 
@@ -79,10 +80,4 @@ function show(context: CliContext, report: StatusReport): void {
 function draw(context: CliContext, text: string): void {
   if (context.json) return;
   context.out(`\u001b[H${text.replaceAll("\n", "\u001b[K\n")}\u001b[J`);
-}
-
-function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    setTimeout(resolve, ms);
-  });
 }

@@ -6,11 +6,10 @@ import { ticketRows } from "../../views/status/ticket-rows.ts";
 import {
   authorOf,
   type CliContext,
-  confirm,
+  confirmOrThrow,
   printJson,
   withClient,
 } from "../common/cli-context.ts";
-import { usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { type WaitOptions, waitMs, type YesOptions } from "../common/program-options.ts";
 import { settleAndVerify } from "../common/settle.ts";
@@ -74,14 +73,10 @@ async function isMeant(
     : fenced.length > 0
       ? `This cuts the power of ${plain(fenced.join(", "))} at once (loss-policy: fence). Continue?`
       : "Continue?";
-  if (!context.interactive) {
-    throw usageError(
-      `not done, because there is no terminal to ask on: ${question}`,
-      "if so: --yes",
-    );
+  if (context.interactive) {
+    for (const line of changesView(changes, context.paint)) context.out(`${line}\n`);
   }
-  for (const line of changesView(changes, context.paint)) context.out(`${line}\n`);
-  return await confirm(context, question, false);
+  return await confirmOrThrow(context, question, false);
 }
 
 function say(context: CliContext, { ticket, unchanged, changes }: TicketReport): void {

@@ -15,6 +15,7 @@ await transpile("src", "dist", define);
 await bundleDaemon(define);
 precompileDaemon(process.execPath, ROOT);
 cpSync("src/manual", "dist/manual", { recursive: true });
+cpSync("src/cli/setup/completion.bash", "dist/cli/setup/completion.bash");
 cpSync("src/daemon/web/page", "dist/daemon/web/page", { recursive: true });
 writeFileSync("dist/THIRD-PARTY-LICENSES", thirdPartyLicenses());
 if (values.tests === true) {

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
+import type { CliProcess } from "../../cli/common/cli-context.ts";
 import { EXIT_CODE_HELP } from "../../cli/common/cli-exit-codes.ts";
 import { buildProgram } from "../../cli/program.ts";
-import type { CliProcess } from "../../cli/run-cli.ts";
 import { daemonProgram } from "../../daemon/command-line.ts";
 import { escaped, roffOf, verbatim } from "./markdown-roff.ts";
 
@@ -18,13 +18,7 @@ export interface ManualPage {
  * one of its own, too: paceline-quorum(7).
  */
 export function manualPages(root: string): ManualPage[] {
-  const cli = buildProgram({
-    host: {} as CliProcess,
-    makeContext: () => {
-      throw new Error("a manual page runs no command");
-    },
-    setExit: () => {},
-  });
+  const cli = describeProgram();
   const reference = readFileSync(join(root, "etc/reference.yaml"), "utf8");
   const manual = (name: string): string =>
     readFileSync(join(root, "src/manual", `${name}.md`), "utf8");
@@ -136,4 +130,15 @@ function options(command: Command): string {
     .filter((option) => option.long !== "--help")
     .map((option) => `.TP\n.B ${escaped(option.flags)}\n${escaped(help.optionDescription(option))}`)
     .join("\n");
+}
+
+/** Builds the command tree for its names and descriptions. Its commands cannot be run. */
+export function describeProgram(): Command {
+  return buildProgram({
+    host: {} as CliProcess,
+    makeContext: () => {
+      throw new Error("a described program runs no command");
+    },
+    setExit: () => {},
+  });
 }

@@ -10,7 +10,7 @@ import {
   treeSteps,
 } from "../../cli/setup/install-steps.ts";
 import { startOf, unitText } from "../../cli/setup/launch-command.ts";
-import { manualPages } from "./manual-pages.ts";
+import { describeProgram, manualPages } from "./manual-pages.ts";
 import type { Runtime } from "./runtime.ts";
 
 /** What a package puts on the machine; paths begin with a slash. */
@@ -51,7 +51,7 @@ export function packagedFiles(source: string, runtime: Runtime, defaults: string
     command("/usr/bin/paceline", "cli"),
     command("/usr/sbin/pacelined", "daemon"),
     ...agentSteps(source),
-    completionStep("/usr"),
+    completionStep(describeProgram(), "/usr"),
     needrestartStep(source),
     ...[...NODE_UNITS, "paceline-arbiter.service"].map(unit),
     text(

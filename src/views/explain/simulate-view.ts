@@ -1,3 +1,4 @@
+import { countText } from "../../core/count-text.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { Plan, PlanAction, SummaryRow } from "../../model/reports/plan.ts";
 import type { ClusterReport, NodeReport, ResourceReport } from "../../policy/outcome/report.ts";
@@ -75,7 +76,7 @@ function planLines(plan: Plan, paint: Paint): string[] {
   if (plan.summary.length === 0 && plan.actions.length === 0) return ["  nothing to do"];
   const rows = plan.summary.map((row) => summaryCells(row, paint));
   const real = plan.actions.filter((each) => each.kind !== "pseudo").length;
-  const count = `${real} ${real === 1 ? "action" : "actions"} in all`;
+  const count = `${countText(real, "action")} in all`;
   return [...columns(rows, "  "), ...(rows.length > 0 ? [""] : []), `  ${count}`];
 }
 

@@ -1,6 +1,7 @@
 import type { AgentMetaData, AgentParameter } from "../../model/agents/agent-meta-data.ts";
 import { columns } from "../format/columns.ts";
 import { type Paint, plain } from "../format/paint.ts";
+import { wrapped } from "../format/word-wrap.ts";
 
 /** What an agent says of itself, and how it is written in a definition. */
 export function agentView(
@@ -71,17 +72,7 @@ function paragraph(text: string, indent: string): string[] {
   return text
     .trim()
     .split(/\n\s*\n/)
-    .flatMap((part) => fill(plain(part).split(/\s+/), indent));
-}
-
-function fill(words: readonly string[], indent: string): string[] {
-  const lines: string[] = [];
-  let line = "";
-  for (const word of words) {
-    if (line !== "" && indent.length + line.length + 1 + word.length > WIDTH) {
-      lines.push(indent + line);
-      line = word;
-    } else line = line === "" ? word : `${line} ${word}`;
-  }
-  return line === "" ? lines : [...lines, indent + line];
+    .flatMap((part) => wrapped(plain(part).trim(), WIDTH - indent.length))
+    .filter((line) => line !== "")
+    .map((line) => indent + line);
 }

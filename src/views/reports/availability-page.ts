@@ -1,3 +1,4 @@
+import { escapeMarkup } from "../../core/markup-text.ts";
 import type { AvailabilityReport } from "../../monitoring/availability.ts";
 import { clockText } from "../format/time-text.ts";
 import { coverage, sectionsOf } from "./availability-view.ts";
@@ -16,30 +17,21 @@ export function availabilityPage(report: AvailabilityReport): string {
   const title = `Availability of ${report.cluster}`;
   const sections = sectionsOf(report).map(({ title: heading, rows }) => {
     const lines = rows.map(
-      (row) => `<tr>${row.map((cell) => `<td>${escaped(cell)}</td>`).join("")}</tr>`,
+      (row) => `<tr>${row.map((cell) => `<td>${escapeMarkup(cell)}</td>`).join("")}</tr>`,
     );
-    return `<h2>${escaped(heading)}</h2>\n<table>\n${lines.join("\n")}\n</table>`;
+    return `<h2>${escapeMarkup(heading)}</h2>\n<table>\n${lines.join("\n")}\n</table>`;
   });
   return `<!doctype html>
 <html lang="en">
-<head><meta charset="utf-8"><title>${escaped(title)}</title>
+<head><meta charset="utf-8"><title>${escapeMarkup(title)}</title>
 <style>
 ${STYLE}
 </style></head>
 <body>
-<h1>${escaped(title)}</h1>
-<p>At ${at}: ${escaped(coverage(report))}.</p>
+<h1>${escapeMarkup(title)}</h1>
+<p>At ${at}: ${escapeMarkup(coverage(report))}.</p>
 ${sections.join("\n")}
 </body>
 </html>
 `;
-}
-
-/** Names and messages stay text. */
-function escaped(text: string): string {
-  return text
-    .replaceAll("&", "&amp;")
-    .replaceAll("<", "&lt;")
-    .replaceAll(">", "&gt;")
-    .replaceAll('"', "&quot;");
 }

@@ -1,3 +1,4 @@
+import { countText } from "../../core/count-text.ts";
 import { spanText } from "../../core/span-text.ts";
 import type { Millis, WallTime } from "../../core/units.ts";
 import type {
@@ -97,8 +98,8 @@ export function shareText(share: number): string {
 function incidentTitle({ incidents, failovers, meanRecoveryMs }: AvailabilityReport): string {
   const others = incidents.length - failovers;
   const counts = [
-    `${failovers} ${failovers === 1 ? "failover" : "failovers"}`,
-    ...(others === 0 ? [] : [`${others} other ${others === 1 ? "incident" : "incidents"}`]),
+    countText(failovers, "failover"),
+    ...(others === 0 ? [] : [countText(others, "other incident")]),
   ];
   const mean =
     meanRecoveryMs === null ? "" : `; recovered after ${spanText(meanRecoveryMs)} on average`;

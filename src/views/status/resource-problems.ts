@@ -1,4 +1,5 @@
 import { spanText } from "../../core/span-text.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import type {
   FailcountReport,
   ResourceReport,
@@ -214,11 +215,8 @@ function causeOf({ id, resource, nodes }: ResourceReport, report: StatusReport):
   return `${failure.operation} on ${failure.node}: ${failureText(failure)}`;
 }
 
-/** INFINITY: not to be tried again. */
-const FATAL = 1_000_000;
-
 function isBarred(count: FailcountReport): boolean {
-  return count.count >= Math.min(count.threshold ?? FATAL, FATAL);
+  return count.count >= Math.min(count.threshold ?? INFINITY_SCORE, INFINITY_SCORE);
 }
 
 /** Nodes that a resource is kept off. A failure that was recovered needs nobody: it is listed. */
@@ -234,7 +232,7 @@ function countProblems(resource: ResourceReport, said: boolean, report: StatusRe
   const until = isForGood
     ? "until you say otherwise"
     : `until ${clockText(Math.min(...ends), report.at)}`;
-  const times = barred.some((count) => count.count >= FATAL)
+  const times = barred.some((count) => count.count >= INFINITY_SCORE)
     ? "a fatal failure"
     : `${first.count} failures`;
   const where = barred.length === 1 ? ` --node ${first.node}` : "";

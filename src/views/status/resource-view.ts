@@ -1,4 +1,6 @@
+import { countText } from "../../core/count-text.ts";
 import { spanText } from "../../core/span-text.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { isUnknown } from "../../model/text/status-words.ts";
 import { columns } from "../format/columns.ts";
@@ -80,7 +82,7 @@ function cloneLines(
         lines.push({ depth: 1, cells: resourceCells(row, report, paint) });
       }
       const quiet = rows.filter(isQuiet).length;
-      const text = `${quiet} ${quiet === 1 ? "instance" : "instances"} stopped`;
+      const text = `${countText(quiet, "instance")} stopped`;
       if (quiet > 0) lines.push({ depth: 1, cells: [paint("dim", text)] });
     }
   }
@@ -152,8 +154,7 @@ function notes(resource: ResourceReport, report: StatusReport): string[] {
     found.push(`goes back to ${failback.node} in ${remainingText(failback.at, report.at)}`);
   }
   for (const { node, count } of resource.failcounts) {
-    const text =
-      count >= 1_000_000 ? "fatal failure" : count === 1 ? "1 failure" : `${count} failures`;
+    const text = count >= INFINITY_SCORE ? "fatal failure" : countText(count, "failure");
     if (count > 0) found.push(`${text} on ${node}`);
   }
   return found;

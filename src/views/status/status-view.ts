@@ -1,3 +1,4 @@
+import { countText } from "../../core/count-text.ts";
 import { spanText } from "../../core/span-text.ts";
 import type { NodeReport, NodeState, StatusReport } from "../../model/reports/status-report.ts";
 import { columns } from "../format/columns.ts";
@@ -45,10 +46,10 @@ export function summaryLine(report: StatusReport, problems: readonly Problem[]):
   const errors = problems.filter((each) => each.severity === "error").length;
   const warnings = problems.filter((each) => each.severity === "warn").length;
   const up = report.nodes.filter((node) => UP.has(node.state)).length;
-  const nodes = `${up} of ${count(report.nodes.length, "node")} up`;
+  const nodes = `${up} of ${countText(report.nodes.length, "node")} up`;
   const facts = [nodes, ...resourceFacts(report)].join(", ");
-  if (errors > 0) return `${count(errors, "problem")}; ${facts}`;
-  if (warnings > 0) return `working, with ${count(warnings, "warning")}; ${facts}`;
+  if (errors > 0) return `${countText(errors, "problem")}; ${facts}`;
+  if (warnings > 0) return `working, with ${countText(warnings, "warning")}; ${facts}`;
   if (report.transition.state !== "idle") return `changes are under way; ${facts}`;
   return `all is well; ${facts}`;
 }
@@ -61,17 +62,14 @@ function resourceFacts({ resources }: StatusReport): string[] {
   const meant = known.filter((each) => !isQuiet(each)).length;
   const onPurpose = known.filter((each) => isQuiet(each) && each.clone === null).length;
   const facts: string[] = [];
-  if (meant > 0 || unknown === 0) facts.push(`${running} of ${count(meant, "resource")} running`);
-  if (unknown > 0) facts.push(`state of ${count(unknown, "resource")} unknown`);
+  if (meant > 0 || unknown === 0)
+    facts.push(`${running} of ${countText(meant, "resource")} running`);
+  if (unknown > 0) facts.push(`state of ${countText(unknown, "resource")} unknown`);
   if (onPurpose > 0) facts.push(`${onPurpose} stopped on purpose`);
   return facts;
 }
 
 const UP: ReadonlySet<NodeState> = new Set(["online", "standby", "maintenance"]);
-
-function count(number: number, noun: string): string {
-  return `${number} ${noun}${number === 1 ? "" : "s"}`;
-}
 
 function headline(report: StatusReport, problems: readonly Problem[], paint: Paint): string[] {
   const worst = problems[0]?.severity ?? "info";
