@@ -1,14 +1,17 @@
 /**
- * Cuts a byte stream into lines for the control protocol. Works on bytes, because a character may
+ * Cuts a byte stream into lines. Works on bytes, because a character may
  * be split between two reads; bounded, because the other side may be broken or hostile.
  */
 export class LineSplitter {
   readonly #maxBytes: number;
+  readonly #decode: (line: Buffer) => string | undefined;
   #parts: Uint8Array[] = [];
   #held = 0;
   #overflown = false;
 
-  constructor(maxBytes: number) {
+  /** A line is skipped if `decode` returns undefined. */
+  constructor(maxBytes: number, decode = decodeControlLine) {
+    this.#decode = decode;
     this.#maxBytes = maxBytes;
   }
 
@@ -32,7 +35,7 @@ export class LineSplitter {
       this.#hold(part);
       if (end < 0 || this.#overflown) break;
       const line = this.#take();
-      if (line !== "") lines.push(line);
+      if (line !== undefined) lines.push(line);
       start = end + 1;
     }
     return lines;
@@ -49,12 +52,17 @@ export class LineSplitter {
     }
   }
 
-  #take(): string {
+  #take(): string | undefined {
     const whole = Buffer.concat(this.#parts);
     this.#parts = [];
     this.#held = 0;
-    return new TextDecoder().decode(whole).trim();
+    return this.#decode(whole);
   }
 }
 
 const NEWLINE = 0x0a;
+
+/** The control protocol ignores blank lines and surrounding white space. */
+function decodeControlLine(line: Buffer): string | undefined {
+  return new TextDecoder().decode(line).trim() || undefined;
+}

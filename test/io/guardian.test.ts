@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { AGENT_PATHS } from "../../src/io/agents/agent-lookup.ts";
-import { STANDARD_PATH } from "../../src/io/agents/process-environment.ts";
 import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
 import { Guardian } from "../../src/io/guardian/guardian.ts";
 import { guardWords, parseGuardList, quoted } from "../../src/io/guardian/guardian-lines.ts";
@@ -19,6 +18,7 @@ import {
   removeInterim,
 } from "../../src/io/guardian/interim-heartbeats.ts";
 import { readProc } from "../../src/io/process/proc-files.ts";
+import { STANDARD_PATH } from "../../src/io/process/start-process.ts";
 import type { GuardEntry } from "../../src/model/agents/operation.ts";
 
 const SCRIPT = new URL("../../agents/lib/guardian", import.meta.url).pathname;

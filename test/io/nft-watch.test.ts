@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { byLine } from "../../src/io/process/kernel-tool.ts";
+import { byLine } from "../../src/io/process/process-output.ts";
 
 test("an event of nft monitor is recognized wherever its output is split", () => {
   const output = "delete table inet other\ndelete table inet paceline\n";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
 import { RunnerPool } from "../../src/io/executor/runner-pool.ts";
-import { OutputTail } from "../../src/io/process/output-tail.ts";
+import { OutputTail } from "../../src/io/process/process-output.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { lacks } from "../support/prerequisites.ts";
 import { ExecutorLab } from "./executor-lab.ts";

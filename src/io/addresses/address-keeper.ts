@@ -1,6 +1,7 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { OWN_AGENT_DIR } from "../agents/agent-lookup.ts";
 import { helperWatch } from "../process/helper-watch.ts";
+import { byLine } from "../process/process-output.ts";
+import { type HelperProcess, startHelper } from "../process/start-process.ts";
 import { putFirst } from "../runtime/thread-priority.ts";
 
 /** An address on an interface. */
@@ -28,9 +29,8 @@ export class AddressKeeper {
   readonly #onClaim: ((place: PlacedAddress, mac: string) => void) | undefined;
   readonly #asked = new Map<number, (answer: string | undefined) => void>();
   #count = 0;
-  #child: ChildProcess | undefined;
+  #child: HelperProcess | undefined;
   #toSay: string[] = [];
-  #text = "";
   #patience: NodeJS.Timeout | undefined;
   #retry: NodeJS.Timeout | undefined;
   #isUseful = false;
@@ -105,24 +105,20 @@ export class AddressKeeper {
 
   #start(): void {
     const words = [...this.#before, `${OWN_AGENT_DIR}/lib/perl/address-keeper`];
-    const child = spawn(words[0]!, words.slice(1), {
-      cwd: "/",
+    const child = startHelper([words[0]!, ...words.slice(1)], {
       env: { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" },
-      detached: true,
-      stdio: ["pipe", "pipe", "ignore"],
+      pipes: ["stdin", "stdout"],
+      unref: true,
     });
     this.#child = child;
     helperWatch.watch(NAME, child);
     if (child.pid !== undefined) putFirst(child.pid);
     child.on("error", () => this.#ended(child));
     child.on("exit", () => this.#ended(child));
-    child.stdin?.on("error", () => undefined);
-    child.stdout?.setEncoding("latin1").on("data", (text: string) => this.#heard(text));
-    // It must not keep the daemon from ending.
-    child.unref();
-    for (const pipe of [child.stdin, child.stdout]) {
-      (pipe as unknown as { unref?: () => void } | null)?.unref?.();
-    }
+    child.stdout?.on(
+      "data",
+      byLine((line) => this.#onLine(line)),
+    );
   }
 
   /** Timers run before pipes are read: an answer that waits there, since the daemon was late, still counts. */
@@ -134,10 +130,9 @@ export class AddressKeeper {
     return timer;
   }
 
-  #ended(child: ChildProcess): void {
+  #ended(child: HelperProcess): void {
     if (this.#child !== child) return;
     this.#child = undefined;
-    this.#text = "";
     clearTimeout(this.#patience);
     this.#patience = undefined;
     const asked = [...this.#asked.values()];
@@ -150,20 +145,15 @@ export class AddressKeeper {
     this.#retry.unref();
   }
 
-  #heard(text: string): void {
+  #onLine(line: string): void {
     this.#isUseful = true;
-    const lines = (this.#text + text).split("\n");
-    this.#text = lines.pop() ?? "";
-    for (const line of lines) {
-      const [first = "", nic = "", address = "", mac = ""] = line.split(" ");
-      const resolve = this.#asked.get(Number(first));
-      if (first === "taken" || first === "free")
-        this.#onHolder({ nic, address }, first === "taken");
-      else if (first === "claimed") this.#onClaim?.({ nic, address }, mac);
-      else if (resolve !== undefined) {
-        this.#asked.delete(Number(first));
-        resolve(line.slice(first.length + 1));
-      }
+    const [first = "", nic = "", address = "", mac = ""] = line.split(" ");
+    const resolve = this.#asked.get(Number(first));
+    if (first === "taken" || first === "free") this.#onHolder({ nic, address }, first === "taken");
+    else if (first === "claimed") this.#onClaim?.({ nic, address }, mac);
+    else if (resolve !== undefined) {
+      this.#asked.delete(Number(first));
+      resolve(line.slice(first.length + 1));
     }
     clearTimeout(this.#patience);
     this.#patience = this.#asked.size === 0 ? undefined : this.#awaitAnswer();

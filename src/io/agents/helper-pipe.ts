@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import {
   constants,
   mkdirSync,
@@ -11,6 +10,10 @@ import {
 import { Socket } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { errorText } from "../../core/error-text.ts";
+import { byLine } from "../process/process-output.ts";
+import { shellWord } from "../process/shell-word.ts";
+import { runBlocking } from "../process/start-process.ts";
 
 /** What agents/lib/helper-client asks. */
 export interface HelperCall {
@@ -41,7 +44,7 @@ export class HelperPipe {
   readonly #directory: string;
   readonly #answer: (call: HelperCall) => Promise<HelperAnswer>;
   readonly #socket: Socket;
-  #text = "";
+  readonly #lines: string[] = [];
 
   constructor(runDir: string, answer: (call: HelperCall) => Promise<HelperAnswer>) {
     this.#directory = join(runDir, "helpers");
@@ -49,12 +52,18 @@ export class HelperPipe {
     dismissCallers(this.#directory);
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
     const path = join(this.#directory, "request");
-    const { status, stderr } = spawnSync("mkfifo", ["-m", "600", path], { encoding: "utf8" });
-    if (status !== 0) throw new Error(`no named pipe could be made at ${path}: ${stderr}`);
+    try {
+      runBlocking(["mkfifo", "-m", "600", path]);
+    } catch (error) {
+      throw new Error(`cannot create the named pipe ${path}: ${errorText(error)}`);
+    }
     // For writing too: so it does not end when the last caller has gone (fifo(7)).
     const handle = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
     this.#socket = new Socket({ fd: handle, readable: true, writable: false });
-    this.#socket.setEncoding("utf8").on("data", (text: string) => this.#heard(text));
+    this.#socket.on(
+      "data",
+      byLine((line) => this.#onLine(line), "utf8"),
+    );
     this.#socket.on("error", () => undefined);
     this.#socket.unref();
     writeFileSync(join(this.#directory, "daemon"), `${process.pid}\n`);
@@ -65,15 +74,16 @@ export class HelperPipe {
     dismissCallers(this.#directory);
   }
 
-  #heard(text: string): void {
-    const calls = (this.#text + text).split("\n.\n");
-    this.#text = calls.pop() ?? "";
-    for (const each of calls) {
-      const [path = "", command = "", resource = "", ...words] = each.split("\n");
-      if (!/^reply\.\d+$/.test(path.slice(this.#directory.length + 1))) continue;
-      const args = words.map((word) => word.slice(1));
-      void this.#answer({ command, resource, args }).then((answer) => reply(path, answer));
+  /** A line with a single dot ends a call. */
+  #onLine(line: string): void {
+    if (line !== ".") {
+      this.#lines.push(line);
+      return;
     }
+    const [path = "", command = "", resource = "", ...words] = this.#lines.splice(0);
+    if (!/^reply\.\d+$/.test(path.slice(this.#directory.length + 1))) return;
+    const args = words.map((word) => word.slice(1));
+    void this.#answer({ command, resource, args }).then((answer) => reply(path, answer));
   }
 }
 
@@ -119,6 +129,6 @@ function openPipe(path: string): number | undefined {
 
 function scriptOf({ code, stdout, stderr }: HelperAnswer): string {
   const print = (text: string, where: string): string =>
-    text === "" ? "" : `printf %s '${text.replaceAll("'", "'\\''")}'${where}\n`;
+    text === "" ? "" : `printf %s ${shellWord(text)}${where}\n`;
   return `${print(stdout, "")}${print(stderr, " >&2")}exit ${code}\n`;
 }

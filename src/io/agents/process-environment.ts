@@ -1,7 +1,6 @@
+import { STANDARD_PATH } from "../process/start-process.ts";
 import type { AgentLookup } from "./agent-lookup.ts";
 import { AGENT_FILE_VARIABLE } from "./agent-orphans.ts";
-
-export const STANDARD_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 const INHERITED = {
   HOME: process.env["HOME"] ?? "/root",

@@ -1,8 +1,6 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import type { Socket } from "node:net";
 import type { Millis } from "../../core/units.ts";
 import { helperWatch } from "../process/helper-watch.ts";
-import { STANDARD_PATH } from "./process-environment.ts";
+import { type HelperProcess, type Program, startHelper } from "../process/start-process.ts";
 
 /** The first replacement is immediate; further ones keep this distance. */
 const REPLACE_EVERY_MS: Millis = 500;
@@ -10,7 +8,7 @@ const REPLACE_EVERY_MS: Millis = 500;
 export interface SupervisedScriptOptions {
   /** For the log and the status. */
   readonly name: string;
-  readonly command: () => readonly [string, ...string[]];
+  readonly command: () => Program;
   /** Called for every new process, which knows nothing of the lines sent before. */
   readonly onStart?: () => void;
   readonly onLost?: (reason: string) => void;
@@ -19,7 +17,7 @@ export interface SupervisedScriptOptions {
 /** A script that reads lines from the daemon and may outlive it. It is replaced if it dies or is stopped. */
 export class SupervisedScript {
   readonly #options: SupervisedScriptOptions;
-  #child: ChildProcess | undefined;
+  #child: HelperProcess | undefined;
   #isReleased = false;
   #replacedAt = Number.NEGATIVE_INFINITY;
 
@@ -33,15 +31,9 @@ export class SupervisedScript {
 
   start(): void {
     if (this.#isReleased) return;
-    const [file, ...args] = this.#options.command();
+    const program = this.#options.command();
     try {
-      // A session of its own: no signal for the daemon's group or terminal reaches it.
-      this.#child = spawn(file, args, {
-        cwd: "/",
-        detached: true,
-        stdio: ["pipe", "ignore", "ignore"],
-        env: { PATH: STANDARD_PATH },
-      });
+      this.#child = startHelper(program, { pipes: ["stdin"], unref: true });
     } catch (error) {
       this.#lost(String(error));
       return;
@@ -54,9 +46,6 @@ export class SupervisedScript {
       else this.#lost(message);
     });
     child.on("exit", (code, signal) => this.#lost(`it ended with ${signal ?? code}`));
-    // Neither the process nor its pipe may keep the daemon from exiting.
-    child.unref();
-    (child.stdin as Socket | null)?.on("error", () => undefined).unref();
     if (child.pid !== undefined) this.#options.onStart?.();
   }
 

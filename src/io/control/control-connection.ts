@@ -9,7 +9,21 @@ import {
   type ServerFrame,
 } from "../../wire/control-frame.ts";
 import { LineSplitter } from "../../wire/control-line.ts";
-import type { ControlLimits } from "./control-server.ts";
+
+/** Bounds against clients that are broken, slow or hostile. One client never hurts another. */
+export interface ControlLimits {
+  /**
+   * One more, and the one that has been quiet for longest has to go: an operator needs a handful, scrapers
+   * a few more, and scripts that hang must not shut them out.
+   */
+  readonly clients: number;
+  /** Requests of one client that are being answered; more wait unread in the kernel. */
+  readonly inFlight: number;
+  /** Bytes waiting for a client that does not read, after which it is thrown out. */
+  readonly unreadBytes: number;
+  /** A client that neither asks nor awaits anything for so long is closed. */
+  readonly idleMs: number;
+}
 
 type Handler = (request: ControlRequest) => Promise<ControlReply>;
 

@@ -5,7 +5,7 @@ import { fitsSocket, SOCKET_PATH_MAX } from "../../core/socket-path.ts";
 import type { Millis } from "../../core/units.ts";
 import type { ControlEvent, ControlReply, ControlRequest } from "../../model/reports/control.ts";
 import { CONTROL_SOCKET } from "../../wire/control-frame.ts";
-import { ControlConnection } from "./control-connection.ts";
+import { ControlConnection, type ControlLimits } from "./control-connection.ts";
 
 export interface ControlServerOptions {
   readonly runDir: string;
@@ -17,21 +17,6 @@ export interface ControlServerOptions {
   readonly onTrouble?: (message: string) => void;
   /** For tests: smaller bounds. */
   readonly limits?: Partial<ControlLimits>;
-}
-
-/** Bounds against clients that are broken, slow or hostile. One client never hurts another. */
-export interface ControlLimits {
-  /**
-   * One more, and the one that has been quiet for longest has to go: an operator needs a handful, scrapers
-   * a few more, and scripts that hang must not shut them out.
-   */
-  readonly clients: number;
-  /** Requests of one client that are being answered; more wait unread in the kernel. */
-  readonly inFlight: number;
-  /** Bytes waiting for a client that does not read, after which it is thrown out. */
-  readonly unreadBytes: number;
-  /** A client that neither asks nor awaits anything for so long is closed. */
-  readonly idleMs: number;
 }
 
 const LIMITS: ControlLimits = {

@@ -1,15 +1,11 @@
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
+import { runTool } from "../process/run-tool.ts";
 
-const run = promisify(execFile);
-
-/** The number of a group, from wherever this host has its groups (getent(1)); undefined: there is none. */
+/** Looks up a group with getent(1), which also covers directory services. Returns undefined if there is none. */
 export async function groupId(name: string): Promise<number | undefined> {
-  try {
-    const { stdout } = await run("getent", ["group", name], { timeout: 10_000 });
-    const id = Number(stdout.split(":")[2]);
-    return Number.isInteger(id) ? id : undefined;
-  } catch {
-    return undefined;
-  }
+  const { ok, stdout } = await runTool(["getent", "group", name], {
+    timeoutMs: 10_000,
+    fastPath: true,
+  });
+  const id = Number(stdout.split(":")[2]);
+  return ok && Number.isInteger(id) ? id : undefined;
 }

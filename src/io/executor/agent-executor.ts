@@ -41,11 +41,6 @@ const UNHURRIED: ReadonlySet<string> = new Set(["monitor", "meta-data", "validat
 /**
  * Runs agents as processes, each in a process group of its own.
  *
- * It uses node:child_process and not execa: measured on the machine it was built on, execa makes a
- * run 1.3 ms slower (3.1 instead of 1.8 ms for an empty shell) and the daemon 14 MB larger, and
- * what it adds for ordinary use (buffering, its own timeout, waiting for the pipes) must be
- * switched off here anyway: an agent may leave a process behind that holds its pipes.
- *
  * - A run is over when its process has exited, not when its pipes are closed.
  * - At the deadline the whole group is killed. There is no SIGTERM before: the time until the
  *   deadline is the agent's, and after it the cluster must be able to count on the end.
@@ -139,20 +134,25 @@ export class AgentExecutor {
     const isUrgent = isAwaited(command);
     let runner: number | undefined;
     const trace = command.trace === true ? this.#traces?.begin(command, env) : undefined;
-    const run = new AgentRun(command, program, trace?.env ?? env, outputMax, (outcome) => {
-      this.#runs.delete(runId);
-      if (isUrgent && runner !== undefined) this.#calmer.calm(runner);
-      this.#options.onDone(runId, trace?.ended(outcome) ?? outcome);
+    const run = new AgentRun(command, {
+      program,
+      env: trace?.env ?? env,
+      outputMax,
+      onSpawn: (pid) => {
+        if (!isUrgent) this.#separate(pid);
+      },
+      onShell: (pid) => {
+        runner = pid;
+        if (isUrgent) this.#calmer.hurry(pid);
+      },
+      onDone: (outcome) => {
+        this.#runs.delete(runId);
+        if (isUrgent && runner !== undefined) this.#calmer.calm(runner);
+        this.#options.onDone(runId, trace?.ended(outcome) ?? outcome);
+      },
     });
     this.#runs.set(runId, run);
-    const start = (): void => run.start((pid) => !isUrgent && this.#separate(pid));
-    if (this.#runners === undefined) start();
-    else {
-      run.startIn(this.#runners, start, (shell) => {
-        runner = shell;
-        if (isUrgent) this.#calmer.hurry(shell);
-      });
-    }
+    run.start(this.#runners);
     return "heavy";
   }
 

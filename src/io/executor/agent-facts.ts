@@ -1,9 +1,9 @@
-import { execFile } from "node:child_process";
 import { parseMetaData } from "../../lrm/ocf-metadata.ts";
 import type { AgentMetaData } from "../../model/agents/agent-meta-data.ts";
 import { formatAgentName } from "../../model/agents/agent-name.ts";
 import type { AgentName } from "../../model/definition/policy-definition.ts";
 import type { AgentPaths } from "../agents/agent-lookup.ts";
+import { runTool } from "../process/run-tool.ts";
 import { findAgent, readMetaData } from "./agent-catalog.ts";
 
 const AT_ONCE = 4;
@@ -51,21 +51,16 @@ async function ocfText(agent: AgentName, paths: Partial<AgentPaths>): Promise<st
 }
 
 /** Fence agents take what they are asked for as lines on standard input. */
-function fenceText(
+async function fenceText(
   { type }: AgentName,
   { path = PROGRAM_PATH }: { readonly path?: string },
 ): Promise<string | undefined> {
-  const options = {
+  const { ok, stdout } = await runTool([type], {
     env: { PATH: path, LANG: "C.UTF-8" },
-    timeout: PATIENCE_MS,
+    stdin: { text: "action=metadata\n" },
+    timeoutMs: PATIENCE_MS,
     killSignal: "SIGKILL",
-    maxBuffer: META_DATA_MAX,
-  } as const;
-  return new Promise((resolve) => {
-    const child = execFile(type, [], options, (error, stdout) => {
-      resolve(error === null ? stdout : undefined);
-    });
-    child.stdin?.on("error", () => undefined);
-    child.stdin?.end("action=metadata\n");
+    outputMax: META_DATA_MAX,
   });
+  return ok ? stdout : undefined;
 }

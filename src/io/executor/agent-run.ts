@@ -1,11 +1,12 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
-import { errorText } from "../../core/error-text.ts";
 import type { AgentCommand, AgentOutcome } from "../../model/agents/operation.ts";
 import { maskSecrets } from "../../model/definition/secret-mask.ts";
-import { OutputTail } from "../process/output-tail.ts";
+import { killStartingGroup } from "../process/process-group.ts";
+import { OutputTail } from "../process/process-output.ts";
+import { type ProcessResult, ProcessRun } from "../process/process-run.ts";
+import { startDirectly } from "../process/run-program.ts";
+import type { Program } from "../process/start-process.ts";
 import type { RunnerPool } from "./runner-pool.ts";
-import type { RunnerShell } from "./runner-shell.ts";
 
 /** After an agent's exit: how long what it wrote may take to arrive. */
 const DRAIN_MS = 25;
@@ -15,205 +16,124 @@ const REAP_MS = 1000;
 /** These run again if their shell dies: a failure would restart a healthy resource, or fence the node. */
 const REPEATABLE: ReadonlySet<string> = new Set(["monitor", "stop", "demote", "meta-data"]);
 
-/** One agent run, from its start to its one outcome. */
+export interface AgentRunOptions {
+  readonly program: Program;
+  readonly env: Readonly<Record<string, string>>;
+  readonly outputMax: number;
+  /** Called if the daemon itself starts the agent. */
+  readonly onSpawn: (pid: number) => void;
+  /** Called with the pid of a runner shell, just before that shell starts the agent. */
+  readonly onShell: (pid: number) => void;
+  readonly onDone: (outcome: AgentOutcome) => void;
+}
+
+/** One run of an agent, from its start to its outcome. */
 export class AgentRun {
   readonly #command: AgentCommand;
-  readonly #program: readonly [string, ...string[]];
-  readonly #env: Readonly<Record<string, string>>;
-  readonly #onDone: (outcome: AgentOutcome) => void;
+  readonly #options: AgentRunOptions;
   readonly #stdout: OutputTail;
   readonly #stderr: OutputTail;
-  #child: ChildProcess | undefined;
-  #shell: RunnerShell | undefined;
+  readonly #run: ProcessRun;
   #startedAt = 0;
-  #timer: NodeJS.Timeout | undefined;
-  /** Why it was killed here, if it was. */
-  #killedFor: "timeout" | "cancelled" | undefined;
-  /** Leads the run's process group; undefined until that is known. */
-  #pid: number | undefined;
-  #hasExited = false;
-  #settled = false;
 
-  constructor(
-    command: AgentCommand,
-    program: readonly [string, ...string[]],
-    env: Readonly<Record<string, string>>,
-    outputMax: number,
-    onDone: (outcome: AgentOutcome) => void,
-  ) {
+  constructor(command: AgentCommand, options: AgentRunOptions) {
+    const { env, outputMax, onSpawn, onDone } = options;
     this.#command = command;
-    this.#program = program;
-    this.#env = env;
+    this.#options = options;
     this.#stdout = new OutputTail(outputMax);
     this.#stderr = new OutputTail(outputMax);
-    this.#onDone = onDone;
-  }
-
-  start(onStarted: (pid: number) => void): void {
-    this.#startedAt = performance.now();
-    const [file, ...args] = this.#program;
-    try {
-      const child = spawn(file, args, {
-        cwd: "/",
-        env: this.#env,
-        detached: true,
-        stdio: ["ignore", "pipe", "pipe"],
-      });
-      this.#child = child;
-      child.on("error", (error) => this.#failed(error));
-      if (child.pid === undefined) return;
-      onStarted(child.pid);
-      this.#follow(child);
-    } catch (error) {
-      // Arguments that the system can't even be given (too large, a NUL within).
-      setImmediate(() => this.#failed(error));
-    }
-  }
-
-  /**
-   * Runs it in a shell that waits for that, or by `otherwise` where none can. `onTaken` is called with
-   * the shell's process before.
-   */
-  startIn(runners: RunnerPool, otherwise: () => void, onTaken: (shell: number) => void): void {
-    this.#startedAt = performance.now();
-    const runDirectly = (): void => {
-      this.#shell = undefined;
-      if (this.#killedFor === undefined) otherwise();
-      else this.#exited(null, null);
-    };
-    this.#shell = runners.run(
+    this.#run = new ProcessRun(
       {
-        program: this.#program,
-        env: this.#env,
+        cwd: "/",
+        env,
+        detached: true,
+        stdout: this.#stdout.push,
+        stderr: this.#stderr.push,
+        timeoutMs: command.timeoutMs,
+        drainMs: DRAIN_MS,
+        reapMs: REAP_MS,
+        onSpawn,
+      },
+      (result) => onDone(this.#outcome(result)),
+    );
+  }
+
+  /** Starts the agent in a runner shell, or directly if no shell can run it. */
+  start(runners: RunnerPool | undefined): void {
+    const { program, env, onShell } = this.#options;
+    this.#startedAt = performance.now();
+    const shell = runners?.run(
+      {
+        program,
+        env,
         stdout: this.#stdout,
         stderr: this.#stderr,
-        onStarted: (pid) => {
-          this.#pid = pid;
-          if (this.#killedFor !== undefined) killGroup(pid);
-        },
-        onEnd: (code, signal) => this.#exited(code, signal),
-        onRefused: runDirectly,
-        onLost: () => this.#lost(runDirectly),
+        onStarted: (pid) => this.#run.started(pid),
+        onEnd: (code, signal) => this.#run.end({ code, signal }),
+        onRefused: () => this.#startDirectly(),
+        onLost: () => this.#shellLost(),
       },
-      onTaken,
+      onShell,
     );
-    if (this.#shell === undefined) otherwise();
-    else this.#setDeadline();
+    if (shell === undefined) this.#startDirectly();
+    else this.#run.awaitStart(() => shell.abandon());
   }
 
   cancel(): void {
-    this.#kill("cancelled");
+    this.#run.kill("cancelled");
   }
 
-  #follow(child: ChildProcess): void {
-    this.#pid = child.pid;
-    this.#stdout.follow(child.stdout!);
-    this.#stderr.follow(child.stderr!);
-    this.#setDeadline();
-    child.on("exit", (code, signal) => {
-      this.#hasExited = true;
-      clearTimeout(this.#timer);
-      const exited = () => this.#exited(code, signal);
-      // Usually the pipes close with it; a process left behind may hold them forever.
-      child.once("close", exited);
-      this.#timer = setTimeout(exited, DRAIN_MS);
-    });
-  }
-
-  #setDeadline(): void {
-    clearTimeout(this.#timer);
-    // After a time in which this process did not run, the agent may have ended long ago: Node looks at
-    // timers first, then at pipes and ended processes, then at immediates.
-    this.#timer = setTimeout(
-      () => setImmediate(() => this.#kill("timeout")),
-      this.#command.timeoutMs,
-    );
-  }
-
-  #exited(code: number | null, signal: NodeJS.Signals | null): void {
-    this.#hasExited = true;
-    this.#settle(this.#exitOutcome(code, signal));
-  }
-
-  /** Nothing would report its end any more, so it must not continue. */
-  #lost(runDirectly: () => void): void {
-    if (this.#settled) return;
-    if (this.#pid !== undefined) killGroup(this.#pid);
-    if (this.#killedFor !== undefined || REPEATABLE.has(this.#command.action)) {
-      runDirectly();
-      return;
+  #startDirectly(): void {
+    if (this.#run.isKilled) this.#run.end();
+    else {
+      this.#startedAt = performance.now();
+      startDirectly(this.#options.program, this.#run);
     }
-    const message = "the shell that ran it was killed";
-    this.#settle({ ...this.#outcome("killed", undefined), message });
   }
 
-  #kill(why: "timeout" | "cancelled"): void {
-    const pid = this.#pid;
-    // Once it has exited, what is left of its group are services that it started.
-    if (this.#hasExited || this.#settled) return;
-    this.#killedFor ??= why;
-    if (pid !== undefined) killGroup(pid);
-    else if (this.#child === undefined) this.#shell?.abandon();
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => {
-      const message = `its process ${pid ?? ""} did not end even when killed`;
-      this.#settle({ ...this.#outcome(why, undefined), message });
-    }, REAP_MS);
+  /** Nothing would report the agent's exit any more, so it must not continue. */
+  #shellLost(): void {
+    const { hasEnded, pid } = this.#run;
+    if (hasEnded) return;
+    if (pid !== undefined) killStartingGroup(pid);
+    if (REPEATABLE.has(this.#command.action)) this.#startDirectly();
+    else this.#run.end();
   }
 
-  #exitOutcome(code: number | null, signal: NodeJS.Signals | null): AgentOutcome {
-    if (this.#killedFor === "cancelled") return this.#outcome("cancelled", undefined);
-    if (this.#killedFor === "timeout") {
-      const message = `did not end within ${this.#command.timeoutMs} ms and was killed`;
-      return { ...this.#outcome("timeout", undefined), message };
-    }
-    if (code !== null) return this.#outcome("exited", code);
-    return { ...this.#outcome("killed", undefined), message: `was killed by ${signal}` };
-  }
-
-  #failed(error: unknown): void {
-    const { rc, message } = startProblem(error, this.#program[0]);
-    this.#settle({ ...this.#outcome("not-started", rc), message });
-  }
-
-  #outcome(reason: AgentOutcome["reason"], rc: number | undefined): AgentOutcome {
+  #outcome(result: ProcessResult): AgentOutcome {
     const { params } = this.#command;
     return {
-      rc,
-      reason,
+      rc: undefined,
+      ...this.#classify(result),
       stdout: maskSecrets(this.#stdout.text(), params),
       stderr: maskSecrets(this.#stderr.text(), params),
       durationMs: performance.now() - this.#startedAt,
     };
   }
 
-  #settle(outcome: AgentOutcome): void {
-    if (this.#settled) return;
-    this.#settled = true;
-    clearTimeout(this.#timer);
-    this.#child?.stdout?.destroy();
-    this.#child?.stderr?.destroy();
-    // A process that can't be killed must not keep the daemon from ending.
-    this.#child?.unref();
-    this.#onDone(outcome);
-  }
-}
-
-/** A run that is just beginning may not lead its group yet: then it is alone, and killed by itself. */
-function killGroup(pid: number): void {
-  for (const target of [-pid, pid, -pid]) {
-    try {
-      process.kill(target, "SIGKILL");
-      if (target === -pid) return;
-    } catch {
-      // There is none (yet, or any more).
+  #classify(result: ProcessResult): Pick<AgentOutcome, "reason" | "message"> & { rc?: number } {
+    const { code, signal, killedFor, startError, isStuck } = result;
+    if (startError !== undefined) {
+      return { reason: "not-started", ...startProblem(startError, this.#options.program[0]) };
     }
+    if (killedFor !== undefined && isStuck) {
+      const message = `its process ${this.#run.pid ?? ""} did not end even when killed`;
+      return { reason: killedFor, message };
+    }
+    if (killedFor === "cancelled") return { reason: "cancelled" };
+    if (killedFor === "timeout") {
+      const message = `did not end within ${this.#command.timeoutMs} ms and was killed`;
+      return { reason: "timeout", message };
+    }
+    if (code !== null) return { reason: "exited", rc: code };
+    if (signal !== null) return { reason: "killed", message: `was killed by ${signal}` };
+    return { reason: "killed", message: "the shell that ran it was killed" };
   }
 }
 
 /** Why a program could not be started, as an OCF code and a sentence. */
-function startProblem(error: unknown, file: string): { rc: number; message: string } {
-  const code = (error as NodeJS.ErrnoException | undefined)?.code;
+function startProblem(error: NodeJS.ErrnoException, file: string): { rc: number; message: string } {
+  const { code } = error;
   switch (code) {
     case "ENOENT":
       return existsSync(file)
@@ -229,6 +149,6 @@ function startProblem(error: unknown, file: string): { rc: number; message: stri
     case "ENOMEM":
       return { rc: 1, message: `${file}: no process could be made (${code}): is a limit reached?` };
     default:
-      return { rc: 1, message: `${file} could not be started: ${errorText(error)}` };
+      return { rc: 1, message: `${file} could not be started: ${error.message}` };
   }
 }

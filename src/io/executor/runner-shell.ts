@@ -3,8 +3,8 @@ import { Socket } from "node:net";
 import { constants as system } from "node:os";
 import { AGENT_PROCESS_VARIABLE } from "../agents/agent-orphans.ts";
 import { helperWatch } from "../process/helper-watch.ts";
-import type { OutputTail } from "../process/output-tail.ts";
 import { killGroup } from "../process/process-group.ts";
+import { byLine, type OutputTail } from "../process/process-output.ts";
 import { shellWord } from "../process/shell-word.ts";
 import { PIPES, type RunnerNursery } from "./runner-spawner.ts";
 
@@ -55,7 +55,6 @@ export class RunnerShell {
   #commands: number | undefined;
   #answers: Socket | undefined;
   #outputs: readonly [number, number] | undefined;
-  #text = "";
   #isEnded = false;
   #isSpoilt = false;
   #signalled = false;
@@ -200,19 +199,16 @@ export class RunnerShell {
     } catch {
       return false;
     }
-    this.#answers.setEncoding("utf8").on("data", (text) => this.#heard(String(text)));
+    this.#answers.on(
+      "data",
+      byLine((line) => this.#onLine(line)),
+    );
     this.#answers.on("error", () => undefined).on("close", () => this.#ended());
     if (this.#run === undefined) this.#answers.unref();
     return this.#say("echo r $$\n");
   }
 
-  #heard(text: string): void {
-    const lines = (this.#text + text).split("\n");
-    this.#text = lines.pop() ?? "";
-    for (const line of lines) this.#line(line);
-  }
-
-  #line(line: string): void {
+  #onLine(line: string): void {
     const [verb, value] = line.split(" ");
     if (verb === "r") {
       this.#pid = Number(value);

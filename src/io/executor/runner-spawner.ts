@@ -1,7 +1,8 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { helperWatch } from "../process/helper-watch.ts";
 import { killGroup } from "../process/process-group.ts";
+import { byLine } from "../process/process-output.ts";
 import { shellWord } from "../process/shell-word.ts";
+import { type HelperProcess, startHelper } from "../process/start-process.ts";
 
 /** What becomes of a shell that was asked for: it is refused, or begins when its pipes are there. */
 export interface ShellWanted {
@@ -23,8 +24,7 @@ export const PIPES = ["in", "say", "out", "err"] as const;
 export class RunnerNursery {
   readonly #onMade: (pid: number) => void;
   readonly #wanted = new Map<string, ShellWanted>();
-  #shell: ChildProcess | undefined;
-  #text = "";
+  #shell: HelperProcess | undefined;
 
   /** `onMade` is called with its process, before that has started any other. */
   constructor(onMade: (pid: number) => void) {
@@ -48,13 +48,8 @@ export class RunnerNursery {
     this.#shell.stdin?.write(line);
   }
 
-  #start(): ChildProcess {
-    const shell = spawn("/bin/sh", [], {
-      cwd: "/",
-      env: {},
-      detached: true,
-      stdio: ["pipe", "pipe", "ignore"],
-    });
+  #start(): HelperProcess {
+    const shell = startHelper(["/bin/sh"], { env: {}, pipes: ["stdin", "stdout"], unref: true });
     const { pid } = shell;
     if (pid !== undefined) {
       this.#onMade(pid);
@@ -66,31 +61,24 @@ export class RunnerNursery {
     const ended = (): void => this.#ended(shell);
     shell.on("error", ended);
     shell.on("exit", ended);
-    shell.stdin?.on("error", () => undefined);
-    shell.stdout?.setEncoding("utf8").on("data", (text: string) => this.#heard(text));
+    shell.stdout?.on(
+      "data",
+      byLine((line) => this.#onLine(line), "utf8"),
+    );
     shell.stdin?.write("PATH=/usr/bin:/bin\n");
-    // It must not keep the daemon from ending.
-    shell.unref();
-    for (const pipe of [shell.stdin, shell.stdout]) {
-      (pipe as unknown as { unref?: () => void } | null)?.unref?.();
-    }
     return shell;
   }
 
-  #heard(text: string): void {
-    const lines = (this.#text + text).split("\n");
-    this.#text = lines.pop() ?? "";
-    for (const line of lines) {
-      const [verb = ""] = line.split(" ", 1);
-      const path = line.slice(verb.length + 1);
-      const wanted = this.#wanted.get(path);
-      if (verb === "made") wanted?.onPipes(() => this.#say(startAt(path)));
-      else this.#wanted.delete(path);
-      if (verb === "failed") wanted?.onRefused();
-    }
+  #onLine(line: string): void {
+    const [verb = ""] = line.split(" ", 1);
+    const path = line.slice(verb.length + 1);
+    const wanted = this.#wanted.get(path);
+    if (verb === "made") wanted?.onPipes(() => this.#say(startAt(path)));
+    else this.#wanted.delete(path);
+    if (verb === "failed") wanted?.onRefused();
   }
 
-  #ended(shell: ChildProcess): void {
+  #ended(shell: HelperProcess): void {
     if (this.#shell === shell) this.#shell = undefined;
     const wanted = [...this.#wanted.values()];
     this.#wanted.clear();

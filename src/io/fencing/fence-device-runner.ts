@@ -1,9 +1,10 @@
-import type { ResultPromise } from "execa";
 import { errorText } from "../../core/error-text.ts";
 import type { DeviceCommand, DeviceOutcome, FenceAgentFacts } from "../../fencing/fence-types.ts";
 import { maskSecrets } from "../../model/definition/secret-mask.ts";
-import { OutputTail } from "../process/output-tail.ts";
-import { killGroup } from "../process/process-group.ts";
+import { OutputTail } from "../process/process-output.ts";
+import type { ProcessResult } from "../process/process-run.ts";
+import { runProgram } from "../process/run-program.ts";
+import { STANDARD_PATH } from "../process/start-process.ts";
 import {
   type AgentKnowledge,
   buildCall,
@@ -17,33 +18,23 @@ export interface FenceDeviceRunnerOptions {
   readonly path?: string;
 }
 
-const STANDARD_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const OUTPUT_MAX = 16 * 1024;
 /** After the exit: how long what was written may take to arrive. */
 const DRAIN_MS = 50;
 const METADATA_TIMEOUT_MS = 10_000;
 
-interface Raw {
-  readonly code: number | undefined;
+interface CallResult extends ProcessResult {
   readonly stdout: string;
   readonly stderr: string;
-  readonly problem?: string;
-  readonly missing?: boolean;
-}
-
-interface RunningCall {
-  kill: ((why: string) => void) | undefined;
-  cancelled: boolean;
 }
 
 /**
  * Runs fencing devices as processes, each in a process group of its own that is killed at the
- * deadline. Never rejects: every way to fail is an outcome with a plain sentence. It uses execa,
- * loaded with the first call, for a cluster that never fences needs none.
+ * deadline. Never rejects: every way to fail is an outcome with a plain sentence.
  */
 export class FenceDeviceRunner {
   readonly #path: string;
-  readonly #running = new Map<number, RunningCall>();
+  readonly #running = new Map<number, AbortController>();
   readonly #agents = new Map<string, Promise<AgentKnowledge>>();
 
   constructor(options: FenceDeviceRunnerOptions = {}) {
@@ -55,12 +46,15 @@ export class FenceDeviceRunner {
   }
 
   async run(command: DeviceCommand): Promise<DeviceOutcome> {
-    const running: RunningCall = { kill: undefined, cancelled: false };
+    const running = new AbortController();
     this.#running.set(command.runId, running);
     try {
       const call = await buildCall(command, (agent) => this.#ask(agent));
-      if (running.cancelled) return { ok: false, detail: "cancelled" };
-      return this.#outcome(command, call, await this.#call(call, command.timeoutMs, running));
+      return this.#outcome(
+        command,
+        call,
+        await this.#call(call, command.timeoutMs, running.signal),
+      );
     } catch (error) {
       const detail = errorText(error);
       if (error instanceof UnknownAction) return { ok: false, detail, unsupported: true };
@@ -71,10 +65,7 @@ export class FenceDeviceRunner {
   }
 
   kill(runId: number): void {
-    const running = this.#running.get(runId);
-    if (running === undefined) return;
-    running.cancelled = true;
-    running.kill?.("cancelled");
+    this.#running.get(runId)?.abort();
   }
 
   /** What the metadata of agents says; of those that are installed here. */
@@ -87,13 +78,19 @@ export class FenceDeviceRunner {
     return found;
   }
 
-  #outcome(command: DeviceCommand, call: FenceCall, raw: Raw): DeviceOutcome {
-    if (raw.missing === true) {
+  #outcome(command: DeviceCommand, call: FenceCall, result: CallResult): DeviceOutcome {
+    const { code, signal, killedFor, startError, stdout, stderr } = result;
+    if (startError?.code === "ENOENT") {
       const detail = `${call.file} is not installed: install ${call.install}`;
       return { ok: false, detail, permanent: true };
     }
-    if (raw.code === undefined) return { ok: false, detail: raw.problem ?? "it was killed" };
-    const { code, stdout, stderr } = raw;
+    if (killedFor === "cancelled") return { ok: false, detail: "cancelled" };
+    if (killedFor === "timeout") {
+      const detail = `it did not answer within ${Math.round(command.timeoutMs)} ms and was killed`;
+      return { ok: false, detail };
+    }
+    if (startError !== undefined) return { ok: false, detail: `${call.file} could not be started` };
+    if (code === null) return { ok: false, detail: `it was killed by ${signal}` };
     const outcome = call.read({ code, stdout, stderr });
     return { ...outcome, detail: maskSecrets(outcome.detail, command.params) };
   }
@@ -101,20 +98,22 @@ export class FenceDeviceRunner {
   async #call(
     call: Pick<FenceCall, "file" | "args" | "env" | "stdin">,
     timeoutMs: number,
-    running: RunningCall,
-  ): Promise<Raw> {
-    const { execa } = await import("execa");
-    const child = execa(call.file, call.args, {
+    cancelSignal?: AbortSignal,
+  ): Promise<CallResult> {
+    const stdout = new OutputTail(OUTPUT_MAX);
+    const stderr = new OutputTail(OUTPUT_MAX);
+    const result = await runProgram([call.file, ...call.args], {
       env: { PATH: this.#path, LANG: "C.UTF-8", HOME: process.env["HOME"] ?? "/root", ...call.env },
-      extendEnv: false,
       cwd: "/",
       detached: true,
-      cleanup: false,
-      reject: false,
-      buffer: false,
-      ...(call.stdin === undefined ? { stdin: "ignore" as const } : { input: call.stdin }),
+      stdin: call.stdin === undefined ? "ignore" : { text: call.stdin },
+      stdout: stdout.push,
+      stderr: stderr.push,
+      timeoutMs,
+      drainMs: DRAIN_MS,
+      cancelSignal,
     });
-    return await follow(child as unknown as ResultPromise, call.file, timeoutMs, running);
+    return { ...result, stdout: stdout.text(), stderr: stderr.text() };
   }
 
   /** What an agent knows, from its metadata; asked for once. */
@@ -122,9 +121,8 @@ export class FenceDeviceRunner {
     const known = this.#agents.get(agent);
     if (known !== undefined) return known;
     const call = { file: agent, args: [], env: {}, stdin: "action=metadata\n" };
-    const running: RunningCall = { kill: undefined, cancelled: false };
-    const asked = this.#call(call, METADATA_TIMEOUT_MS, running).then(({ code, stdout }) => {
-      if (code !== 0) this.#agents.delete(agent);
+    const asked = this.#call(call, METADATA_TIMEOUT_MS).then(({ code, killedFor, stdout }) => {
+      if (code !== 0 || killedFor !== undefined) this.#agents.delete(agent);
       return readMetadata(stdout);
     });
     this.#agents.set(agent, asked);
@@ -157,53 +155,4 @@ function defaultOf(metadata: string, parameter: string): string | undefined {
 function namesIn(metadata: string, element: string): ReadonlySet<string> {
   const found = metadata.matchAll(new RegExp(`<${element}\\s[^>]*\\bname="([^"]+)"`, "g"));
   return new Set([...found].map(([, name]) => name ?? ""));
-}
-
-/** From the start of a process to its end, which is its exit and not that of its pipes. */
-function follow(
-  child: ResultPromise,
-  file: string,
-  timeoutMs: number,
-  running: RunningCall,
-): Promise<Raw> {
-  const stdout = new OutputTail(OUTPUT_MAX);
-  const stderr = new OutputTail(OUTPUT_MAX);
-  if (child.stdout) stdout.follow(child.stdout);
-  if (child.stderr) stderr.follow(child.stderr);
-  child.stdin?.on("error", () => undefined);
-  let killedFor: string | undefined;
-  return new Promise((resolve) => {
-    const timer = setTimeout(() => {
-      running.kill?.(`it did not answer within ${Math.round(timeoutMs)} ms and was killed`);
-    }, timeoutMs);
-    const settle = (code: number | undefined, problem?: string, missing?: boolean): void => {
-      clearTimeout(timer);
-      running.kill = undefined;
-      child.stdout?.destroy();
-      child.stderr?.destroy();
-      const said = { stdout: stdout.text(), stderr: stderr.text() };
-      const why = killedFor ?? problem;
-      resolve({
-        ...said,
-        code: killedFor === undefined ? code : undefined,
-        ...(why === undefined ? {} : { problem: why }),
-        ...(missing === true ? { missing } : {}),
-      });
-    };
-    running.kill = (why) => {
-      killedFor ??= why;
-      killGroup(child.pid);
-    };
-    child.once("exit", (code, signal) => {
-      const end = () => settle(code ?? undefined, `it was killed by ${signal}`);
-      child.once("close", end);
-      setTimeout(end, DRAIN_MS);
-    });
-    // Only where it could not be started at all is there no exit.
-    void child.then((result) => {
-      if (child.pid !== undefined) return;
-      const missing = (result as { code?: string }).code === "ENOENT";
-      settle(undefined, `${file} could not be started`, missing);
-    });
-  });
 }

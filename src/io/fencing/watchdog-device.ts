@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import {
   closeSync,
   constants,
@@ -17,6 +16,7 @@ import type { WatchdogState } from "../../model/cluster/watchdog.ts";
 import type { WatchdogFinding } from "../../model/cluster/watchdog-finding.ts";
 import { OWN_AGENT_DIR } from "../agents/agent-lookup.ts";
 import { SupervisedScript } from "../agents/supervised-script.ts";
+import { runBlocking } from "../process/start-process.ts";
 
 export interface WatchdogOptions {
   /**
@@ -163,12 +163,8 @@ function setTimeoutOf(path: string, fireMs: Millis): Millis {
 /** What it prints; nothing where it is not installed, or the device does not do that. */
 function wdctl(...args: readonly string[]): string {
   try {
-    return execFileSync("wdctl", args, {
-      encoding: "utf8",
-      stdio: ["ignore", "pipe", "ignore"],
-      env: { ...process.env, LC_ALL: "C" },
-      timeout: 2_000,
-    });
+    const env = { ...process.env, LC_ALL: "C" };
+    return runBlocking(["wdctl", ...args], { env, timeout: 2_000 }).toString();
   } catch {
     return "";
   }

@@ -15,7 +15,8 @@ import type {
   ServiceForwarding,
 } from "../../model/network/forwarding.ts";
 import { ownInterfaces } from "../host/own-node.ts";
-import { type RunTool, type ToolResult, toolRunner } from "../process/kernel-tool.ts";
+import { type RunTool, toolRunner } from "../process/kernel-tool.ts";
+import type { ToolResult } from "../process/run-tool.ts";
 import { replaceFile } from "../storage/atomic-file.ts";
 import { HostLinks } from "./host-links.ts";
 import { NftForwarding } from "./nft-forwarding.ts";
@@ -255,10 +256,10 @@ export class Forwarder {
   /** Services work without it, until their address moves. */
   async #sync(calls: readonly string[]): Promise<void> {
     for (const call of calls) {
-      const { ok, complaint } = await this.#run("ipvsadm", call.split(" "));
+      const { ok, errors } = await this.#run("ipvsadm", call.split(" "));
       if (ok) continue;
       this.#warnOnce(
-        `connections by IPVS end when the address of their service moves: ipvsadm ${call}: ${complaint}`,
+        `connections by IPVS end when the address of their service moves: ipvsadm ${call}: ${errors}`,
       );
     }
   }
@@ -310,8 +311,8 @@ export class Forwarder {
 }
 
 /** ipvsadm goes on after a line that is refused, and its exit code is that of the last one. */
-function refusal({ ok, complaint }: ToolResult): ForwardingRemark[] {
-  return ok && complaint === "" ? [] : [{ code: "REFUSED", detail: complaint.split("\n", 1)[0]! }];
+function refusal({ ok, errors }: ToolResult): ForwardingRemark[] {
+  return ok && errors === "" ? [] : [{ code: "REFUSED", detail: errors.split("\n", 1)[0]! }];
 }
 
 function isText(value: string | undefined): value is string {

@@ -1,6 +1,6 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { helperWatch } from "../process/helper-watch.ts";
-import { byLine } from "../process/kernel-tool.ts";
+import { byLine } from "../process/process-output.ts";
+import { type HelperProcess, startHelper } from "../process/start-process.ts";
 
 /**
  * `nft monitor` sleeps until a table is deleted, and doesn't notice that nobody reads it any more: so a
@@ -9,8 +9,6 @@ import { byLine } from "../process/kernel-tool.ts";
 const WATCH = "nft monitor destroy tables & exec >&- 2>&-; read -r _; kill $!";
 
 const NAME = "nftables monitor";
-
-const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /** A program that flushes all rules mostly loads its own next, in the same transaction or a moment later. */
 const SETTLED_MS = 50;
@@ -21,7 +19,7 @@ const RETRY_MS = 5_000;
 /** Calls `onGone` when one of our tables may have been deleted by somebody else. */
 export class NftWatch {
   readonly #onGone: () => void;
-  #monitor: ChildProcess | undefined;
+  #monitor: HelperProcess | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(onGone: () => void) {
@@ -30,17 +28,11 @@ export class NftWatch {
 
   start(): void {
     if (this.#monitor !== undefined) return;
-    const monitor = spawn("/bin/sh", ["-c", WATCH], {
-      cwd: "/",
-      env: { PATH },
-      detached: true,
-      stdio: ["pipe", "pipe", "ignore"],
-    });
+    const monitor = startHelper(["/bin/sh", "-c", WATCH], { pipes: ["stdin", "stdout"] });
     this.#monitor = monitor;
     helperWatch.watch(NAME, monitor);
     monitor.on("error", () => this.#ended(monitor));
-    monitor.stdin.on("error", () => undefined);
-    monitor.stdout.on(
+    monitor.stdout?.on(
       "data",
       byLine((line) => {
         if (/^delete table (?:inet|netdev) paceline\b/.test(line)) {
@@ -48,7 +40,7 @@ export class NftWatch {
         }
       }),
     );
-    monitor.stdout.on("close", () => this.#ended(monitor));
+    monitor.stdout?.on("close", () => this.#ended(monitor));
   }
 
   stop(): void {
@@ -58,7 +50,7 @@ export class NftWatch {
     this.#monitor = undefined;
   }
 
-  #ended(monitor: ChildProcess): void {
+  #ended(monitor: HelperProcess): void {
     if (this.#monitor !== monitor) return;
     monitor.stdin?.end();
     this.#after(RETRY_MS, () => {

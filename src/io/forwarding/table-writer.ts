@@ -12,7 +12,8 @@ import {
   type NftTable,
   tableChanges,
 } from "../../forwarding/nft-table.ts";
-import type { RunTool, ToolResult } from "../process/kernel-tool.ts";
+import type { RunTool } from "../process/kernel-tool.ts";
+import type { ToolResult } from "../process/run-tool.ts";
 
 /**
  * Keeps one nftables table in the wanted state, and writes only the differences.
@@ -108,7 +109,7 @@ export class TableWriter {
       return await this.#commit(listed ?? EMPTY_TABLE, parts);
     this.#written = EMPTY_TABLE;
     this.#parts = parts;
-    return { ok: true, isMissing: false, stdout, complaint: "" };
+    return { ok: true, isMissing: false, stdout, errors: "" };
   }
 
   async #commit(before: NftTable, parts: readonly NftParts[]): Promise<ToolResult> {
@@ -143,6 +144,6 @@ function transaction(table: string, before: NftTable, after: NftTable): string {
   return `${before === EMPTY_TABLE ? remove : ""}${add}${tableChanges(table, before, after).join("\n")}\n`;
 }
 
-function errorOf({ complaint }: ToolResult): string {
-  return complaint.split("\n", 1)[0]!.replace(/^.*?Error: /, "");
+function errorOf({ errors }: ToolResult): string {
+  return errors.split("\n", 1)[0]!.replace(/^.*?Error: /, "");
 }

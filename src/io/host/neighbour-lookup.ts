@@ -1,7 +1,4 @@
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
-
-const run = promisify(execFile);
+import { runTool } from "../process/run-tool.ts";
 
 /**
  * Whether a host has that address, for one that was just sent something: in the same network the kernel
@@ -18,9 +15,6 @@ export async function isThere(address: string): Promise<boolean | undefined> {
 
 /** Undefined: it failed, or there is no such program. */
 async function output(program: string, args: readonly string[]): Promise<string | undefined> {
-  try {
-    return (await run(program, args, { timeout: 3_000 })).stdout;
-  } catch {
-    return undefined;
-  }
+  const { ok, stdout } = await runTool([program, ...args], { cwd: "/", timeoutMs: 3_000 });
+  return ok ? stdout : undefined;
 }

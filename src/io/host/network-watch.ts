@@ -1,7 +1,9 @@
-import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import type { NetworkState } from "../../model/network/network-state.ts";
 import { helperWatch } from "../process/helper-watch.ts";
+import { byLine } from "../process/process-output.ts";
+import { runTool } from "../process/run-tool.ts";
+import { type HelperProcess, STANDARD_PATH, startHelper } from "../process/start-process.ts";
 import { InterfaceTable, type IpLine, readIpLine } from "./ip-lines.ts";
 import { readRoutes } from "./route-files.ts";
 
@@ -22,8 +24,6 @@ const READ_ALL = "ip -o link show && ip -o address show";
  */
 const INTERRUPTED = "Dump was interrupted";
 
-const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-
 /**
  * After a start all is read twice, now and so much later: the watch may have begun after the first
  * reading. So it is once changes were missed.
@@ -42,9 +42,6 @@ const RETRY_MS = [1_000, 10_000, 60_000, 600_000] as const;
 /** A monitor that has run this long did not end for lack of support. */
 const WORKED_MS = 500;
 
-/** All of a very large host; more is not read. */
-const OUTPUT_MAX = 16 * 1024 * 1024;
-
 /**
  * Watches interfaces, addresses and routes of this host. Costs nothing while nothing changes: one `ip
  * monitor` and the shell that ends it sleep. Hands over the whole state at the start and after every
@@ -53,8 +50,7 @@ const OUTPUT_MAX = 16 * 1024 * 1024;
 export class NetworkWatch {
   readonly #onState: (state: NetworkState) => void;
   readonly #table = new InterfaceTable();
-  #monitor: ChildProcess | undefined;
-  #rest = "";
+  #monitor: HelperProcess | undefined;
   /** Changes that came while everything was being read: newer than that, or in it already. */
   #held: IpLine[] | undefined;
   #told = "";
@@ -81,28 +77,24 @@ export class NetworkWatch {
   }
 
   #watch(): void {
-    const monitor = spawn("/bin/sh", ["-c", WATCH], {
-      cwd: "/",
-      env: { PATH },
-      detached: true,
-      stdio: ["pipe", "pipe", "pipe"],
-    });
+    const monitor = startHelper(["/bin/sh", "-c", WATCH], { pipes: ["stdin", "stdout", "stderr"] });
     this.#monitor = monitor;
     this.#startedAt = performance.now();
     helperWatch.watch(NAME, monitor);
-    this.#rest = "";
     monitor.on("error", () => this.#ended(monitor));
-    monitor.stdin.on("error", () => undefined);
-    monitor.stdout.on("data", (chunk: Buffer) => this.#changed(chunk.toString("latin1")));
-    monitor.stdout.on("close", () => this.#ended(monitor));
+    monitor.stdout?.on(
+      "data",
+      byLine((line) => this.#changed(line)),
+    );
+    monitor.stdout?.on("close", () => this.#ended(monitor));
     // "netlink receive error No buffer space available": it continues, and has missed something
     // (rtnl_listen in iproute2's lib/libnetlink.c).
-    monitor.stderr.on("data", () => this.#after("again", AGAIN_MS, () => this.#readAll()));
+    monitor.stderr?.on("data", () => this.#after("again", AGAIN_MS, () => this.#readAll()));
     this.#readAll();
     this.#after("again", AGAIN_MS, () => this.#readAll());
   }
 
-  #ended(monitor: ChildProcess): void {
+  #ended(monitor: HelperProcess): void {
     if (this.#closed || this.#monitor !== monitor) return;
     this.#monitor = undefined;
     monitor.stdin?.end();
@@ -112,11 +104,9 @@ export class NetworkWatch {
     this.#after("retry", pause, () => this.#watch());
   }
 
-  #changed(text: string): void {
+  #changed(line: string): void {
     this.#failures = 0;
-    const lines = (this.#rest + text).split("\n");
-    this.#rest = lines.pop()!;
-    const changes = ipLines(lines);
+    const changes = ipLines([line]);
     if (this.#held !== undefined) this.#held.push(...changes);
     else for (const each of changes) this.#table.apply(each);
     this.#tellSoon();
@@ -125,14 +115,19 @@ export class NetworkWatch {
   #readAll(): void {
     if (this.#held !== undefined || this.#closed) return;
     this.#held = [];
-    const options = { cwd: "/", env: { PATH }, maxBuffer: OUTPUT_MAX, encoding: "latin1" } as const;
-    execFile("/bin/sh", ["-c", READ_ALL], options, (error, output, complaints) => {
+    const options = {
+      cwd: "/",
+      env: { PATH: STANDARD_PATH },
+      fastPath: true,
+      encoding: "latin1",
+    } as const;
+    void runTool(["/bin/sh", "-c", READ_ALL], options).then(({ ok, stdout, errors }) => {
       const held = this.#held ?? [];
       this.#held = undefined;
       if (this.#closed) return;
-      if (error === null) this.#takeAll(output, !complaints.includes(INTERRUPTED));
+      if (ok) this.#takeAll(stdout, !errors.includes(INTERRUPTED));
       for (const each of held) this.#table.apply(each);
-      if (error === null || this.#told !== "") this.#tell();
+      if (ok || this.#told !== "") this.#tell();
     });
   }
 

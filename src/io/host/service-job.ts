@@ -1,5 +1,5 @@
-import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { runTool } from "../process/run-tool.ts";
 
 /** How long systemd may take to answer: it reads all units again right before an upgrade's restart. */
 const ANSWER_MAX_MS = 5000;
@@ -23,10 +23,9 @@ export async function isServiceStarting(): Promise<boolean> {
 }
 
 /** Resolves with the standard output, which may be incomplete after an error. */
-export function systemctl(...args: readonly string[]): Promise<string> {
-  return new Promise((resolve) => {
-    execFile("systemctl", args, { timeout: ANSWER_MAX_MS }, (_error, stdout) => resolve(stdout));
-  });
+export async function systemctl(...args: readonly string[]): Promise<string> {
+  const options = { timeoutMs: ANSWER_MAX_MS, fastPath: true };
+  return (await runTool(["systemctl", ...args], options)).stdout;
 }
 
 /** `systemctl list-jobs` prints number, unit, type and state. */

@@ -1,5 +1,5 @@
-import { spawn } from "node:child_process";
 import { setTimeout } from "node:timers/promises";
+import { runProgram } from "../process/run-program.ts";
 import { isServiceStarting } from "./service-job.ts";
 
 /** What systemd accepts (sd_notify(3)). */
@@ -69,20 +69,17 @@ function notifyArguments(state: ServiceState): string[] {
   return args;
 }
 
-function run(
+async function run(
   command: string,
   args: readonly string[],
   env: Readonly<Record<string, string | undefined>>,
 ): Promise<void> {
-  if (args.length === 0) return Promise.resolve();
-  return new Promise((resolve) => {
-    const child = spawn(command, args, {
-      stdio: "ignore",
-      env: { ...env },
-      timeout: NOTIFY_TIMEOUT_MS,
-    });
-    // Without systemd-notify the unit's start timeout tells; the daemon itself works on.
-    child.once("error", () => resolve());
-    child.once("exit", () => resolve());
+  if (args.length === 0) return;
+  // A failure is ignored: the unit's start timeout reveals a missing systemd-notify.
+  await runProgram([command, ...args], {
+    env,
+    timeoutMs: NOTIFY_TIMEOUT_MS,
+    killSignal: "SIGTERM",
+    fastPath: true,
   });
 }

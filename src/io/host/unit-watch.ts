@@ -66,9 +66,9 @@ export class UnitWatch {
     this.#isAsking = true;
     this.#dueAt = performance.now() + STEADY_MS;
     const units = this.#units;
-    void systemctl("show", "-pId,ActiveState,MainPID", "--", ...units.keys())
-      .catch(() => "")
-      .then((text) => this.#answered([...units.values()], text));
+    void systemctl("show", "-pId,ActiveState,MainPID", "--", ...units.keys()).then((text) =>
+      this.#answered([...units.values()], text),
+    );
   }
 
   /** systemctl prints one paragraph for each argument, in their order. */

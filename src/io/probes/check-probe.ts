@@ -1,6 +1,7 @@
 import { connect } from "node:net";
 import type { ProbeResult } from "../../lrm/health-checks.ts";
 import type { CheckSettings } from "../../model/definition/definition.ts";
+import { runProgram } from "../process/run-program.ts";
 import { failureOf } from "./probe-failure.ts";
 
 /**
@@ -48,26 +49,14 @@ export async function succeeds(
   timeout: number,
   isShown = false,
 ): Promise<boolean> {
-  const { execa } = await import("execa");
-  const child = execa(command, args, {
-    reject: false,
-    stdin: "ignore",
-    stdout: isShown ? 2 : "ignore",
-    stderr: isShown ? 2 : "ignore",
+  const output = isShown ? 2 : "ignore";
+  const { code } = await runProgram([command, ...args], {
     detached: true,
+    stdout: output,
+    stderr: output,
+    timeoutMs: timeout,
   });
-  const timer = setTimeout(() => {
-    try {
-      if (child.pid !== undefined) process.kill(-child.pid, "SIGKILL");
-    } catch {
-      // It has just ended by itself.
-    }
-  }, timeout);
-  try {
-    return (await child).exitCode === 0;
-  } finally {
-    clearTimeout(timer);
-  }
+  return code === 0;
 }
 
 /** A TCP connection to ADDRESS:PORT or [ADDRESS]:PORT is accepted within the time. */

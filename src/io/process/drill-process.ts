@@ -1,7 +1,7 @@
-import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import type { PlannedDrill } from "../../model/definition/drill-result.ts";
 import { PACKAGE_ROOT } from "../package-root.ts";
+import { startHelper } from "./start-process.ts";
 
 const PROGRAM = fileURLToPath(new URL("dist/cli/main.js", PACKAGE_ROOT));
 
@@ -14,16 +14,15 @@ export function beginDrill(
   { name, target, probes }: PlannedDrill,
   onEnd: (result: string) => void,
 ): void {
-  const child = spawn(
-    process.execPath,
+  const child = startHelper(
     [
+      process.execPath,
       ...[PROGRAM, "--run-dir", runDir, "drill", "--yes", "--as", name],
       ...probes.flatMap((probe) => ["--probe", probe]),
       ...["--", target],
     ],
-    { detached: true, stdio: "ignore", env: { PATH: process.env["PATH"], USER: "schedule" } },
+    { pipes: [], cwd: ".", unref: true, env: { PATH: process.env["PATH"], USER: "schedule" } },
   );
   child.on("error", (error) => onEnd(`could not be started: ${error.message}`));
   child.on("exit", (code, signal) => onEnd(`ended with ${signal ?? code}`));
-  child.unref();
 }

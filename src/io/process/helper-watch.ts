@@ -1,8 +1,8 @@
-import type { ChildProcess } from "node:child_process";
 import { type Note, note } from "../../core/note.ts";
 import type { Millis } from "../../core/units.ts";
 import { childrenOf, processStat } from "./proc-files.ts";
 import { killGroup } from "./process-group.ts";
+import type { HelperProcess } from "./start-process.ts";
 
 const CHECK_MS: Millis = 500;
 
@@ -16,7 +16,7 @@ export const HELPER_RESTORED = "helper-restored";
 export class HelperWatch {
   onNote: (note: Note) => void = () => undefined;
   readonly #checks = new Set<() => void>();
-  readonly #current = new Map<string, ChildProcess>();
+  readonly #current = new Map<string, HelperProcess>();
   readonly #lost = new Set<string>();
   #timer: NodeJS.Timeout | undefined;
 
@@ -24,7 +24,7 @@ export class HelperWatch {
    * Watches a child that leads a process group. It is reported as lost from its end until a successor
    * of the same name has survived a check. One that fails at once, as without Perl, is not reported.
    */
-  watch(name: string, child: ChildProcess): void {
+  watch(name: string, child: HelperProcess): void {
     const { pid } = child;
     if (pid === undefined) return;
     this.#current.set(name, child);

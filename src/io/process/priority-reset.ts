@@ -1,6 +1,7 @@
-import { spawnSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { getPriority, setPriority } from "node:os";
+import { readProc } from "./proc-files.ts";
+import { type Program, runBlocking } from "./start-process.ts";
 
 /**
  * Takes from agents and scripts what only the daemon is to have: real-time scheduling, a negative nice value,
@@ -18,7 +19,7 @@ export class ProcessCalmer {
   }
 
   /** What is to be run so that the program has ordinary scheduling. */
-  program(file: string, args: readonly string[]): [string, ...string[]] {
+  program(file: string, args: readonly string[]): Program {
     if (!this.#inheritsRealTime) return [file, ...args];
     return ["/usr/bin/chrt", "--other", "0", file, ...args];
   }
@@ -51,9 +52,12 @@ const POLICY_FIELD = 41;
  * fork (CPUSchedulingResetOnFork=) can't be read from /proc.
  */
 function inheritsRealTime(): boolean {
-  if (!isRealTime(readOwn("/proc/self/stat"))) return false;
-  const child = spawnSync("/bin/cat", ["/proc/self/stat"], { encoding: "utf8" });
-  return isRealTime(child.stdout ?? "");
+  if (!isRealTime(readProc("self", "stat"))) return false;
+  try {
+    return isRealTime(runBlocking(["/bin/cat", "/proc/self/stat"]).toString());
+  } catch {
+    return false;
+  }
 }
 
 function isRealTime(stat: string): boolean {
@@ -64,13 +68,5 @@ function isRealTime(stat: string): boolean {
 }
 
 function oomAdjustment(): number {
-  return Number(readOwn("/proc/self/oom_score_adj").trim() || "0");
-}
-
-function readOwn(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return "";
-  }
+  return Number(readProc("self", "oom_score_adj").trim() || "0");
 }

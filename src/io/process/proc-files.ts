@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 
 /** A file below /proc/PID; empty if the process has ended. */
-export function readProc(pid: number, name: string): string {
+export function readProc(pid: number | "self", name: string): string {
   try {
     return readFileSync(`/proc/${pid}/${name}`, "utf8");
   } catch {

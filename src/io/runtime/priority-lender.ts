@@ -1,8 +1,8 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { type Note, note } from "../../core/note.ts";
 import type { Millis } from "../../core/units.ts";
 import { OWN_AGENT_DIR } from "../agents/agent-lookup.ts";
 import { HelperWatch } from "../process/helper-watch.ts";
+import { type HelperProcess, startHelper } from "../process/start-process.ts";
 import { ownThreadId } from "./thread-priority.ts";
 
 /** Pause before a helper that was killed is started again. */
@@ -18,7 +18,7 @@ export class PriorityLender {
   readonly #onNote: (note: Note) => void;
   readonly #program: string;
   readonly #helpers = new HelperWatch();
-  #child: ChildProcess | undefined;
+  #child: HelperProcess | undefined;
   #retry: NodeJS.Timeout | undefined;
 
   constructor(onNote: (note: Note) => void, program = `${OWN_AGENT_DIR}/lib/perl/priority-lender`) {
@@ -44,11 +44,9 @@ export class PriorityLender {
 
   #start(further: readonly string[]): void {
     try {
-      this.#child = spawn(this.#program, [String(process.pid), ownThreadId(), ...further], {
-        cwd: "/",
+      this.#child = startHelper([this.#program, String(process.pid), ownThreadId(), ...further], {
         env: {},
-        detached: true,
-        stdio: ["pipe", "ignore", "pipe"],
+        pipes: ["stdin", "stderr"],
       });
       this.#watch(this.#child);
     } catch (error) {
@@ -57,7 +55,7 @@ export class PriorityLender {
     }
   }
 
-  #watch(child: ChildProcess): void {
+  #watch(child: HelperProcess): void {
     this.#helpers.watch(NAME, child);
     let reason = "";
     child.on("error", ({ code, message }: NodeJS.ErrnoException) => {
@@ -66,8 +64,6 @@ export class PriorityLender {
     child.stderr?.on("data", (text: Buffer) => {
       reason = text.toString().trim();
     });
-    // It has ended, which is handled below.
-    child.stdin?.on("error", () => undefined);
     child.on("close", (_code, signal) => {
       this.#child = undefined;
       if (signal === null) this.#giveUp(reason);

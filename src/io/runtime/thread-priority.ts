@@ -1,8 +1,8 @@
-import { spawnSync } from "node:child_process";
 import { readlinkSync } from "node:fs";
 import { constants, setPriority } from "node:os";
 import { errorText } from "../../core/error-text.ts";
 import { type Note, note } from "../../core/note.ts";
+import { runBlocking } from "../process/start-process.ts";
 
 /** The messaging thread goes before others if we are allowed to say so, and real time is refused. */
 const NICE = -15;
@@ -64,11 +64,8 @@ export function ownThreadId(): string {
 function askKernel(): string | undefined {
   try {
     const args = ["--rr", "--pid", REAL_TIME_PRIORITY, ownThreadId()];
-    const { status, stderr, error } = spawnSync("chrt", args, {
-      encoding: "utf8",
-      timeout: CHRT_TIMEOUT_MS,
-    });
-    return status === 0 ? undefined : (error?.message ?? stderr.trim());
+    runBlocking(["chrt", ...args], { timeout: CHRT_TIMEOUT_MS });
+    return undefined;
   } catch (error) {
     return errorText(error);
   }

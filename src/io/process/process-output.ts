@@ -1,9 +1,17 @@
-import type { Readable } from "node:stream";
+import { LineSplitter } from "../../wire/control-line.ts";
 
-/**
- * The end of what a stream gave, bounded: an agent that prints megabytes costs no more memory than
- * one that prints a line. A line says how much was cut off at the front.
- */
+/** Returns a listener for the chunks of a stream, which can end in the middle of a line. */
+export function byLine(
+  onLine: (line: string) => void,
+  encoding: BufferEncoding = "latin1",
+): (chunk: Buffer) => void {
+  const lines = new LineSplitter(Number.POSITIVE_INFINITY, (line) => line.toString(encoding));
+  return (chunk) => {
+    for (const line of lines.push(chunk)) onLine(line);
+  };
+}
+
+/** Keeps the last `max` bytes of a stream. If there were more, the text begins with a line that says so. */
 export class OutputTail {
   readonly #max: number;
   #chunks: Buffer[] = [];
@@ -14,13 +22,7 @@ export class OutputTail {
     this.#max = max;
   }
 
-  follow(stream: Readable): void {
-    stream.on("data", (chunk: Buffer) => this.push(chunk));
-    // A broken pipe ends the output, nothing more.
-    stream.on("error", () => {});
-  }
-
-  push(chunk: Buffer): void {
+  readonly push = (chunk: Buffer): void => {
     // A copy, so that a few bytes don't keep a pool of 64 KB alive.
     const piece = chunk.length > this.#max ? chunk.subarray(chunk.length - this.#max) : chunk;
     this.#dropped += chunk.length - piece.length;
@@ -31,7 +33,7 @@ export class OutputTail {
       this.#kept -= gone.length;
       this.#dropped += gone.length;
     }
-  }
+  };
 
   text(): string {
     const all = Buffer.concat(this.#chunks);
