@@ -8,8 +8,8 @@ import { isDc } from "./contracts/node-facts.ts";
 import { releasedAt } from "./grace/grace.ts";
 import { isSpared, lostAt } from "./grace/silences.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { TIMELINE_KEPT } from "./reports/timeline.ts";
 import { judges } from "./settle-grace.ts";
+import { TIMELINE_KEPT } from "./timeline/timeline.ts";
 
 /** Status warns for an hour of an interruption that used this share of the grace period. */
 const CLOSE_SHARE = 0.75;

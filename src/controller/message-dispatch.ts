@@ -1,4 +1,5 @@
 import { parseRaftMessage } from "../consensus/raft-codec.ts";
+import type { RestartInput } from "./contracts/node-events.ts";
 import type { Coordination, NodeMessage, NodeOrder } from "./contracts/node-message.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
@@ -11,17 +12,16 @@ import { askMember, collected } from "./leadership/coordinator-link.ts";
 import { releaseUnplanned } from "./leadership/leave-permission.ts";
 import type { LeaveSequence } from "./leadership/leave-sequence.ts";
 import { hearDefinition } from "./new-definition.ts";
-import type { RestartInput } from "./node-events.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { clockTold } from "./peers/node-trust.ts";
 import { tellAwaited } from "./peers/restart-grace.ts";
 import type { Coordinator } from "./planning/coordinator.ts";
 import type { FailbackMemory } from "./planning/failback-memory.ts";
-import type { TimelineSync } from "./reports/timeline-sync.ts";
 import { answeredAlready, tellStandingResults } from "./standing/begun-starts.ts";
 import { standingOrdered, tellDueStarts } from "./standing/held-orders.ts";
 import { ordersHeld } from "./standing/issued-orders.ts";
 import type { OrderExecutor } from "./state/order-executor.ts";
+import type { TimelineSync } from "./timeline/timeline-sync.ts";
 
 /** Hands a message of a peer, or of this node to itself, to the part that it is for. */
 export function receive(parts: NodeParts, from: string, message: NodeMessage): void {

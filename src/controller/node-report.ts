@@ -37,9 +37,9 @@ import { lastDrills } from "./reports/last-drills.ts";
 import { leaveWarnings, leftActiveWarnings } from "./reports/leave-reports.ts";
 import { measuredTimes } from "./reports/measured-times.ts";
 import { buildReport } from "./reports/status-report-builder.ts";
-import { TIMELINE_KEPT } from "./reports/timeline.ts";
 import type { CollectedStatus } from "./state/collected-status.ts";
 import { placementsByPrimitive } from "./state/unfinished-work.ts";
+import { TIMELINE_KEPT } from "./timeline/timeline.ts";
 
 /** As many entries as are kept. */
 const TIMELINE_LOOK_BACK = 500;

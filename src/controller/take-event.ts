@@ -1,4 +1,5 @@
 import { fromBalancer } from "./balancing/node-services.ts";
+import type { MachineInputs, NodeEvent, RestartInput } from "./contracts/node-events.ts";
 import { coordinatorOf, isDc } from "./contracts/node-facts.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
 import { fromCoordinator } from "./coordinator-outputs.ts";
@@ -10,7 +11,6 @@ import { handToIdle } from "./leadership/dc-choice.ts";
 import type { LeaveSequence } from "./leadership/leave-sequence.ts";
 import { fromCib } from "./new-definition.ts";
 import { fromMembership } from "./new-view.ts";
-import type { MachineInputs, NodeEvent, RestartInput } from "./node-events.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { beginCutOff } from "./peers/cut-off.ts";
 import {
@@ -24,11 +24,11 @@ import {
 import { fromArbitration } from "./peers/tie-breaker-input.ts";
 import { stepCoordinator } from "./planning/coordinator-inputs.ts";
 import { keepCertain } from "./reports/timeline-rules.ts";
-import type { TimelineSync } from "./reports/timeline-sync.ts";
 import { fromFailing } from "./requests/fail-requests.ts";
 import { withCause } from "./standing/begun-starts.ts";
 import { foreseeLosses } from "./standing/loss-foresight.ts";
 import type { MemberOutput } from "./state/order-executor.ts";
+import type { TimelineSync } from "./timeline/timeline-sync.ts";
 
 /** Steps the machine that an event is for, and carries its outputs out. No other place does. */
 export function takeEvent(parts: NodeParts, event: NodeEvent): void {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { hostPatience } from "../../src/controller/peers/host-patience.ts";
+import { hostPatience } from "../../src/controller/settings/host-patience.ts";
 
 const TWO = "nodes: { a: 10.0.0.1, b: 10.0.0.2 }";
 const THREE = "nodes: { a: 10.0.0.1, b: 10.0.0.2, c: 10.0.0.3 }";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { IncidentRecorder } from "../../src/controller/reports/incident-recorder.ts";
 import { leftUndone } from "../../src/controller/state/unfinished-work.ts";
+import { IncidentRecorder } from "../../src/controller/timeline/incident-recorder.ts";
 import type { OperationResult } from "../../src/model/agents/operation.ts";
 import type { TimelineEntry } from "../../src/model/reports/control.ts";
 import { undoneWords } from "../../src/model/text/timeline-words.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { IncidentRecorder } from "../../src/controller/reports/incident-recorder.ts";
-import { Timeline } from "../../src/controller/reports/timeline.ts";
-import { TimelineSync } from "../../src/controller/reports/timeline-sync.ts";
+import { IncidentRecorder } from "../../src/controller/timeline/incident-recorder.ts";
+import { Timeline } from "../../src/controller/timeline/timeline.ts";
+import { TimelineSync } from "../../src/controller/timeline/timeline-sync.ts";
 import type { TimelineEntry } from "../../src/model/reports/control.ts";
 import type { TimelineFact } from "../../src/model/reports/timeline-fact.ts";
 import { readEntries } from "../../src/model/reports/timeline-reader.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { IncidentRecorder } from "../../src/controller/reports/incident-recorder.ts";
+import { IncidentRecorder } from "../../src/controller/timeline/incident-recorder.ts";
 import { workOf } from "../support/work-count.ts";
 
 const LOST = { node: "node2", incarnation: 1, reason: "silent", lastHeard: 0 } as const;

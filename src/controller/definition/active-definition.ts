@@ -10,8 +10,8 @@ import { isGraceAttribute } from "../../model/definition/grace-period.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
 import { wantsUnfencing } from "../../policy/unpack/unfencing-wanted.ts";
-import { hostPatience } from "../peers/host-patience.ts";
 import { primitivesOf } from "../reports/resource-reports.ts";
+import { hostPatience } from "../settings/host-patience.ts";
 import { chainTo } from "../state/failure-reports.ts";
 import { withUnsupportedBlocked } from "./blocked-parts.ts";
 

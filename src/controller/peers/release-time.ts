@@ -2,7 +2,7 @@ import type { Instant, Millis } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
-import { planningMs } from "../settings/planning-time.ts";
+import { planningMs } from "../settings/release-delay.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { UNFENCED_INTERVALS } from "./lost-quorum.ts";
 import { GUARDED_MS } from "./restart-grace.ts";

@@ -9,7 +9,7 @@ import type {
 import { isUnreachable } from "../../model/text/status-words.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { spareInstances } from "../state/unfinished-work.ts";
-import { TIMELINE_KEPT, type Timeline } from "./timeline.ts";
+import { TIMELINE_KEPT, type Timeline } from "../timeline/timeline.ts";
 
 /** Marks the resources that an absent node may still run, and the clone instances that it lacks. */
 export function withAbsentNodes(

@@ -1,7 +1,7 @@
 import type { TimelineEntry } from "../../model/reports/control.ts";
 import type { NodeOptions } from "../contracts/node-start.ts";
-import { IncidentRecorder } from "./incident-recorder.ts";
-import { TimelineSync } from "./timeline-sync.ts";
+import { IncidentRecorder } from "../timeline/incident-recorder.ts";
+import { TimelineSync } from "../timeline/timeline-sync.ts";
 
 /** What this node tells of itself and of the cluster. */
 export class Reports {

@@ -1,6 +1,6 @@
 import { coordinatorOf } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import type { TimelineSync } from "./timeline-sync.ts";
+import type { TimelineSync } from "../timeline/timeline-sync.ts";
 
 /** Writes entries that have become certain to disk. */
 export function keepCertain(node: ThisNode, sharing: TimelineSync): void {

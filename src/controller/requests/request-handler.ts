@@ -21,7 +21,7 @@ import type { Plan } from "../../model/reports/plan.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import type { Question } from "../contracts/coordinator-ports.ts";
 import { fail, notQuorate, ok, type Respond } from "../contracts/replies.ts";
-import type { Timeline } from "../reports/timeline.ts";
+import type { Timeline } from "../timeline/timeline.ts";
 import { DefinitionRequests } from "./definition-requests.ts";
 import { readAtOnce } from "./local-reads.ts";
 import { TicketRequests } from "./ticket-requests.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { EventQueue } from "../../../src/controller/node-events.ts";
+import { EventQueue } from "../../../src/controller/contracts/node-events.ts";
 import {
   BegunStarts,
   carryOut,

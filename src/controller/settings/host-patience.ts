@@ -1,10 +1,10 @@
 import type { Millis } from "../../core/units.ts";
 import type { MessagingConfig } from "../../model/cluster/peer.ts";
 import type { Definition } from "../../model/definition/definition.ts";
-import { watchdogWait } from "../settings/fencer-settings.ts";
+import { startsUnfenced } from "../peers/lost-quorum.ts";
+import { arbitrationSettings } from "../peers/tie-breaker-input.ts";
 import { isPlainMajority } from "../standing/standing-order.ts";
-import { startsUnfenced } from "./lost-quorum.ts";
-import { arbitrationSettings } from "./tie-breaker-input.ts";
+import { watchdogWait } from "./fencer-settings.ts";
 
 /**
  * Three default intervals. A shorter interval is for noticing cables and power sooner: it does not shorten the time
