@@ -278,14 +278,13 @@ test("every part of a node has its folder, and only the files above the folders 
   const knowing = SOURCES.filter((file) => relative(controller, file).includes("/"))
     .filter((file) => folderOf(file) === "controller")
     .filter((file) => importsOf(file).some((target) => target.endsWith("/node-parts.ts")));
-  // It derives the narrow types by which the parts see the node.
-  expect(knowing.map((file) => basename(file))).toEqual(["this-node.ts"]);
+  expect(knowing.map((file) => basename(file))).toEqual([]);
 });
 
 test("what all parts share keeps no state of any of them", () => {
-  const file = join(ROOT, "src/controller/contracts/this-node.ts");
+  const file = join(ROOT, "src/controller/node-context.ts");
   const values = readFileSync(file, "utf8").matchAll(
-    /^import \{[^}]*\} from "(\.\.\/\w+\/[^"]+)"/gm,
+    /^import \{[^}]*\} from "(\.\/(?!contracts\/)\w+\/[^"]+)"/gm,
   );
   expect([...values].map(([, target]) => target)).toEqual([]);
 });

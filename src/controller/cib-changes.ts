@@ -1,10 +1,10 @@
 import { note } from "../core/note.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
-import type { DefinitionNews } from "./definition/definition-news.ts";
+import type { DefinitionNews } from "./definition/definition-gossip.ts";
 import type { ReplicatedCib, ReplicatedCibOutput } from "./definition/replicated-cib.ts";
 import type { Leadership } from "./leadership/node-leadership.ts";
-import { diskRefuses, type Trust } from "./peers/node-trust.ts";
+import { noteWriteFailure, type Trust } from "./peers/node-trust.ts";
 
 /** The disk refuses: this node takes no part in decisions until it can write again. */
 export function storeFailed(node: ThisNode, trust: Trust, message: string): void {
@@ -13,7 +13,7 @@ export function storeFailed(node: ThisNode, trust: Trust, message: string): void
       hint: "free space or repair the file system: this node takes no part in decisions until it can write",
     }),
   );
-  diskRefuses(node, trust, message);
+  noteWriteFailure(node, trust, message);
   node.events.add("cib", { kind: "storage-trouble", on: true, message });
 }
 
@@ -33,7 +33,7 @@ export function stayDown(node: ThisNode, reason: string): void {
 /** What was in force on the word of this node's disk alone is the cluster's definition after all. */
 export function confirmDefinition(
   node: ThisNode,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   store: ReplicatedCib,
   definitionNews: DefinitionNews,
 ): void {
@@ -41,10 +41,10 @@ export function confirmDefinition(
   const { isCurrent } = store;
   if (!definitionNews.isUnconfirmed || !isCurrent || cib.definition === undefined) return;
   // Its own file is to stay as it is: the DC commits it, or a person.
-  if (force.moved !== undefined) return;
+  if (activeDefinition.moved !== undefined) return;
   definitionNews.isUnconfirmed = false;
   const { text, version } = cib.definition;
-  const definition = force.read(text);
+  const definition = activeDefinition.read(text);
   node.out.push({ kind: "definition", text, definition, version, isCurrent });
 }
 
@@ -68,11 +68,11 @@ export function votersChanged(
   definitionNews: DefinitionNews,
 ): void {
   definitionNews.haveVotersChanged = true;
-  node.events.later(() => tellVotes(node, store, definitionNews));
+  node.events.later(() => publishExcusedVoters(node, store, definitionNews));
 }
 
 /** Whose votes these are is read as late as possible: new rules may be on their way to the CIB. */
-export function tellVotes(
+export function publishExcusedVoters(
   node: ThisNode,
   store: ReplicatedCib,
   definitionNews: DefinitionNews,

@@ -2,7 +2,7 @@ import { noteServices } from "./balancing/service-faults.ts";
 import type { CoordinatorOutput } from "./contracts/coordinator-ports.ts";
 import type { NodeMessage } from "./contracts/node-message.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
-import { settled } from "./coordinator-role.ts";
+import { onSettled } from "./coordinator-role.ts";
 import { recordLeave } from "./fencing/departures.ts";
 import { dropUnwanted } from "./fencing/fencing-withdrawal.ts";
 import type { NodeParts } from "./node-parts.ts";
@@ -17,7 +17,7 @@ export function fromCoordinator(parts: NodeParts, outputs: readonly CoordinatorO
   for (const output of outputs) {
     switch (output.kind) {
       case "tell":
-        tellMember(node, parts.planning.coordinator, parts.retries, output.node, output.message);
+        sendToMember(node, parts.planning.coordinator, parts.retries, output.node, output.message);
         break;
       case "fence":
         fenceForPlan(node, parts.planning.coordinator.status, parts.fencing, output);
@@ -33,9 +33,9 @@ export function fromCoordinator(parts: NodeParts, outputs: readonly CoordinatorO
         node.incidents.planned(output.plan, output.transitionId, node.wall());
         break;
       case "settled":
-        settled(
+        onSettled(
           node,
-          parts.definition.force,
+          parts.definition.active,
           parts.planning.coordinator,
           parts.planning.failbacks,
           parts.planning.announcing,
@@ -51,7 +51,7 @@ export function fromCoordinator(parts: NodeParts, outputs: readonly CoordinatorO
 }
 
 /** That a node may leave is committed before it is told. */
-function tellMember(
+function sendToMember(
   node: ThisNode,
   coordinator: Coordinator,
   retries: FailureRetries,
@@ -59,7 +59,7 @@ function tellMember(
   message: NodeMessage,
 ): void {
   const isRoutine = (resource: string) => retries.routine.covers(resource, name);
-  const tell = () => node.tell(name, asRoutine(message, isRoutine));
+  const tell = () => node.send(name, asRoutine(message, isRoutine));
   if (message.t === "order" && message.order.kind === "shutdown")
     recordLeave(node, coordinator, name, tell);
   else tell();

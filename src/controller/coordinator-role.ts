@@ -29,12 +29,12 @@ import { leftUndone } from "./state/unfinished-work.ts";
  * no-quorum-policy and never changes the CIB. A node that has just started listens for a while
  * before it acts alone.
  */
-export function coordination(
+export function wantedCoordination(
   node: NodeFacts,
   links: LinkTable,
   listening: Listening,
   leave: LeaveSequence,
-  member: OrderExecutor,
+  executor: OrderExecutor,
 ): Coordination | undefined {
   const { view, election } = node;
   if (view === undefined) return undefined;
@@ -45,7 +45,7 @@ export function coordination(
   }
   if (!listening.isOver) return undefined;
   if (actingOf(node, view) !== node.self) return undefined;
-  return { term: Math.max(election.term, member.term), acting: true };
+  return { term: Math.max(election.term, executor.term), acting: true };
 }
 
 /**
@@ -62,7 +62,7 @@ function isOnlyListening(
   const voters = node.definition.nodes.filter((each) => each.votes > 0);
   const isAlone = view.peers.length === 0 && voters.length > 1;
   if (!listening.isOver) return !view.quorum.quorate || isAlone;
-  return isAlone && view.quorum.quorate && links.isMuteFromBirth;
+  return isAlone && view.quorum.quorate && links.isMuteSinceStart;
 }
 
 /** What the coordinator's role of this node follows from. */
@@ -76,7 +76,7 @@ export interface RoleFacts {
 /** Starts or stops to coordinate, as view and election have it. */
 export function settleDcRole(
   node: ThisNode,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   coordinator: Coordinator,
   fencing: FencingState,
   { wanted, lost }: RoleFacts,
@@ -84,7 +84,7 @@ export function settleDcRole(
   const current = node.by;
   const view = node.view;
   if (wanted === undefined || view === undefined) {
-    if (current !== undefined) giveUpDcRole(node, fencing);
+    if (current !== undefined) resignDcRole(node, fencing);
     return;
   }
   const quorate = view.quorum.quorate;
@@ -94,7 +94,7 @@ export function settleDcRole(
     node.events.add("retries", { kind: "role-ended" });
     node.events.add("dcRole", { kind: "take", by: wanted, members: node.members(), quorate });
     node.events.later(() =>
-      beginAsCoordinator(node, force, coordinator, fencing, { by: wanted, view }),
+      beginAsCoordinator(node, activeDefinition, coordinator, fencing, { by: wanted, view }),
     );
   } else if (lost !== undefined) {
     const { joined } = view;
@@ -103,7 +103,7 @@ export function settleDcRole(
   }
 }
 
-function giveUpDcRole(node: ThisNode, fencing: FencingState): void {
+function resignDcRole(node: ThisNode, fencing: FencingState): void {
   node.events.add("dcRole", { kind: "give-up" });
   node.events.later(() => {
     node.events.add("retries", { kind: "role-ended" });
@@ -119,7 +119,7 @@ interface Partition {
 
 function beginAsCoordinator(
   node: ThisNode,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   coordinator: Coordinator,
   fencing: FencingState,
   { by, view }: Partition,
@@ -132,12 +132,12 @@ function beginAsCoordinator(
   coordinator.setWall(node.wall());
   beginFencingAsCoordinator(node, coordinator.status, fencing);
   if (by.acting) return;
-  found(node);
-  commitMoved(node, force);
+  foundCluster(node);
+  commitMoved(node, activeDefinition);
 }
 
 /** The first DC of a new cluster commits its own file as the first definition. */
-function found(node: ThisNode): void {
+function foundCluster(node: ThisNode): void {
   if (node.cib.definition !== undefined) return;
   const command: CibCommand = {
     kind: "apply-definition",
@@ -148,19 +148,25 @@ function found(node: ThisNode): void {
   };
   node.events.propose(command, (result) => {
     if (result.ok) return;
-    node.out.push(note("warn", "founding-failed", `cannot found the cluster: ${result.message}`));
+    node.out.push(
+      note(
+        "warn",
+        "founding-failed",
+        `cannot commit the first definition of the cluster: ${result.message}`,
+      ),
+    );
   });
 }
 
-export function settled(
+export function onSettled(
   node: ThisNode,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   coordinator: Coordinator,
   failbacks: FailbackMemory,
   announcing: Announcing,
 ): void {
   const { plan } = coordinator;
-  const { policy } = force.policy(node.cib, node.wall());
+  const { policy } = activeDefinition.policy(node.cib, node.wall());
   const left = plan === undefined ? [] : leftUndone(plan, policy);
   node.incidents.settled(node.wall(), [...left, ...noteServices(node, coordinator)]);
   node.events.add("retries", { kind: "settled" });
@@ -172,7 +178,7 @@ export function settled(
     for (const name of node.members().keys()) {
       const kept = all.filter((each) => each.node === name);
       const order = { kind: "announce", term: by.term, ...(kept.length > 0 && { kept }) } as const;
-      node.tell(name, { t: "order", by, order });
+      node.send(name, { t: "order", by, order });
     }
   }
   if (by.acting) return;
@@ -192,7 +198,7 @@ export function fromRetries(node: ThisNode, outputs: readonly RetryOutput[]): vo
       node.events.add("coordinator", { kind: "replan", reason: output.reason });
     } else {
       const order = { ...output.order, term: by.term };
-      node.tell(output.node, { t: "order", by, order });
+      node.send(output.node, { t: "order", by, order });
     }
   }
 }

@@ -8,7 +8,7 @@ import { isDc } from "./contracts/node-facts.ts";
 import { releasedAt } from "./grace/grace.ts";
 import { isSpared, lostAt } from "./grace/silences.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { judges } from "./settle-grace.ts";
+import { isResponsibleFor } from "./settle-grace.ts";
 import { TIMELINE_KEPT } from "./timeline/timeline.ts";
 
 /** Status warns for an hour of an interruption that used this share of the grace period. */
@@ -31,7 +31,7 @@ function withSilence(parts: NodeParts, row: NodeReport): NodeReport {
   const { node, grace } = parts;
   const silence = grace.silences.get(row.name);
   if (row.why?.code !== "LOST") return row;
-  if (!judges(parts, row.name)) {
+  if (!isResponsibleFor(parts, row.name)) {
     if (grace.ownUntil(node) === undefined) return row;
     const why = { ...row.why, isOwnGrace: true } as const;
     return { ...row, why, detail: nodeWords(why) ?? null };

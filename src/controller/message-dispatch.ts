@@ -1,5 +1,5 @@
 import { parseRaftMessage } from "../consensus/raft-codec.ts";
-import type { RestartInput } from "./contracts/node-events.ts";
+import type { RestartInput } from "./contracts/machine-inputs.ts";
 import type { Coordination, NodeMessage, NodeOrder } from "./contracts/node-message.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
@@ -8,13 +8,13 @@ import { acceptUnfenced, unfenceHere } from "./fencing/node-unfencing.ts";
 import { acceptCondemned, condemned, mayStart } from "./fencing/watchdog-fencing.ts";
 import { type HostLoad, tellLoad } from "./host/node-load.ts";
 import { askToLeave } from "./leadership/clean-leave.ts";
-import { askMember, collected } from "./leadership/coordinator-link.ts";
+import { answerCollect, collectAgain } from "./leadership/coordinator-link.ts";
 import { releaseUnplanned } from "./leadership/leave-permission.ts";
 import type { LeaveSequence } from "./leadership/leave-sequence.ts";
-import { hearDefinition } from "./new-definition.ts";
+import { adoptPeerDefinition } from "./new-definition.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { clockTold } from "./peers/node-trust.ts";
-import { tellAwaited } from "./peers/restart-grace.ts";
+import { notePeerClock } from "./peers/node-trust.ts";
+import { sendAwaitedNodes } from "./peers/restart-grace.ts";
 import type { Coordinator } from "./planning/coordinator.ts";
 import type { FailbackMemory } from "./planning/failback-memory.ts";
 import { answeredAlready, tellStandingResults } from "./standing/begun-starts.ts";
@@ -26,10 +26,10 @@ import type { TimelineSync } from "./timeline/timeline-sync.ts";
 /** Hands a message of a peer, or of this node to itself, to the part that it is for. */
 export function receive(parts: NodeParts, from: string, message: NodeMessage): void {
   const { node, peers, fencing } = parts;
-  const { coordinator, member } = parts.planning;
+  const { coordinator, executor } = parts.planning;
   const { leave } = parts.leadership;
   const { held, begun } = parts.standing;
-  const { force } = parts.definition;
+  const activeDefinition = parts.definition.active;
   switch (message.t) {
     case "raft":
     case "definition":
@@ -38,19 +38,19 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
       receiveAboutState(parts, from, message);
       break;
     case "collect":
-      receiveQuestion(parts, from, message.by);
+      receiveCollect(parts, from, message.by);
       break;
     case "order":
       if (isTooLate(leave, message.order)) refuseLate(node, from, message);
       else if (isStart(message.order) && !mayStart(node, fencing)) {
         fencing.heldStarts.push({ from, message });
-      } else if (!answeredAlready(node, member, begun, from, message)) {
+      } else if (!answeredAlready(node, executor, begun, from, message)) {
         node.events.add("member", { kind: "order", from, by: message.by, order: message.order });
       }
       break;
     case "standing":
     case "standing-lease":
-      standingOrdered(node, member, held, from, message);
+      standingOrdered(node, executor, held, from, message);
       break;
     case "ask":
       node.events.add("router", { kind: "ask", from, id: message.id, request: message.request });
@@ -61,7 +61,7 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
       break;
     case "history":
     case "failbacks":
-      keepTold(node, parts.planning.failbacks, parts.reports.sharing, from, message);
+      receiveSharedState(node, parts.planning.failbacks, parts.reports.sharing, from, message);
       break;
     case "back-soon":
     case "back-soon-noted":
@@ -69,22 +69,22 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
       node.events.add("restarts", restartInput(from, message));
       break;
     case "self-fence":
-      condemned(node, member, fencing, from, message);
+      condemned(node, executor, fencing, from, message);
       break;
     case "clock":
-      clockTold(node, peers.trust, from, message.wall);
+      notePeerClock(node, peers.trust, from, message.wall);
       break;
     case "load":
       node.events.add("coordinator", { kind: "load", node: from, part: message.part });
       break;
     case "unfence":
-      unfenceHere(node, member, fencing, from, message);
+      unfenceHere(node, executor, fencing, from, message);
       break;
     case "ask-me":
-      askMember(node, coordinator.status, from);
+      collectAgain(node, coordinator.status, from);
       break;
     case "leaving":
-      wantsToLeave(node, force, coordinator, from, message);
+      receiveLeaving(node, activeDefinition, coordinator, from, message);
       break;
     default:
       if (message.by.term === node.by?.term) receiveReport(parts, from, message);
@@ -102,25 +102,25 @@ function receiveAboutState(
     const body = parseRaftMessage(message.body);
     const incarnation = node.incarnations.get(from) ?? 0;
     if (body !== undefined) node.events.add("cib", { kind: "message", from, incarnation, body });
-  } else if (message.t === "definition") hearDefinition(parts, from, message);
+  } else if (message.t === "definition") adoptPeerDefinition(parts, from, message);
   else if (message.t === "disk") parts.peers.trust.disks.receive(node, from, message.detail);
   else acceptLoss(node, message.author);
 }
 
 /** A coordinator asks for the status of this node. */
-function receiveQuestion(parts: NodeParts, from: string, by: Coordination): void {
+function receiveCollect(parts: NodeParts, from: string, by: Coordination): void {
   const { node, peers, fencing } = parts;
   const { leave, attachment } = parts.leadership;
-  const { member } = parts.planning;
+  const { executor } = parts.planning;
   const { held, begun } = parts.standing;
-  tellAwaited(node, peers.restarts, from);
+  sendAwaitedNodes(node, peers.restarts, from);
   tellDueStarts(node, held, from, by);
-  collected(node, attachment, fencing, from, by);
+  answerCollect(node, attachment, fencing, from, by);
   // Who has just become DC knows no clock but its own.
   peers.trust.clockDue = node.now;
   node.events.later(() => {
-    tellStandingResults(node, member, begun, by);
-    tellMore(node, leave, parts.definition.force, member, parts.host.load);
+    tellStandingResults(node, executor, begun, by);
+    resendLoadAndLeave(node, leave, parts.definition.active, executor, parts.host.load);
   });
 }
 
@@ -142,9 +142,9 @@ function restartInput(
 }
 
 /** With `active`: it is about to, and that stays active there. */
-function wantsToLeave(
+function receiveLeaving(
   node: ThisNode,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   coordinator: Coordinator,
   from: string,
   { active }: Extract<NodeMessage, { t: "leaving" }>,
@@ -158,11 +158,11 @@ function wantsToLeave(
   if (status.setLeaving(from) || runner.isIdle) {
     node.events.add("coordinator", { kind: "replan", reason: `${from} wants to leave` });
   }
-  releaseUnplanned(node, force, coordinator, from);
+  releaseUnplanned(node, activeDefinition, coordinator, from);
 }
 
 /** What outlives the DC because every member knows it. */
-function keepTold(
+function receiveSharedState(
   node: ThisNode,
   failbacks: FailbackMemory,
   sharing: TimelineSync,
@@ -184,15 +184,15 @@ function keepTold(
 }
 
 /** What a coordinator that asks is to know beside the status, and after it. */
-function tellMore(
+function resendLoadAndLeave(
   node: ThisNode,
   leave: LeaveSequence,
-  force: ActiveDefinition,
-  member: OrderExecutor,
+  activeDefinition: ActiveDefinition,
+  executor: OrderExecutor,
   load: HostLoad,
 ): void {
   if (load.part !== 1) tellLoad(node, load);
-  if (leave.active) askToLeave(node, leave, force, member);
+  if (leave.active) askToLeave(node, leave, activeDefinition, executor);
 }
 
 /** Starts that waited for this node's watchdog; true: there were some. */
@@ -223,7 +223,7 @@ function refuseLate(
 ): void {
   if (order.kind !== "execute") return;
   const detail = `${node.self} is about to leave`;
-  node.tell(from, { t: "done", by, key: order.request.key, ok: false, detail });
+  node.send(from, { t: "done", by, key: order.request.key, ok: false, detail });
 }
 
 /** What a member tells its coordinator; only of itself. */

@@ -3,37 +3,37 @@ import { isGraceAttribute } from "../model/definition/grace-period.ts";
 import { configureServices, takeOutServers } from "./balancing/node-services.ts";
 import {
   confirmDefinition,
+  publishExcusedVoters,
   roleChanged,
   stayDown,
-  tellVotes,
   votersChanged,
 } from "./cib-changes.ts";
 import { isDc } from "./contracts/node-facts.ts";
 import type { NodeMessage } from "./contracts/node-message.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
 import type { ClusterDefinition } from "./definition/cluster-definition.ts";
-import { tellOlder } from "./definition/definition-gossip.ts";
+import { updateOutdatedPeers } from "./definition/definition-gossip.ts";
 import { settleMoved } from "./definition/moved-nodes.ts";
 import type { ReplicatedCibOutput } from "./definition/replicated-cib.ts";
 import { noteFencing, settleDepartures } from "./fencing/departures.ts";
 import type { FencingState } from "./fencing/fencing-state.ts";
 import { type BootStarts, noteBootStarts } from "./host/boot-starts.ts";
-import { configureChecks } from "./leadership/clean-leave.ts";
+import { configureChecks } from "./host/host-checks.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { arbitrationSettings } from "./peers/tie-breaker-input.ts";
 import { changeReason, changesByHand, definitionFact } from "./planning/replan-reasons.ts";
 import { configureStops } from "./planning/stop-plan.ts";
 import { configureFencing } from "./settings/fencer-settings.ts";
+import { arbitrationSettings } from "./settings/quorum-policy.ts";
 import type { OrderExecutor } from "./state/order-executor.ts";
 
 /** Does what the replicated CIB asks for. */
 export function fromCib(parts: NodeParts, outputs: readonly ReplicatedCibOutput[]): void {
   const { node } = parts;
-  parts.definition.force.isStateLost = parts.definition.store.lost.isLost;
+  parts.definition.active.isStateLost = parts.definition.store.lost.isLost;
   for (const output of outputs) {
     switch (output.kind) {
       case "send":
-        node.tell(output.to, { t: "raft", body: output.body });
+        node.send(output.to, { t: "raft", body: output.body });
         break;
       case "role":
         roleChanged(node, parts.leadership, parts.definition.store, parts.definition.news, output);
@@ -57,7 +57,7 @@ export function fromCib(parts: NodeParts, outputs: readonly ReplicatedCibOutput[
         node.out.push(output);
     }
   }
-  confirmDefinition(node, parts.definition.force, parts.definition.store, parts.definition.news);
+  confirmDefinition(node, parts.definition.active, parts.definition.store, parts.definition.news);
 }
 
 /** A command was applied: a new definition goes everywhere it matters, and the plan is stale. */
@@ -66,13 +66,13 @@ function cibChanged(
   { before, command, isLate }: Extract<ReplicatedCibOutput, { kind: "cib-changed" }>,
 ): void {
   const { node } = parts;
-  const { changed, notes } = parts.definition.force.update(node.cib);
+  const { changed, notes } = parts.definition.active.update(node.cib);
   node.out.push(...notes, { kind: "changed" });
   const version = node.cib.definition;
   if (changed && version !== undefined) {
     const { isCurrent } = parts.definition.store;
     parts.definition.news.isUnconfirmed = !isCurrent;
-    settleMoved(node, parts.definition.force, parts.definition.store, parts.host.addresses);
+    settleMoved(node, parts.definition.active, parts.definition.store, parts.host.addresses.state);
     node.out.push({
       kind: "definition",
       text: version.text,
@@ -83,11 +83,11 @@ function cibChanged(
     definitionChanged(
       node,
       parts.definition,
-      parts.planning.member,
+      parts.planning.executor,
       parts.fencing,
       parts.host.boots,
     );
-    tellOlder(node, parts.peers.membership, parts.definition.news);
+    updateOutdatedPeers(node, parts.peers.membership, parts.definition.news);
   }
   if (command?.kind === "record-fencing")
     noteFencing(node, parts.peers.membership, parts.fencing, command.record, isLate);
@@ -115,20 +115,20 @@ function cibChanged(
 export function definitionChanged(
   node: ThisNode,
   definition: ClusterDefinition,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   fencing: FencingState,
   boots: BootStarts,
 ): void {
   const { nodes, quorum } = node.definition;
-  const config = definition.force.messagingConfig(node.self);
+  const config = definition.active.messagingConfig(node.self);
   node.out.push({ kind: "messaging", command: { kind: "configure", config } });
   configureChecks(node);
   configureStops(node);
   configureServices(node);
-  noteBootStarts(node, member, boots);
+  noteBootStarts(node, executor, boots);
   node.events.add("cib", { kind: "rules", rules: { nodes, quorum } });
   node.events.later(() => {
-    tellVotes(node, definition.store, definition.news);
+    publishExcusedVoters(node, definition.store, definition.news);
     node.events.add("membership", { kind: "rules", nodes, quorum });
   });
   const settings = arbitrationSettings(node.definition);
@@ -137,17 +137,23 @@ export function definitionChanged(
 }
 
 /** A peer knows a newer committed definition: this node uses it until it hears from a DC. */
-export function hearDefinition(
+export function adoptPeerDefinition(
   parts: NodeParts,
   from: string,
   { version, text }: Extract<NodeMessage, { t: "definition" }>,
 ): void {
   const { node } = parts;
   const known = node.cib.definition?.version;
-  if (version <= (known ?? 0) || !parts.definition.force.hear(version, text)) return;
+  if (version <= (known ?? 0) || !parts.definition.active.hear(version, text)) return;
   const before = known === undefined ? "its file" : `definition ${known}`;
-  const message = `${from} uses definition ${version}, which this node has missed: this node uses it from now on, instead of ${before}`;
+  const message = `${from} uses definition ${version}, which this node has missed: switching to it from ${before}`;
   node.out.push(note("info", "definition-heard", message, { version, from }));
-  settleMoved(node, parts.definition.force, parts.definition.store, parts.host.addresses);
-  definitionChanged(node, parts.definition, parts.planning.member, parts.fencing, parts.host.boots);
+  settleMoved(node, parts.definition.active, parts.definition.store, parts.host.addresses.state);
+  definitionChanged(
+    node,
+    parts.definition,
+    parts.planning.executor,
+    parts.fencing,
+    parts.host.boots,
+  );
 }

@@ -3,7 +3,7 @@ import type { MembershipOutput } from "../membership/membership-io.ts";
 import type { LostNode, View } from "../membership/view.ts";
 import { toldFact } from "../model/text/timeline-words.ts";
 import type { NodeFacts } from "./contracts/node-facts.ts";
-import { tellOlder } from "./definition/definition-gossip.ts";
+import { updateOutdatedPeers } from "./definition/definition-gossip.ts";
 import { settleDepartures } from "./fencing/departures.ts";
 import { memberCame } from "./fencing/fencing-withdrawal.ts";
 import { peerGraceMs } from "./grace/grace-agreement.ts";
@@ -19,33 +19,33 @@ export function fromMembership(parts: NodeParts, outputs: readonly MembershipOut
   for (const output of outputs) {
     if (output.kind === "view") newView(parts, output.view);
     else if (output.kind === "advertise") parts.peers.advert.setView(output.viewId, output.quorate);
-    else node.out.push(output.kind === "note" ? asHeardHere(parts, output) : output);
+    else node.out.push(output.kind === "note" ? adjustMembershipNote(parts, output) : output);
   }
 }
 
 /** That the others have gone from its view is no news to who said goodbye, and no warning. */
-function asHeardHere({ node, leadership, peers }: NodeParts, told: Note): Note {
-  if (leadership.leave.saidGoodbye) return { ...told, level: "debug" };
-  return unlessAnnounced(peers.restarts, asSilent(node, told));
+function adjustMembershipNote({ node, leadership, peers }: NodeParts, entry: Note): Note {
+  if (leadership.leave.saidGoodbye) return { ...entry, level: "debug" };
+  return unlessAnnounced(peers.restarts, asSilent(node, entry));
 }
 
 /** The membership knows nothing of the grace period. */
-function asSilent(node: NodeFacts, told: Note): Note {
-  if (told.event !== "member-lost" || told.level !== "warn") return told;
-  const { node: name, reason } = told.fields as Pick<LostNode, "node" | "reason">;
+function asSilent(node: NodeFacts, entry: Note): Note {
+  if (entry.event !== "member-lost" || entry.level !== "warn") return entry;
+  const { node: name, reason } = entry.fields as Pick<LostNode, "node" | "reason">;
   const graceMs = peerGraceMs(node, name);
-  if (graceMs === 0 || reason === "left" || reason === "restarted") return told;
+  if (graceMs === 0 || reason === "left" || reason === "restarted") return entry;
   return toldFact(
     "warn",
-    told.event,
+    entry.event,
     { code: "NODE_LOST", node: name, reason, graceMs },
-    { ...told.fields, graceMs },
+    { ...entry.fields, graceMs },
   ).note;
 }
 
 function newView(parts: NodeParts, view: View): void {
   const { node, peers, fencing } = parts;
-  const { coordinator, member, failbacks, announcing } = parts.planning;
+  const { coordinator, executor, failbacks, announcing } = parts.planning;
   const { status } = coordinator;
   const before = node.view;
   peers.view = view;
@@ -82,12 +82,12 @@ function newView(parts: NodeParts, view: View): void {
     parts.host.addresses.announcer.request(node.now, "join");
   }
   noteTakeovers(node, peers.takeovers, view);
-  noteReunions(node, peers.reunions, status, member.lastChangeAt, view);
+  noteReunions(node, peers.reunions, status, executor.lastChangeAt, view);
   memberCame(node, fencing, view.joined);
   for (const name of view.joined) fencing.joinedSince.add(name);
   settleRestarts(node, peers.restarts, view);
   settleDepartures(node, status, fencing);
-  tellOlder(node, peers.membership, parts.definition.news);
+  updateOutdatedPeers(node, peers.membership, parts.definition.news);
   parts.standing.held.viewed(view);
   const lost = [...peers.viewNews.lost, ...view.lost.map((each) => each.node)];
   peers.viewNews = { hasChanged: true, lost };

@@ -4,13 +4,13 @@ import { interfaceFaultName, readInterfaceFault } from "../model/network/interfa
 import type { CoordinatorContext } from "./contracts/coordinator-ports.ts";
 import { withSurplusAddressesFirst } from "./contracts/kept-resources.ts";
 import type { NodeOptions } from "./contracts/node-start.ts";
-import { ThisNode } from "./contracts/this-node.ts";
 import { ClusterDefinition } from "./definition/cluster-definition.ts";
 import { type FencingState, makeFencingState } from "./fencing/fencing-state.ts";
 import { unfencedAttributes } from "./fencing/node-unfencing.ts";
 import { Grace } from "./grace/grace.ts";
 import { Host } from "./host/node-host.ts";
 import { Leadership } from "./leadership/node-leadership.ts";
+import { NodeContext } from "./node-context.ts";
 import { maySoonBeQuorate } from "./peers/lost-quorum.ts";
 import { trustAttributes } from "./peers/node-trust.ts";
 import { Peers } from "./peers/peers.ts";
@@ -20,14 +20,11 @@ import { leftActiveOn } from "./planning/left-active.ts";
 import { Planning } from "./planning/node-planning.ts";
 import { afterRunningStops } from "./planning/running-stops.ts";
 import { Reports } from "./reports/node-reports.ts";
-import { requestPorts, routerPorts } from "./request-ports.ts";
-import { Requests } from "./requests/node-requests.ts";
+import type { Requests } from "./requests/node-requests.ts";
 import { FailureRetries } from "./retries/failure-retries.ts";
 import { retryPorts } from "./retries/retry-ports.ts";
 import { StandingParts } from "./standing/standing-parts.ts";
 import { OrderExecutor } from "./state/order-executor.ts";
-
-export type { NodeOptions };
 
 /**
  * The parts of a node, one for each folder beside this file, and the node as all of them see it.
@@ -36,7 +33,7 @@ export type { NodeOptions };
  * carry out what these want. A part itself gets to know the node, and of other parts what it works with.
  */
 export class NodeParts {
-  readonly node: ThisNode;
+  readonly node: NodeContext;
   readonly peers: Peers;
   readonly leadership = new Leadership();
   readonly definition: ClusterDefinition;
@@ -50,14 +47,15 @@ export class NodeParts {
   readonly host = new Host();
   readonly balancing: Balancer;
 
-  constructor(options: NodeOptions) {
+  /** `makeRequests` is passed in because the request ports depend on all other parts. */
+  constructor(options: NodeOptions, makeRequests: (parts: NodeParts) => Requests) {
     const { self, incarnation, boot = String(incarnation) } = options;
-    const node = new ThisNode(options, this);
+    const node = new NodeContext(options, this);
     this.node = node;
     this.peers = new Peers(options);
     this.definition = new ClusterDefinition(options);
     this.fencing = makeFencingState(node, boot);
-    const member = new OrderExecutor(
+    const executor = new OrderExecutor(
       new LocalManager({
         ...{ node: self, incarnation },
         wallClock: () => node.clock.recordTime(node.now),
@@ -67,16 +65,18 @@ export class NodeParts {
         },
       }),
     );
-    this.planning = new Planning(this.#coordinatorContext(options), member, options.timeZone);
-    const { force } = this.definition;
-    this.retries = new FailureRetries(retryPorts(node, force, this.planning.coordinator));
-    this.requests = new Requests(routerPorts(this), requestPorts(this));
+    this.planning = new Planning(this.#coordinatorContext(options), executor, options.timeZone);
+    const activeDefinition = this.definition.active;
+    this.retries = new FailureRetries(
+      retryPorts(node, activeDefinition, this.planning.coordinator),
+    );
+    this.requests = makeRequests(this);
     this.reports = new Reports(options, (entry) => node.out.push({ kind: "timeline", entry }));
     this.balancing = new Balancer({
       self,
-      holds: (resource) => member.activeResources().includes(resource),
+      holds: (resource) => executor.activeResources().includes(resource),
       hasLink: (resource) => {
-        const fault = readInterfaceFault(member.attributes()[interfaceFaultName(resource)]);
+        const fault = readInterfaceFault(executor.attributes()[interfaceFaultName(resource)]);
         return fault === undefined || fault.code === "unsteady";
       },
       wall: () => node.wall(),
@@ -85,16 +85,16 @@ export class NodeParts {
 
   #coordinatorContext({ self, incarnation, ...options }: NodeOptions): CoordinatorContext {
     const { node, peers, definition, fencing, standing } = this;
-    const { force } = definition;
+    const activeDefinition = definition.active;
     const status = () => this.planning.coordinator.status;
     return {
       ...{ self, incarnation, planner: options.planner, slicedPlanner: options.slicedPlanner },
       policy: (wall) =>
-        mustWait(node, peers, force, status(), fencing) ||
+        mustWait(node, peers, activeDefinition, status(), fencing) ||
         (node.graceMs === 0 && maySoonBeQuorate(node, peers.lostQuorum)) ||
         standing.delaysPlans(node, this.planning.coordinator)
           ? undefined
-          : policyNow(node, peers, force, wall),
+          : policyNow(node, peers, activeDefinition, wall),
       restrict: (plan) =>
         this.grace.restrict(
           node,
@@ -108,7 +108,7 @@ export class NodeParts {
       cib: () => node.cib,
       leftActive: (name) => leftActiveOn(node, status(), name),
       attributes: (name) => ({
-        ...unfencedAttributes(node, force, status(), fencing, name),
+        ...unfencedAttributes(node, activeDefinition, status(), fencing, name),
         ...trustAttributes(node, peers.trust, name),
       }),
       prepared: (statuses) => this.retries.prepared(statuses),

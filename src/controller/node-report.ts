@@ -16,13 +16,13 @@ import { warning } from "../model/text/warning-words.ts";
 import type { Question } from "./contracts/coordinator-ports.ts";
 import { coordinatorOf, isQuorate, type NodeFacts } from "./contracts/node-facts.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
-import { newerElsewhere } from "./definition/definition-gossip.ts";
+import { peersWithNewerDefinition } from "./definition/definition-gossip.ts";
 import { stateWarnings } from "./definition/state-recovery.ts";
 import { unfencedAttributes } from "./fencing/node-unfencing.ts";
 import { graceWait, graceWarnings, withGrace } from "./grace-report.ts";
 import { bootWarnings } from "./host/boot-starts.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { elsewhereWarnings, namesakeWarning } from "./peers/duplicate-name.ts";
+import { elsewhereWarnings, nameConflictWarning } from "./peers/duplicate-name.ts";
 import { contactReport } from "./peers/node-contact.ts";
 import { distrustOf, trustWarnings } from "./peers/node-trust.ts";
 import type { Peers } from "./peers/peers.ts";
@@ -45,10 +45,10 @@ import { TIMELINE_KEPT } from "./timeline/timeline.ts";
 const TIMELINE_LOOK_BACK = 500;
 
 /** What runs where is shown also while the coordinator waits; a node that restarts its daemon goes on running it. */
-export function asItStands({ node, peers, definition }: NodeParts): Question {
-  const { force } = definition;
-  if (force.leftOutBy !== undefined) return { explain: true };
-  const { policy } = policyNow(node, peers, force, node.wall());
+export function statusQuestion({ node, peers, definition }: NodeParts): Question {
+  const activeDefinition = definition.active;
+  if (activeDefinition.leftOutBy !== undefined) return { explain: true };
+  const { policy } = policyNow(node, peers, activeDefinition, node.wall());
   const there = { member: true, daemonOnline: true, join: "member", expected: "member" } as const;
   const otherwise = (status: ClusterStatus): ClusterStatus => ({
     ...status,
@@ -60,18 +60,18 @@ export function asItStands({ node, peers, definition }: NodeParts): Question {
 }
 
 /** Nodes that may run something of which this node has not been told. */
-function untold({ node, peers, planning }: NodeParts): string[] {
+function nodesWithoutStatus({ node, peers, planning }: NodeParts): string[] {
   const there = new Set([...node.members().keys(), ...peers.restarts.awaited.keys()]);
   const { status } = planning.coordinator;
-  const isUntold = (name: string): boolean =>
+  const lacksStatus = (name: string): boolean =>
     node.by === undefined ? name !== node.self : status.get(name) === undefined;
-  return [...there].filter(isUntold).sort();
+  return [...there].filter(lacksStatus).sort();
 }
 
 /** The status as this node knows it, with a plan where there is one. */
 export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusReport {
   const { node } = parts;
-  const { force } = parts.definition;
+  const activeDefinition = parts.definition.active;
   const coordinatorName = coordinatorOf(node);
   const definition = node.definition;
   const quorate = isQuorate(node);
@@ -82,12 +82,12 @@ export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusRe
     wall: node.wall(),
     now: node.now,
     definition,
-    policy: force.policy(node.cib, node.wall()).policy,
+    policy: activeDefinition.policy(node.cib, node.wall()).policy,
     cib: node.cib,
     dc: quorate ? (coordinatorName ?? null) : null,
     acting: quorate ? null : (coordinatorName ?? null),
     term: node.election.term,
-    quorum: quorumReport(node, parts.peers, parts.definition.force),
+    quorum: quorumReport(node, parts.peers, parts.definition.active),
     members: node.members(),
     links: parts.peers.links.reports(definition.nodes),
     awaited: parts.peers.restarts.awaited,
@@ -95,7 +95,7 @@ export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusRe
     attributes: (name) =>
       unfencedAttributes(
         node,
-        parts.definition.force,
+        parts.definition.active,
         parts.planning.coordinator.status,
         parts.fencing,
         name,
@@ -103,9 +103,9 @@ export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusRe
     contact: (name) => contactReport(node, parts.peers, parts.planning.coordinator.status, name),
     distrust: (name) => distrustOf(node, parts.peers.trust, name),
     plan,
-    untold: untold(parts),
+    untold: nodesWithoutStatus(parts),
     lastPlaced: placementsByPrimitive(parts.planning.coordinator.plan),
-    activeHere: parts.planning.member.activeResources(),
+    activeHere: parts.planning.executor.activeResources(),
     nextTry: (primitive) => parts.retries.nextTry(primitive),
     transition: transitionReport(parts),
     timeline: node.incidents.timeline.last(TIMELINE_LOOK_BACK),
@@ -117,7 +117,7 @@ export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusRe
       ...leaveWarnings(node, parts.planning.coordinator.status, plan),
       ...alertWarnings(node, parts.planning.coordinator.status),
       ...leftActiveWarnings(node, parts.planning.coordinator.status),
-      ...bootWarnings(node, parts.planning.coordinator.status, parts.planning.member),
+      ...bootWarnings(node, parts.planning.coordinator.status, parts.planning.executor),
     ],
     fencing: fencingReport(node, parts.fencing),
     behind: behind(node, parts.peers.membership),
@@ -146,7 +146,7 @@ function behind(node: NodeFacts, membership: Membership): string[] {
 function quorumReport(
   node: NodeFacts,
   peers: Peers,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
 ): StatusReport["quorum"] {
   const verdict = node.view?.quorum;
   const { quorum } = node.definition;
@@ -166,7 +166,7 @@ function quorumReport(
     ...(verdict === undefined || verdict.waitingFor.length === 0
       ? {}
       : { waitsFor: { code: "WAIT_FOR_ALL", nodes: verdict.waitingFor } }),
-    policy: noQuorumPolicyOf(node, peers.membership, peers.links, peers.cutOff, force),
+    policy: noQuorumPolicyOf(node, peers.membership, peers.links, peers.cutOff, activeDefinition),
     tieBreaker: tieBreakerReport(node, peers.arbitration),
   };
 }
@@ -252,16 +252,16 @@ function warnings(parts: NodeParts, coordinatorName: string | undefined): Status
       warning(parts.peers.cutOff.isExpelled ? "EXPELLED" : "CUT_OFF", "warn", { until: at }, here),
     );
   }
-  const { leftOutBy } = parts.definition.force;
+  const { leftOutBy } = parts.definition.active;
   if (leftOutBy !== undefined) {
     found.push(warning("LEFT_OUT", "error", { version: leftOutBy }, here));
   }
   const newer = isQuorate(node)
     ? []
-    : newerElsewhere(node, parts.peers.membership, parts.definition.force);
+    : peersWithNewerDefinition(node, parts.peers.membership, parts.definition.active);
   if (newer.length > 0) found.push(warning("OUTDATED", "error", { nodes: newer }, here));
   found.push(...trustWarnings(node, parts.peers.trust));
-  const namesake = namesakeWarning(node, parts.peers.links);
+  const namesake = nameConflictWarning(node, parts.peers.links);
   if (namesake !== undefined) found.push(namesake);
   found.push(...elsewhereWarnings(node, parts.peers.links));
   const { planProblem } = parts.planning.coordinator;

@@ -6,22 +6,23 @@ import type { StartedResource } from "../model/agents/operation.ts";
 import type { Cib } from "../model/cluster/cib.ts";
 import type { MessagingConfig } from "../model/cluster/peer.ts";
 import { configureServices } from "./balancing/node-services.ts";
-import type { MachineInputs } from "./contracts/node-events.ts";
+import type { MachineInputs } from "./contracts/machine-inputs.ts";
 import { coordinatorOf } from "./contracts/node-facts.ts";
 import type { NodeInput, NodeOutput } from "./contracts/node-io.ts";
 import type { Coordination } from "./contracts/node-message.ts";
+import type { NodeOptions } from "./contracts/node-start.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
-import { coordination, settleDcRole } from "./coordinator-role.ts";
-import { nextTurn, settleMoved, takeTurn } from "./definition/moved-nodes.ts";
+import { settleDcRole, wantedCoordination } from "./coordinator-role.ts";
+import { alternateAddresses, nextAddressSwitch, settleMoved } from "./definition/moved-nodes.ts";
 import { tickFencing } from "./fencing/cluster-fencing.ts";
 import { settleUnfencing } from "./fencing/node-unfencing.ts";
 import { settleFencing } from "./fencing/settle-fencing.ts";
 import { nextWatchdogDeadline, settleWatchdog } from "./fencing/watchdog-fencing.ts";
 import { settleAddresses } from "./host/host-addresses.ts";
-import { configureChecks } from "./leadership/clean-leave.ts";
+import { configureChecks } from "./host/host-checks.ts";
 import { settleAttachment } from "./leadership/coordinator-link.ts";
 import { receive, releaseStarts } from "./message-dispatch.ts";
-import { type NodeOptions, NodeParts } from "./node-parts.ts";
+import { NodeParts } from "./node-parts.ts";
 import { endCutOff } from "./peers/cut-off.ts";
 import { settleTrust, tickTrust } from "./peers/node-trust.ts";
 import { awaitsLost } from "./peers/planning-gate.ts";
@@ -29,6 +30,7 @@ import { settleArbitration } from "./peers/tie-breaker-input.ts";
 import { tickDrills } from "./planning/drill-schedule.ts";
 import { configureStops } from "./planning/stop-plan.ts";
 import { keepTimelineAtExit } from "./reports/timeline-rules.ts";
+import { makeRequests } from "./request-ports.ts";
 import { settleAddressRights } from "./settle-address-rights.ts";
 import { settleGrace } from "./settle-grace.ts";
 import { carryOut, carryOutRest } from "./standing/begun-starts.ts";
@@ -73,13 +75,13 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
   #deadline: Instant | undefined;
 
   constructor(options: NodeOptions) {
-    this.#parts = new NodeParts(options);
+    this.#parts = new NodeParts(options, makeRequests);
     this.#remembered = options.remembered ?? [];
   }
 
   /** What the messaging layer starts with; later changes come as `configure` commands. */
   messagingConfig(): MessagingConfig {
-    return this.#parts.definition.force.messagingConfig(this.#parts.node.self);
+    return this.#parts.definition.active.messagingConfig(this.#parts.node.self);
   }
 
   /** What this node believes. For simulations and tests: nothing is decided by it. */
@@ -100,7 +102,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
 
   /** Transient attributes of this node. */
   attributes(): Readonly<Record<string, string>> {
-    return this.#parts.planning.member.attributes();
+    return this.#parts.planning.executor.attributes();
   }
 
   nextDeadline(): Instant | undefined {
@@ -146,22 +148,22 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     this.#takeEvents();
     // A reading of the clock comes before every other input: nothing follows from it alone.
     if (input.kind === "clock") return node.out;
-    const { store, force } = parts.definition;
+    const { store, active: activeDefinition } = parts.definition;
     // A tick may wait for seconds behind answers, and followers replace a leader that is silent.
     if (node.election.leads && (store.nextDeadline() ?? now) < now - OVERDUE_MS) {
-      this.#tell("cib", { kind: "tick" });
+      this.#dispatch("cib", { kind: "tick" });
     }
-    if (isHearsay(node, input, this.#taken)) {
+    if (isIdleAdvert(node, input, this.#taken)) {
       this.#advertise();
       return node.out;
     }
-    const { member } = parts.planning;
+    const { executor } = parts.planning;
     const { addresses } = parts.host;
     const { listening } = parts.peers;
-    settleAddresses(node, force, member, addresses, input);
-    if (input.kind === "network") settleMoved(node, force, store, addresses);
-    const turn = nextTurn(listening, force) ?? Number.POSITIVE_INFINITY;
-    if (now >= turn) takeTurn(node, listening, force, store);
+    settleAddresses(node, activeDefinition, executor, addresses, input);
+    if (input.kind === "network") settleMoved(node, activeDefinition, store, addresses.state);
+    const turn = nextAddressSwitch(listening, activeDefinition) ?? Number.POSITIVE_INFINITY;
+    if (now >= turn) alternateAddresses(node, listening, activeDefinition, store);
     if (parts.standing.held.due !== undefined) this.#standingOrders();
     // A client waits for the first start. All else that follows comes first in the next step, which is due at once.
     if (parts.standing.begun.rest === undefined) this.#finishStep();
@@ -171,10 +173,10 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
   #finishStep(): void {
     const parts = this.#parts;
     const { node } = parts;
-    const { member, coordinator } = parts.planning;
-    const { force } = parts.definition;
+    const { executor, coordinator } = parts.planning;
+    const activeDefinition = parts.definition.active;
     const { trust } = parts.peers;
-    carryOutRest(node, member, parts.standing.begun);
+    carryOutRest(node, executor, parts.standing.begun);
     this.#settle();
     this.#isUnsettled = false;
     settleFencing(node, parts.fencing, coordinator.plan);
@@ -182,13 +184,13 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     settleGrace(parts);
     settleAddressRights(parts);
     this.#takeEvents();
-    settleWatchdog(node, coordinator.status, member, parts.fencing);
+    settleWatchdog(node, coordinator.status, executor, parts.fencing);
     this.#takeEvents();
-    settleUnfencing(node, force, member, parts.fencing);
+    settleUnfencing(node, activeDefinition, executor, parts.fencing);
     this.#takeEvents();
     settleTrust(node, trust, coordinator.status);
     this.#takeEvents();
-    askForLease(node, member, parts.standing.held);
+    askForLease(node, executor, parts.standing.held);
     settleIssued(node, parts.peers, coordinator, parts.standing.issued);
     this.#takeEvents();
     const isReleased = releaseStarts(parts);
@@ -209,7 +211,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     }
   }
 
-  #tell<To extends keyof MachineInputs>(to: To, input: MachineInputs[To]): void {
+  #dispatch<To extends keyof MachineInputs>(to: To, input: MachineInputs[To]): void {
     this.#parts.node.events.add(to, input);
     this.#takeEvents();
   }
@@ -217,9 +219,9 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
   #start(): void {
     this.#started = true;
     const { node } = this.#parts;
-    this.#tell("membership", { kind: "tick" });
-    this.#tell("arbitration", { kind: "tick" });
-    this.#tell("cib", { kind: "tick" });
+    this.#dispatch("membership", { kind: "tick" });
+    this.#dispatch("arbitration", { kind: "tick" });
+    this.#dispatch("cib", { kind: "tick" });
     configureChecks(node);
     configureStops(node);
     configureServices(node);
@@ -230,30 +232,30 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
   #tick(tick: Tick): void {
     const parts = this.#parts;
     const { node } = parts;
-    this.#tell("membership", tick);
-    this.#tell("cib", { kind: "tick" });
-    this.#tell("lrm", { kind: "tick" });
-    this.#tell("checks", { kind: "tick" });
-    this.#tell("balancer", { kind: "tick" });
+    this.#dispatch("membership", tick);
+    this.#dispatch("cib", { kind: "tick" });
+    this.#dispatch("lrm", { kind: "tick" });
+    this.#dispatch("checks", { kind: "tick" });
+    this.#dispatch("balancer", { kind: "tick" });
     parts.standing.begun.justAt = undefined;
     parts.peers.takeovers.expire(node.now);
     endCutOff(node, parts.peers.cutOff);
     tickDrills(node, parts.planning.drills);
     parts.planning.coordinator.setWall(node.wall());
-    this.#tell("coordinator", { kind: "tick" });
-    this.#tell("questions", { kind: "tick" });
-    this.#tell("failing", { kind: "tick" });
-    this.#tell("retries", { kind: "tick" });
+    this.#dispatch("coordinator", { kind: "tick" });
+    this.#dispatch("questions", { kind: "tick" });
+    this.#dispatch("failing", { kind: "tick" });
+    this.#dispatch("retries", { kind: "tick" });
     tickFencing(node, parts.planning.coordinator.status, parts.fencing);
-    tickTrust(node, parts.peers.trust, parts.planning.member);
-    this.#tell("selfFence", { kind: "tick" });
-    this.#tell("restarts", { kind: "tick" });
-    this.#tell("calm", { kind: "tick" });
-    this.#tell("arbitration", { kind: "tick" });
-    this.#tell("requests", { kind: "tick" });
-    this.#tell("router", { kind: "tick" });
-    this.#tell("leave", { kind: "tick" });
-    this.#tell("sharing", { kind: "tick" });
+    tickTrust(node, parts.peers.trust, parts.planning.executor);
+    this.#dispatch("selfFence", { kind: "tick" });
+    this.#dispatch("restarts", { kind: "tick" });
+    this.#dispatch("calm", { kind: "tick" });
+    this.#dispatch("arbitration", { kind: "tick" });
+    this.#dispatch("requests", { kind: "tick" });
+    this.#dispatch("router", { kind: "tick" });
+    this.#dispatch("leave", { kind: "tick" });
+    this.#dispatch("sharing", { kind: "tick" });
   }
 
   /** What follows from any input, until nothing follows any more. */
@@ -267,10 +269,10 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
       this.#takeEvents();
       this.#dcChanges();
     }
-    settleAttachment(node, parts.leadership.attachment, parts.planning.member, parts.fencing);
+    settleAttachment(node, parts.leadership.attachment, parts.planning.executor, parts.fencing);
     this.#takeEvents();
     if (parts.planning.coordinator.settled && parts.requests.handler.isWaitedFor) {
-      this.#tell("requests", { kind: "settled" });
+      this.#dispatch("requests", { kind: "settled" });
     }
     parts.reports.sharing.observe(node.now);
   }
@@ -288,21 +290,21 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
   #dcChanges(): void {
     const parts = this.#parts;
     const { node, peers, fencing } = parts;
-    const { force } = parts.definition;
-    const { coordinator, member } = parts.planning;
+    const activeDefinition = parts.definition.active;
+    const { coordinator, executor } = parts.planning;
     this.#standingOrders();
-    carryOutRest(node, member, parts.standing.begun);
+    carryOutRest(node, executor, parts.standing.begun);
     this.#takeEvents();
     const { hasChanged, lost } = peers.viewNews;
     peers.viewNews = { hasChanged: false, lost: [] };
-    for (const name of lost) this.#tell("router", { kind: "node-lost", node: name });
+    for (const name of lost) this.#dispatch("router", { kind: "node-lost", node: name });
     if (hasChanged) parts.reports.sharing.viewChanged(node.now, node.members());
     const { links, listening } = peers;
-    const wanted = coordination(node, links, listening, parts.leadership.leave, member);
+    const wanted = wantedCoordination(node, links, listening, parts.leadership.leave, executor);
     const facts = { wanted, lost: hasChanged ? lost : undefined };
-    settleDcRole(node, force, coordinator, fencing, facts);
+    settleDcRole(node, activeDefinition, coordinator, fencing, facts);
     if (wanted?.acting === true) {
-      node.events.later(() => fenceForQuorum(node, peers, force, member, fencing));
+      node.events.later(() => fenceForQuorum(node, peers, activeDefinition, executor, fencing));
     }
     this.#takeEvents();
   }
@@ -312,10 +314,10 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     const { node } = parts;
     const body = parts.peers.advert.write({
       dc: coordinatorOf(node) ?? "",
-      term: Math.max(node.election.term, parts.planning.member.term),
+      term: Math.max(node.election.term, parts.planning.executor.term),
       definitionVersion: node.cib.definition?.version ?? 0,
-      active: parts.planning.member.activeResources(),
-      load: parts.planning.member.load(),
+      active: parts.planning.executor.activeResources(),
+      load: parts.planning.executor.load(),
     });
     if (body !== undefined) {
       node.out.push({ kind: "messaging", command: { kind: "advertise", body } });
@@ -324,7 +326,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
 }
 
 /** The membership alone has taken an advertisement, and had nothing to say. Each peer sends one for each loss. */
-function isHearsay({ out }: ThisNode, input: NodeInput, events: number): boolean {
+function isIdleAdvert({ out }: ThisNode, input: NodeInput, events: number): boolean {
   return (
     input.kind === "peer" && input.event.kind === "peer-advert" && events === 1 && out.length === 0
   );
@@ -341,11 +343,11 @@ function obeyStandingOrders({
 }: NodeParts): void {
   const { held, begun } = standing;
   if (held.due === undefined) return;
-  const isCurrent = held.isCurrent(node.now, node.cib.index, planning.member.revision);
+  const isCurrent = held.isCurrent(node.now, node.cib.index, planning.executor.revision);
   // Whatever the no-quorum-policy: a node that only this one misses has not been given up.
   const isHeard = node.view?.elsewhere.includes(held.due.lost) === true;
-  if (!isCurrent || !mayActAlone(node, peers, leadership.leave, definition.force)) held.drop();
+  if (!isCurrent || !mayActAlone(node, peers, leadership.leave, definition.active)) held.drop();
   else if (!isHeard && !awaitsLost(node, peers, planning.coordinator.status)) {
-    carryOut(node, planning.member, begun, held.take()!, peers.heardLast);
+    carryOut(node, planning.executor, begun, held.take()!, peers.lastContacts);
   }
 }

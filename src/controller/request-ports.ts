@@ -3,20 +3,25 @@ import { coordinatorOf, isDc, isQuorate } from "./contracts/node-facts.ts";
 import { ok } from "./contracts/replies.ts";
 import { recover } from "./definition/state-recovery.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { asItStands, statusReport } from "./node-report.ts";
+import { statusQuestion, statusReport } from "./node-report.ts";
 import { lastRuns } from "./reports/last-runs.ts";
 import { coordinatorAttribute } from "./requests/attribute-requests.ts";
 import { cleanup } from "./requests/cleanup-requests.ts";
 import { drillByHand } from "./requests/drill-requests.ts";
 import { failByHand } from "./requests/fail-requests.ts";
 import { fenceByHand } from "./requests/fence-requests.ts";
+import type { RequestPorts } from "./requests/handler-ports.ts";
 import { readAtOnce } from "./requests/local-reads.ts";
-import type { RequestPorts } from "./requests/request-handler.ts";
+import { Requests } from "./requests/node-requests.ts";
 import type { RouterPorts } from "./requests/request-router.ts";
 import { whatIfQuestion } from "./requests/what-if-requests.ts";
 
+export function makeRequests(parts: NodeParts): Requests {
+  return new Requests(routerPorts(parts), requestPorts(parts));
+}
+
 /** How requests come to where they can be answered, from this node. */
-export function routerPorts(parts: NodeParts): RouterPorts {
+function routerPorts(parts: NodeParts): RouterPorts {
   const { node } = parts;
   const ports = requestPorts(parts);
   return {
@@ -29,7 +34,7 @@ export function routerPorts(parts: NodeParts): RouterPorts {
     readLog: (request, respond) => node.events.add("logs", { kind: "ask", request, respond }),
     recover: (author) => recover(node, parts.definition.store, author),
     isMember: (name) => node.members().has(name),
-    send: (to, message) => node.tell(to, message),
+    send: (to, message) => node.send(to, message),
   };
 }
 
@@ -49,7 +54,7 @@ function isEarlyFor({ node, definition, planning }: NodeParts, request: ControlR
 export function requestPorts(parts: NodeParts): RequestPorts {
   const { node } = parts;
   const { coordinator } = parts.planning;
-  const { force } = parts.definition;
+  const activeDefinition = parts.definition.active;
   return {
     get quorate() {
       return isDc(node);
@@ -58,7 +63,7 @@ export function requestPorts(parts: NodeParts): RequestPorts {
     cib: () => node.cib,
     definition: () => node.definition,
     report: (plan) => statusReport(parts, plan),
-    asItStands: () => asItStands(parts),
+    statusQuestion: () => statusQuestion(parts),
     timeline: () => node.incidents.timeline,
     whatIf: (question, answer) => {
       const found = coordinator.inputFor(question);
@@ -72,40 +77,26 @@ export function requestPorts(parts: NodeParts): RequestPorts {
       node.events.add("questions", { kind: "ask", input, answer });
     },
     dropQuestions: () => node.events.add("questions", { kind: "drop" }),
-    withOverride: (override) => force.withOverride(node.cib, override, node.wall()),
-    withDefinition: (next) => force.withDefinition(node.cib, next, node.wall()),
+    withOverride: (override) => activeDefinition.withOverride(node.cib, override, node.wall()),
+    withDefinition: (next) => activeDefinition.withDefinition(node.cib, next, node.wall()),
     whatIfQuestion: (request) =>
-      whatIfQuestion(
-        node,
-        parts.definition.force,
-        parts.definition.store,
-        parts.planning.coordinator,
-        request,
-      ),
-    lastRuns: (instances) => lastRuns(parts.planning.coordinator.status, instances),
+      whatIfQuestion(node, activeDefinition, parts.definition.store, coordinator, request),
+    lastRuns: (instances) => lastRuns(coordinator.status, instances),
     nodesWithout: (feature) =>
-      parts.planning.coordinator.status.memberNames().filter((name) => {
-        const status = parts.planning.coordinator.status.get(name);
+      coordinator.status.memberNames().filter((name) => {
+        const status = coordinator.status.get(name);
         return status !== undefined && status.features?.includes(feature) !== true;
       }),
     settled: () => coordinator.settled,
     propose: (command, done) => node.events.propose(command, done),
     cleanup: (resource, target) =>
-      cleanup(node, parts.definition.force, parts.planning.coordinator.status, resource, target),
-    fail: (request, respond) =>
-      failByHand(node, parts.planning.coordinator.status, request, respond),
-    drill: (request, respond) =>
-      drillByHand(node, parts.planning.coordinator.status, request, respond),
+      cleanup(node, activeDefinition, coordinator.status, resource, target),
+    fail: (request, respond) => failByHand(node, coordinator.status, request, respond),
+    drill: (request, respond) => drillByHand(node, coordinator.status, request, respond),
     fence: (request, respond) =>
-      fenceByHand(node, parts.planning.coordinator.status, parts.fencing, request, respond),
+      fenceByHand(node, coordinator.status, parts.fencing, request, respond),
     attribute: (request, respond) =>
-      coordinatorAttribute(
-        node,
-        parts.planning.coordinator.status,
-        parts.planning.member,
-        request,
-        respond,
-      ),
+      coordinatorAttribute(node, coordinator.status, parts.planning.executor, request, respond),
   };
 }
 

@@ -19,7 +19,7 @@ export function settleAddressRights(parts: NodeParts): void {
     advertIntervalMs: node.definition.messaging.advertIntervalMs,
     resources: addresses.resources,
     quick: quickness(node.definition).quick,
-    active: parts.planning.member.activeResources(),
+    active: parts.planning.executor.activeResources(),
   });
   for (const output of outputs) {
     if (output.kind === "note") node.out.push(output);
@@ -28,9 +28,9 @@ export function settleAddressRights(parts: NodeParts): void {
 }
 
 function announceRight({ node, peers, planning, definition }: NodeParts): AnnounceRight {
-  if (isQuorate(node)) return planning.member.servesDc ? "quorum" : "pending";
+  if (isQuorate(node)) return planning.executor.servesDc ? "quorum" : "pending";
   if (!peers.listening.isOver || node.definition.choices.noQuorumPolicy !== "ignore") return "none";
-  const { policy } = policyNow(node, peers, definition.force, node.wall());
+  const { policy } = policyNow(node, peers, definition.active, node.wall());
   return propertyOf(policy, "no-quorum-policy")?.toLowerCase() === "ignore" ? "alone" : "none";
 }
 
@@ -41,20 +41,20 @@ function announceRight({ node, peers, planning, definition }: NodeParts): Announ
 function releaseAddresses(parts: NodeParts): void {
   const { node, peers, grace } = parts;
   const { addresses } = parts.host;
-  const { member, coordinator } = parts.planning;
+  const { executor, coordinator } = parts.planning;
   if (addresses.released === "all" || !appliesQuorumPolicy(parts)) return;
   // A coordinator of an earlier release would not keep the stop order across the released address.
   if (node.definition.nodes.some(({ name }) => grace.agreement.support.get(name) === false)) return;
   const scope = grace.waits(node, coordinator.status).ownUntil === undefined ? "all" : "quick";
-  const { policy } = policyNow(node, peers, parts.definition.force, node.wall());
+  const { policy } = policyNow(node, peers, parts.definition.active, node.wall());
   if (scope === addresses.released || propertyOf(policy, "no-quorum-policy") === "freeze") return;
   addresses.released = scope;
   const { quick } = quickness(node.definition);
-  const held = new Set(member.activeAddresses().map(({ resource }) => resource));
+  const held = new Set(executor.activeAddresses().map(({ resource }) => resource));
   // Addresses alone do not hold each other up.
   if (
     held.size === 0 ||
-    (held.size === member.activeResources().length && node.members().size === 1)
+    (held.size === executor.activeResources().length && node.members().size === 1)
   )
     return;
   const bound = addressesNeedingQuorum(policy, node.self, node.wall());
@@ -72,10 +72,11 @@ function appliesQuorumPolicy({
   definition,
   fencing,
 }: NodeParts): boolean {
-  const { member, coordinator } = planning;
-  if (!peers.listening.isOver || member.coordinator === undefined || member.servesDc) return false;
+  const { executor, coordinator } = planning;
+  if (!peers.listening.isOver || executor.coordinator === undefined || executor.servesDc)
+    return false;
   if (grace.own.havePeersLeft) return false;
   if (node.graceMs === 0 && node.now < (peers.lostQuorum.waitsUntil(node.definition) ?? 0))
     return false;
-  return !mustWait(node, peers, definition.force, coordinator.status, fencing);
+  return !mustWait(node, peers, definition.active, coordinator.status, fencing);
 }

@@ -5,14 +5,14 @@ import { GRACE_OVER } from "../model/definition/grace-period.ts";
 import { toldFact } from "../model/text/timeline-words.ts";
 import { quickness } from "../policy/quick-resources.ts";
 import { isDc, isQuorate } from "./contracts/node-facts.ts";
-import type { ThisNode } from "./contracts/this-node.ts";
+import type { Silence, ThisNode } from "./contracts/this-node.ts";
 import { listeningMs } from "./definition/listening.ts";
 import { summaryOf } from "./grace/grace.ts";
-import { isSpared, type Silence } from "./grace/silences.ts";
+import { isSpared } from "./grace/silences.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { nodesStillReleasing } from "./peers/release-time.ts";
 import { awaitsRestart } from "./peers/restart-grace.ts";
-import { isQuorateWithout } from "./requests/what-if-requests.ts";
+import { isQuorateWithout } from "./planning/what-if-plans.ts";
 import { watchdogWait } from "./settings/fencer-settings.ts";
 
 /** Carries out what follows from the grace period (`grace/grace.ts`). Called at the end of each step. */
@@ -32,7 +32,7 @@ export function settleGrace(parts: NodeParts): void {
     isQuorateWithout(node, parts.definition.store, status, name),
   );
   const waits = grace.waits(node, status);
-  const judged = waits.silent.filter(({ name }) => judges(parts, name));
+  const judged = waits.silent.filter(({ name }) => isResponsibleFor(parts, name));
   grace.proof.settle(
     node,
     parts.fencing,
@@ -59,7 +59,7 @@ export function noteReleaseWait({ node, grace, peers, planning }: NodeParts): vo
 }
 
 /** Whether this node will fence that peer, or recover its resources, once it is lost. */
-export function judges({ node, peers }: NodeParts, name: string): boolean {
+export function isResponsibleFor({ node, peers }: NodeParts, name: string): boolean {
   if (node.by === undefined || peers.restarts.awaited.has(name)) return false;
   return isDc(node) || node.view?.quorum.needsDismissal.includes(name) === true;
 }
@@ -72,8 +72,8 @@ export function isCutOff({ node, grace, peers, leadership }: NodeParts): boolean
 
 function settleOwnGrace(parts: NodeParts, graceMs: Millis): void {
   const { node, grace } = parts;
-  const { member } = parts.planning;
-  const ms = isQuorate(node) && member.servesDc ? grace.own.renew(node) : undefined;
+  const { executor } = parts.planning;
+  const ms = isQuorate(node) && executor.servesDc ? grace.own.renew(node) : undefined;
   if (ms !== undefined && ms < graceMs) {
     const values = { node: node.self, ms: Math.round(ms), graceMs };
     const told = toldFact("warn", "interruption", { code: "INTERRUPTION", ...values }, values);
@@ -86,7 +86,7 @@ function settleOwnGrace(parts: NodeParts, graceMs: Millis): void {
     node.out.push(note("warn", "grace-begun", message));
   }
   const isOver =
-    graceMs > 0 && !isQuorate(node) && until === undefined && member.activeResources().length > 0;
+    graceMs > 0 && !isQuorate(node) && until === undefined && executor.activeResources().length > 0;
   if (grace.hasChanged(GRACE_OVER, isOver, false)) {
     node.events.add("lrm", {
       kind: "set-attribute",

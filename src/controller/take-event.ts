@@ -1,13 +1,15 @@
 import { fromBalancer } from "./balancing/node-services.ts";
-import type { MachineInputs, NodeEvent, RestartInput } from "./contracts/node-events.ts";
+import type { MachineInputs, RestartInput } from "./contracts/machine-inputs.ts";
+import type { NodeEvent } from "./contracts/node-events.ts";
 import { coordinatorOf, isDc } from "./contracts/node-facts.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
 import { fromCoordinator } from "./coordinator-outputs.ts";
 import { fromRetries } from "./coordinator-role.ts";
 import { fromFencer } from "./fencing/cluster-fencing.ts";
 import { asTraced } from "./host/agent-tracing.ts";
-import { allStopped, fromChecks, leaveSteps, releaseHere } from "./leadership/clean-leave.ts";
-import { handToIdle } from "./leadership/dc-choice.ts";
+import { fromChecks } from "./host/host-checks.ts";
+import { allStopped, leaveSteps, releaseHere } from "./leadership/clean-leave.ts";
+import { transferToIdleNode } from "./leadership/dc-choice.ts";
 import type { LeaveSequence } from "./leadership/leave-sequence.ts";
 import { fromCib } from "./new-definition.ts";
 import { fromMembership } from "./new-view.ts";
@@ -34,7 +36,7 @@ import type { TimelineSync } from "./timeline/timeline-sync.ts";
 export function takeEvent(parts: NodeParts, event: NodeEvent): void {
   const { node, peers, requests, fencing } = parts;
   const { takeovers, cutOff, arbitration } = peers;
-  const { coordinator, member, questions } = parts.planning;
+  const { coordinator, executor, questions } = parts.planning;
   const { leave } = parts.leadership;
   const { now } = node;
   switch (event.to) {
@@ -73,13 +75,13 @@ export function takeEvent(parts: NodeParts, event: NodeEvent): void {
       fromChecks(node, parts.host.checks.step(now, event.input));
       break;
     case "balancer":
-      fromBalancer(node, member, parts.balancing.step(now, event.input));
+      fromBalancer(node, executor, parts.balancing.step(now, event.input));
       break;
     case "lrm":
-      fromMember(parts, member.lrm(now, event.input));
+      fromMember(parts, executor.lrm(now, event.input));
       break;
     case "member":
-      fromMember(parts, member.step(now, event.input));
+      fromMember(parts, executor.step(now, event.input));
       break;
     case "selfFence":
       node.out.push(...fencing.selfFence.step(now, event.input));
@@ -88,7 +90,7 @@ export function takeEvent(parts: NodeParts, event: NodeEvent): void {
       fromFencer(node, coordinator.status, fencing, fencing.fencer.step(now, event.input));
       break;
     case "leave":
-      leaveSteps(node, leave, parts.definition.force, member, leave.step(now, event.input));
+      leaveSteps(node, leave, parts.definition.active, executor, leave.step(now, event.input));
       break;
     case "calm":
       stepCalm(parts, event.input);
@@ -121,7 +123,7 @@ function shareTimeline(
   const { now } = node;
   if (kind === "hurry") sharing.hurry(now);
   for (const { to, ...history } of sharing.tick(now, coordinatorOf(node), node.members())) {
-    node.tell(to, { t: "history", ...history });
+    node.send(to, { t: "history", ...history });
   }
   keepCertain(node, sharing);
 }
@@ -157,16 +159,16 @@ export function fromMember(parts: NodeParts, outputs: readonly MemberOutput[]): 
   for (const output of outputs) {
     switch (output.kind) {
       case "tell":
-        node.tell(
+        node.send(
           output.node,
-          withCause(node, parts.planning.member, parts.standing.begun, output.message),
+          withCause(node, parts.planning.executor, parts.standing.begun, output.message),
         );
         break;
       case "run":
         node.out.push({ kind: "run", command: asTraced(node, output.command) });
         break;
       case "released":
-        releaseHere(node, parts.leadership.leave, parts.definition.force, parts.planning.member);
+        releaseHere(node, parts.leadership.leave, parts.definition.active, parts.planning.executor);
         break;
       case "announce":
         parts.host.addresses.announcer.request(node.now, "order");
@@ -189,7 +191,12 @@ function chooseDc(parts: NodeParts): void {
   // What comes of a fencing only who began it can say; and it may be of the very node that is idle.
   if (parts.fencing.isBusy) node.events.add("calm", { kind: "settled" });
   else if (isDc(node) && parts.planning.coordinator.settled) {
-    handToIdle(node, parts.peers.trust, parts.leadership.leave, parts.planning.coordinator);
+    transferToIdleNode(
+      node,
+      parts.peers.trust.distrusted,
+      parts.leadership.leave,
+      parts.planning.coordinator,
+    );
   }
 }
 
@@ -197,7 +204,7 @@ function chooseDc(parts: NodeParts): void {
 function stepCalm(parts: NodeParts, input: MachineInputs["calm"]): void {
   const { node, definition, planning, standing } = parts;
   if (parts.leadership.dcChoice.step(node, input)) chooseDc(parts);
-  if (planning.foresight.step(node.now, input)) {
+  if (standing.foresight.step(node.now, input)) {
     foreseeLosses(node, definition.store, planning.coordinator, standing.issued);
   }
 }

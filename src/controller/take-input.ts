@@ -11,7 +11,7 @@ import { hostLoad } from "./host/node-load.ts";
 import { beginLeave } from "./leadership/clean-leave.ts";
 import { receive } from "./message-dispatch.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { clockRead, diskWorks } from "./peers/node-trust.ts";
+import { clockRead, noteWriteSuccess } from "./peers/node-trust.ts";
 import { asOf, ownAttribute } from "./requests/attribute-requests.ts";
 import { isCutOff } from "./settle-grace.ts";
 import { peerEvent, peersLost } from "./view-changes.ts";
@@ -30,7 +30,7 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
       peersLost(node, parts.peers, parts.definition, parts.fencing, input.events);
       break;
     case "stored":
-      diskWorks(node, parts.peers.trust, parts.planning.member, input.token);
+      noteWriteSuccess(node, parts.peers.trust, parts.planning.executor, input.token);
       node.events.add("cib", { kind: "stored", id: input.token });
       break;
     case "store-failed":
@@ -63,11 +63,11 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
         node.events.add("fencer", input);
       break;
     case "fence-agents":
-      agentFacts(node, parts.definition.force, parts.fencing, input.facts);
+      agentFacts(node, parts.definition.active, parts.fencing, input.facts);
       break;
     case "boot-services":
       parts.host.boots.services = input.services;
-      noteBootStarts(node, parts.planning.member, parts.host.boots);
+      noteBootStarts(node, parts.planning.executor, parts.host.boots);
       break;
     case "was-down":
       node.incidents.returned(node.self, input.since, node.wall());
@@ -82,7 +82,7 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
       readRequest(parts, input.requestId, input.request);
       break;
     case "shutdown":
-      if (input.mode === "leave") beginLeave(node, parts.leadership.leave, parts.planning.member);
+      if (input.mode === "leave") beginLeave(node, parts.leadership.leave, parts.planning.executor);
       else node.events.add("restarts", { kind: "begin", isCutOff: isCutOff(parts) });
       break;
   }
@@ -120,11 +120,13 @@ function readRequest(parts: NodeParts, requestId: number, request: ControlReques
   };
   if (request.method === "leave") {
     respond({ ok: true, result: {} });
-    beginLeave(node, parts.leadership.leave, parts.planning.member);
+    beginLeave(node, parts.leadership.leave, parts.planning.executor);
     return;
   }
   const reply =
-    request.method === "attribute" ? ownAttribute(node, parts.planning.member, request) : undefined;
+    request.method === "attribute"
+      ? ownAttribute(node, parts.planning.executor, request)
+      : undefined;
   if (reply !== undefined) respond(reply);
   else {
     node.events.add("router", { kind: "request", request: asOf(node.self, request), respond });

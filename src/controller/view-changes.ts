@@ -4,13 +4,13 @@ import { isQuorate } from "./contracts/node-facts.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
 import type { ClusterDefinition } from "./definition/cluster-definition.ts";
-import { newerElsewhere, tellOlder } from "./definition/definition-gossip.ts";
+import { peersWithNewerDefinition, updateOutdatedPeers } from "./definition/definition-gossip.ts";
 import { isOfFencedIncarnation } from "./fencing/departures.ts";
 import { notePause } from "./fencing/fencing-delays.ts";
 import type { FencingState } from "./fencing/fencing-state.ts";
 import { dropAllWaiting } from "./fencing/fencing-withdrawal.ts";
-import { heardElsewhere, meetNamesake } from "./peers/duplicate-name.ts";
-import { beginAnew } from "./peers/outlived-node.ts";
+import { handleNameConflict, heardElsewhere } from "./peers/duplicate-name.ts";
+import { restartWithHigherIncarnation } from "./peers/outlived-node.ts";
 import type { Peers } from "./peers/peers.ts";
 
 /** What the messaging layer says of peers, links and this node; messages are not for here. */
@@ -30,23 +30,23 @@ export function peerEvent(
     peers.links.setMute(event.isMute, !peers.listening.hasBegun);
     peers.listening.begin(node.now);
     node.out.push({ kind: "changed" });
-    const why = event.isMute ? "can send nothing on any link" : "can send to the others again";
+    const why = event.isMute ? "cannot send on any link" : "can send to the others again";
     node.events.add("coordinator", { kind: "replan", reason: `this node ${why}` });
     return;
   }
   if (event.kind === "name-conflict") {
-    meetNamesake(node, peers.links, event);
+    handleNameConflict(node, peers.links, event);
     return;
   }
   if (event.kind === "outlived") {
-    beginAnew(node, event);
+    restartWithHigherIncarnation(node, event);
     return;
   }
   if (event.kind === "elsewhere") {
     heardElsewhere(node, peers.links, event);
     return;
   }
-  peers.heardLast.take(event);
+  peers.lastContacts.take(event);
   if (event.kind === "unreadable") {
     node.out.push({ kind: "changed" });
     return;
@@ -59,11 +59,12 @@ export function peerEvent(
     node.events.add("membership", { kind: "peer", event });
     return;
   }
-  const wasOutdated = newerElsewhere(node, peers.membership, definition.force).length > 0;
+  const wasOutdated =
+    peersWithNewerDefinition(node, peers.membership, definition.active).length > 0;
   node.events.add("membership", { kind: "peer", event });
   node.events.later(() => {
-    if (event.kind !== "peer-down") tellOlder(node, peers.membership, definition.news);
-    compareDefinitions(node, peers.membership, definition.force, fencing, wasOutdated);
+    if (event.kind !== "peer-down") updateOutdatedPeers(node, peers.membership, definition.news);
+    compareDefinitions(node, peers.membership, definition.active, fencing, wasOutdated);
   });
 }
 
@@ -77,16 +78,17 @@ export function peersLost(
 ): void {
   for (const event of events) {
     if (event.kind === "link") peers.links.set(event.node, event.link, event.up, node.wall());
-    else peers.heardLast.take(event);
+    else peers.lastContacts.take(event);
   }
   node.out.push({ kind: "changed" });
   const downs = events.filter(
     (event) => event.kind === "peer-down" && !isOfFencedIncarnation(node, fencing, event),
   );
-  const wasOutdated = newerElsewhere(node, peers.membership, definition.force).length > 0;
+  const wasOutdated =
+    peersWithNewerDefinition(node, peers.membership, definition.active).length > 0;
   node.events.add("membership", { kind: "losses", events: downs });
   node.events.later(() => {
-    compareDefinitions(node, peers.membership, definition.force, fencing, wasOutdated);
+    compareDefinitions(node, peers.membership, definition.active, fencing, wasOutdated);
   });
 }
 
@@ -104,11 +106,12 @@ function isOfOwnDefinition(
 function compareDefinitions(
   node: ThisNode,
   membership: Membership,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   fencing: FencingState,
   wasOutdated: boolean,
 ): void {
-  if (newerElsewhere(node, membership, force).length > 0 === wasOutdated) return;
+  if (peersWithNewerDefinition(node, membership, activeDefinition).length > 0 === wasOutdated)
+    return;
   if (!wasOutdated && !isQuorate(node)) dropAllWaiting(node, fencing);
   const who = wasOutdated ? "no other node now" : "another node";
   node.events.add("coordinator", { kind: "replan", reason: `${who} uses a newer definition` });

@@ -3,7 +3,7 @@ import type { FenceOperation } from "../fencing/fence-types.ts";
 import { isActing } from "./contracts/node-facts.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
-import { newerElsewhere } from "./definition/definition-gossip.ts";
+import { peersWithNewerDefinition } from "./definition/definition-gossip.ts";
 import { startFencing } from "./fencing/cluster-fencing.ts";
 import { backOff, planDelay, untilSure } from "./fencing/fencing-delays.ts";
 import { doneUncommitted, failureKey } from "./fencing/fencing-log.ts";
@@ -64,16 +64,20 @@ export function fenceForPlan(
 export function fenceForQuorum(
   node: ThisNode,
   peers: Peers,
-  force: ActiveDefinition,
-  member: OrderExecutor,
+  activeDefinition: ActiveDefinition,
+  executor: OrderExecutor,
   fencing: FencingState,
 ): void {
   const { view, definition } = node;
   if (view === undefined || !isActing(node) || awaitsRestart(peers.restarts)) return;
   // The target may have the only copy of the state.
-  if (force.isStateLost) return;
+  if (activeDefinition.isStateLost) return;
   // Others may have left this node out, and serve; or only this one is not heard.
-  if (newerElsewhere(node, peers.membership, force).length > 0 || peers.links.isMute) return;
+  if (
+    peersWithNewerDefinition(node, peers.membership, activeDefinition).length > 0 ||
+    peers.links.isMute
+  )
+    return;
   if (!definition.choices.fencingEnabled || definition.fencing.devices.length === 0) return;
   const targets = view.quorum.needsDismissal;
   for (const target of targets) {
@@ -85,7 +89,7 @@ export function fenceForQuorum(
     ) {
       continue;
     }
-    const active = member.leftActive();
+    const active = executor.leftActive();
     const delay = splitDelay(definition, active, node.self, targets);
     startFencing(node, fencing, {
       key,

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { Logger } from "pino";
-import type { NodeOptions } from "../controller/node-parts.ts";
+import type { NodeOptions } from "../controller/contracts/node-start.ts";
 import { AGENT_PATHS, type AgentPaths, OWN_AGENT_DIR } from "../io/agents/agent-lookup.ts";
 import { traceDirectory } from "../io/agents/agent-traces.ts";
 import { AgentExecutor } from "../io/executor/agent-executor.ts";

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { NodeOptions } from "../controller/node-parts.ts";
+import type { NodeOptions } from "../controller/contracts/node-start.ts";
 import type { Instant } from "../core/units.ts";
 import { VERSION } from "../core/version.ts";
 import { localPlanners, localTimeZone } from "./local-planner.ts";

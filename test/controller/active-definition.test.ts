@@ -21,41 +21,49 @@ function committed(version: number, names: readonly string[]): Cib {
 const OLD = ["node1", "node2"];
 const NEW = [...OLD, "node3"];
 
-function newForce(): ActiveDefinition {
+function newActiveDefinition(): ActiveDefinition {
   return new ActiveDefinition("node1", loadDefinition(textOf(OLD)).definition!);
 }
 
-const namesOf = (force: ActiveDefinition) => force.definition.nodes.map(({ name }) => name);
+const namesOf = (activeDefinition: ActiveDefinition) =>
+  activeDefinition.definition.nodes.map(({ name }) => name);
 
 describe("a committed definition that does not name this node", () => {
   test("does not come into force, and that is told once", () => {
-    const force = newForce();
+    const activeDefinition = newActiveDefinition();
     const cib = committed(2, ["node2", "node3"]);
-    expect(force.update(cib)).toMatchObject({ changed: false, notes: [{ event: "left-out" }] });
-    expect(force.update(cib)).toEqual({ changed: false, notes: [] });
-    expect(namesOf(force)).toEqual(OLD);
-    expect(force.leftOutBy).toBe(2);
-    expect(force.committed).toBe(false);
+    expect(activeDefinition.update(cib)).toMatchObject({
+      changed: false,
+      notes: [{ event: "left-out" }],
+    });
+    expect(activeDefinition.update(cib)).toEqual({ changed: false, notes: [] });
+    expect(namesOf(activeDefinition)).toEqual(OLD);
+    expect(activeDefinition.leftOutBy).toBe(2);
+    expect(activeDefinition.committed).toBe(false);
   });
 
   test("is over with one that does", () => {
-    const force = newForce();
-    force.update(committed(2, ["node2", "node3"]));
-    expect(force.update(committed(3, NEW))).toEqual({ changed: true, notes: [] });
-    expect([namesOf(force), force.leftOutBy, force.committed]).toEqual([NEW, undefined, true]);
+    const activeDefinition = newActiveDefinition();
+    activeDefinition.update(committed(2, ["node2", "node3"]));
+    expect(activeDefinition.update(committed(3, NEW))).toEqual({ changed: true, notes: [] });
+    expect([
+      namesOf(activeDefinition),
+      activeDefinition.leftOutBy,
+      activeDefinition.committed,
+    ]).toEqual([NEW, undefined, true]);
   });
 });
 
 describe("a definition that a peer tells of", () => {
   test("holds until a newer one is committed, and an older one does not take it back", () => {
-    const force = newForce();
-    force.update(committed(2, OLD));
-    expect(force.hear(4, textOf(NEW))).toBe(true);
-    expect(namesOf(force)).toEqual(NEW);
-    expect(force.update(committed(3, OLD)).changed).toBe(false);
-    expect([namesOf(force), force.heardVersion]).toEqual([NEW, 4]);
-    expect(force.update(committed(5, OLD)).changed).toBe(true);
-    expect([namesOf(force), force.heardVersion]).toEqual([OLD, 0]);
+    const activeDefinition = newActiveDefinition();
+    activeDefinition.update(committed(2, OLD));
+    expect(activeDefinition.hear(4, textOf(NEW))).toBe(true);
+    expect(namesOf(activeDefinition)).toEqual(NEW);
+    expect(activeDefinition.update(committed(3, OLD)).changed).toBe(false);
+    expect([namesOf(activeDefinition), activeDefinition.heardVersion]).toEqual([NEW, 4]);
+    expect(activeDefinition.update(committed(5, OLD)).changed).toBe(true);
+    expect([namesOf(activeDefinition), activeDefinition.heardVersion]).toEqual([OLD, 0]);
   });
 
   test.each([
@@ -63,25 +71,25 @@ describe("a definition that a peer tells of", () => {
     ["is of another cluster", textOf(NEW, "other")],
     ["does not name this node", textOf(["node2", "node3"])],
   ])("that %s changes nothing", (_, text) => {
-    const force = newForce();
-    expect(force.hear(4, text)).toBe(false);
-    expect(namesOf(force)).toEqual(OLD);
+    const activeDefinition = newActiveDefinition();
+    expect(activeDefinition.hear(4, text)).toBe(false);
+    expect(namesOf(activeDefinition)).toEqual(OLD);
   });
 
   test("ends being left out", () => {
-    const force = newForce();
-    force.update(committed(2, ["node2", "node3"]));
-    expect(force.hear(3, textOf(NEW))).toBe(true);
-    expect(force.leftOutBy).toBeUndefined();
+    const activeDefinition = newActiveDefinition();
+    activeDefinition.update(committed(2, ["node2", "node3"]));
+    expect(activeDefinition.hear(3, textOf(NEW))).toBe(true);
+    expect(activeDefinition.leftOutBy).toBeUndefined();
   });
 });
 
 test("a definition that is only asked about: what was set by hand stays", () => {
-  const force = newForce();
+  const activeDefinition = newActiveDefinition();
   const override = { id: "o", kind: "unmanage", target: "web", author: "t", at: 0 } as const;
   const cib = { ...committed(1, OLD), overrides: [override] };
   const next = loadDefinition(textOf(NEW)).definition!;
-  const [web] = force.withDefinition(cib, next, 1).resources;
+  const [web] = activeDefinition.withDefinition(cib, next, 1).resources;
   expect(
     JSON.stringify(web?.meta, (_, value) => (value instanceof Map ? [...value] : value)),
   ).toContain('["is-managed","false"]');

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { patience } from "../../src/controller/peers/lost-quorum.ts";
+import { quorumWaitMs } from "../../src/controller/peers/lost-quorum.ts";
 
 const FENCING = `fencing:
   devices: { bmc: { agent: exec, params: { off: x, on: x, status: x } } }
@@ -14,7 +14,7 @@ messaging: { advert-interval: 1s }
 resources:
 ${resources}${more}`;
   const { definition } = loadDefinition(text);
-  return definition && patience(definition);
+  return definition && quorumWaitMs(definition);
 }
 
 const DATABASE = "  db: { agent: systemd:postgresql }\n";

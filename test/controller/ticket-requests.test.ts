@@ -1,10 +1,9 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import {
-  RequestHandler,
-  type RequestPorts,
-} from "../../src/controller/requests/request-handler.ts";
-import { changedTicket, ticketsKnown } from "../../src/controller/requests/ticket-requests.ts";
+import type { RequestPorts } from "../../src/controller/requests/handler-ports.ts";
+import { RequestHandler } from "../../src/controller/requests/request-handler.ts";
+import { changedTicket } from "../../src/controller/requests/ticket-requests.ts";
+import { ticketsKnown } from "../../src/controller/state/collected-status.ts";
 import type { CibCommand, CibResult, TicketRecord } from "../../src/model/cluster/cib.ts";
 import type { ControlReply, TicketRequest } from "../../src/model/reports/control.ts";
 

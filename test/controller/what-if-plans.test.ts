@@ -1,10 +1,9 @@
 import { expect, test } from "vitest";
+import type { QuestionInput } from "../../src/controller/contracts/machine-inputs.ts";
 import type { NodeInput } from "../../src/controller/contracts/node-io.ts";
-import { type QuestionInput, WhatIfPlans } from "../../src/controller/planning/what-if-plans.ts";
-import {
-  RequestHandler,
-  type RequestPorts,
-} from "../../src/controller/requests/request-handler.ts";
+import { WhatIfPlans } from "../../src/controller/planning/what-if-plans.ts";
+import type { RequestPorts } from "../../src/controller/requests/handler-ports.ts";
+import { RequestHandler } from "../../src/controller/requests/request-handler.ts";
 import type { ControlReply, ControlRequest } from "../../src/model/reports/control.ts";
 import type { Plan } from "../../src/model/reports/plan.ts";
 import { plan } from "../../src/policy/make-plan.ts";
@@ -124,7 +123,11 @@ test("the plan of a small cluster is answered with at once", () => {
 
 test("who waits for a plan is told when the coordinator is another, and there are not too many", () => {
   let dropped = 0;
-  const ports = { whatIf: () => undefined, asItStands: () => ({}), dropQuestions: () => dropped++ };
+  const ports = {
+    whatIf: () => undefined,
+    statusQuestion: () => ({}),
+    dropQuestions: () => dropped++,
+  };
   const handler = new RequestHandler(ports as unknown as RequestPorts);
   const codes: string[] = [];
   const respond = (reply: ControlReply) => codes.push(reply.ok ? "ok" : reply.code);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { partFor, WorkLimits } from "../../src/controller/settings/work-limits.ts";
+import { WorkLimits, workShareFor } from "../../src/controller/settings/work-limits.ts";
 import { HostLoad } from "../../src/io/host/host-load.ts";
 import { TransitionRunner } from "../../src/transition/runner.ts";
 import { parseAction, planOf } from "../transition/runner-scenario.ts";
@@ -17,10 +17,10 @@ function policyWith(option = "batch-limit: 0") {
 
 test("a loaded node takes a half, a quarter, an eighth of the work; by load-threshold", () => {
   const loads = [0.9, 1, 1.3, 1.7];
-  expect(loads.map((load) => partFor(load, policyWith()))).toEqual([1, 1 / 2, 1 / 4, 1 / 8]);
+  expect(loads.map((load) => workShareFor(load, policyWith()))).toEqual([1, 1 / 2, 1 / 4, 1 / 8]);
   const high = policyWith("load-threshold: 200%");
-  expect([1.7, 2.5, 9].map((load) => partFor(load, high))).toEqual([1, 1 / 2, 1 / 8]);
-  expect(partFor(50, policyWith("load-threshold: 0%"))).toBe(1);
+  expect([1.7, 2.5, 9].map((load) => workShareFor(load, high))).toEqual([1, 1 / 2, 1 / 8]);
+  expect(workShareFor(50, policyWith("load-threshold: 0%"))).toBe(1);
 });
 
 test("what a node says of itself holds for it alone, and never leaves it without any work", () => {

@@ -2,9 +2,9 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { primitivesOf } from "../../src/controller/reports/resource-reports.ts";
 import type { Definition } from "../../src/model/definition/definition.ts";
 import { plainValue } from "../../src/model/definition/plain-value.ts";
+import { primitivesIn } from "../../src/model/definition/policy-definition.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { lacks, sharedData } from "../support/prerequisites.ts";
 import { imported } from "./keepalived-files.ts";
@@ -54,7 +54,7 @@ function placesOf({ policy, nodes, checks }: Definition, event: (typeof EVENTS)[
   });
   const status = { quorate: true, nodes: members, tickets: [] };
   const ips = new Map(
-    primitivesOf(policy.resources).map(({ id, params }) => [id, plainValue(params, "ip")]),
+    policy.resources.flatMap(primitivesIn).map(({ id, params }) => [id, plainValue(params, "ip")]),
   );
   return plan(policy, status, 1_800_000_000_000)
     .placements.flatMap(({ resource, next }) => {

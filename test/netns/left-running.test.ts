@@ -45,7 +45,7 @@ constraints: { location: [ { resource: web, node: node2, score: 50 } ] }
     await second.paceline("node", "maintenance", "node2", "--wait");
     await second.stop();
     const [said] = second.logEntries().filter(({ event }) => event === "left-active");
-    expect(said?.message).toMatch(/^what is not managed stays active here: (vip, app|app, vip);/);
+    expect(said?.message).toMatch(/^unmanaged resources stay active here: (vip, app|app, vip);/);
     const told = await until("the others say so", async () => {
       const { stdout } = await first.paceline("status");
       return stdout.includes("left, and still runs") ? stdout : undefined;

@@ -1,7 +1,7 @@
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { loadRaftState } from "../../src/consensus/raft-codec.ts";
+import type { NodeOptions } from "../../src/controller/contracts/node-start.ts";
 import { NodeMachine } from "../../src/controller/node.ts";
-import type { NodeOptions } from "../../src/controller/node-parts.ts";
 import { SeededRandom } from "../../src/core/random.ts";
 import type { Millis } from "../../src/core/units.ts";
 import { plan, planning } from "../../src/policy/make-plan.ts";

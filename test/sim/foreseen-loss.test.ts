@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { NodeOptions } from "../../src/controller/node-parts.ts";
+import type { NodeOptions } from "../../src/controller/contracts/node-start.ts";
 import type { AgentCommand } from "../../src/model/agents/operation.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import type { SimulatedHost } from "./simulated-host.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, test, vi } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import type { NodeInput } from "../../src/controller/contracts/node-io.ts";
+import type { NodeOptions } from "../../src/controller/contracts/node-start.ts";
 import { ActiveDefinition } from "../../src/controller/definition/active-definition.ts";
 import type { NodeMachine } from "../../src/controller/node.ts";
-import type { NodeOptions } from "../../src/controller/node-parts.ts";
 import { HeldOrders } from "../../src/controller/standing/held-orders.ts";
 import { AssertionFailure } from "../../src/core/assert.ts";
 import { OriginWatch } from "../../src/messaging/identity/origin-watch.ts";

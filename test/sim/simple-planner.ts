@@ -1,4 +1,4 @@
-import type { NodeOptions } from "../../src/controller/node-parts.ts";
+import type { NodeOptions } from "../../src/controller/contracts/node-start.ts";
 import type {
   ClusterStatus,
   NodeStatus,

@@ -65,6 +65,6 @@ test("else it stops by itself what it runs, and says why", () => {
   const { cluster, told, isGone } = waitingLeave();
   expect(cluster.runUntil(isGone, 125_000)).toBe(true);
   expect(told(" stopping-everything: ")).toEqual([
-    expect.stringContaining("it leaves, and the cluster has not moved it away in 120 s"),
+    expect.stringContaining("it is leaving, and the cluster has not moved its resources in 120 s"),
   ]);
 });

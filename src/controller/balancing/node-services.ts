@@ -29,7 +29,7 @@ export function takeOutServers(node: ThisNode): void {
 /** Performs what the load balancing of this node asks for. */
 export function fromBalancer(
   node: ThisNode,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   outputs: readonly BalancerOutput[],
 ): void {
   // One status for all: a new definition, or a kernel that can't forward, changes many at once.
@@ -45,7 +45,7 @@ export function fromBalancer(
       case "news": {
         node.out.push(output.note);
         // All nodes see the same as a rule: who holds the address tells of it.
-        if (!member.activeResources().includes(output.resource)) break;
+        if (!executor.activeResources().includes(output.resource)) break;
         // Of the service as a whole the DC tells, for what follows from it is one incident: `noteServices`.
         if (output.note.event === "service") break;
         const where = { node: node.self, resource: output.resource };

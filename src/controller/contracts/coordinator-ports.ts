@@ -9,7 +9,6 @@ import type { PolicyDefinition } from "../../model/definition/policy-definition.
 import type { Plan } from "../../model/reports/plan.ts";
 import type { Work } from "../../policy/state/work.ts";
 import type { RunnerInput } from "../../transition/transition-events.ts";
-import type { FailbackMemory } from "../planning/failback-memory.ts";
 import type { NodeMessage } from "./node-message.ts";
 import type { StatusDelta } from "./status-delta.ts";
 
@@ -64,7 +63,10 @@ export interface CoordinatorContext {
   /** The status as the policy engine is to see it. */
   prepared?(status: ClusterStatus): ClusterStatus;
   /** What waits to go back to a better node; without it every plan begins to wait anew. */
-  readonly failbacks?: FailbackMemory;
+  readonly failbacks?: {
+    readonly known: ReadonlyMap<string, Failback>;
+    follow(plan: Plan): void;
+  };
   /** What a node that left went on running. */
   leftActive?(node: string): readonly LeftActive[];
 }

@@ -4,7 +4,6 @@ import type { Instant, WallTime } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
 import type { Cib } from "../../model/cluster/cib.ts";
 import type { Definition } from "../../model/definition/definition.ts";
-import type { ElectionState } from "../leadership/node-leadership.ts";
 import type { Coordination } from "./node-message.ts";
 
 /** What every part may know of this node; nothing is changed by it. */
@@ -58,4 +57,12 @@ export function coordinatorOf(node: NodeFacts): string | undefined {
 /** Who coordinates that view while it has no quorum: every member comes to the same answer. */
 export function actingOf({ self }: NodeFacts, view: View): string | undefined {
   return actingCoordinator([{ name: self, priority: RAFT_DEFAULTS.priority }, ...view.peers]);
+}
+
+/** What this node knows of the election. */
+export interface ElectionState {
+  readonly leads: boolean;
+  readonly ready: boolean;
+  readonly term: number;
+  readonly leader: string | undefined;
 }

@@ -1,9 +1,14 @@
-import type { LocalStatus, OperationResult } from "../../model/agents/operation.ts";
+import type { Instant } from "../../core/units.ts";
+import type {
+  LocalStatus,
+  OperationRequest,
+  OperationResult,
+} from "../../model/agents/operation.ts";
 import type { LeftActive } from "../../model/cluster/cluster-status.ts";
+import type { Failback } from "../../model/definition/failback.ts";
 import type { ControlReply, ControlRequest, TimelineEntry } from "../../model/reports/control.ts";
 import type { NodeCommand } from "../../transition/transition-events.ts";
-import type { ToldFailback } from "../planning/failback-memory.ts";
-import type { StandingCause, StandingMessage } from "../standing/standing-order.ts";
+import type { StandingCause } from "../timeline/incident-recorder.ts";
 import type { KeptResource } from "./kept-resources.ts";
 import { hasMessageShape } from "./message-shape.ts";
 import type { StatusDelta } from "./status-delta.ts";
@@ -89,7 +94,7 @@ export type NodeMessage =
   /** To a node that is in no view with this one: the committed definition is newer than yours. */
   | { readonly t: "definition"; readonly version: number; readonly text: string }
   /** DC to members: what goes back to a better node, and when. Earlier releases don't know the word. */
-  | { readonly t: "failbacks"; readonly waiting: readonly ToldFailback[] }
+  | { readonly t: "failbacks"; readonly waiting: readonly SharedFailback[] }
   /** Entries of the timeline that the other node lacks; `known`: see `TimelineBatch`. */
   | {
       readonly t: "history";
@@ -149,3 +154,46 @@ export function decodeMessage(payload: Uint8Array): NodeMessage | undefined {
   }
   return hasMessageShape(value) ? (value as NodeMessage) : undefined;
 }
+
+/** As members get it. */
+export interface SharedFailback extends Failback {
+  readonly resource: string;
+}
+
+/** What one member holds. */
+export interface StandingOrders {
+  /** The view with the incarnations, the member included. */
+  readonly members: Readonly<Record<string, number>>;
+  readonly cibIndex: number;
+  /** Of the member's own status. */
+  readonly revision: number;
+  /** By the node that is lost: what the member starts then. */
+  readonly starts: Readonly<Record<string, readonly OperationRequest[]>>;
+}
+
+/** Only to and from nodes that have the feature. */
+export type StandingMessage =
+  /** DC to member: hold these, and no others. Without `orders`: hold none. */
+  | {
+      readonly t: "standing";
+      readonly by: Coordination;
+      readonly id: number;
+      readonly orders?: StandingOrders;
+    }
+  /** Member to DC: I hold what you sent under that id. `at`: by my clock. */
+  | {
+      readonly t: "standing-held";
+      readonly by: Coordination;
+      readonly id: number;
+      readonly at: Instant;
+    }
+  /** DC to member: you may act by it. With the time of the question that it answers. */
+  | {
+      readonly t: "standing-lease";
+      readonly by: Coordination;
+      readonly id: number;
+      readonly at: Instant;
+    };
+
+/** How the keys of their requests begin. */
+export const STANDING_KEY = "standing/";

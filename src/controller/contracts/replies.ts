@@ -15,6 +15,6 @@ export function notQuorate(): ControlFailure {
   return fail(
     "NOT_QUORATE",
     "this partition has no quorum: nothing was changed",
-    "bring enough of the missing nodes back, or their network: `paceline status` names them; if one is off for good: `paceline fence confirm NODE`",
+    "restore enough of the missing nodes (see `paceline status`) or their network; if one is permanently off, run `paceline fence confirm NODE`",
   );
 }

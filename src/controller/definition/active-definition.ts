@@ -7,10 +7,9 @@ import type { Cib, DefinitionVersion, Override } from "../../model/cluster/cib.t
 import type { MessagingConfig } from "../../model/cluster/peer.ts";
 import type { Definition, NodeSettings } from "../../model/definition/definition.ts";
 import { isGraceAttribute } from "../../model/definition/grace-period.ts";
-import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import { type PolicyDefinition, primitivesIn } from "../../model/definition/policy-definition.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
 import { wantsUnfencing } from "../../policy/unpack/unfencing-wanted.ts";
-import { primitivesOf } from "../reports/resource-reports.ts";
 import { hostPatience } from "../settings/host-patience.ts";
 import { chainTo } from "../state/failure-reports.ts";
 import { withUnsupportedBlocked } from "./blocked-parts.ts";
@@ -21,7 +20,7 @@ function leftOut(version: number): Note {
 }
 
 /** Comes after whatever the definition says itself. */
-const HEAL_GENTLY: AttributeSet = {
+const LIVE_DEFAULTS: AttributeSet = {
   id: "paceline-live-defaults",
   score: -1_000_000,
   values: new Map([["multiple-active", "stop_unexpected"]]),
@@ -118,7 +117,7 @@ export class ActiveDefinition {
           note(
             "error",
             "definition-unreadable",
-            `this version cannot read definition ${version.version}: it keeps the one before; upgrade this node`,
+            `this version cannot read definition ${version.version}: the previous one stays in force; upgrade this node`,
             { problems: diagnostics.slice(0, 5).map((problem) => problem.message) },
           ),
         ],
@@ -167,7 +166,7 @@ export class ActiveDefinition {
     const policy = withPermanentAttributes(withUnsupportedBlocked(definition.policy), attributes);
     return {
       ...policy,
-      resourceDefaults: [...policy.resourceDefaults, HEAL_GENTLY],
+      resourceDefaults: [...policy.resourceDefaults, LIVE_DEFAULTS],
       keepsMonitoredCopy: true,
       ...(this.#hasUnfencing ? { providesUnfencing: true } : {}),
     };
@@ -230,7 +229,7 @@ export class ActiveDefinition {
   expand(id: string): Set<string> {
     const found = chainTo(this.#definition.policy.resources, id).at(-1);
     const ids = new Set([id]);
-    if (found !== undefined) for (const primitive of primitivesOf([found])) ids.add(primitive.id);
+    if (found !== undefined) for (const primitive of primitivesIn(found)) ids.add(primitive.id);
     return ids;
   }
 

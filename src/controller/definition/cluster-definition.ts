@@ -3,16 +3,16 @@ import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
 import type { NodeOptions } from "../contracts/node-start.ts";
 import { ActiveDefinition } from "./active-definition.ts";
-import { DefinitionNews } from "./definition-news.ts";
+import { DefinitionNews } from "./definition-gossip.ts";
 import type { Listening } from "./listening.ts";
-import { nextTurn } from "./moved-nodes.ts";
+import { nextAddressSwitch } from "./moved-nodes.ts";
 import { ReplicatedCib } from "./replicated-cib.ts";
 import { isUserChange } from "./state-recovery.ts";
 
 /** What the cluster has committed, and what this node makes of it. */
 export class ClusterDefinition {
   readonly store: ReplicatedCib;
-  readonly force: ActiveDefinition;
+  readonly active: ActiveDefinition;
   readonly news = new DefinitionNews();
 
   constructor({ self, incarnation, definition, stored }: NodeOptions) {
@@ -22,10 +22,10 @@ export class ClusterDefinition {
       { ...RAFT_DEFAULTS, self, incarnation, rules, isUserChange },
       stored,
     );
-    this.force = new ActiveDefinition(self, definition);
+    this.active = new ActiveDefinition(self, definition);
   }
 
   nextDeadline(listening: Listening): Instant | undefined {
-    return earliest([this.store.nextDeadline(), nextTurn(listening, this.force)]);
+    return earliest([this.store.nextDeadline(), nextAddressSwitch(listening, this.active)]);
   }
 }

@@ -2,7 +2,6 @@ import type { Membership } from "../../membership/membership.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "./active-definition.ts";
-import type { DefinitionNews } from "./definition-news.ts";
 
 /*
  * News of the definition for who has missed it.
@@ -14,7 +13,7 @@ import type { DefinitionNews } from "./definition-news.ts";
  */
 
 /** Tells every node that is heard, is in no view of ours and works by an older definition than ours. */
-export function tellOlder(
+export function updateOutdatedPeers(
   node: ThisNode,
   membership: Membership,
   definitionNews: DefinitionNews,
@@ -27,7 +26,7 @@ export function tellOlder(
     const told = `${node.incarnations.get(name) ?? 0} ${version}`;
     if (definitionNews.told.get(name) === told) continue;
     definitionNews.told.set(name, told);
-    node.tell(name, { t: "definition", version, text });
+    node.send(name, { t: "definition", version, text });
   }
 }
 
@@ -35,11 +34,21 @@ export function tellOlder(
  * Heard nodes that work by a newer definition than this one: it may leave this node out, or be about to
  * arrive. Until that is known they may do what this node believes to be its own.
  */
-export function newerElsewhere(
+export function peersWithNewerDefinition(
   node: NodeFacts,
   membership: Membership,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
 ): string[] {
-  const own = Math.max(node.cib.definition?.version ?? 0, force.heardVersion);
+  const own = Math.max(node.cib.definition?.version ?? 0, activeDefinition.heardVersion);
   return membership.nodesBeyond(own).sort();
+}
+
+/** What this node has under way with changes of the CIB and of the definition in it. */
+export class DefinitionNews {
+  /** Which definition each peer was told of that works by an older one, and in which of its incarnations. */
+  readonly told = new Map<string, string>();
+  /** The definition in force may be older than the newest committed one: `ReplicatedCib.isCurrent`. */
+  isUnconfirmed = false;
+  /** The membership is to be told which votes do not count. */
+  haveVotersChanged = false;
 }

@@ -2,9 +2,9 @@ import { diffDefinitions } from "../../config/diff/diff-definitions.ts";
 import { note } from "../../core/note.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { Definition, NodeSettings } from "../../model/definition/definition.ts";
+import type { NetworkState } from "../../model/network/network-state.ts";
 import { coordinatorOf, isDc, isQuorate } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import type { HostAddresses } from "../host/host-addresses.ts";
 import type { ActiveDefinition } from "./active-definition.ts";
 import type { Listening } from "./listening.ts";
 import type { ReplicatedCib } from "./replicated-cib.ts";
@@ -21,29 +21,29 @@ const TURN_MS: Millis = 10_000;
  */
 export function settleMoved(
   node: ThisNode,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   store: ReplicatedCib,
-  addresses: HostAddresses,
+  network: NetworkState | undefined,
 ): void {
   const { self } = node;
-  const { local } = force;
-  const found = addresses.state?.interfaces.flatMap((each) => each.addresses) ?? [];
+  const { local } = activeDefinition;
+  const found = network?.interfaces.flatMap((each) => each.addresses) ?? [];
   const here = new Set(found.map((address) => address.split("/")[0]));
   const isHere = (definition: Pick<Definition, "nodes">) =>
     addressesOf(definition, self).some((address) => here.has(address.split("%")[0]));
   if (namesOf(local) !== namesOf(node.definition) || !isHere(local)) {
-    force.turns = undefined;
-    goBy(node, force, undefined);
+    activeDefinition.turns = undefined;
+    switchAddresses(node, activeDefinition, undefined);
   } else if (!isHere(node.definition)) {
-    force.turns = undefined;
-    if (force.moved !== undefined) return;
-    tellMoved(node, force);
-    goBy(node, force, local.nodes);
+    activeDefinition.turns = undefined;
+    if (activeDefinition.moved !== undefined) return;
+    logMove(node, activeDefinition);
+    switchAddresses(node, activeDefinition, local.nodes);
     // A survivor whose vote alone counts is the DC as soon as it has started.
-    if (isDc(node)) commitMoved(node, force);
+    if (isDc(node)) commitMoved(node, activeDefinition);
   } else if (store.isCurrent || !haveOthersMoved(local, node.definition)) {
-    goBy(node, force, undefined);
-  } else force.turns ??= 0;
+    switchAddresses(node, activeDefinition, undefined);
+  } else activeDefinition.turns ??= 0;
 }
 
 function haveOthersMoved(local: Definition, committed: Definition): boolean {
@@ -52,35 +52,40 @@ function haveOthersMoved(local: Definition, committed: Definition): boolean {
   );
 }
 
-function tellMoved(node: ThisNode, force: ActiveDefinition): void {
+function logMove(node: ThisNode, activeDefinition: ActiveDefinition): void {
   const old = addressesOf(node.definition, node.self);
-  const now = addressesOf(force.local, node.self);
+  const now = addressesOf(activeDefinition.local, node.self);
   const message = `this host no longer has ${old.join(", ")}, the address of ${node.self} in the definition in force; it uses ${now.join(", ")}, as its own file says`;
   node.out.push(note("warn", "moved", message, { from: old, to: now }));
 }
 
 /** With the nodes as the file has them; undefined: as they are committed. */
-function goBy(
+function switchAddresses(
   node: ThisNode,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   nodes: readonly NodeSettings[] | undefined,
 ): void {
-  if ((nodes === undefined) === (force.moved === undefined)) return;
-  force.moved = nodes;
-  const config = force.messagingConfig(node.self);
+  if ((nodes === undefined) === (activeDefinition.moved === undefined)) return;
+  activeDefinition.moved = nodes;
+  const config = activeDefinition.messagingConfig(node.self);
   node.out.push({ kind: "messaging", command: { kind: "configure", config } });
 }
 
 /** When the other addresses have their turn. */
-export function nextTurn(listening: Listening, force: ActiveDefinition): Instant | undefined {
-  return force.turns === undefined ? undefined : listening.until + force.turns * TURN_MS;
+export function nextAddressSwitch(
+  listening: Listening,
+  activeDefinition: ActiveDefinition,
+): Instant | undefined {
+  return activeDefinition.turns === undefined
+    ? undefined
+    : listening.until + activeDefinition.turns * TURN_MS;
 }
 
 /** To be called when that time has come. */
-export function takeTurn(
+export function alternateAddresses(
   node: ThisNode,
   listening: Listening,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   store: ReplicatedCib,
 ): void {
   const { out } = node;
@@ -88,19 +93,24 @@ export function takeTurn(
   const isLed = isQuorate(node) && coordinatorOf(node) !== undefined;
   if (isLed && store.isCurrent) {
     // Nobody needed the file's addresses, or its DC would have committed them by now.
-    force.turns = undefined;
-    goBy(node, force, undefined);
+    activeDefinition.turns = undefined;
+    switchAddresses(node, activeDefinition, undefined);
     return;
   }
-  if (!isLed && force.turns === 0) {
+  if (!isLed && activeDefinition.turns === 0) {
     const message =
       "too few other nodes answer at the addresses in the committed definition: this node tries them in turn with those in its own file";
     out.push(note("warn", "moved", message));
   }
   // The next one is later in any case, whatever a division loses.
   const passed = Math.floor((node.now - listening.until) / TURN_MS);
-  force.turns = 1 + Math.max(force.turns ?? 0, passed);
-  if (!isLed) goBy(node, force, force.moved === undefined ? force.local.nodes : undefined);
+  activeDefinition.turns = 1 + Math.max(activeDefinition.turns ?? 0, passed);
+  if (!isLed)
+    switchAddresses(
+      node,
+      activeDefinition,
+      activeDefinition.moved === undefined ? activeDefinition.local.nodes : undefined,
+    );
 }
 
 function addressesOf({ nodes }: Pick<Definition, "nodes">, name: string): readonly string[] {
@@ -115,10 +125,10 @@ function namesOf({ nodes }: Definition): string {
 }
 
 /** This node has become the DC of a cluster that has moved. */
-export function commitMoved(node: ThisNode, force: ActiveDefinition): void {
+export function commitMoved(node: ThisNode, activeDefinition: ActiveDefinition): void {
   const { self } = node;
-  if (force.moved === undefined) return;
-  const { local } = force;
+  if (activeDefinition.moved === undefined) return;
+  const { local } = activeDefinition;
   const others = node.definition.nodes.map((each) => ({
     ...each,
     addresses: addressesOf(local, each.name),
@@ -126,7 +136,7 @@ export function commitMoved(node: ThisNode, force: ActiveDefinition): void {
   const differences = diffDefinitions({ ...node.definition, nodes: others }, local);
   if (differences.length > 0) {
     const message =
-      "the nodes have other addresses than the definition in force; the file changes more than these, so it is not applied automatically";
+      "the node addresses differ from the definition in force; the file also contains other changes, so it is not applied automatically";
     const hint = "apply it: paceline config apply";
     node.out.push(
       note("warn", "moved-waits", message, { differences: differences.slice(0, 10), hint }),

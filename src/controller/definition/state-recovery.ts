@@ -46,7 +46,7 @@ export function recover(node: ThisNode, store: ReplicatedCib, author: string): C
     return fail("NOT_WAITING", message, "see `paceline status`");
   }
   const nodes = [...node.members().keys()].sort();
-  for (const name of nodes) node.tell(name, { t: "accept-loss", author });
+  for (const name of nodes) node.send(name, { t: "accept-loss", author });
   return ok({ nodes });
 }
 

@@ -1,4 +1,4 @@
-import type { Instant, Millis } from "../../core/units.ts";
+import type { Millis } from "../../core/units.ts";
 import type { ControlReply, ControlRequest } from "../../model/reports/control.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import { fail, type Respond } from "../contracts/replies.ts";
@@ -15,14 +15,6 @@ const MOVED = "OFFICE_MOVED";
 export function handOver(node: ThisNode, to?: string): void {
   if (!isDc(node)) return;
   node.events.add("cib", { kind: "transfer", ...(to === undefined ? {} : { to }) });
-}
-
-/** A request that a successor is to answer. */
-export interface ForSuccessor {
-  readonly respond: Respond;
-  /** Nobody took over: it is done here after all. */
-  readonly here: () => void;
-  readonly until: Instant;
 }
 
 /** The answer of a node that has not begun with a request, and is not the DC any more. */

@@ -14,8 +14,7 @@ import { isDc } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { isSpared } from "../grace/silences.ts";
 import { withAgentFacts } from "../settings/fencer-settings.ts";
-import { askDevices } from "./device-questions.ts";
-import type { FencingState } from "./fencing-state.ts";
+import { askDevices, type DeviceAccess } from "./device-questions.ts";
 
 const NEVER: Instant = Number.POSITIVE_INFINITY;
 const TIMEOUT_MS: Millis = 60_000;
@@ -96,7 +95,7 @@ export class DeviceChecks {
     };
   }
 
-  settle(node: ThisNode, fencing: FencingState): void {
+  settle(node: ThisNode, fencing: DeviceAccess): void {
     const facts = [node.view, node.definition, node.by, fencing.agentFacts];
     if (facts.some((each, i) => each !== this.#facts[i])) this.#update(node, fencing);
     else if (node.now < this.dueAt) return;
@@ -115,7 +114,7 @@ export class DeviceChecks {
     return [...this.#subjects.values()].filter(({ use }) => use.device.name === device);
   }
 
-  #update(node: ThisNode, fencing: FencingState): void {
+  #update(node: ThisNode, fencing: DeviceAccess): void {
     const before = this.#subjects;
     this.#subjects = new Map();
     for (const use of isDc(node) ? usesToCheck(node, fencing) : []) {
@@ -132,7 +131,7 @@ export class DeviceChecks {
     }
   }
 
-  #ask(node: ThisNode, fencing: FencingState, subject: Subject): void {
+  #ask(node: ThisNode, fencing: DeviceAccess, subject: Subject): void {
     const [name, target] = [subject.use.device.name, subject.use.target];
     // This stays if the call gives way to a fencing.
     subject.dueAt = node.now + POSTPONE_MS;
@@ -173,7 +172,7 @@ export function retryPause(ageMs: Millis): Millis {
 }
 
 /** Each device for each member. A device without members is asked about one absent node. */
-function usesToCheck(node: ThisNode, fencing: FencingState): DeviceUse[] {
+function usesToCheck(node: ThisNode, fencing: DeviceAccess): DeviceUse[] {
   const settings = withAgentFacts(node, fencing);
   const uses = node.definition.nodes.flatMap(({ name }) => levelsFor(settings, name).flat());
   return settings.devices.flatMap((device) => {
@@ -184,7 +183,7 @@ function usesToCheck(node: ThisNode, fencing: FencingState): DeviceUse[] {
   });
 }
 
-function isFailingOver(node: ThisNode, fencing: FencingState): boolean {
+function isFailingOver(node: ThisNode, fencing: DeviceAccess): boolean {
   const silences = node.definition.nodes.map(({ name }) => node.silenceOf(name));
   const isInGrace = silences.some(
     (each) => each?.incarnation !== undefined && isSpared(node, each),

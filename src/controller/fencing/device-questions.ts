@@ -1,9 +1,21 @@
 import type { Millis } from "../../core/units.ts";
 import { switchesPower } from "../../fencing/device-use.ts";
 import type { FencerInput, FencerOutput, ProbeAnswer } from "../../fencing/fence-types.ts";
+import type { Fencer } from "../../fencing/fencer.ts";
+import type { PendingProbes } from "../contracts/machine-inputs.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import { withAgentFacts } from "../settings/fencer-settings.ts";
-import type { FencingState } from "./fencing-state.ts";
+import { type KnownFenceAgents, withAgentFacts } from "../settings/fencer-settings.ts";
+import type { DeviceTrust } from "./device-trust.ts";
+import type { Liveness } from "./liveness.ts";
+
+/** The part of the fencing state that is needed to query devices. */
+export interface DeviceAccess extends KnownFenceAgents {
+  readonly fencer: Fencer;
+  readonly trust: DeviceTrust;
+  readonly liveness: Liveness;
+  readonly probes: PendingProbes;
+  readonly routineProbes: PendingProbes;
+}
 
 /** A machine may run for a moment after its device has reported "off". */
 const POWER_DOWN_MS: Millis = 2_000;
@@ -17,7 +29,7 @@ type Question = Omit<Extract<FencerInput, { kind: "probe" }>, "kind">;
  */
 export function askDevices(
   node: ThisNode,
-  fencing: FencingState,
+  fencing: DeviceAccess,
   question: Question,
   done: (answers: readonly ProbeAnswer[]) => void,
 ): void {
@@ -55,7 +67,7 @@ export function askDevices(
 /** Tells the fencer whether a member that was verified off still answers, and if so distrusts the devices. */
 export function challengeFenced(
   node: ThisNode,
-  fencing: FencingState,
+  fencing: DeviceAccess,
   { target, devices }: Extract<FencerOutput, { kind: "challenge" }>,
 ): void {
   fencing.liveness.challenge(node, target, POWER_DOWN_MS, (isAlive) => {

@@ -1,21 +1,21 @@
 import { SeededRandom } from "../../core/random.ts";
 import { earliest } from "../../core/timers.ts";
 import type { Instant, Millis, WallTime } from "../../core/units.ts";
-import type { FenceAgentFacts, FenceOperation, FencerOutput } from "../../fencing/fence-types.ts";
+import type { FenceAgentFacts, FenceOperation } from "../../fencing/fence-types.ts";
 import { Fencer } from "../../fencing/fencer.ts";
 import { SelfFence } from "../../fencing/self-fence.ts";
 import type { FencingRecord } from "../../model/cluster/cib.ts";
 import type { PeerEvent } from "../../model/cluster/peer.ts";
 import type { WatchdogState } from "../../model/cluster/watchdog.ts";
+import type { PendingProbes } from "../contracts/machine-inputs.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { Coordination, NodeMessage } from "../contracts/node-message.ts";
+import type { Respond } from "../contracts/replies.ts";
 import { reasonNotToFence } from "../settings/fencing-priority.ts";
-import type { ForSuccessor } from "./dc-handover.ts";
 import { DeviceChecks } from "./device-checks.ts";
 import { DeviceTrust } from "./device-trust.ts";
 import { Liveness } from "./liveness.ts";
 import { UnfinishedReboots } from "./unfinished-reboots.ts";
-import type { WatchdogWait } from "./watchdog-fencing.ts";
 
 /** The answer to a request for a fencing, once the result is committed. */
 export interface FencingAnswer {
@@ -111,9 +111,9 @@ export class FencingState {
   readonly liveness = new Liveness();
   readonly reboots = new UnfinishedReboots();
   readonly asked = new Map<string, AskedFencing>();
-  readonly probes = new Map<string, (output: Extract<FencerOutput, { kind: "probed" }>) => void>();
+  readonly probes: PendingProbes = new Map();
   /** Questions to devices for which no person waits. */
-  readonly routineProbes: FencingState["probes"] = new Map();
+  readonly routineProbes: PendingProbes = new Map();
   readonly uncommitted: Uncommitted[] = [];
   /** Requests by people to fence this node itself: the next DC carries them out. */
   readonly forSuccessor: ForSuccessor[] = [];
@@ -189,4 +189,23 @@ export function makeFencingState(node: NodeFacts, boot: string): FencingState {
   let seed = incarnation;
   for (const letter of self) seed = (seed * 31 + (letter.codePointAt(0) ?? 0)) % 0x1f_ffff_ffff;
   return new FencingState(node, seed, boot);
+}
+
+/** A request that a successor is to answer. */
+export interface ForSuccessor {
+  readonly respond: Respond;
+  /** Nobody took over: it is done here after all. */
+  readonly here: () => void;
+  readonly until: Instant;
+}
+
+/** The wait for one node to have been reset by its own watchdog. */
+export interface WatchdogWait {
+  readonly target: string;
+  /** The incarnation that is to end, where it was a member when the wait was asked for. */
+  readonly incarnation: number | undefined;
+  /** Since when it is certain not to be fed. */
+  since: Instant | undefined;
+  /** It has answered that it will not feed its watchdog any more. */
+  condemned: boolean;
 }

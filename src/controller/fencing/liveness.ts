@@ -52,7 +52,7 @@ export class Liveness {
       else {
         challenge.isSent = true;
         challenge.dueAt = node.now + ANSWER_MS;
-        node.tell(target, { t: "ask", id, request: { method: "fence-history" } });
+        node.send(target, { t: "ask", id, request: { method: "fence-history" } });
       }
     }
   }

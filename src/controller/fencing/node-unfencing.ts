@@ -41,13 +41,13 @@ const DONE = "unfence:";
 /** What the agents' metadata says was read, or read anew. */
 export function agentFacts(
   node: ThisNode,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   fencing: FencingState,
   facts: ReadonlyMap<string, FenceAgentFacts>,
 ): void {
   fencing.agentFacts = facts;
   const agents = [...facts].filter(([, each]) => each.unfences).map(([name]) => name);
-  force.setUnfencingAgents(agents);
+  activeDefinition.setUnfencingAgents(agents);
   configureFencing(node, fencing);
   node.events.add("coordinator", { kind: "replan", reason: "the fence agents are known" });
 }
@@ -55,12 +55,12 @@ export function agentFacts(
 /** To be called after every step. */
 export function settleUnfencing(
   node: ThisNode,
-  force: ActiveDefinition,
-  member: OrderExecutor,
+  activeDefinition: ActiveDefinition,
+  executor: OrderExecutor,
   fencing: FencingState,
 ): void {
-  const wanted = force.wantsUnfencing;
-  if (wanted && member.attributes()[BOOT] === undefined) {
+  const wanted = activeDefinition.wantsUnfencing;
+  if (wanted && executor.attributes()[BOOT] === undefined) {
     const value = fencing.boot;
     node.events.add("lrm", { kind: "set-attribute", name: BOOT, value });
   }
@@ -73,12 +73,12 @@ export function settleUnfencing(
 /** The attribute of a node by which the policy engine knows it as let in. */
 export function unfencedAttributes(
   node: NodeFacts,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   status: CollectedStatus,
   fencing: FencingState,
   name: string,
 ): Readonly<Record<string, string>> {
-  if (!force.wantsUnfencing) return {};
+  if (!activeDefinition.wantsUnfencing) return {};
   const { attributes = [] } = node.cib;
   const kept = attributes.find((each) => each.node === name && each.name === RECORD)?.value;
   const [seconds, ...then] = kept?.split(" ") ?? [];
@@ -148,20 +148,20 @@ export function callOnTarget(
   const { by } = node;
   if (command.onTarget !== true || target === node.self || by === undefined) return false;
   fencing.onTarget.set(runId, target);
-  node.tell(target, { t: "unfence", by, key: `${DONE}${runId}`, device, timeoutMs });
+  node.send(target, { t: "unfence", by, key: `${DONE}${runId}`, device, timeoutMs });
   return true;
 }
 
 /** The coordinator asks this node to let itself in. */
 export function unfenceHere(
   node: ThisNode,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   fencing: FencingState,
   from: string,
   message: Extract<NodeMessage, { t: "unfence" }>,
 ): void {
   const { by, key, device, timeoutMs } = message;
-  if (from !== coordinatorOf(node) || by.term < member.term) {
+  if (from !== coordinatorOf(node) || by.term < executor.term) {
     // A node that has just joined may not know the DC yet. Without an answer, the DC waits until its timeout.
     const detail = `${node.self} does not know ${from} as the DC`;
     tellDone(node, { from, by, key }, { ok: false, detail });
@@ -206,7 +206,7 @@ function tellDone(
   { from, by, key }: { readonly from: string; readonly by: Coordination; readonly key: string },
   { ok, detail }: DeviceOutcome,
 ): void {
-  node.tell(from, { t: "done", by, key, ok, detail });
+  node.send(from, { t: "done", by, key, ok, detail });
 }
 
 /** Answers of nodes to that; true: it was one. */

@@ -8,7 +8,12 @@ import type { ThisNode } from "../contracts/this-node.ts";
 import { RecordWriter, recorded } from "../state/node-records.ts";
 import { retryPause } from "./device-checks.ts";
 import { countsAsFenced } from "./fencing-records.ts";
-import type { FencingState } from "./fencing-state.ts";
+
+/** The fencing requests that await their result or its commit. */
+interface OpenFencings {
+  readonly asked: ReadonlyMap<string, { readonly target: string }>;
+  readonly uncommitted: readonly { readonly record: FencingRecord }[];
+}
 
 interface Attempts {
   readonly since: Instant;
@@ -47,7 +52,7 @@ export class UnfinishedReboots {
     node.out.push({ kind: "changed" });
   }
 
-  settle(node: ThisNode, fencing: FencingState): void {
+  settle(node: ThisNode, fencing: OpenFencings): void {
     const { now, cib } = node;
     const facts = [cib, node.by];
     if (now < this.dueAt && facts.every((each, i) => each === this.#facts[i])) return;
@@ -72,7 +77,7 @@ export class UnfinishedReboots {
 }
 
 /** The node has not been heard since, and no other request for it is under way. */
-function mayPowerOn(node: ThisNode, fencing: FencingState, target: string): boolean {
+function mayPowerOn(node: ThisNode, fencing: OpenFencings, target: string): boolean {
   const open = [...fencing.asked.values(), ...fencing.uncommitted.map(({ record }) => record)];
   if (open.some((each) => each.target === target)) return false;
   if (node.members().has(target) || node.view?.elsewhere.includes(target)) return false;

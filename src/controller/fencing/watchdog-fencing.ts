@@ -9,29 +9,18 @@ import type { NodeMessage } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { lostAt } from "../grace/silences.ts";
 import {
-  ATTRIBUTE,
   configureFencing,
-  kept,
+  recordedWatchdog,
   WATCHDOG,
+  WATCHDOG_ATTRIBUTE,
   watchdogTargets,
   watchdogWait,
 } from "../settings/fencer-settings.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
-import type { FencingState } from "./fencing-state.ts";
+import type { FencingState, WatchdogWait } from "./fencing-state.ts";
 
 const ACK = "self-fence:";
-
-/** The wait for one node to have been reset by its own watchdog. */
-export interface WatchdogWait {
-  readonly target: string;
-  /** The incarnation that is to end, where it was a member when the wait was asked for. */
-  readonly incarnation: number | undefined;
-  /** Since when it is certain not to be fed. */
-  since: Instant | undefined;
-  /** It has answered that it will not feed its watchdog any more. */
-  condemned: boolean;
-}
 
 // --- This node's own watchdog.
 
@@ -39,7 +28,7 @@ export interface WatchdogWait {
 export function settleWatchdog(
   node: ThisNode,
   status: CollectedStatus,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   fencing: FencingState,
 ): void {
   const { definition } = node;
@@ -47,7 +36,7 @@ export function settleWatchdog(
   if (wait === 0 && fencing.selfFence.state === "off") return;
   const { advertIntervalMs } = definition.messaging;
   const quorate = isQuorate(node);
-  const idle = member.activeResources().length === 0 && member.load() === 0;
+  const idle = executor.activeResources().length === 0 && executor.load() === 0;
   const fireMs = watchdogTimes(wait, advertIntervalMs)?.fireMs;
   const asked = fencing.heldStarts.length > 0;
   node.events.add("selfFence", {
@@ -81,7 +70,7 @@ export function mayStart(node: NodeFacts, fencing: FencingState): boolean {
 export function watchdogState(node: ThisNode, fencing: FencingState, state: WatchdogState): void {
   fencing.watchdog = state;
   const value = String(state.proves ? state.fireMs : 0);
-  node.events.add("lrm", { kind: "set-attribute", name: ATTRIBUTE, value });
+  node.events.add("lrm", { kind: "set-attribute", name: WATCHDOG_ATTRIBUTE, value });
   const level = state.how === "none" && fencing.selfFence.state !== "off" ? "error" : "info";
   const message = `watchdog: ${watchdogWords(state.finding)}`;
   node.out.push({ kind: "note", level, event: "watchdog", message }, { kind: "changed" });
@@ -90,16 +79,16 @@ export function watchdogState(node: ThisNode, fencing: FencingState, state: Watc
 /** The coordinator wants this node reset: it stops feeding its watchdog, and confirms that. */
 export function condemned(
   node: ThisNode,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   fencing: FencingState,
   from: string,
   message: Extract<NodeMessage, { t: "self-fence" }>,
 ): void {
-  if (from !== coordinatorOf(node) || message.by.acting || message.by.term < member.term) return;
+  if (from !== coordinatorOf(node) || message.by.acting || message.by.term < executor.term) return;
   node.events.add("selfFence", { kind: "condemned", reason: message.reason });
   node.events.later(() => {
     const ok = fencing.selfFence.state === "starving";
-    node.tell(from, { t: "done", by: message.by, key: message.key, ok });
+    node.send(from, { t: "done", by: message.by, key: message.key, ok });
   });
 }
 
@@ -125,12 +114,17 @@ export function watchdogReport(
 /** Which nodes have one is in the CIB, so that a later coordinator knows it of nodes it never saw. */
 function recordWatchdogs(node: ThisNode, status: CollectedStatus, fencing: FencingState): void {
   for (const name of node.members().keys()) {
-    const said = status.get(name)?.attributes[ATTRIBUTE];
-    if (said === undefined || said === kept(node, name)) continue;
-    const id = `${ATTRIBUTE} ${name}`;
+    const said = status.get(name)?.attributes[WATCHDOG_ATTRIBUTE];
+    if (said === undefined || said === recordedWatchdog(node, name)) continue;
+    const id = `${WATCHDOG_ATTRIBUTE} ${name}`;
     if (fencing.ending.has(id)) continue;
     fencing.ending.add(id);
-    const command = { kind: "set-attribute", node: name, name: ATTRIBUTE, value: said } as const;
+    const command = {
+      kind: "set-attribute",
+      node: name,
+      name: WATCHDOG_ATTRIBUTE,
+      value: said,
+    } as const;
     node.events.propose(command, () => fencing.ending.delete(id));
   }
 }
@@ -201,7 +195,7 @@ function condemn(node: ThisNode, fencing: FencingState, runId: number, target: s
   const key = `${ACK}${runId}`;
   if (by === undefined || fencing.told.has(key)) return;
   fencing.told.add(key);
-  node.tell(target, { t: "self-fence", by, key, reason: `${node.self} fences it` });
+  node.send(target, { t: "self-fence", by, key, reason: `${node.self} fences it` });
 }
 
 /** Answers to that; true: it was one. */

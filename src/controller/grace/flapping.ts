@@ -2,11 +2,11 @@ import type { Instant, Millis } from "../../core/units.ts";
 import { lossBound } from "../../model/cluster/watchdog-times.ts";
 import { toldFact } from "../../model/text/timeline-words.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
-import type { ThisNode } from "../contracts/this-node.ts";
+import type { Silence, ThisNode } from "../contracts/this-node.ts";
 import { watchdogWait } from "../settings/fencer-settings.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { peerGraceMs } from "./grace-agreement.ts";
-import { lostAt, type Silence } from "./silences.ts";
+import { lostAt } from "./silences.ts";
 
 const WINDOW_MS: Millis = 60_000;
 const TOLERATED_GRACE_PERIODS = 3;
@@ -49,7 +49,7 @@ export class Flapping {
       const detectionMs = lossBound(definition.messaging.advertIntervalMs);
       const forMs = detectionMs + peerGraceMs(node, name) + watchdogWait(definition) + RECOVERY_MS;
       const key = `expel-${node.self}-${node.incarnation}-${node.now}`;
-      node.tell(name, {
+      node.send(name, {
         t: "order",
         by,
         order: { kind: "cut-off", key, term: by.term, forMs, isExpelled: true },

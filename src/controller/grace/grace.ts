@@ -6,14 +6,15 @@ import { GRACE_OVER } from "../../model/definition/grace-period.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import { isDc, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
-import { letGoMs } from "../peers/release-time.ts";
+import type { Silence } from "../contracts/this-node.ts";
+import { releaseDelayMs } from "../settings/release-delay.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { Flapping } from "./flapping.ts";
 import { GraceAgreement } from "./grace-agreement.ts";
 import { disturbedBy, withoutHeld } from "./held-actions.ts";
 import { OwnGrace } from "./own-grace.ts";
 import { PowerProof } from "./power-proof.ts";
-import { isSpared, lostAt, type Silence, Silences } from "./silences.ts";
+import { isSpared, lostAt, Silences } from "./silences.ts";
 import { UnaffectedWork } from "./unaffected-work.ts";
 
 /** The waits that hold back parts of a plan. */
@@ -127,7 +128,7 @@ export class Grace {
 /** When a lost peer has had the time to begin its stops. */
 export function releasedAt(node: NodeFacts, silence: Silence): Instant {
   const at = lostAt(node, silence);
-  return Number.isFinite(at) ? at + letGoMs(node.definition) : at;
+  return Number.isFinite(at) ? at + releaseDelayMs(node.definition) : at;
 }
 
 /** A text that changes whenever one of the waits ends. */

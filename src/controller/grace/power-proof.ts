@@ -8,13 +8,22 @@ import {
 } from "../../fencing/device-use.ts";
 import type { FencingDevice } from "../../model/definition/definition.ts";
 import { POWER_RECORD } from "../../model/definition/grace-period.ts";
+import type { PendingProbes } from "../contracts/machine-inputs.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
-import type { ThisNode } from "../contracts/this-node.ts";
-import type { FencingState } from "../fencing/fencing-state.ts";
-import { withAgentFacts } from "../settings/fencer-settings.ts";
+import type { Silence, ThisNode } from "../contracts/this-node.ts";
+import { type KnownFenceAgents, withAgentFacts } from "../settings/fencer-settings.ts";
 import { RecordWriter, recorded } from "../state/node-records.ts";
 import { peerGraceMs } from "./grace-agreement.ts";
-import type { Silence } from "./silences.ts";
+
+/** The part of the fencing state that `PowerProof` uses. */
+interface PowerDevices extends KnownFenceAgents {
+  readonly checks: {
+    readonly revision: number;
+    saidOn(device: string, target: string, incarnation: number): boolean;
+  };
+  readonly trust: { isDistrusted(node: NodeFacts, device: string, target: string): boolean };
+  readonly routineProbes: PendingProbes;
+}
 
 /** The pause between two questions to the same devices. */
 const PAUSE_MS: Millis = 500;
@@ -45,7 +54,7 @@ export class PowerProof {
   }
 
   /** `silent`: the peers that this node would fence when their grace period ends. */
-  settle(node: ThisNode, fencing: FencingState, silent: readonly Silence[]): void {
+  settle(node: ThisNode, fencing: PowerDevices, silent: readonly Silence[]): void {
     const facts = [node.view, node.cib, node.by, fencing.agentFacts, fencing.checks.revision];
     if (node.now < this.#dueAt && facts.every((each, i) => each === this.#looked[i])) return;
     this.#looked = facts;
@@ -71,7 +80,7 @@ export class PowerProof {
     }
   }
 
-  #ask(node: ThisNode, fencing: FencingState, question: Question, onAgreed: () => void): void {
+  #ask(node: ThisNode, fencing: PowerDevices, question: Question, onAgreed: () => void): void {
     const { target, devices, stamp } = question;
     const key = `power ${target} ${stamp} ${node.by?.term} ${devices.join()}`;
     const askAt = this.#askAt.get(key);
@@ -96,7 +105,7 @@ export class PowerProof {
 /** The levels that can prove that a node is off, each with the name of its record. */
 function powerLevelsOf(
   node: NodeFacts,
-  fencing: FencingState,
+  fencing: PowerDevices,
   target: string,
 ): { record: string; devices: string[] }[] {
   if (!node.definition.choices.fencingEnabled || peerGraceMs(node, target) === 0) return [];

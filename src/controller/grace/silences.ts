@@ -1,23 +1,8 @@
 import type { Instant } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
+import type { Silence } from "../contracts/this-node.ts";
 import { peerGraceMs } from "./grace-agreement.ts";
-
-export interface Silence {
-  readonly name: string;
-  /** Undefined if it has not been a member since this daemon started. */
-  readonly incarnation: number | undefined;
-  /** When it left the view. */
-  readonly since: Instant;
-  /** The grace period counts from here. */
-  countsFrom: Instant;
-  /** In the last view it may still have had quorum. */
-  mayBeQuorate: boolean;
-  /** Its power devices say that it is off. */
-  isOff: boolean;
-  /** The end of its grace period has been logged. */
-  isReported: boolean;
-}
 
 /**
  * The peers that are not in the view.

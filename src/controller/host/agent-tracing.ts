@@ -1,14 +1,14 @@
 import type { AgentCommand } from "../../model/agents/operation.ts";
 import { type AgentTrace, traceAttribute, tracesIn } from "../../model/cluster/agent-trace.ts";
 import type { CibCommand } from "../../model/cluster/cib.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
-import { withoutNumber } from "../state/failed-resources.ts";
 
 /** Says with an agent run whether somebody wants to see what it does. */
 export function asTraced(node: NodeFacts, command: AgentCommand): AgentCommand {
   const { attributes } = node.cib;
   if (attributes === undefined || command.action === "meta-data") return command;
-  const resource = withoutNumber(command.resource);
+  const resource = resourceIdOf(command.resource);
   const isMeant = ({ operation, ...trace }: AgentTrace) =>
     trace.resource === resource && [undefined, command.action].includes(operation);
   return tracesIn(attributes, node.wall()).some(isMeant) ? { ...command, trace: true } : command;

@@ -25,12 +25,12 @@ export class BootStarts {
 }
 
 /** To be called when the machine's services or the definition have changed. */
-export function noteBootStarts(node: ThisNode, member: OrderExecutor, boots: BootStarts): void {
+export function noteBootStarts(node: ThisNode, executor: OrderExecutor, boots: BootStarts): void {
   const { definition } = node;
   const isWitness = definition.nodes.find(({ name }) => name === node.self)?.role === "witness";
   const found = isWitness ? [] : startedAtBoot(definition.policy, boots.services);
   const value = writeStartedAtBoot(found);
-  if (member.attributes()[STARTED_AT_BOOT] === value) return;
+  if (executor.attributes()[STARTED_AT_BOOT] === value) return;
   node.events.add("lrm", { kind: "set-attribute", name: STARTED_AT_BOOT, value });
 }
 
@@ -38,12 +38,12 @@ export function noteBootStarts(node: ThisNode, member: OrderExecutor, boots: Boo
 export function bootWarnings(
   node: NodeFacts,
   status: CollectedStatus,
-  member: OrderExecutor,
+  executor: OrderExecutor,
 ): StatusWarning[] {
   const units = new Map<string, { resources: readonly string[]; nodes: string[] }>();
   for (const name of [...node.members().keys()].sort()) {
     const isSelf = name === node.self;
-    const attributes = isSelf ? member.attributes() : status.get(name)?.attributes;
+    const attributes = isSelf ? executor.attributes() : status.get(name)?.attributes;
     for (const { unit, resources } of readStartedAtBoot(attributes?.[STARTED_AT_BOOT])) {
       const known = units.get(unit) ?? { resources, nodes: [] };
       units.set(unit, { ...known, nodes: [...known.nodes, name] });

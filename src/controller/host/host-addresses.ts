@@ -59,8 +59,8 @@ export class HostAddresses {
 /** Compares addresses and interfaces, if either may have changed with this input. */
 export function settleAddresses(
   node: ThisNode,
-  force: ActiveDefinition,
-  member: OrderExecutor,
+  activeDefinition: ActiveDefinition,
+  executor: OrderExecutor,
   addresses: HostAddresses,
   input: NodeInput,
 ): void {
@@ -71,13 +71,14 @@ export function settleAddresses(
   const { state } = addresses;
   if (state === undefined) return;
   const isDue = (addresses.lookDueAt() ?? Number.POSITIVE_INFINITY) <= now;
-  const isUrgent = readPolicy(node, force, addresses) || isDue || !haveSameLinks(before, state);
+  const isUrgent =
+    readPolicy(node, activeDefinition, addresses) || isDue || !haveSameLinks(before, state);
   addresses.isPutOff ||= input.kind === "network" || input.kind === "agent-done";
   if (!isUrgent && (!addresses.isPutOff || now < addresses.restsUntil)) return;
   const { resources, looked } = addresses;
   addresses.isPutOff = false;
   if (resources.length > FEW_ADDRESSES) addresses.restsUntil = now + REST_MS * resources.length;
-  const active = member.activeAddresses();
+  const active = executor.activeAddresses();
   // Most runs are probes and monitors.
   const activeText = JSON.stringify(active);
   if (!isUrgent && state === looked?.state && activeText === looked.activeText) return;
@@ -129,9 +130,13 @@ function carryOut(
 }
 
 /** Reads the addresses anew where the policy has changed; true: it has. */
-function readPolicy(node: NodeFacts, force: ActiveDefinition, addresses: HostAddresses): boolean {
+function readPolicy(
+  node: NodeFacts,
+  activeDefinition: ActiveDefinition,
+  addresses: HostAddresses,
+): boolean {
   const { self } = node;
-  const { policy } = force.policy(node.cib, node.wall());
+  const { policy } = activeDefinition.policy(node.cib, node.wall());
   if (policy === addresses.policy) return false;
   addresses.policy = policy;
   const isWitness = node.definition.nodes.find(({ name }) => name === self)?.role === "witness";

@@ -1,22 +1,24 @@
 import { note } from "../../core/note.ts";
 import type { Millis } from "../../core/units.ts";
-import type { ChecksOutput, CheckTurned } from "../../lrm/health-checks.ts";
 import { coordinatorOf, isDc } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
 import { handOver } from "../fencing/dc-handover.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 import { isPlanned } from "./leave-permission.ts";
-import { type LeaveSequence, type LeaveStep, PATIENCE_MS } from "./leave-sequence.ts";
+import { LEAVE_TIMEOUT_MS, type LeaveSequence, type LeaveStep } from "./leave-sequence.ts";
 
 /** A node that runs nothing waits no longer than that for the word that it may go. */
 const UNANSWERED_MS: Millis = 1_000;
 
 /** This node is asked to leave the cluster. */
-export function beginLeave(node: ThisNode, leave: LeaveSequence, member: OrderExecutor): void {
+export function beginLeave(node: ThisNode, leave: LeaveSequence, executor: OrderExecutor): void {
   if (leave.active) return;
-  const resources = member.activeResources();
-  const what = resources.length === 0 ? "nothing runs here" : "what runs here moves away first";
+  const resources = executor.activeResources();
+  const what =
+    resources.length === 0
+      ? "nothing runs here"
+      : "the resources of this node are moved away first";
   node.out.push(note("info", "leaving", `asked to leave: ${what}`, { resources }));
   node.events.add("leave", { kind: "begin" });
 }
@@ -25,29 +27,29 @@ export function beginLeave(node: ThisNode, leave: LeaveSequence, member: OrderEx
 export function leaveSteps(
   node: ThisNode,
   leave: LeaveSequence,
-  force: ActiveDefinition,
-  member: OrderExecutor,
+  activeDefinition: ActiveDefinition,
+  executor: OrderExecutor,
   steps: readonly LeaveStep[],
 ): void {
   for (const step of steps) {
     switch (step) {
       case "ask":
-        askToLeave(node, leave, force, member);
+        askToLeave(node, leave, activeDefinition, executor);
         break;
       case "tell-waiting":
-        tellWaiting(node, leave, member);
+        logLeaveWait(node, leave, executor);
         break;
       case "stop-alone":
-        stopAll(node, "it leaves while there is no DC");
+        stopAll(node, "it is leaving, and there is no DC");
         break;
       case "stop-late":
         stopAll(
           node,
-          `it leaves, and the cluster has not moved it away in ${PATIENCE_MS / 1_000} s`,
+          `it is leaving, and the cluster has not moved its resources in ${LEAVE_TIMEOUT_MS / 1_000} s`,
         );
         break;
       case "tell-what-stays":
-        tellWhatStays(node, member);
+        reportLeftActive(node, executor);
         break;
       case "hand-over":
         node.events.add("cib", { kind: "leave" });
@@ -57,7 +59,7 @@ export function leaveSteps(
         node.incidents.leaves(
           node.self,
           node.wall(),
-          member.leftActive().map(({ resource }) => resource),
+          executor.leftActive().map(({ resource }) => resource),
         );
         node.events.add("sharing", { kind: "hurry" });
         node.events.later(() => node.out.push({ kind: "messaging", command: { kind: "leave" } }));
@@ -80,41 +82,42 @@ function stopAll(node: ThisNode, reason: string): void {
 export function releaseHere(
   node: ThisNode,
   leave: LeaveSequence,
-  force: ActiveDefinition,
-  member: OrderExecutor,
+  activeDefinition: ActiveDefinition,
+  executor: OrderExecutor,
 ): void {
   // What an earlier definition started on a node that is a witness now is in nobody's plan.
-  const isForgotten = !isPlanned(node, force, node.self) && member.activeResources().length > 0;
-  if (isForgotten && leave.active) stopAll(node, "it leaves, and no plan stops what runs here");
+  const isForgotten =
+    !isPlanned(node, activeDefinition, node.self) && executor.activeResources().length > 0;
+  if (isForgotten && leave.active) stopAll(node, "it is leaving, and no plan stops its resources");
   else node.events.add("leave", { kind: "released" });
 }
 
 /** What nobody may stop runs on. The others must know, or they would start it beside this one. */
-function tellWhatStays(node: ThisNode, member: OrderExecutor): void {
-  const active = member.leftActive();
+function reportLeftActive(node: ThisNode, executor: OrderExecutor): void {
+  const active = executor.leftActive();
   if (active.length === 0) return;
   const resources = active.map(({ resource }) => resource);
   const message =
-    `what is not managed stays active here: ${resources.join(", ")}; ` +
-    `the cluster starts it nowhere else until this node is back, or ` +
-    `\`paceline fence confirm ${node.self}\` says that it is off`;
+    `unmanaged resources stay active here: ${resources.join(", ")}; ` +
+    `the cluster does not start them elsewhere until this node is back, or ` +
+    `\`paceline fence confirm ${node.self}\` confirms that it is off`;
   node.out.push(note("warn", "left-active", message, { resources }));
   for (const name of node.members().keys()) {
-    if (name !== node.self) node.tell(name, { t: "leaving", active });
+    if (name !== node.self) node.send(name, { t: "leaving", active });
   }
 }
 
 /** `systemctl stop` says nothing while it waits: the log does. */
-function tellWaiting(node: ThisNode, leave: LeaveSequence, member: OrderExecutor): void {
+function logLeaveWait(node: ThisNode, leave: LeaveSequence, executor: OrderExecutor): void {
   const coordinator = coordinatorOf(node);
-  const resources = member.activeResources();
+  const resources = executor.activeResources();
   const what =
     resources.length === 0
       ? `${coordinator ?? "the cluster"} has not yet allowed this node to leave`
-      : `what runs here is moved away first (${resources.join(", ")})`;
+      : `the resources are moved away first (${resources.join(", ")})`;
   const seconds = Math.ceil(leave.patience(node.now) / 1_000);
   const message =
-    `still leaving: ${what} (\`paceline status\` says what that waits for); ` +
+    `still leaving: ${what} (\`paceline status\` shows the reason for the delay); ` +
     `in ${seconds} s everything is stopped here and this node leaves anyway`;
   node.out.push(note("warn", "leave-waits", message, { resources }));
 }
@@ -122,57 +125,29 @@ function tellWaiting(node: ThisNode, leave: LeaveSequence, member: OrderExecutor
 export function askToLeave(
   node: ThisNode,
   leave: LeaveSequence,
-  force: ActiveDefinition,
-  member: OrderExecutor,
+  activeDefinition: ActiveDefinition,
+  executor: OrderExecutor,
 ): void {
   const coordinator = coordinatorOf(node);
   // A coordinator of an earlier release never lets such a node go.
-  if (!isPlanned(node, force, node.self) && leave.askedFor(node.now) >= UNANSWERED_MS) {
-    releaseHere(node, leave, force, member);
+  if (!isPlanned(node, activeDefinition, node.self) && leave.askedFor(node.now) >= UNANSWERED_MS) {
+    releaseHere(node, leave, activeDefinition, executor);
     return;
   }
   if (coordinator === undefined) return;
   node.events.add("leave", { kind: "heard" });
-  node.tell(coordinator, { t: "leaving" });
-  if (coordinator === node.self) leaveDcRole(node, leave, member);
+  node.send(coordinator, { t: "leaving" });
+  if (coordinator === node.self) leaveDcRole(node, leave, executor);
 }
 
 /**
  * A coordinator goes last in its own plan, after the fencing of others, which may never succeed. With
  * nothing left here that is its successor's to see to.
  */
-function leaveDcRole(node: ThisNode, leave: LeaveSequence, member: OrderExecutor): void {
-  const isIdle = member.activeResources().length === 0 && member.load() === 0;
+function leaveDcRole(node: ThisNode, leave: LeaveSequence, executor: OrderExecutor): void {
+  const isIdle = executor.activeResources().length === 0 && executor.load() === 0;
   if (!isIdle || !leave.isOverdue(node.now) || !isDc(node)) return;
   handOver(node);
-}
-
-/** Performs what the node's checks ask for; a witness runs nothing and so has no checks. */
-export function fromChecks(node: ThisNode, outputs: readonly ChecksOutput[]): void {
-  for (const output of outputs) {
-    if (output.kind === "attribute") {
-      const { name, value } = output;
-      node.events.add("lrm", { kind: "set-attribute", name, value });
-    } else if (output.kind === "turned") noteCheck(node, output);
-    else node.out.push(output);
-  }
-}
-
-/** That a check passes at first is expected; everything else may explain what the cluster does next. */
-function noteCheck(node: ThisNode, { check, target, passes, isFirst, note }: CheckTurned): void {
-  node.out.push(note);
-  if (passes && isFirst) return;
-  const of = target === undefined ? {} : { target };
-  const fact = { code: "CHECK_TURNED", node: node.self, check, ...of, passes } as const;
-  node.incidents.witnessed(fact, node.wall(), { node: node.self });
-}
-
-/** Takes over the checks of the definition in force. */
-export function configureChecks(node: ThisNode): void {
-  const { definition } = node;
-  const role = definition.nodes.find((each) => each.name === node.self)?.role;
-  const checks = role === "witness" ? [] : definition.checks;
-  node.events.add("checks", { kind: "configure", checks });
 }
 
 /**

@@ -17,19 +17,19 @@ import type { OrderExecutor } from "../state/order-executor.ts";
 /** A new coordinator asks by itself; that takes a round trip. */
 const PATIENCE_MS: Millis = 300;
 /** A word that was lost is said again. */
-const AGAIN_MS: Millis = 1_000;
+const RESEND_MS: Millis = 1_000;
 
 /** Since when a member waits for its coordinator to ask. */
 export class CoordinatorLink {
   coordinator: string | undefined;
-  sayAt: Instant | undefined;
+  remindAt: Instant | undefined;
   /** Whom the log named last. */
   told: string | undefined;
   /** Asked for this node's status before this node had it in its view, or had lost its quorum too. */
   early: { readonly from: string; readonly by: Coordination } | undefined;
 
   nextDeadline(): Instant | undefined {
-    return this.sayAt;
+    return this.remindAt;
   }
 }
 
@@ -37,7 +37,7 @@ export class CoordinatorLink {
  * A coordinator asks for the status of this node. It gets it in any case, but gives orders here only if
  * both are in one view: else this node may have lost it long ago, and follow another one or nobody.
  */
-export function collected(
+export function answerCollect(
   node: ThisNode,
   attachment: CoordinatorLink,
   fencing: FencingState,
@@ -45,7 +45,7 @@ export function collected(
   by: Coordination,
 ): void {
   const isTogether = from === node.self || node.view?.members.includes(from) === true;
-  const obeys = isTogether && !isBeneath(node, from, by);
+  const obeys = isTogether && !outranksCoordinator(node, from, by);
   attachment.early = obeys ? undefined : { from, by };
   if (obeys) node.events.add("member", { kind: "collect", from, by, held: heldKeys(fencing) });
   else node.events.add("member", { kind: "show", from, by });
@@ -55,7 +55,7 @@ export function collected(
  * Views don't change everywhere at once: a node that has no quorum yet, or not any more, may have
  * this one in its view and mean to coordinate it. A node that has quorum takes no orders from it.
  */
-function isBeneath(node: NodeFacts, from: string, by: Coordination): boolean {
+function outranksCoordinator(node: NodeFacts, from: string, by: Coordination): boolean {
   return by.acting && from !== node.self && isQuorate(node);
 }
 
@@ -70,41 +70,49 @@ function heldKeys(fencing: FencingState): string[] {
 export function settleAttachment(
   node: ThisNode,
   attachment: CoordinatorLink,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   fencing: FencingState,
 ): void {
   const leader = coordinatorOf(node);
-  tellLeader(node, attachment, leader);
+  logCoordinator(node, attachment, leader);
   const { early } = attachment;
-  if (early !== undefined && early.from === leader && !isBeneath(node, leader, early.by)) {
-    collected(node, attachment, fencing, early.from, early.by);
-    node.events.later(() => awaitCollection(node, attachment, member, leader));
-  } else awaitCollection(node, attachment, member, leader);
+  if (
+    early !== undefined &&
+    early.from === leader &&
+    !outranksCoordinator(node, leader, early.by)
+  ) {
+    answerCollect(node, attachment, fencing, early.from, early.by);
+    node.events.later(() => awaitCollection(node, attachment, executor, leader));
+  } else awaitCollection(node, attachment, executor, leader);
 }
 
 /** A leader that has not asked for the status of this node is told so. */
 function awaitCollection(
   node: ThisNode,
   attachment: CoordinatorLink,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   leader: string | undefined,
 ): void {
   const { now } = node;
-  const isKnown = leader === undefined || leader === node.self || member.coordinator === leader;
+  const isKnown = leader === undefined || leader === node.self || executor.coordinator === leader;
   if (isKnown) {
     attachment.coordinator = undefined;
-    attachment.sayAt = undefined;
+    attachment.remindAt = undefined;
   } else if (attachment.coordinator !== leader) {
     attachment.coordinator = leader;
-    attachment.sayAt = now + PATIENCE_MS;
-  } else if (attachment.sayAt !== undefined && attachment.sayAt <= now) {
-    attachment.sayAt = now + AGAIN_MS;
-    node.tell(leader, { t: "ask-me" });
+    attachment.remindAt = now + PATIENCE_MS;
+  } else if (attachment.remindAt !== undefined && attachment.remindAt <= now) {
+    attachment.remindAt = now + RESEND_MS;
+    node.send(leader, { t: "ask-me" });
   }
 }
 
 /** Of itself a coordinator tells when it becomes DC. */
-function tellLeader(node: ThisNode, attachment: CoordinatorLink, leader: string | undefined): void {
+function logCoordinator(
+  node: ThisNode,
+  attachment: CoordinatorLink,
+  leader: string | undefined,
+): void {
   if (leader === undefined || leader === attachment.told) return;
   attachment.told = leader;
   if (leader === node.self) return;
@@ -113,7 +121,7 @@ function tellLeader(node: ThisNode, attachment: CoordinatorLink, leader: string 
 }
 
 /** A member was away without this coordinator noticing: what is known of it may be wrong. */
-export function askMember(node: ThisNode, status: CollectedStatus, name: string): void {
+export function collectAgain(node: ThisNode, status: CollectedStatus, name: string): void {
   if (node.by === undefined || !status.isMember(name)) return;
   // It is being asked already: on a busy machine the question may take longer than its patience.
   if (status.missing().includes(name)) return;

@@ -1,9 +1,9 @@
 import { note } from "../../core/note.ts";
 import type { Instant, Millis } from "../../core/units.ts";
+import type { CalmInput } from "../contracts/machine-inputs.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { handOver } from "../fencing/dc-handover.ts";
-import type { Trust } from "../peers/node-trust.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import type { LeaveSequence } from "./leave-sequence.ts";
@@ -14,11 +14,6 @@ const VOTERS_FROM = 3;
 /** All is settled for so long: everybody has the members in view whom the successor will count on. */
 const CALM_INTERVALS = 10;
 const CALM_FLOOR_MS: Millis = 100;
-
-/** `settled`: the cluster has nothing left to do. */
-export interface CalmInput {
-  readonly kind: "tick" | "settled";
-}
 
 /**
  * A DC that runs resources transfers the DC role to a voter that runs none, a witness first. A node that
@@ -45,9 +40,9 @@ export class DcChoice {
   }
 }
 
-export function handToIdle(
+export function transferToIdleNode(
   node: ThisNode,
-  trust: Trust,
+  distrusted: ReadonlyMap<string, unknown>,
   leave: LeaveSequence,
   coordinator: Coordinator,
 ): void {
@@ -57,7 +52,7 @@ export function handToIdle(
   const busy = new Set(plan.placements.flatMap(({ next }) => next.nodes));
   if (!busy.has(node.self)) return;
   const to = voters
-    .filter(({ name }) => !busy.has(name) && isFit(trust, coordinator.status, name))
+    .filter(({ name }) => !busy.has(name) && isFit(distrusted, coordinator.status, name))
     .sort((a, b) => rank(a) - rank(b) || (a.name < b.name ? -1 : 1))[0]?.name;
   if (to === undefined) return;
   const message = `${node.self} transfers the DC role to ${to}, which runs nothing`;
@@ -69,6 +64,10 @@ function rank({ role }: { readonly role: string }): number {
   return role === "witness" ? 0 : 1;
 }
 
-function isFit(trust: Trust, status: CollectedStatus, name: string): boolean {
-  return status.isMember(name) && !status.isLeaving(name) && !trust.distrusted.has(name);
+function isFit(
+  distrusted: ReadonlyMap<string, unknown>,
+  status: CollectedStatus,
+  name: string,
+): boolean {
+  return status.isMember(name) && !status.isLeaving(name) && !distrusted.has(name);
 }

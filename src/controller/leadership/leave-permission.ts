@@ -12,8 +12,12 @@ import type { Coordinator } from "../planning/coordinator.ts";
  */
 
 /** Whether the policy engine plans for a node. */
-export function isPlanned(node: NodeFacts, force: ActiveDefinition, name: string): boolean {
-  if (name === node.self && force.leftOutBy !== undefined) return false;
+export function isPlanned(
+  node: NodeFacts,
+  activeDefinition: ActiveDefinition,
+  name: string,
+): boolean {
+  if (name === node.self && activeDefinition.leftOutBy !== undefined) return false;
   const { nodes } = node.definition.policy;
   return nodes.some((each) => each.name === name && each.type === "member");
 }
@@ -21,11 +25,11 @@ export function isPlanned(node: NodeFacts, force: ActiveDefinition, name: string
 /** A member wants to leave: at once, if no plan will say that it may. */
 export function releaseUnplanned(
   node: ThisNode,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   coordinator: Coordinator,
   name: string,
 ): void {
-  if (!isPlanned(node, force, name)) release(node, coordinator, name);
+  if (!isPlanned(node, activeDefinition, name)) release(node, coordinator, name);
 }
 
 /**
@@ -48,5 +52,5 @@ function release(node: ThisNode, coordinator: Coordinator, name: string): void {
   if (by === undefined) return;
   status.setReleased(name);
   const order = { kind: "shutdown", key: `leave:${name}`, term: by.term } as const;
-  recordLeave(node, coordinator, name, () => node.tell(name, { t: "order", by, order }));
+  recordLeave(node, coordinator, name, () => node.send(name, { t: "order", by, order }));
 }

@@ -1,5 +1,6 @@
 import { Timers } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
+import type { LeaveInput } from "../contracts/machine-inputs.ts";
 
 /** Ask again so often: the coordinator may have changed, or the first word was lost. */
 const ASK_MS: Millis = 1_000;
@@ -11,29 +12,16 @@ const AS_DC_MS: Millis = 5_000;
 const ALONE_MS: Millis = 5_000;
 
 /** Longest time that the cluster may take to move everything away. */
-export const PATIENCE_MS: Millis = 120_000;
+export const LEAVE_TIMEOUT_MS: Millis = 120_000;
 
 /** After so long, and so often, the log says what the stop of the service waits for. */
-const TELL_MS: Millis = 10_000;
+const LOG_INTERVAL_MS: Millis = 10_000;
 
 /** Handing over leadership takes a round trip or two; then we go, handed over or not. */
 const HANDOVER_MS: Millis = 1_000;
 
 /** The goodbye is sent several times over about 50 ms. */
 const GOODBYE_MS: Millis = 150;
-
-export type LeaveInput = {
-  readonly kind:
-    | "tick"
-    | "begin"
-    /** There is a coordinator that knows of our wish. */
-    | "heard"
-    /** The cluster lets this node go: nothing is active here but what nobody may stop. */
-    | "released"
-    /** This node has stopped everything by itself. */
-    | "stopped"
-    | "handed-over";
-};
 
 export type LeaveStep =
   | "ask"
@@ -96,9 +84,9 @@ export class LeaveSequence {
     if (this.#phase !== "no") return [];
     this.#phase = "asking";
     this.#dcUntil = now + AS_DC_MS;
-    this.#until = now + PATIENCE_MS;
+    this.#until = now + LEAVE_TIMEOUT_MS;
     this.#timers.set("ask", now + ASK_MS);
-    this.#timers.set("tell", now + TELL_MS);
+    this.#timers.set("tell", now + LOG_INTERVAL_MS);
     this.#timers.set("alone", now + ALONE_MS);
     this.#timers.set("patience", this.#until);
     return ["ask"];
@@ -106,7 +94,7 @@ export class LeaveSequence {
 
   /** How long the cluster has been asked. */
   askedFor(now: Instant): Millis {
-    return this.#phase === "asking" ? now - (this.#until - PATIENCE_MS) : 0;
+    return this.#phase === "asking" ? now - (this.#until - LEAVE_TIMEOUT_MS) : 0;
   }
 
   /** It asks for so long that a coordinator with nothing left here had better be another node. */
@@ -142,7 +130,7 @@ export class LeaveSequence {
           this.#timers.set("ask", now + ASK_MS);
           return ["ask"];
         case "tell":
-          this.#timers.set("tell", now + TELL_MS);
+          this.#timers.set("tell", now + LOG_INTERVAL_MS);
           return ["tell-waiting"];
         case "alone":
         case "patience":

@@ -1,16 +1,9 @@
 import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
+import type { ElectionState } from "../contracts/node-facts.ts";
 import { CoordinatorLink } from "./coordinator-link.ts";
 import { DcChoice } from "./dc-choice.ts";
 import { LeaveSequence } from "./leave-sequence.ts";
-
-/** What this node knows of the election. */
-export interface ElectionState {
-  readonly leads: boolean;
-  readonly ready: boolean;
-  readonly term: number;
-  readonly leader: string | undefined;
-}
 
 /** Who leads, whom this node follows, and how it leaves. */
 export class Leadership {

@@ -16,7 +16,7 @@ const STAY_DOWN = 100;
  * more: it ends at once and stays down, and its guardian stops what it ran. The later one says in
  * its status that it has displaced somebody.
  */
-export function meetNamesake(
+export function handleNameConflict(
   node: ThisNode,
   links: LinkTable,
   event: Extract<PeerEvent, { kind: "name-conflict" }>,
@@ -25,7 +25,7 @@ export function meetNamesake(
   node.out.push({ kind: "changed" });
   if (!event.superseded) return;
   const reason = `another daemon was started as ${node.self} after this one, at ${event.address}: the cluster works with that one, so this one stops its resources and stays down`;
-  const hint = `give each host its own name with --node; and if there is no daemon at ${event.address}, this host's clock or state directory went back`;
+  const hint = `give each host its own name with --node; and if there is no daemon at ${event.address}, this host's clock or state directory was rolled back`;
   node.out.push(note("error", "superseded", reason, { address: event.address, hint }));
   node.out.push({ kind: "exit", code: STAY_DOWN, reason, guardMs: 0 });
 }
@@ -34,7 +34,7 @@ export function meetNamesake(
 const WARN_MS: Millis = 10 * 60_000;
 
 /** The warning of the one that continues; undefined if no namesake was heard lately. */
-export function namesakeWarning(node: NodeFacts, links: LinkTable): StatusWarning | undefined {
+export function nameConflictWarning(node: NodeFacts, links: LinkTable): StatusWarning | undefined {
   const met = links.namesake;
   if (met === undefined || node.wall() - met.at > WARN_MS) return undefined;
   const values = { node: node.self, address: met.address, agoMs: node.wall() - met.at };

@@ -21,7 +21,7 @@ export class FailingDisks {
     if (sent.view === view && sent.detail === detail) return;
     this.#sent = { view, detail };
     for (const name of node.members().keys()) {
-      node.tell(name, { t: "disk", ...(detail !== undefined && { detail }) });
+      node.send(name, { t: "disk", ...(detail !== undefined && { detail }) });
     }
   }
 

@@ -10,7 +10,7 @@ export class LinkTable {
   /** This node can say nothing to anybody: that nobody answers proves nothing. */
   isMute = false;
   /** It could never say anything since its start. */
-  isMuteFromBirth = false;
+  isMuteSinceStart = false;
   /** Another daemon with this node's name, as last heard. */
   namesake: { readonly address: string; readonly at: WallTime } | undefined;
   /** Daemons that use a node's name from an address that it does not have, as last heard. */
@@ -19,7 +19,7 @@ export class LinkTable {
 
   /** `isFirst`: messaging says so for the first time. */
   setMute(isMute: boolean, isFirst: boolean): void {
-    this.isMuteFromBirth = isMute && (isFirst || this.isMuteFromBirth);
+    this.isMuteSinceStart = isMute && (isFirst || this.isMuteSinceStart);
     this.isMute = isMute;
   }
 

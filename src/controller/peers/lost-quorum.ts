@@ -1,11 +1,11 @@
 import type { Instant, Millis } from "../../core/units.ts";
 import { watchdogTimes } from "../../model/cluster/watchdog-times.ts";
 import type { Definition } from "../../model/definition/definition.ts";
-import type { ResourceDefinition } from "../../model/definition/policy-definition.ts";
-import type { AttributeSet } from "../../model/definition/rule.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import { isActing, type NodeFacts } from "../contracts/node-facts.ts";
 import { watchdogWait } from "../settings/fencer-settings.ts";
+import { startsUnfenced } from "../settings/quorum-policy.ts";
+import { UNFENCED_INTERVALS } from "../settings/release-delay.ts";
 
 /**
  * The waits of release 0.2 for a lost quorum. They apply only while a grace period is wanted but not in
@@ -19,9 +19,8 @@ import { watchdogWait } from "../settings/fencer-settings.ts";
  */
 const FENCED_MS: Millis = 2_000;
 const WATCHDOG_SHARE = 1 / 4;
-export const UNFENCED_INTERVALS = 1 / 2;
 
-export function patience(definition: Definition): Millis {
+export function quorumWaitMs(definition: Definition): Millis {
   const { noQuorumPolicy, fencingEnabled, harmlessTwice } = definition.choices;
   if (quickness(definition).graceMs === 0) return 0;
   if (noQuorumPolicy !== "stop" && noQuorumPolicy !== "demote") return 0;
@@ -32,20 +31,6 @@ export function patience(definition: Definition): Millis {
   if (wait === 0) return FENCED_MS;
   const fireMs = watchdogTimes(wait, advertIntervalMs)?.fireMs ?? 0;
   return Math.min(FENCED_MS, fireMs * WATCHDOG_SHARE);
-}
-
-/** Whether the others start something before this node is off. What requires nothing keeps running here, too. */
-export function startsUnfenced({ policy }: Definition): boolean {
-  const resources = [...policy.resources, ...policy.templates];
-  const sets = [...policy.resourceDefaults, ...resources.flatMap(metaOf)];
-  return sets.some(({ values }) => values.get("requires")?.toLowerCase() === "quorum");
-}
-
-function metaOf(resource: ResourceDefinition): AttributeSet[] {
-  if (resource.kind === "primitive") return [...resource.meta];
-  const { meta } = resource;
-  if (resource.kind === "group") return [...meta, ...resource.members.flatMap(metaOf)];
-  return [...meta, ...(resource.child === undefined ? [] : metaOf(resource.child))];
 }
 
 /** When this node lost quorum, after it had some. */
@@ -66,7 +51,7 @@ export class LostQuorum {
 
   /** Until when nothing is stopped for it. */
   waitsUntil(definition: Definition): Instant | undefined {
-    return this.#since === undefined ? undefined : this.#since + patience(definition);
+    return this.#since === undefined ? undefined : this.#since + quorumWaitMs(definition);
   }
 }
 

@@ -6,7 +6,6 @@ import type { Contact } from "../../model/reports/status-codes.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import type { LinkTable } from "./link-table.ts";
-import type { Peers } from "./peers.ts";
 
 /** Messaging tells of it every ten seconds while such frames arrive. */
 const UNREADABLE_MS: Millis = 30_000;
@@ -15,7 +14,7 @@ type Down = Extract<PeerEvent, { kind: "peer-down" }>;
 type Unreadable = Extract<PeerEvent, { kind: "unreadable" }>;
 
 /** How nodes went silent, as this node heard it itself. */
-export class HeardLast {
+export class LastContacts {
   /** When this node began to listen. */
   readonly since: Instant;
   readonly #downs = new Map<string, Down>();
@@ -43,25 +42,29 @@ export class HeardLast {
   }
 }
 
+interface ContactSources {
+  readonly membership: Membership;
+  readonly links: LinkTable;
+  readonly lastContacts: LastContacts;
+}
+
 /** What this node hears of one that is no member: the one reason, seen from here, why it is none. */
 export function contactOf(
   node: NodeFacts,
-  membership: Membership,
-  links: LinkTable,
-  heardLast: HeardLast,
+  { membership, links, lastContacts }: ContactSources,
   name: string,
 ): Contact {
   const { now } = node;
   const alive = membership.contactWith(now, name);
   if (alive !== undefined) return alive;
-  const down = heardLast.down(name);
+  const down = lastContacts.down(name);
   if (down?.reason === "stuck") return { code: "HANGS" };
-  const unreadable = heardLast.unreadable(name, now);
+  const unreadable = lastContacts.unreadable(name, now);
   if (unreadable !== undefined) return { code: "UNREADABLE", cause: unreadable.cause };
   const elsewhere = links.elsewhereNow(name, node.wall());
   if (elsewhere !== undefined) return { code: "ELSEWHERE", address: elsewhere };
   if (down === undefined) {
-    return { code: "NEVER", by: node.self, forMs: Math.round(now - heardLast.since) };
+    return { code: "NEVER", by: node.self, forMs: Math.round(now - lastContacts.since) };
   }
   const agoMs = Math.max(0, Math.round(now - down.lastHeard));
   return { code: down.isCrashed === true ? "CRASHED" : "SILENT", agoMs };
@@ -73,12 +76,12 @@ const GONE: ReadonlySet<Contact["code"]> = new Set(["NEVER", "SILENT", "CRASHED"
 /** For the status. `isBack`: it was started again since it had left or was fenced. */
 export function contactReport(
   node: NodeFacts,
-  peers: Peers,
+  peers: ContactSources,
   status: CollectedStatus,
   name: string,
 ): { readonly contact: Contact; readonly isBack: boolean } {
   const { incarnations } = node;
-  const contact = contactOf(node, peers.membership, peers.links, peers.heardLast, name);
+  const contact = contactOf(node, peers, name);
   const ended = [
     status.goodbye(name),
     node.cib.departures?.find((each) => each.node === name)?.incarnation,

@@ -78,23 +78,23 @@ export class Trust {
 
 // --- This node's own troubles.
 
-export function diskRefuses(node: NodeFacts, trust: Trust, message: string): void {
+export function noteWriteFailure(node: NodeFacts, trust: Trust, message: string): void {
   trust.diskSince ??= node.now;
   trust.disks.own = message.split("\n")[0]?.slice(0, 200);
 }
 
 /** Something was written. */
-export function diskWorks(
+export function noteWriteSuccess(
   node: ThisNode,
   trust: Trust,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   token: number,
 ): void {
   if (token === PROBE_TOKEN) trust.isProbing = false;
   trust.disks.own = undefined;
   if (trust.diskSince === undefined) return;
   trust.diskSince = undefined;
-  setDiskTrouble(node, member, undefined);
+  setDiskTrouble(node, executor, undefined);
 }
 
 /** Writes a probe, unless the previous one is still pending. */
@@ -110,8 +110,8 @@ function probeDisk(node: ThisNode, trust: Trust): void {
   node.out.push({ kind: "persist", token: PROBE_TOKEN, writes: [{ key: PROBE_KEY, bytes }] });
 }
 
-function setDiskTrouble(node: ThisNode, member: OrderExecutor, value: string | undefined): void {
-  if (member.attributes()[DISK] === value) return;
+function setDiskTrouble(node: ThisNode, executor: OrderExecutor, value: string | undefined): void {
+  if (executor.attributes()[DISK] === value) return;
   node.events.add("lrm", { kind: "set-attribute", name: DISK, value });
 }
 
@@ -120,22 +120,22 @@ export function clockRead(node: ThisNode, trust: Trust, before: WallTime): void 
   if (Math.abs(node.clock.lastRead - before) > JUMP_MS) trust.clockDue = node.now;
 }
 
-export function tickTrust(node: ThisNode, trust: Trust, member: OrderExecutor): void {
+export function tickTrust(node: ThisNode, trust: Trust, executor: OrderExecutor): void {
   if (trust.diskSince !== undefined && node.now >= trust.diskSince + DISK_MS) {
-    setDiskTrouble(node, member, trust.disks.own ?? WRITE_HANGS);
+    setDiskTrouble(node, executor, trust.disks.own ?? WRITE_HANGS);
     trust.diskSince = Number.POSITIVE_INFINITY;
   }
   if (node.now >= trust.probeDue) probeDisk(node, trust);
   if (node.now < trust.clockDue) return;
   trust.clockDue = node.now + CLOCK_EVERY_MS;
   const dc = coordinatorOf(node);
-  if (dc !== undefined && dc !== node.self) node.tell(dc, { t: "clock", wall: node.wall() });
+  if (dc !== undefined && dc !== node.self) node.send(dc, { t: "clock", wall: node.wall() });
 }
 
 // --- The DC's judgement.
 
 /** A member says what its clock shows. */
-export function clockTold(node: NodeFacts, trust: Trust, from: string, wall: WallTime): void {
+export function notePeerClock(node: NodeFacts, trust: Trust, from: string, wall: WallTime): void {
   trust.clocks.set(from, wall - node.now);
 }
 
@@ -155,7 +155,7 @@ export function settleTrust(node: ThisNode, trust: Trust, status: CollectedStatu
   const isSame =
     before.size === trust.distrusted.size &&
     [...trust.distrusted.keys()].every((n) => before.has(n));
-  if (!isSame) tellOfChange(node, trust, before);
+  if (!isSame) reportTrustChange(node, trust, before);
   leaveDcRole(node, trust);
 }
 
@@ -187,7 +187,11 @@ function policyOf(node: NodeFacts): TrustPolicy {
   return text === "warn" || text === "fence" ? text : "move";
 }
 
-function tellOfChange(node: ThisNode, trust: Trust, before: ReadonlyMap<string, Distrust>): void {
+function reportTrustChange(
+  node: ThisNode,
+  trust: Trust,
+  before: ReadonlyMap<string, Distrust>,
+): void {
   for (const [name, why] of trust.distrusted) {
     if (before.has(name)) continue;
     const reason = distrustWords(why);
@@ -202,7 +206,7 @@ function tellOfChange(node: ThisNode, trust: Trust, before: ReadonlyMap<string, 
 }
 
 /** Its resources are for others, or it is to be fenced; undefined: it is as good as any. */
-function measure(node: NodeFacts, trust: Trust, name: string): "move" | "fence" | undefined {
+function actionFor(node: NodeFacts, trust: Trust, name: string): "move" | "fence" | undefined {
   const policy = policyOf(node);
   if (policy === "warn" || !trust.distrusted.has(name) || !othersLeft(node, trust))
     return undefined;
@@ -225,14 +229,14 @@ export function trustAttributes(
   trust: Trust,
   name: string,
 ): Readonly<Record<string, string>> {
-  const what = measure(node, trust, name);
+  const what = actionFor(node, trust, name);
   if (what === undefined) return {};
   const reason = distrustWords(trust.distrusted.get(name)) ?? "";
   return what === "fence" ? { "#untrusted": reason } : { standby: "on" };
 }
 
 function leaveDcRole(node: ThisNode, trust: Trust): void {
-  if (node.now < trust.handOverDue || measure(node, trust, node.self) === undefined) return;
+  if (node.now < trust.handOverDue || actionFor(node, trust, node.self) === undefined) return;
   trust.handOverDue = node.now + CLOCK_EVERY_MS;
   const to = [...node.members().keys()].sort().find((name) => {
     const votes = node.definition.nodes.find((each) => each.name === name)?.votes ?? 0;
@@ -247,7 +251,7 @@ function leaveDcRole(node: ThisNode, trust: Trust): void {
 
 /** Why a node has given its resources to others. */
 export function distrustOf(node: NodeFacts, trust: Trust, name: string): Distrust | undefined {
-  if (measure(node, trust, name) === undefined) return undefined;
+  if (actionFor(node, trust, name) === undefined) return undefined;
   return trust.distrusted.get(name);
 }
 

@@ -15,7 +15,7 @@ const TOKEN = -2;
  * The others know a later incarnation of this node than this one: its clock was behind when it was installed anew,
  * or the whole machine went back to a snapshot. Nobody heeds it until it begins an incarnation above that.
  */
-export function beginAnew(
+export function restartWithHigherIncarnation(
   node: ThisNode,
   { incarnation }: Extract<PeerEvent, { kind: "outlived" }>,
 ): void {

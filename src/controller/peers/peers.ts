@@ -6,16 +6,17 @@ import type { View } from "../../membership/view.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { NodeOptions } from "../contracts/node-start.ts";
 import { Listening } from "../definition/listening.ts";
+import { arbitrationSettings } from "../settings/quorum-policy.ts";
 import { AdvertWriter } from "./advert-writer.ts";
 import { CutOff } from "./cut-off.ts";
 import { LinkTable } from "./link-table.ts";
 import { LostQuorum } from "./lost-quorum.ts";
-import { HeardLast } from "./node-contact.ts";
+import { LastContacts } from "./node-contact.ts";
 import { Trust } from "./node-trust.ts";
 import { Takeovers } from "./release-time.ts";
 import { Restarts } from "./restart-grace.ts";
 import { ShortReunions } from "./short-reunions.ts";
-import { arbitrationSettings, FollowedDc } from "./tie-breaker-input.ts";
+import { FollowedDc } from "./tie-breaker-input.ts";
 
 /** How long a view may take to form once somebody was heard. */
 const FORM_DELAY_MS: Millis = 20;
@@ -33,7 +34,7 @@ export class Peers {
   viewNews: ViewNews = { hasChanged: false, lost: [] };
   /** Last incarnation heard of each peer. */
   readonly incarnations = new Map<string, number>();
-  readonly heardLast: HeardLast;
+  readonly lastContacts: LastContacts;
   readonly links = new LinkTable();
   /** What the others hear of this node. */
   readonly advert = new AdvertWriter();
@@ -56,7 +57,7 @@ export class Peers {
       formDelayMs: FORM_DELAY_MS,
       graceMs: 5 * advertIntervalMs,
     });
-    this.heardLast = new HeardLast(now);
+    this.lastContacts = new LastContacts(now);
     this.listening = new Listening(advertIntervalMs, options.awaitedUntil);
     if (!options.awaitsLinks) this.listening.begin(now);
     this.arbitration = new SplitArbitration(arbitrationSettings(definition));

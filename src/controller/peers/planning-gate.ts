@@ -3,7 +3,7 @@ import type { Membership } from "../../membership/membership.ts";
 import type { Definition, NoQuorumPolicy } from "../../model/definition/definition.ts";
 import { isActing, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
-import { newerElsewhere } from "../definition/definition-gossip.ts";
+import { peersWithNewerDefinition } from "../definition/definition-gossip.ts";
 import { awaitsRecords } from "../fencing/departures.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
 import { withProperty } from "../settings/cluster-properties.ts";
@@ -21,13 +21,13 @@ import { awaitsReunion } from "./short-reunions.ts";
 export function policyNow(
   node: NodeFacts,
   peers: Peers,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   wall: WallTime,
 ): ReturnType<ActiveDefinition["policy"]> {
   const { view } = node;
   const { definition } = node;
-  const inForce = untilFenced(definition, view, force.policy(node.cib, wall));
-  return unlessAlone(node, peers, force, underArbitration(definition, view, inForce));
+  const inForce = untilFenced(definition, view, activeDefinition.policy(node.cib, wall));
+  return unlessAlone(node, peers, activeDefinition, underArbitration(definition, view, inForce));
 }
 
 /**
@@ -40,26 +40,33 @@ export function noQuorumPolicyOf(
   membership: Membership,
   links: LinkTable,
   cutOff: CutOff,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
 ): NoQuorumPolicy {
   const { noQuorumPolicy } = node.definition.choices;
-  if (cutOff.until !== undefined && goesOn(noQuorumPolicy) && !isQuorate(node)) return "stop";
+  if (cutOff.until !== undefined && keepsResources(noQuorumPolicy) && !isQuorate(node))
+    return "stop";
   if (noQuorumPolicy !== "ignore" || isQuorate(node)) return noQuorumPolicy;
-  if (newerElsewhere(node, membership, force).length > 0) return "stop";
-  return links.isMute || force.isStateLost ? "freeze" : "ignore";
+  if (peersWithNewerDefinition(node, membership, activeDefinition).length > 0) return "stop";
+  return links.isMute || activeDefinition.isStateLost ? "freeze" : "ignore";
 }
 
-function goesOn(policy: NoQuorumPolicy): boolean {
+function keepsResources(policy: NoQuorumPolicy): boolean {
   return policy === "ignore" || policy === "freeze";
 }
 
 function unlessAlone<Policy extends { readonly policy: Definition["policy"] }>(
   node: NodeFacts,
   peers: Peers,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   inForce: Policy,
 ): Policy {
-  const policy = noQuorumPolicyOf(node, peers.membership, peers.links, peers.cutOff, force);
+  const policy = noQuorumPolicyOf(
+    node,
+    peers.membership,
+    peers.links,
+    peers.cutOff,
+    activeDefinition,
+  );
   if (policy === node.definition.choices.noQuorumPolicy) return inForce;
   return { ...inForce, policy: withProperty(inForce.policy, "no-quorum-policy", policy) };
 }
@@ -68,13 +75,14 @@ function unlessAlone<Policy extends { readonly policy: Definition["policy"] }>(
 export function mustWait(
   node: NodeFacts,
   peers: Peers,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   status: CollectedStatus,
   fencing: FencingState,
 ): boolean {
   const { view } = node;
   const { by } = node;
-  if ((!isActing(node) && !force.committed) || force.leftOutBy !== undefined) return true;
+  if ((!isActing(node) && !activeDefinition.committed) || activeDefinition.leftOutBy !== undefined)
+    return true;
   // The view has gained or lost quorum in this very step: who coordinates is decided first.
   if (by !== undefined && by.acting === view?.quorum.quorate) return true;
   return awaitsRecords(node, fencing) || awaitsLost(node, peers, status);

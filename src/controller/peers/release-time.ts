@@ -1,10 +1,8 @@
 import type { Instant, Millis } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
-import type { Definition } from "../../model/definition/definition.ts";
 import { isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
-import { planningMs } from "../settings/release-delay.ts";
+import { noticeMs, planningMs, releaseDelayMs } from "../settings/release-delay.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
-import { UNFENCED_INTERVALS } from "./lost-quorum.ts";
 import { GUARDED_MS } from "./restart-grace.ts";
 
 /** Who is left out is decided sooner than that, or never. */
@@ -202,18 +200,7 @@ export function nodesStillReleasing(
 export function releaseMs(node: NodeFacts): Millis {
   const { choices } = node.definition;
   const isAwaited = !choices.harmlessTwice && choices.noQuorumPolicy !== "ignore";
-  return isAwaited && givesTime(node) ? letGoMs(node.definition) : 0;
-}
-
-/** So much later than this node misses another, that one has begun to let go. */
-export function letGoMs(definition: Definition): Millis {
-  return noticeMs(definition) + planningMs(definition);
-}
-
-/** So much later than this node misses another, that one knows that it must let go. */
-function noticeMs(definition: Definition): Millis {
-  const intervals = 1 + UNFENCED_INTERVALS;
-  return intervals * definition.messaging.advertIntervalMs;
+  return isAwaited && givesTime(node) ? releaseDelayMs(node.definition) : 0;
 }
 
 function mayRun(status: CollectedStatus, name: string): boolean {

@@ -84,7 +84,7 @@ export function beginRestart(
   restarts.asked = new Set(others);
   restarts.askedUntil = node.now + CONFIRM_MS;
   restarts.isAwaited = others.length > 0;
-  for (const name of others) node.tell(name, { t: "back-soon", forMs: AWAITED_MS });
+  for (const name of others) node.send(name, { t: "back-soon", forMs: AWAITED_MS });
   endIfConfirmed(node, restarts);
 }
 
@@ -95,17 +95,17 @@ export function awaitNode(node: ThisNode, restarts: Restarts, name: string, forM
   const wait = Math.min(AWAITED_MAX_MS, Math.max(0, forMs));
   const guardedUntil = node.now + GUARDED_MS;
   restarts.awaited.set(name, { incarnation, until: node.now + wait, guardedUntil });
-  node.tell(name, { t: "back-soon-noted" });
+  node.send(name, { t: "back-soon-noted" });
   const message = `${name} restarts its daemon and leaves its resources running: nothing is planned until it is back, for ${wait / 1000} s at most`;
   node.out.push(note("info", "restart-awaited", message, { node: name, ms: wait }));
   node.out.push({ kind: "changed" });
 }
 
 /** A coordinator asks for this node's status: first it learns which nodes it has to wait for. */
-export function tellAwaited(node: ThisNode, restarts: Restarts, coordinator: string): void {
+export function sendAwaitedNodes(node: ThisNode, restarts: Restarts, coordinator: string): void {
   if (coordinator === node.self) return;
   for (const [name, { incarnation, until }] of restarts.awaited) {
-    node.tell(coordinator, { t: "awaited", node: name, incarnation, forMs: until - node.now });
+    node.send(coordinator, { t: "awaited", node: name, incarnation, forMs: until - node.now });
   }
 }
 

@@ -98,13 +98,14 @@ export function noteReunions(
 ): void {
   for (const { node: name, waitMs } of reunions.viewed(node.now, view, lastChangeAt)) {
     if (isQuorate(node) && leftActiveOn(node, status, name).length === 0) reunions.forgive(name);
-    else if (takesOver(node)) tellWait(node, name, waitMs);
+    else if (takesOver(node)) logWait(node, name, waitMs);
   }
 }
 
-function tellWait({ out }: ThisNode, name: string, waitMs: Millis): void {
+function logWait({ out }: ThisNode, name: string, waitMs: Millis): void {
   const message = `${name} is lost again right after it had returned: nothing is taken over for ${waitMs / 1000} s`;
-  const hint = "find out what cuts the nodes off, a firewall that is reloaded at each takeover say";
+  const hint =
+    "find out what disconnects the nodes, for example a firewall that is reloaded at each takeover";
   out.push(note("warn", "lost-again", message, { node: name, waitMs, hint }));
 }
 

@@ -1,37 +1,17 @@
 import { note } from "../../core/note.ts";
 import {
   type ArbitrationOutput,
-  type ArbitrationSettings,
   LOOK_AGAIN_MS,
   type Situation,
   type SplitArbitration,
 } from "../../membership/split-arbitration.ts";
 import type { TieBreakerAsk } from "../../model/cluster/vote-register.ts";
-import type { Definition } from "../../model/definition/definition.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ReplicatedCib } from "../definition/replicated-cib.ts";
+import { arbitrationSettings } from "../settings/quorum-policy.ts";
 import type { CutOff } from "./cut-off.ts";
 import type { Takeovers } from "./release-time.ts";
-
-/** How often a tie-breaker is asked while nothing is to be decided. */
-const POLL_MS = 2_000;
-
-/** How long an answer may take: a round trip and a write; for ping, a second and the process. */
-const RETRY_MS = { arbiter: 250, disk: 1_000, ping: 1_500 } as const;
-
-/** The tie-breaker of a definition. Of several, the one that can decide alone. */
-export function arbitrationSettings(definition: Pick<Definition, "quorum">): ArbitrationSettings {
-  const { arbiter, disk, pingTargets } = definition.quorum;
-  const pollMs = POLL_MS;
-  if (arbiter !== undefined) {
-    return { means: "arbiter", place: arbiter, pollMs, retryMs: RETRY_MS.arbiter };
-  }
-  if (disk !== undefined) return { means: "disk", place: disk, pollMs, retryMs: RETRY_MS.disk };
-  const place = pingTargets.join(", ");
-  const means = pingTargets.length > 0 ? "ping" : undefined;
-  return { means, place, pollMs, retryMs: RETRY_MS.ping };
-}
 
 /** The last DC that this node followed. */
 export class FollowedDc {
@@ -103,7 +83,7 @@ function followVerdict(
     const { retryMs } = arbitrationSettings(node.definition);
     takeovers.refused(other, node.now, LOOK_AGAIN_MS + retryMs);
     node.out.push(
-      note("info", "tie-break-granted", `the tie-breaker chose this side: ${other} is out`),
+      note("info", "tie-break-granted", `the tie-breaker chose this side: ${other} is excluded`),
     );
     node.events.add("cib", { kind: "peer-dismissed", node: other, why: "tie-break" });
   }

@@ -1,25 +1,7 @@
 import type { Instant } from "../../core/units.ts";
 import type { CoordinatorInput, CoordinatorOutput } from "../contracts/coordinator-ports.ts";
-import type { Coordination } from "../contracts/node-message.ts";
+import type { DcRoleInput } from "../contracts/machine-inputs.ts";
 import type { Coordinator } from "./coordinator.ts";
-
-/** Who the coordinator has to do with. */
-interface Partition {
-  readonly by: Coordination;
-  /** Name to incarnation, this node included. */
-  readonly members: ReadonlyMap<string, number>;
-  readonly quorate: boolean;
-}
-
-/** This node takes the coordinator's role, keeps it in another view, or gives it up. */
-export type DcRoleInput =
-  | ({ readonly kind: "take" } & Partition)
-  | ({
-      readonly kind: "view";
-      readonly lost: readonly string[];
-      readonly joined: readonly string[];
-    } & Partition)
-  | { readonly kind: "give-up" };
 
 /** Hands the coordinator one input. */
 export function stepCoordinator(

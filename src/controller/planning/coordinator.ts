@@ -15,12 +15,11 @@ import {
   type Question,
   toMember,
 } from "../contracts/coordinator-ports.ts";
-import type { Coordination } from "../contracts/node-message.ts";
+import { type Coordination, STANDING_KEY } from "../contracts/node-message.ts";
 import { concernsPlan, type StatusDelta } from "../contracts/status-delta.ts";
 import { propertyOf } from "../settings/cluster-properties.ts";
 import { WorkLimits } from "../settings/work-limits.ts";
-import { STANDING_KEY } from "../standing/standing-order.ts";
-import { CollectedStatus, isNews } from "../state/collected-status.ts";
+import { CollectedStatus, isEffective } from "../state/collected-status.ts";
 import { ForeseenPlans } from "./foreseen-plans.ts";
 import { planInput } from "./plan-input.ts";
 import { PlanLog } from "./plan-log.ts";
@@ -311,7 +310,10 @@ export class Coordinator {
     const unwanted = unwantedFencings(this.runner.inFlight(), whole);
     const { nextExpiry } = inForce;
     this.#timers.set("recheck", now + untilRecheck(this.#wall, plan.recheckAt, nextExpiry));
-    if (!this.runner.isWalking && !plan.actions.some((action) => isNews(action, this.status))) {
+    if (
+      !this.runner.isWalking &&
+      !plan.actions.some((action) => isEffective(action, this.status))
+    ) {
       // What earlier plans left in flight may change that: see `#run`.
       return this.runner.isIdle && plan === whole ? this.#settle() : unwanted;
     }

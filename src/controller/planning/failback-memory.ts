@@ -1,11 +1,7 @@
 import type { Failback } from "../../model/definition/failback.ts";
 import type { Plan } from "../../model/reports/plan.ts";
+import type { SharedFailback } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-
-/** As members get it. */
-export interface ToldFailback extends Failback {
-  readonly resource: string;
-}
 
 /**
  * What goes back to a better node after a while (`failback: after`), and since when that node has been fit. Every
@@ -31,7 +27,7 @@ export class FailbackMemory {
   }
 
   /** The DC tells this node. */
-  hear(told: readonly ToldFailback[]): void {
+  hear(told: readonly SharedFailback[]): void {
     this.#known = new Map(told.map(({ resource, ...failback }) => [resource, failback]));
     this.#isShared ||= told.length > 0;
     this.#told = "";
@@ -44,7 +40,7 @@ export class FailbackMemory {
   }
 
   /** What these members do not know yet; undefined: nothing. */
-  news(members: ReadonlyMap<string, number>): readonly ToldFailback[] | undefined {
+  news(members: ReadonlyMap<string, number>): readonly SharedFailback[] | undefined {
     if (this.#known.size === 0 && !this.#isShared) return undefined;
     const all = [...this.#known].map(([resource, failback]) => ({ resource, ...failback }));
     const told = JSON.stringify([[...members], all]);
@@ -61,6 +57,6 @@ export function tellFailbacks(node: ThisNode, failbacks: FailbackMemory): void {
   const waiting = failbacks.news(members);
   if (waiting === undefined) return;
   for (const name of members.keys()) {
-    if (name !== node.self) node.tell(name, { t: "failbacks", waiting });
+    if (name !== node.self) node.send(name, { t: "failbacks", waiting });
   }
 }

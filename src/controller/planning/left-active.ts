@@ -1,8 +1,8 @@
 import { leftActive, openFencing } from "../../cib/away-nodes.ts";
 import type { LeftActive } from "../../model/cluster/cluster-status.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
-import { withoutNumber } from "../state/failed-resources.ts";
 import { notedAhead } from "./left-ahead.ts";
 
 /** What still runs on a node that left: as recorded, and as it said itself. */
@@ -30,7 +30,7 @@ export function withOwnWord(
   recorded: readonly LeftActive[],
   own: readonly LeftActive[],
 ): readonly LeftActive[] {
-  const known = new Set(recorded.flatMap(({ resource }) => [resource, withoutNumber(resource)]));
+  const known = new Set(recorded.flatMap(({ resource }) => [resource, resourceIdOf(resource)]));
   const more = own.filter(({ resource }) => !known.has(resource));
   return more.length === 0 ? recorded : [...recorded, ...more];
 }

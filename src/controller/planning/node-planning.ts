@@ -2,7 +2,6 @@ import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
 import type { CoordinatorContext } from "../contracts/coordinator-ports.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
-import { Foresight } from "../standing/loss-foresight.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 import { Announcing } from "./announcing.ts";
 import { Coordinator } from "./coordinator.ts";
@@ -14,13 +13,12 @@ import { WhatIfPlans } from "./what-if-plans.ts";
 export class Planning {
   readonly coordinator: Coordinator;
   readonly questions: WhatIfPlans;
-  readonly member: OrderExecutor;
+  readonly executor: OrderExecutor;
   readonly drills: DrillSchedule;
   readonly failbacks = new FailbackMemory();
-  readonly foresight = new Foresight();
   readonly announcing = new Announcing();
 
-  constructor(context: CoordinatorContext, member: OrderExecutor, timeZone?: () => string) {
+  constructor(context: CoordinatorContext, executor: OrderExecutor, timeZone?: () => string) {
     const coordinator = new Coordinator({ ...context, failbacks: this.failbacks });
     this.coordinator = coordinator;
     this.questions = new WhatIfPlans({
@@ -30,7 +28,7 @@ export class Planning {
         return coordinator.isPlanning;
       },
     });
-    this.member = member;
+    this.executor = executor;
     this.drills = new DrillSchedule(timeZone);
   }
 
@@ -38,8 +36,7 @@ export class Planning {
     return earliest([
       this.coordinator.nextDeadline(),
       this.questions.nextDeadline(),
-      this.foresight.nextDeadline(),
-      this.member.nextDeadline(),
+      this.executor.nextDeadline(),
       nextDrillLook(node, this.drills),
     ]);
   }

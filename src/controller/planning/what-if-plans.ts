@@ -1,6 +1,13 @@
 import type { Instant } from "../../core/units.ts";
+import { judgeQuorum } from "../../membership/quorum.ts";
+import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import type { Plan } from "../../model/reports/plan.ts";
-import type { CoordinatorContext, Planner } from "../contracts/coordinator-ports.ts";
+import { applyWhatIfs } from "../../policy/outcome/what-if.ts";
+import type { CoordinatorContext } from "../contracts/coordinator-ports.ts";
+import type { PlanQuery, QuestionInput } from "../contracts/machine-inputs.ts";
+import { isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
+import type { ReplicatedCib } from "../definition/replicated-cib.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 import { PlanRun } from "./plan-run.ts";
 
 /** What a question is asked of. */
@@ -9,19 +16,8 @@ export interface QuestionPorts extends Pick<CoordinatorContext, "planner" | "sli
   readonly isPlanning: boolean;
 }
 
-interface Question {
-  readonly input: Parameters<Planner>;
-  readonly answer: (plan: Plan | undefined) => void;
-}
-
-export type QuestionInput =
-  | { readonly kind: "tick" }
-  | ({ readonly kind: "ask" } & Question)
-  /** Nobody waits for the answers any more. */
-  | { readonly kind: "drop" };
-
 /** Who asked is to be given this plan. */
-export interface QuestionAnswer extends Pick<Question, "answer"> {
+export interface QuestionAnswer extends Pick<PlanQuery, "answer"> {
   readonly plan: Plan | undefined;
 }
 
@@ -34,7 +30,7 @@ export interface QuestionAnswer extends Pick<Question, "answer"> {
 export class WhatIfPlans {
   readonly #ports: QuestionPorts;
   readonly #making = new PlanRun();
-  readonly #waiting: Question[] = [];
+  readonly #waiting: PlanQuery[] = [];
   #due: Instant | undefined;
 
   constructor(ports: QuestionPorts) {
@@ -74,4 +70,36 @@ export class WhatIfPlans {
     this.#due = this.#waiting.length > 0 ? now : undefined;
     return answers;
   }
+}
+
+/** Whether the others have quorum once that node is gone, and fenced; a tie-breaker is on their side. */
+export function isQuorateWithout(
+  node: NodeFacts,
+  store: ReplicatedCib,
+  status: CollectedStatus,
+  lost: string,
+): boolean {
+  const { view } = node;
+  if (view === undefined || !isQuorate(node)) return false;
+  const { nodes, quorum: settings, choices } = node.definition;
+  const away = nodes.map(({ name }) => name).filter((name) => !view.members.includes(name));
+  const dismissed = away.filter((name) => {
+    return ["left", "fenced"].includes(status.departure(name) ?? "");
+  });
+  return judgeQuorum({
+    settings,
+    nodes,
+    members: new Set(view.members.filter((name) => name !== lost)),
+    seenAll: true,
+    excused: new Set(store.excused()),
+    dismissed: new Set(choices.fencingEnabled ? [...dismissed, lost] : dismissed),
+    tieBreak: "granted",
+  }).quorate;
+}
+
+/** The status as it would be then. */
+export function withoutNode(status: ClusterStatus, lost: string, quorate: boolean): ClusterStatus {
+  // Another node coordinates then.
+  const { dcNode, ...others } = applyWhatIfs(status, [{ kind: "node-fail", node: lost }], 0);
+  return { ...others, quorate, ...(dcNode !== undefined && dcNode !== lost && { dcNode }) };
 }

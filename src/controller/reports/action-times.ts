@@ -1,11 +1,11 @@
 import type { Millis } from "../../core/units.ts";
 import type { FencingRecord } from "../../model/cluster/cib.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { RunReport, UnmeasuredAction } from "../../model/reports/control.ts";
 import type { PlanAction } from "../../model/reports/plan.ts";
 import { isChange } from "../../model/text/operation-words.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
-import { withoutNumber } from "../state/failed-resources.ts";
 import { lastRuns } from "./last-runs.ts";
 
 export interface ActionTimes {
@@ -29,8 +29,8 @@ export function actionTimes(
     if (!isFencing && (kind !== "resource" || !isChange(operation))) continue;
     const ms = isFencing
       ? fencingMs(node.cib.fencing, target)
-      : (runs.get(`${operation} ${withoutNumber(resource)} ${target}`) ??
-        runs.get(`${operation} ${withoutNumber(resource)}`));
+      : (runs.get(`${operation} ${resourceIdOf(resource)} ${target}`) ??
+        runs.get(`${operation} ${resourceIdOf(resource)}`));
     if (ms !== undefined) times.set(id, ms);
     else if (isFencing) unmeasured.push({ operation: "fencing", of: target });
     else unmeasured.push({ operation, of: resource });
@@ -43,7 +43,7 @@ function timesOfRuns(newestFirst: readonly RunReport[]): Map<string, Millis> {
   const times = new Map<string, Millis>();
   for (const { resource, node, operation, failed, tookMs } of newestFirst) {
     if (failed || tookMs === undefined) continue;
-    const key = `${operation} ${withoutNumber(resource)}`;
+    const key = `${operation} ${resourceIdOf(resource)}`;
     for (const each of [key, `${key} ${node}`]) if (!times.has(each)) times.set(each, tookMs);
   }
   return times;

@@ -11,9 +11,9 @@ import type {
 import { operationLimits, type PrimitiveLimits } from "../../policy/operation-limits.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import { startOrder } from "../../policy/start-order.ts";
-import { letGoMs } from "../peers/release-time.ts";
 import { watchdogWait } from "../settings/fencer-settings.ts";
 import { fencingTimeout } from "../settings/fencing-priority.ts";
+import { releaseDelayMs } from "../settings/release-delay.ts";
 
 /** What is known beside the definition; nothing of it where a file is only checked. */
 export interface MeasuredTimes {
@@ -122,7 +122,7 @@ function detectionTime(definition: Definition): Millis {
   const { fencingEnabled, harmlessTwice, noQuorumPolicy } = choices;
   const givesTime = !fencingEnabled && !harmlessTwice && noQuorumPolicy !== "freeze";
   // Without fencing the lost node gets time to release its resources (`release-time.ts`).
-  const releaseMs = givesTime ? letGoMs(definition) : 0;
+  const releaseMs = givesTime ? releaseDelayMs(definition) : 0;
   return Math.round(DETECTION_INTERVALS * messaging.advertIntervalMs + releaseMs);
 }
 

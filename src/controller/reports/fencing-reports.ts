@@ -11,7 +11,7 @@ import { recentFencings } from "../fencing/fencing-records.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
 import { fencingHistory, unfinishedReboot } from "../fencing/unfinished-reboots.ts";
 import { watchdogReport } from "../fencing/watchdog-fencing.ts";
-import { kept, watchdogTargets, watchdogWait } from "../settings/fencer-settings.ts";
+import { recordedWatchdog, watchdogTargets, watchdogWait } from "../settings/fencer-settings.ts";
 import { reasonNotToFence } from "../settings/fencing-priority.ts";
 
 type FencingReport = StatusReport["fencing"];
@@ -107,7 +107,8 @@ function unguarded(node: NodeFacts): StatusWarning[] {
   if (watchdogWait(definition) === 0) return [];
   const counted = watchdogTargets(node);
   const nodes = definition.nodes.flatMap(({ name, role }) => {
-    const isKnown = role === "full" && node.members().has(name) && kept(node, name) !== undefined;
+    const isKnown =
+      role === "full" && node.members().has(name) && recordedWatchdog(node, name) !== undefined;
     const isCovered = counted.includes(name) || levelsFor(definition.fencing, name).length > 0;
     return isKnown && !isCovered ? name : [];
   });

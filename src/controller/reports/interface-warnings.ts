@@ -2,7 +2,7 @@ import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import { interfaceFaultResource, readInterfaceFault } from "../../model/network/interface-fault.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
 import { warning } from "../../model/text/warning-words.ts";
-import type { ReportSource } from "./status-report-builder.ts";
+import type { ReportSource } from "./report-source.ts";
 
 type Source = Pick<ReportSource, "collected" | "members" | "plan">;
 

@@ -1,7 +1,7 @@
 import { describeResult } from "../../model/agents/exit-code.ts";
 import type { LocalStatus } from "../../model/agents/operation.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { RunReport } from "../../model/reports/control.ts";
-import { withoutNumber } from "../state/failed-resources.ts";
 
 /** What the agents of these instances said last on each node, newest first. */
 export function lastRuns(
@@ -9,7 +9,7 @@ export function lastRuns(
   instances: readonly string[],
 ): RunReport[] {
   // An anonymous clone's instances are recorded without their numbers.
-  const names = new Set(instances.flatMap((each) => [each, withoutNumber(each)]));
+  const names = new Set(instances.flatMap((each) => [each, resourceIdOf(each)]));
   const found = statuses.memberNames().flatMap((node) =>
     (statuses.get(node)?.history ?? [])
       .filter(({ resource }) => names.has(resource))

@@ -3,7 +3,7 @@ import { fencingBefore } from "../../model/reports/plan-waits.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
 import { warning } from "../../model/text/warning-words.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
-import { PATIENCE_MS } from "../leadership/leave-sequence.ts";
+import { LEAVE_TIMEOUT_MS } from "../leadership/leave-sequence.ts";
 import { leftActiveOn } from "../planning/left-active.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 
@@ -22,7 +22,7 @@ export function leaveWarnings(
     if (waits.length === 0) return [];
     const targets = [...new Set(waits.flatMap((wait) => wait.targets))].sort();
     const resources = [...new Set(waits.map((wait) => wait.resource))].sort();
-    const values = { node: name, resources, targets, patienceMs: PATIENCE_MS };
+    const values = { node: name, resources, targets, patienceMs: LEAVE_TIMEOUT_MS };
     return [warning("LEAVE_WAITS", "warn", values, { node: name })];
   });
 }

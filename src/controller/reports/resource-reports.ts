@@ -1,9 +1,9 @@
 import type { WallTime } from "../../core/units.ts";
 import { isTrue } from "../../core/written-boolean.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
-import type {
-  PrimitiveDefinition,
-  ResourceDefinition,
+import {
+  type PrimitiveDefinition,
+  primitivesIn,
 } from "../../model/definition/policy-definition.ts";
 import { unsupportedParts } from "../../model/definition/unsupported.ts";
 import type { Placement, Plan, Role } from "../../model/reports/plan.ts";
@@ -18,8 +18,8 @@ import { stoppedWords } from "../../model/text/status-words.ts";
 import { historyOf } from "../contracts/status-delta.ts";
 import { chainTo, failcountsOf, metaValue } from "../state/failure-reports.ts";
 import { placementsByPrimitive, spareInstances } from "../state/unfinished-work.ts";
+import type { ReportSource } from "./report-source.ts";
 import { troubleOf } from "./resource-troubles.ts";
-import type { ReportSource } from "./status-report-builder.ts";
 
 /** The part of a report's source that resources are reported from. */
 export type ResourceSource = Pick<
@@ -50,7 +50,7 @@ export function resourceReports(source: ResourceSource): ResourceReport[] {
   const rows: ResourceReport[] = [];
   const placed = placementsByPrimitive(source.plan);
   const spare = spareInstances(source.plan);
-  for (const primitive of primitivesOf(source.definition.policy.resources)) {
+  for (const primitive of source.definition.policy.resources.flatMap(primitivesIn)) {
     const placements = placed.get(primitive.id);
     placed.delete(primitive.id);
     if (placements === undefined) rows.push(row(source, primitive, undefined));
@@ -79,22 +79,6 @@ function withUnsupported(
     if (part === undefined || each.targetRole === "Stopped") return each;
     const blocked = { code: "UNSUPPORTED", reason: part.reason, command: "paceline config edit" };
     return { ...each, blocked };
-  });
-}
-
-/** All primitives of a tree of resources, in order. */
-export function primitivesOf(resources: readonly ResourceDefinition[]): PrimitiveDefinition[] {
-  return resources.flatMap((resource) => {
-    switch (resource.kind) {
-      case "primitive":
-        return [resource];
-      case "group":
-        return [...resource.members];
-      case "clone":
-        return primitivesOf([resource.child]);
-      default:
-        return resource.child === undefined ? [] : [resource.child];
-    }
   });
 }
 

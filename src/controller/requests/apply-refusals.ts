@@ -7,11 +7,11 @@ import {
 import type { Feature } from "../../model/cluster/feature.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { GRACE_PERIOD } from "../../model/definition/grace-period.ts";
+import { primitivesIn } from "../../model/definition/policy-definition.ts";
 import type { ControlFailure, ControlRequest } from "../../model/reports/control.ts";
 import { fail } from "../contracts/replies.ts";
-import { primitivesOf } from "../reports/resource-reports.ts";
 import { propertyOf } from "../settings/cluster-properties.ts";
-import type { RequestPorts } from "./request-handler.ts";
+import type { RequestPorts } from "./handler-ports.ts";
 
 const CONFLICT_HINT = "see the difference: `paceline config diff`; then apply again";
 const PRESENT_HINT =
@@ -96,5 +96,5 @@ export function refuseApply(
 }
 
 function resourcesOf({ policy }: Definition): ReadonlySet<string> {
-  return new Set(primitivesOf(policy.resources).map(({ id }) => id));
+  return new Set(policy.resources.flatMap(primitivesIn).map(({ id }) => id));
 }

@@ -28,7 +28,7 @@ export function asOf(self: string, request: ControlRequest): ControlRequest {
  */
 export function ownAttribute(
   node: ThisNode,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   request: AttributeRequest,
 ): ControlReply | undefined {
   if (request.scope !== "transient" || (request.node ?? node.self) !== node.self) return undefined;
@@ -40,14 +40,14 @@ export function ownAttribute(
     node.events.add("lrm", { kind: "set-attribute", name, value });
     return answer(request, node.self, value);
   }
-  return answer(request, node.self, member.attributes()[name]);
+  return answer(request, node.self, executor.attributes()[name]);
 }
 
 /** Answers for other nodes, and for what the CIB keeps. */
 export function coordinatorAttribute(
   node: ThisNode,
   status: CollectedStatus,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   request: AttributeRequest,
   respond: Respond,
 ): void {
@@ -55,7 +55,7 @@ export function coordinatorAttribute(
   const refusal = refuse(request) ?? refuseTarget(node, target, request.scope);
   if (refusal !== undefined) respond(refusal);
   else if (request.scope === "transient")
-    respond(transient(node, status, member, request, target ?? node.self));
+    respond(transient(node, status, executor, request, target ?? node.self));
   else if (request.action === "get") respond(answer(request, target, kept(node, request, target)));
   else change(node, request, target, respond);
 }
@@ -85,11 +85,11 @@ function refuseTarget(
 function transient(
   node: ThisNode,
   status: CollectedStatus,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   request: AttributeRequest,
   target: string,
 ): ControlReply {
-  const own = ownAttribute(node, member, { ...request, node: target });
+  const own = ownAttribute(node, executor, { ...request, node: target });
   if (own !== undefined) return own;
   const { name, action } = request;
   const { by } = node;
@@ -107,7 +107,7 @@ function transient(
   }
   const value = action === "set" ? (request.value ?? null) : null;
   const order = { kind: "set-attribute", term: by.term, name, value } as const;
-  node.tell(target, { t: "order", by, order });
+  node.send(target, { t: "order", by, order });
   return answer(request, target, value ?? undefined);
 }
 

@@ -11,12 +11,12 @@ export interface Remembered {
 
 /** Where something is remembered of a resource and its members, or of all; on one node, or on every one. */
 export function rememberedOf(
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   status: CollectedStatus,
   resource: string | undefined,
   where: string | undefined,
 ): Remembered[] {
-  const wanted = resource === undefined ? undefined : force.expand(resource);
+  const wanted = resource === undefined ? undefined : activeDefinition.expand(resource);
   return status
     .memberNames()
     .filter((member) => where === undefined || member === where)
@@ -33,7 +33,7 @@ export function rememberedOf(
 /** Forgets failures and histories, so that the resources are looked at anew. */
 export function cleanup(
   node: ThisNode,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   status: CollectedStatus,
   resource: string | undefined,
   where: string | undefined,
@@ -41,10 +41,10 @@ export function cleanup(
   const { by } = node;
   if (by === undefined) return [];
   node.events.add("retries", { kind: "cleaned-up" });
-  const cleaned = rememberedOf(force, status, resource, where);
+  const cleaned = rememberedOf(activeDefinition, status, resource, where);
   for (const { resource: name, node: member } of cleaned) {
     const order = { kind: "forget", key: "cleanup", term: by.term, resource: name } as const;
-    node.tell(member, { t: "order", by, order });
+    node.send(member, { t: "order", by, order });
   }
   return cleaned;
 }

@@ -5,8 +5,8 @@ import type { Definition } from "../../model/definition/definition.ts";
 import type { ApplyReport, ControlRequest } from "../../model/reports/control.ts";
 import { ok, type Respond } from "../contracts/replies.ts";
 import { refuseApply, withHint } from "./apply-refusals.ts";
+import type { PlannedChanges } from "./handler-ports.ts";
 import { unknownVersion, versionOf } from "./local-reads.ts";
-import type { PlannedChanges } from "./request-handler.ts";
 
 /** Checks and commits new definitions. */
 export class DefinitionRequests {

@@ -38,7 +38,7 @@ function cutOff(node: ThisNode, { node: target, forMs, author }: CutOffRequest):
   // If it is this node, nobody else hears of it before all is over.
   node.incidents.witnessed(fact, node.wall(), { node: target });
   const key = `cut-off-${node.self}-${node.incarnation}-${node.now}`;
-  node.tell(target, { t: "order", by, order: { kind: "cut-off", key, term: by.term, forMs } });
+  node.send(target, { t: "order", by, order: { kind: "cut-off", key, term: by.term, forMs } });
 }
 
 /** Whatever the person has been told: a drill must not hurt more than the one node. */

@@ -1,35 +1,16 @@
-import type { Tick } from "../../core/machine.ts";
 import { Timers } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { OperationResult } from "../../model/agents/operation.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { ControlReply, ControlRequest } from "../../model/reports/control.ts";
-import type { Coordination, NodeMessage } from "../contracts/node-message.ts";
+import type { FailureInput, RequestedFailure } from "../contracts/machine-inputs.ts";
+import type { NodeMessage } from "../contracts/node-message.ts";
 import { fail, notQuorate, ok, type Respond } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
-import { withoutNumber } from "../state/failed-resources.ts";
 
 /** A node answers within a round trip; it does not run an agent for it. */
 const ANSWER_MS: Millis = 5_000;
-
-/** What a node is to count as failed, and who wants to know of it. */
-interface Wanted {
-  readonly resource: string;
-  readonly node: string;
-  readonly respond: Respond;
-}
-
-export type FailureInput =
-  | Tick
-  /** `name`: what the node calls it; `by`: the DC that orders it. */
-  | {
-      readonly kind: "ask";
-      readonly wanted: Wanted;
-      readonly by: Coordination;
-      readonly name: string;
-      readonly reason: string;
-    }
-  | { readonly kind: "result"; readonly result: OperationResult };
 
 export type FailureOutput =
   | { readonly kind: "tell"; readonly node: string; readonly message: NodeMessage }
@@ -37,7 +18,7 @@ export type FailureOutput =
 
 /** Requests that wait until a node has reported a resource as failed. */
 export class FailureRequests {
-  readonly #waiting = new Map<string, Wanted>();
+  readonly #waiting = new Map<string, RequestedFailure>();
   readonly #timers = new Timers();
   #count = 0;
 
@@ -81,7 +62,7 @@ export class FailureRequests {
     return { kind: "tell", node: wanted.node, message: { t: "order", by, order } };
   }
 
-  #answered(key: string, replyTo: (wanted: Wanted) => ControlReply): FailureOutput[] {
+  #answered(key: string, replyTo: (wanted: RequestedFailure) => ControlReply): FailureOutput[] {
     const wanted = this.#waiting.get(key);
     this.#waiting.delete(key);
     this.#timers.clear(key);
@@ -93,7 +74,7 @@ export class FailureRequests {
 /** Performs what the requests for failures ask for. */
 export function fromFailing(node: ThisNode, outputs: readonly FailureOutput[]): void {
   for (const output of outputs) {
-    if (output.kind === "tell") node.tell(output.node, output.message);
+    if (output.kind === "tell") node.send(output.node, output.message);
     else output.respond(output.reply);
   }
 }
@@ -109,7 +90,7 @@ export function failByHand(
   const { resource, node: target, author, reason } = request;
   const known = status.isMember(target) ? status.get(target) : undefined;
   // An anonymous clone's instance is recorded without its number.
-  const names = [resource, withoutNumber(resource)];
+  const names = [resource, resourceIdOf(resource)];
   const name = names.find((each) => known?.history.some((entry) => entry.resource === each));
   if (by?.acting !== false) respond(notQuorate());
   else if (known === undefined) {

@@ -2,7 +2,7 @@ import type { Cib } from "../../model/cluster/cib.ts";
 import type { ControlFailure, ControlReply, ControlRequest } from "../../model/reports/control.ts";
 import { fail, ok } from "../contracts/replies.ts";
 import { fencingHistory } from "../fencing/unfinished-reboots.ts";
-import type { RequestPorts } from "./request-handler.ts";
+import type { RequestPorts } from "./handler-ports.ts";
 
 /** What any node can answer from what it knows itself. */
 export function readAtOnce(

@@ -1,13 +1,10 @@
 import type { LogRequest } from "../../model/reports/control.ts";
-import type { NodeInput, NodeOutput } from "../contracts/node-io.ts";
+import type { LogInput } from "../contracts/machine-inputs.ts";
+import type { NodeOutput } from "../contracts/node-io.ts";
 import { fail, ok, type Respond } from "../contracts/replies.ts";
 
 /** Each may hold a megabyte, and have a program search the journal. */
 const WAITING_MAX = 8;
-
-export type LogInput =
-  | { readonly kind: "ask"; readonly request: LogRequest; readonly respond: Respond }
-  | Extract<NodeInput, { readonly kind: "log-read" }>;
 
 /** Those who want to read what this node's daemon has logged: the outer layer keeps it. */
 export class LogRequests {

@@ -1,8 +1,9 @@
 import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
 import { FailureRequests } from "./fail-requests.ts";
+import type { RequestPorts } from "./handler-ports.ts";
 import { LogRequests } from "./log-requests.ts";
-import { RequestHandler, type RequestPorts } from "./request-handler.ts";
+import { RequestHandler } from "./request-handler.ts";
 import { RequestRouter, type RouterPorts } from "./request-router.ts";
 
 /** What people and agents ask of the cluster, from where they ask to where it is answered. */

@@ -1,86 +1,27 @@
 import { checkOverride } from "../../cib/override-check.ts";
-import type { Tick } from "../../core/machine.ts";
 import { Timers } from "../../core/timers.ts";
-import type { Instant, WallTime } from "../../core/units.ts";
-import type { Cib, CibCommand, CibResult, Override } from "../../model/cluster/cib.ts";
-import { isServerOverride } from "../../model/cluster/cib.ts";
-import type { Feature } from "../../model/cluster/feature.ts";
-import type { Definition } from "../../model/definition/definition.ts";
-import type { DrillRequest } from "../../model/definition/drill-result.ts";
-import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import type { Instant } from "../../core/units.ts";
+import {
+  type CibCommand,
+  type CibResult,
+  isServerOverride,
+  type Override,
+} from "../../model/cluster/cib.ts";
 import type {
-  AttributeRequest,
   ControlFailure,
   ControlReply,
   ControlRequest,
-  RunReport,
   WhatIfRequest,
 } from "../../model/reports/control.ts";
 import { explainReport } from "../../model/reports/explain-report.ts";
 import type { Plan } from "../../model/reports/plan.ts";
-import type { StatusReport } from "../../model/reports/status-report.ts";
 import type { Question } from "../contracts/coordinator-ports.ts";
+import type { RequestInput } from "../contracts/machine-inputs.ts";
 import { fail, notQuorate, ok, type Respond } from "../contracts/replies.ts";
-import type { Timeline } from "../timeline/timeline.ts";
 import { DefinitionRequests } from "./definition-requests.ts";
+import type { PlannedChanges, RequestPorts } from "./handler-ports.ts";
 import { readAtOnce } from "./local-reads.ts";
 import { TicketRequests } from "./ticket-requests.ts";
-import type { WhatIfQuestion } from "./what-if-requests.ts";
-
-/** What the handler may look at and ask for. It changes nothing by itself but through these. */
-export interface RequestPorts {
-  /** True: a quorum is behind this coordinator, so the CIB may be changed. */
-  readonly quorate: boolean;
-  wall(): WallTime;
-  cib(): Cib;
-  definition(): Definition;
-  report(plan: Plan | undefined): StatusReport;
-  /** The question whose plan a status is made from. */
-  asItStands(): Question;
-  timeline(): Timeline;
-  /** Answers, at once or later, with the plan as things are now, or with another policy or tickets. */
-  whatIf(question: Question, answer: (plan: Plan | undefined) => void): void;
-  dropQuestions(): void;
-  /** What a what-if request asks; or why it can't be answered. */
-  whatIfQuestion(request: WhatIfRequest): WhatIfQuestion | ControlFailure;
-  withOverride(override: Override): PolicyDefinition;
-  withDefinition(definition: Definition): PolicyDefinition;
-  /** Members that can't do that. */
-  nodesWithout(feature: Feature): readonly string[];
-  settled(): boolean;
-  /** What the agents of these instances said last. */
-  lastRuns(instances: readonly string[]): readonly RunReport[];
-  propose(command: CibCommand, done: (result: CibResult) => void): void;
-  cleanup(
-    resource: string | undefined,
-    node: string | undefined,
-  ): { resource: string; node: string }[];
-  fail(request: Extract<ControlRequest, { method: "fail" }>, respond: Respond): void;
-  drill(request: DrillRequest, respond: Respond): void;
-  fence(request: Extract<ControlRequest, { method: "fence" }>, respond: Respond): void;
-  /** Of other nodes, and those that the CIB keeps. */
-  attribute(request: AttributeRequest, respond: Respond): void;
-}
-
-export type RequestInput =
-  | Tick
-  | { readonly kind: "handle"; readonly request: ControlRequest; readonly respond: Respond }
-  /** The cluster has settled. */
-  | { readonly kind: "settled" }
-  /** This node is the coordinator no longer: nobody here can say when the cluster settles. */
-  | { readonly kind: "close" };
-
-/** What a change takes that is shown with its consequences before it is committed. */
-export interface PlannedChanges {
-  readonly ports: RequestPorts;
-  /** Answers `then` with a plan as it would be, or the one who asks with a refusal. */
-  whatIf(question: Question, respond: Respond, then: (plan: Plan | undefined) => void): void;
-  commit(
-    command: CibCommand,
-    respond: Respond,
-    answer: (result: Extract<CibResult, { ok: true }>) => unknown,
-  ): void;
-}
 
 /** Requests that wait for a plan; more are refused. */
 const QUESTIONS_MAX = 100;
@@ -140,7 +81,7 @@ export class RequestHandler {
     const ports = this.#ports;
     switch (request.method) {
       case "status":
-        this.#whatIf(ports.asItStands(), respond, (plan) => respond(ok(ports.report(plan))));
+        this.#whatIf(ports.statusQuestion(), respond, (plan) => respond(ok(ports.report(plan))));
         break;
       case "config-show":
       case "config-history":

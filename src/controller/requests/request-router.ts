@@ -1,8 +1,8 @@
-import type { Tick } from "../../core/machine.ts";
 import { Timers } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { ControlReply, ControlRequest, LogRequest } from "../../model/reports/control.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
+import type { RouterInput } from "../contracts/machine-inputs.ts";
 import type { NodeMessage } from "../contracts/node-message.ts";
 import { fail, type Respond } from "../contracts/replies.ts";
 import { isMoved, moved } from "../fencing/dc-handover.ts";
@@ -26,25 +26,6 @@ export interface RouterPorts {
   isMember(node: string): boolean;
   send(node: string, message: NodeMessage): void;
 }
-
-export type RouterInput =
-  | Tick
-  | { readonly kind: "request"; readonly request: ControlRequest; readonly respond: Respond }
-  /** A request that another node passed on: for this node, or for the coordinator that it believes to be here. */
-  | {
-      readonly kind: "ask";
-      readonly from: string;
-      readonly id: number;
-      readonly request: ControlRequest;
-    }
-  | {
-      readonly kind: "answer";
-      readonly from: string;
-      readonly id: number;
-      readonly reply: ControlReply;
-    }
-  /** A node went away: what was asked of it will not be answered. */
-  | { readonly kind: "node-lost"; readonly node: string };
 
 /** How long a coordinator may take to answer before the asker is told so. */
 const ANSWER_MS: Millis = 10_000;

@@ -1,7 +1,6 @@
 import { didYouMean } from "../../core/suggestion.ts";
 import type { WallTime } from "../../core/units.ts";
-import type { Cib, TicketRecord } from "../../model/cluster/cib.ts";
-import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import type { TicketRecord } from "../../model/cluster/cib.ts";
 import type {
   ControlFailure,
   ControlReply,
@@ -10,7 +9,8 @@ import type {
   TicketRequest,
 } from "../../model/reports/control.ts";
 import { fail, notQuorate, ok, type Respond } from "../contracts/replies.ts";
-import type { PlannedChanges } from "./request-handler.ts";
+import { ticketsKnown } from "../state/collected-status.ts";
+import type { PlannedChanges } from "./handler-ports.ts";
 
 /** Grants, revokes and the like. */
 export class TicketRequests {
@@ -89,17 +89,6 @@ interface TicketWish {
 
 function busy(): ControlFailure {
   return fail("BUSY", "another ticket is being changed", "try again");
-}
-
-/** Every ticket that a constraint needs, or that was once granted, by name. */
-export function ticketsKnown(cib: Cib, policy: PolicyDefinition): TicketRecord[] {
-  const tickets = new Map<string, TicketRecord>();
-  for (const each of policy.constraints) {
-    if (each.kind !== "ticket") continue;
-    tickets.set(each.ticket, { id: each.ticket, granted: false, standby: false });
-  }
-  for (const ticket of cib.tickets) tickets.set(ticket.id, ticket);
-  return [...tickets.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
 /** The ticket as it would be; or why there is no such ticket. */

@@ -1,7 +1,6 @@
 import { checkOverride } from "../../cib/override-check.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import type { Millis, WallTime } from "../../core/units.ts";
-import { judgeQuorum } from "../../membership/quorum.ts";
 import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type {
@@ -12,7 +11,6 @@ import type {
 } from "../../model/reports/control.ts";
 import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import { planDuration } from "../../policy/outcome/plan-duration.ts";
-import { applyWhatIfs } from "../../policy/outcome/what-if.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import type { Question } from "../contracts/coordinator-ports.ts";
 import { isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
@@ -22,6 +20,7 @@ import type { ReplicatedCib } from "../definition/replicated-cib.ts";
 import { peerGraceMs } from "../grace/grace-agreement.ts";
 import { releaseMs } from "../peers/release-time.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
+import { isQuorateWithout, withoutNode } from "../planning/what-if-plans.ts";
 import { actionTimes } from "../reports/action-times.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { withoutFailures } from "../state/forgotten-failures.ts";
@@ -38,7 +37,7 @@ const DETECTION_INTERVALS = 3;
 
 export function whatIfQuestion(
   node: NodeFacts,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   store: ReplicatedCib,
   coordinator: Coordinator,
   request: WhatIfRequest,
@@ -53,13 +52,14 @@ export function whatIfQuestion(
   const isSet = wanted !== undefined || remove.length > 0;
   const otherwise = (status: ClusterStatus): ClusterStatus => {
     const given = attribute === undefined ? status : withAttribute(status, attribute);
-    const forgiven = cleanup === undefined ? given : cleanedUp(force, coordinator, given, cleanup);
+    const forgiven =
+      cleanup === undefined ? given : cleanedUp(activeDefinition, coordinator, given, cleanup);
     return lost === undefined ? forgiven : withoutNode(forgiven, lost, quorate);
   };
   return {
     question: {
       otherwise,
-      ...(isSet && { policy: force.withOverride(node.cib, wanted, wall, remove) }),
+      ...(isSet && { policy: activeDefinition.withOverride(node.cib, wanted, wall, remove) }),
     },
     report: (plan) => ({
       ...{ changes: plan.summary, quorate },
@@ -102,38 +102,6 @@ function refuse(
   return fail("UNKNOWN_NODE", `there is no node ${concerned}`, didYouMean(concerned, names));
 }
 
-/** Whether the others have quorum once that node is gone, and fenced; a tie-breaker is on their side. */
-export function isQuorateWithout(
-  node: NodeFacts,
-  store: ReplicatedCib,
-  status: CollectedStatus,
-  lost: string,
-): boolean {
-  const { view } = node;
-  if (view === undefined || !isQuorate(node)) return false;
-  const { nodes, quorum: settings, choices } = node.definition;
-  const away = nodes.map(({ name }) => name).filter((name) => !view.members.includes(name));
-  const dismissed = away.filter((name) => {
-    return ["left", "fenced"].includes(status.departure(name) ?? "");
-  });
-  return judgeQuorum({
-    settings,
-    nodes,
-    members: new Set(view.members.filter((name) => name !== lost)),
-    seenAll: true,
-    excused: new Set(store.excused()),
-    dismissed: new Set(choices.fencingEnabled ? [...dismissed, lost] : dismissed),
-    tieBreak: "granted",
-  }).quorate;
-}
-
-/** The status as it would be then. */
-export function withoutNode(status: ClusterStatus, lost: string, quorate: boolean): ClusterStatus {
-  // Another node coordinates then.
-  const { dcNode, ...others } = applyWhatIfs(status, [{ kind: "node-fail", node: lost }], 0);
-  return { ...others, quorate, ...(dcNode !== undefined && dcNode !== lost && { dcNode }) };
-}
-
 function withAttribute(
   status: ClusterStatus,
   { node, name, value }: NonNullable<WhatIfRequest["attribute"]>,
@@ -146,7 +114,7 @@ function withAttribute(
 }
 
 function cleanedUp(
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   coordinator: Coordinator,
   status: ClusterStatus,
   { resource, node: where }: NonNullable<WhatIfRequest["cleanup"]>,
@@ -154,10 +122,12 @@ function cleanedUp(
   const { plan } = coordinator;
   if (plan === undefined) return status;
   const unknown = { operation: "", intervalMs: 0, at: 0 };
-  const failures = rememberedOf(force, coordinator.status, resource, where).map((each) => ({
-    ...each,
-    ...unknown,
-  }));
+  const failures = rememberedOf(activeDefinition, coordinator.status, resource, where).map(
+    (each) => ({
+      ...each,
+      ...unknown,
+    }),
+  );
   return withoutFailures(status, failures, plan);
 }
 

@@ -2,18 +2,19 @@ import { note } from "../../core/note.ts";
 import type { Instant, WallTime } from "../../core/units.ts";
 import type { OperationResult } from "../../model/agents/operation.ts";
 import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { Plan } from "../../model/reports/plan.ts";
+import type { RetryInput } from "../contracts/machine-inputs.ts";
 import {
   type FailedResource,
   failedResources,
   failedStops,
   type RememberedFailure,
-  withoutNumber,
 } from "../state/failed-resources.ts";
 import { isActive, withStopsWanted } from "../state/forgotten-failures.ts";
 import { RetryJudge, summaryOf } from "./retry-judge.ts";
 import { latestMemory, outdatedMemories, writeMemory } from "./retry-memory.ts";
-import type { RetryInput, RetryOutput, RetryPorts } from "./retry-ports.ts";
+import type { RetryOutput, RetryPorts } from "./retry-ports.ts";
 import { RetryRoutine } from "./retry-routine.ts";
 import { type RetryNews, RetrySchedule } from "./retry-schedule.ts";
 import { isBetter, type Surroundings, surroundingsOf } from "./retry-surroundings.ts";
@@ -133,7 +134,7 @@ export class FailureRetries {
   nextTry(primitive: string): WallTime | undefined {
     const { now, wall } = this.#ports;
     const dues = [...this.#failures].flatMap(([name, failures]) => {
-      const isIts = failures.some(({ resource }) => withoutNumber(resource) === primitive);
+      const isIts = failures.some(({ resource }) => resourceIdOf(resource) === primitive);
       return (isIts ? this.#schedule.nextTry(name) : undefined) ?? [];
     });
     return dues.length === 0 ? undefined : wall + Math.max(0, Math.min(...dues) - now);
@@ -152,10 +153,10 @@ export class FailureRetries {
 
   /** True: what was tried runs, so that others may make room for it. */
   #endTry({ placements }: Plan): boolean {
-    const names = new Set(this.#tried.map(({ resource }) => withoutNumber(resource)));
+    const names = new Set(this.#tried.map(({ resource }) => resourceIdOf(resource)));
     this.#tried = [];
     return placements.some(
-      ({ resource, current }) => names.has(withoutNumber(resource)) && current.nodes.length > 0,
+      ({ resource, current }) => names.has(resourceIdOf(resource)) && current.nodes.length > 0,
     );
   }
 

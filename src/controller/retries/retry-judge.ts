@@ -1,10 +1,7 @@
 import type { WallTime } from "../../core/units.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { Plan } from "../../model/reports/plan.ts";
-import {
-  type FailedResource,
-  type RememberedFailure,
-  withoutNumber,
-} from "../state/failed-resources.ts";
+import type { FailedResource, RememberedFailure } from "../state/failed-resources.ts";
 import { disturbs, gainedNodes, withoutFailures } from "../state/forgotten-failures.ts";
 import type { RetryPorts } from "./retry-ports.ts";
 import type { RetrySchedule } from "./retry-schedule.ts";
@@ -95,7 +92,7 @@ export class RetryJudge {
       return;
     }
     for (const { id, failures } of trials) {
-      const names = new Set(failures.map(({ resource }) => withoutNumber(resource)));
+      const names = new Set(failures.map(({ resource }) => resourceIdOf(resource)));
       const gained = gainedNodes(wanted, this.#inForce, names);
       if (gained.length === 0 || this.#heldOff.has(id)) continue;
       const there = failures.filter(({ node }) => gained.includes(node));

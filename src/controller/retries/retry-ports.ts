@@ -1,9 +1,9 @@
 import type { Note } from "../../core/note.ts";
 import type { Instant, WallTime } from "../../core/units.ts";
-import type { OperationResult } from "../../model/agents/operation.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import type { Planner } from "../contracts/coordinator-ports.ts";
+import type { TakePlan } from "../contracts/machine-inputs.ts";
 import type { NodeOrder } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
@@ -25,26 +25,6 @@ export interface RetryPorts {
   ask(input: Parameters<Planner>, take: TakePlan): void;
 }
 
-type TakePlan = (plan: Plan | undefined) => void;
-
-export type RetryInput =
-  | { readonly kind: "tick" }
-  /** Nothing is left to do by the plan in force. */
-  | { readonly kind: "settled" }
-  /** The result of an operation has arrived. */
-  | { readonly kind: "result"; readonly result: OperationResult }
-  /** What was asked by `ask`; undefined: no such plan can be made. */
-  | { readonly kind: "answer"; readonly plan: Plan | undefined; readonly take: TakePlan }
-  /**
-   * A node can't be fenced for a stop that failed there: the next plan has the stop tried again, and
-   * one that fails has the node fenced again.
-   */
-  | { readonly kind: "fencing-failed"; readonly node: string }
-  /** A person had failures forgotten: the pauses begin anew. */
-  | { readonly kind: "cleaned-up" }
-  /** Another node coordinates, or nobody. */
-  | { readonly kind: "role-ended" };
-
 type WithoutTerm<T> = T extends unknown ? Omit<T, "term"> : never;
 
 export type RetryOrder = WithoutTerm<
@@ -58,7 +38,7 @@ export type RetryOutput =
 
 export function retryPorts(
   node: ThisNode,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
   coordinator: Coordinator,
 ): RetryPorts {
   return {
@@ -74,7 +54,7 @@ export function retryPorts(
     },
     settledPlan: () =>
       node.by !== undefined && coordinator.settled ? coordinator.plan : undefined,
-    policy: () => force.policy(node.cib, node.wall()).policy,
+    policy: () => activeDefinition.policy(node.cib, node.wall()).policy,
     input: () => coordinator.inputFor({}),
     ask: (input, take) =>
       node.events.add("questions", {

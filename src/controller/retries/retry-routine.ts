@@ -1,7 +1,8 @@
 import type { Note } from "../../core/note.ts";
 import type { OperationResult } from "../../model/agents/operation.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { Plan, SummaryRow } from "../../model/reports/plan.ts";
-import { type RememberedFailure, withoutNumber } from "../state/failed-resources.ts";
+import type { RememberedFailure } from "../state/failed-resources.ts";
 
 /** Notes of a coordinator about the plan under way. */
 const ABOUT_PLAN: ReadonlySet<string> = new Set(["plan", "settled", "action-failed"]);
@@ -67,5 +68,5 @@ export class RetryRoutine {
 }
 
 function key(resource: string, node: string): string {
-  return `${withoutNumber(resource)} ${node}`;
+  return `${resourceIdOf(resource)} ${node}`;
 }

@@ -1,5 +1,6 @@
 import type { Millis } from "../../core/units.ts";
 import { parseDuration } from "../../core/written-duration.ts";
+import type { FenceAgentFacts } from "../../fencing/fence-types.ts";
 import { isProven, watchdogTimes } from "../../model/cluster/watchdog-times.ts";
 import type {
   Definition,
@@ -10,11 +11,20 @@ import { fenceLoopLimits } from "../../model/definition/fence-loop.ts";
 import { configuredGraceMs } from "../../model/definition/grace-period.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import type { FencingState } from "../fencing/fencing-state.ts";
 import { propertyOf } from "./cluster-properties.ts";
 
+export interface KnownFenceAgents {
+  /** The metadata of the fence agents that have been read so far. */
+  readonly agentFacts: ReadonlyMap<string, FenceAgentFacts>;
+}
+
+interface FencerSetup extends KnownFenceAgents {
+  /** The nodes with a usable watchdog in the fencer's latest configuration. */
+  watchdogTargets: string;
+}
+
 /** The attribute in which a node says after how many milliseconds its watchdog fires; 0: it has none. */
-export const ATTRIBUTE = "#watchdog";
+export const WATCHDOG_ATTRIBUTE = "#watchdog";
 
 /** The name of the device that is no device: the wait for a node's own watchdog. */
 export const WATCHDOG = "watchdog";
@@ -33,16 +43,18 @@ export function watchdogTargets(node: NodeFacts): string[] {
   const { advertIntervalMs } = definition.messaging;
   if (wait === 0 || watchdogTimes(wait, advertIntervalMs) === undefined) return [];
   const names = definition.nodes.map((each) => each.name);
-  return names.filter((name) => isProven(Number(kept(node, name) ?? 0), wait, advertIntervalMs));
+  return names.filter((name) =>
+    isProven(Number(recordedWatchdog(node, name) ?? 0), wait, advertIntervalMs),
+  );
 }
 
-export function kept(node: NodeFacts, name: string): string | undefined {
+export function recordedWatchdog(node: NodeFacts, name: string): string | undefined {
   const { attributes = [] } = node.cib;
-  return attributes.find((each) => each.node === name && each.name === ATTRIBUTE)?.value;
+  return attributes.find((each) => each.node === name && each.name === WATCHDOG_ATTRIBUTE)?.value;
 }
 
 /** The fencing settings with the watchdog as the last level of every node that has one. */
-export function withWatchdog(node: NodeFacts, fencing: FencingState): FencingSettings {
+export function withWatchdog(node: NodeFacts, fencing: FencerSetup): FencingSettings {
   const settings = withAgentFacts(node, fencing);
   const targets = watchdogTargets(node);
   fencing.watchdogTargets = targets.join(" ");
@@ -70,13 +82,13 @@ export function withWatchdog(node: NodeFacts, fencing: FencingState): FencingSet
 }
 
 /** The definition's devices, with what their agents' metadata says where the definition does not. */
-export function withAgentFacts(node: NodeFacts, fencing: FencingState): FencingSettings {
+export function withAgentFacts(node: NodeFacts, fencing: KnownFenceAgents): FencingSettings {
   const settings = node.definition.fencing;
   const devices = settings.devices.map((device) => withFacts(device, fencing));
   return { ...settings, devices };
 }
 
-function withFacts(device: FencingDevice, fencing: FencingState): FencingDevice {
+function withFacts(device: FencingDevice, fencing: KnownFenceAgents): FencingDevice {
   const facts = fencing.agentFacts.get(device.agent);
   if (facts === undefined) return device;
   const { powerTimeout } = facts;
@@ -87,7 +99,7 @@ function withFacts(device: FencingDevice, fencing: FencingState): FencingDevice 
   return { ...device, options };
 }
 
-export function configureFencing(node: ThisNode, fencing: FencingState): void {
+export function configureFencing(node: ThisNode, fencing: FencerSetup): void {
   const settings = withWatchdog(node, fencing);
   const loop = fenceLoopLimits(node.definition.policy.properties);
   node.events.add("fencer", { kind: "configure", settings, loop });

@@ -5,8 +5,7 @@ import type { View } from "../../membership/view.ts";
 import type { LeftActive } from "../../model/cluster/cluster-status.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
-import type { ResourceDefinition } from "../../model/definition/policy-definition.ts";
-import { primitivesOf } from "../reports/resource-reports.ts";
+import { primitivesIn, type ResourceDefinition } from "../../model/definition/policy-definition.ts";
 import { propertyOf, withProperty } from "./cluster-properties.ts";
 
 /** Where the definition says nothing of priority-fencing-delay. */
@@ -75,7 +74,7 @@ function exclusivePrimitives({
   policy,
 }: Definition): { id: string; role: string; priority: number }[] {
   return policy.resources.filter(isExclusive).flatMap((resource) =>
-    primitivesOf([resource]).map((primitive) => ({
+    primitivesIn(resource).map((primitive) => ({
       id: primitive.id,
       role: resource.kind === "clone" ? "Promoted" : "Started",
       priority: metaNumber(primitive, "priority") ?? metaNumber(resource, "priority") ?? 0,

@@ -1,10 +1,8 @@
 import type { Millis } from "../../core/units.ts";
 import type { MessagingConfig } from "../../model/cluster/peer.ts";
 import type { Definition } from "../../model/definition/definition.ts";
-import { startsUnfenced } from "../peers/lost-quorum.ts";
-import { arbitrationSettings } from "../peers/tie-breaker-input.ts";
-import { isPlainMajority } from "../standing/standing-order.ts";
 import { watchdogWait } from "./fencer-settings.ts";
+import { arbitrationSettings, isPlainMajority, startsUnfenced } from "./quorum-policy.ts";
 
 /**
  * Three default intervals. A shorter interval is for noticing cables and power sooner: it does not shorten the time
@@ -21,13 +19,13 @@ const STALL_FLOOR_MS: Millis = 300;
 export function hostPatience(
   definition: Definition,
 ): Pick<MessagingConfig, "waitsForHosts" | "stallFloorMs"> {
-  if (countsOnLettingGo(definition))
-    return outlastsAnyNode(definition) ? { waitsForHosts: "one" } : {};
+  if (reliesOnTimelyRelease(definition))
+    return survivesAnySingleLoss(definition) ? { waitsForHosts: "one" } : {};
   if (watchdogWait(definition) > 0) return { waitsForHosts: "all" };
   return { waitsForHosts: "all", stallFloorMs: STALL_FLOOR_MS };
 }
 
-function countsOnLettingGo(definition: Definition): boolean {
+function reliesOnTimelyRelease(definition: Definition): boolean {
   const { fencingEnabled, harmlessTwice, noQuorumPolicy } = definition.choices;
   if (harmlessTwice || noQuorumPolicy === "freeze") return false;
   if (noQuorumPolicy === "ignore" && arbitrationSettings(definition).means === undefined)
@@ -35,7 +33,7 @@ function countsOnLettingGo(definition: Definition): boolean {
   return !fencingEnabled || startsUnfenced(definition);
 }
 
-function outlastsAnyNode(definition: Definition): boolean {
+function survivesAnySingleLoss(definition: Definition): boolean {
   const names = definition.nodes.map(({ name }) => name);
   const without = (lost: string) => names.filter((name) => name !== lost);
   return names.every((lost) => isPlainMajority({ definition }, without(lost)));

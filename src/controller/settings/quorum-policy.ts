@@ -1,5 +1,9 @@
+import type { ArbitrationSettings } from "../../membership/split-arbitration.ts";
 import type { View } from "../../membership/view.ts";
 import type { Definition } from "../../model/definition/definition.ts";
+import type { ResourceDefinition } from "../../model/definition/policy-definition.ts";
+import type { AttributeSet } from "../../model/definition/rule.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
 import { withProperty } from "./cluster-properties.ts";
 
 /**
@@ -20,4 +24,50 @@ export function underArbitration<Policy extends { readonly policy: Definition["p
     reason === "tie-break-refused" || (isExclusive && reason === "tie-break-unknown");
   if (!isBarred) return inForce;
   return { ...inForce, policy: withProperty(inForce.policy, "no-quorum-policy", "stop") };
+}
+
+/** Whether these have more than half of all votes, with no help of any option of quorum. */
+export function isPlainMajority(
+  node: Pick<NodeFacts, "definition">,
+  members: readonly string[],
+): boolean {
+  const { nodes, quorum } = node.definition;
+  const sum = (names?: readonly string[]) =>
+    nodes
+      .filter(({ name }) => names === undefined || names.includes(name))
+      .reduce((votes, each) => votes + each.votes, 0);
+  return 2 * sum(members) > Math.max(sum(), quorum.expectedVotes ?? 0);
+}
+
+/** How often a tie-breaker is asked while nothing is to be decided. */
+const POLL_MS = 2_000;
+
+/** How long an answer may take: a round trip and a write; for ping, a second and the process. */
+const RETRY_MS = { arbiter: 250, disk: 1_000, ping: 1_500 } as const;
+
+/** The tie-breaker of a definition. Of several, the one that can decide alone. */
+export function arbitrationSettings(definition: Pick<Definition, "quorum">): ArbitrationSettings {
+  const { arbiter, disk, pingTargets } = definition.quorum;
+  const pollMs = POLL_MS;
+  if (arbiter !== undefined) {
+    return { means: "arbiter", place: arbiter, pollMs, retryMs: RETRY_MS.arbiter };
+  }
+  if (disk !== undefined) return { means: "disk", place: disk, pollMs, retryMs: RETRY_MS.disk };
+  const place = pingTargets.join(", ");
+  const means = pingTargets.length > 0 ? "ping" : undefined;
+  return { means, place, pollMs, retryMs: RETRY_MS.ping };
+}
+
+/** Whether the others start something before this node is off. What requires nothing keeps running here, too. */
+export function startsUnfenced({ policy }: Definition): boolean {
+  const resources = [...policy.resources, ...policy.templates];
+  const sets = [...policy.resourceDefaults, ...resources.flatMap(metaOf)];
+  return sets.some(({ values }) => values.get("requires")?.toLowerCase() === "quorum");
+}
+
+function metaOf(resource: ResourceDefinition): AttributeSet[] {
+  if (resource.kind === "primitive") return [...resource.meta];
+  const { meta } = resource;
+  if (resource.kind === "group") return [...meta, ...resource.members.flatMap(metaOf)];
+  return [...meta, ...(resource.child === undefined ? [] : metaOf(resource.child))];
 }

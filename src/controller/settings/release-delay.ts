@@ -34,3 +34,17 @@ function instancesOf(resource: ResourceDefinition, definition: Definition): numb
     }
   }
 }
+
+/** Without fencing, a node waits this many intervals for a lost quorum (`lost-quorum.ts`). */
+export const UNFENCED_INTERVALS = 1 / 2;
+
+/** So much later than this node misses another, that one has begun to let go. */
+export function releaseDelayMs(definition: Definition): Millis {
+  return noticeMs(definition) + planningMs(definition);
+}
+
+/** So much later than this node misses another, that one knows that it must let go. */
+export function noticeMs(definition: Definition): Millis {
+  const intervals = 1 + UNFENCED_INTERVALS;
+  return intervals * definition.messaging.advertIntervalMs;
+}

@@ -23,7 +23,7 @@ const STEPS = [
 ];
 
 /** The part of the usual work that a node of this load can take; 1: all of it. */
-export function partFor(loadPerCore: number, policy: PolicyDefinition): number {
+export function workShareFor(loadPerCore: number, policy: PolicyDefinition): number {
   const threshold = thresholdOf(policy);
   if (threshold <= 0) return 1;
   return STEPS.find(({ above }) => loadPerCore > above * threshold)?.part ?? 1;

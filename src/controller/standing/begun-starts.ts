@@ -5,7 +5,7 @@ import type { OperationResult } from "../../model/agents/operation.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { Coordination, NodeMessage } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import type { HeardLast } from "../peers/node-contact.ts";
+import type { LastContacts } from "../peers/node-contact.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 import type { AllowedStarts } from "./held-orders.ts";
 
@@ -37,35 +37,35 @@ export class BegunStarts {
 /** Begins the first of what is due. Its outputs are to be carried out before `carryOutRest` is called. */
 export function carryOut(
   node: ThisNode,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   begun: BegunStarts,
   { lost, starts, allowedUntil }: AllowedStarts,
-  heardLast: HeardLast,
+  lastContacts: LastContacts,
 ): void {
-  const missedAt = node.clock.wall(heardLast.down(lost)?.at ?? node.now);
-  const isActive = new Set(member.activeResources());
+  const missedAt = node.clock.wall(lastContacts.down(lost)?.at ?? node.now);
+  const isActive = new Set(executor.activeResources());
   begun.starts.clear();
   begun.justAt = node.now;
   const due = starts.filter(({ resource }) => !isActive.has(resource));
-  begin(node, member, begun, { lost, missedAt, starts: due.slice(0, 1) });
+  begin(node, executor, begun, { lost, missedAt, starts: due.slice(0, 1) });
   begun.rest = { lost, missedAt, allowedUntil, starts: due.slice(1) };
 }
 
 /** The others are written down together. If the lease has run out meanwhile, they are left to the DC. */
-export function carryOutRest(node: ThisNode, member: OrderExecutor, begun: BegunStarts): void {
+export function carryOutRest(node: ThisNode, executor: OrderExecutor, begun: BegunStarts): void {
   const { rest } = begun;
   begun.rest = undefined;
-  if (rest !== undefined && node.now < rest.allowedUntil) begin(node, member, begun, rest);
+  if (rest !== undefined && node.now < rest.allowedUntil) begin(node, executor, begun, rest);
 }
 
 function begin(
   node: ThisNode,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   begun: BegunStarts,
   { lost, missedAt, starts }: StartsForLoss,
 ): void {
   if (starts.length === 0) return;
-  const requests = starts.map((request) => ({ ...request, term: member.term }));
+  const requests = starts.map((request) => ({ ...request, term: executor.term }));
   node.events.add("lrm", { kind: "execute-all", requests });
   for (const { resource, key } of starts) {
     begun.starts.set(resource, { key, lost, at: node.now, isTold: false });
@@ -79,7 +79,7 @@ function begin(
 /** The result of a start by a standing order says so, for the timeline; other messages stay as they are. */
 export function withCause(
   node: NodeFacts,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   begun: BegunStarts,
   message: NodeMessage,
 ): NodeMessage {
@@ -89,7 +89,7 @@ export function withCause(
   if (start?.key !== key) return message;
   start.isTold = true;
   const agoMs = Math.round(node.now - start.at);
-  const { runs } = member.status().history.find((each) => each.resource === resource) ?? {};
+  const { runs } = executor.status().history.find((each) => each.resource === resource) ?? {};
   const tookMs = runs?.find(({ standingFor }) => standingFor !== undefined)?.tookMs ?? agoMs;
   return { ...message, standing: { lost: start.lost, agoMs, tookMs } };
 }
@@ -97,7 +97,7 @@ export function withCause(
 /** The DC orders a start that this node has carried out by itself: it gets the result of that one. */
 export function answeredAlready(
   node: ThisNode,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   begun: BegunStarts,
   from: string,
   { by, order }: Extract<NodeMessage, { t: "order" }>,
@@ -105,44 +105,44 @@ export function answeredAlready(
   if (order.kind !== "execute" || order.request.operation !== "start") return false;
   const { resource, key, term, digest } = order.request;
   const start = begun.starts.get(resource);
-  if (start === undefined || member.coordinator !== from) return false;
-  const result = resultOf(node, member, resource, start.key);
+  if (start === undefined || executor.coordinator !== from) return false;
+  const result = resultOf(node, executor, resource, start.key);
   const { rc, status, digest: started } = result?.record ?? {};
   const isStarted = rc === OCF.success && status === EXECUTION.done && started === digest;
-  if (result === undefined || !isStarted || !member.activeResources().includes(resource)) {
+  if (result === undefined || !isStarted || !executor.activeResources().includes(resource)) {
     return false;
   }
   begun.starts.delete(resource);
-  node.tell(from, { t: "result", by, result: { ...result, key, term } });
+  node.send(from, { t: "result", by, result: { ...result, key, term } });
   return true;
 }
 
 /** What came of a start; undefined: it has not ended, or something else was done since. */
 function resultOf(
   node: NodeFacts,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   resource: string,
   key: string,
 ): OperationResult | undefined {
-  const { history } = member.status();
+  const { history } = executor.status();
   const operations = history.find((each) => each.resource === resource)?.operations;
   const record = operations?.find(({ transitionKey }) => transitionKey === key);
   if (record === undefined || record.status === EXECUTION.pending) return undefined;
-  return { key, term: member.term, node: node.self, resource, record };
+  return { key, term: executor.term, node: node.self, resource, record };
 }
 
 /** The new DC learns what was started before it was there. */
 export function tellStandingResults(
   node: ThisNode,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   begun: BegunStarts,
   by: Coordination,
 ): void {
-  const { coordinator } = member;
+  const { coordinator } = executor;
   if (coordinator === undefined) return;
   for (const [resource, { key, isTold }] of begun.starts) {
-    const result = isTold ? undefined : resultOf(node, member, resource, key);
+    const result = isTold ? undefined : resultOf(node, executor, resource, key);
     if (result === undefined) continue;
-    node.tell(coordinator, withCause(node, member, begun, { t: "result", by, result }));
+    node.send(coordinator, withCause(node, executor, begun, { t: "result", by, result }));
   }
 }

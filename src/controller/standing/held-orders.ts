@@ -4,22 +4,15 @@ import type { Instant } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
 import type { OperationRequest } from "../../model/agents/operation.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
-import type { Coordination } from "../contracts/node-message.ts";
+import type { Coordination, StandingMessage, StandingOrders } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
 import type { LeaveSequence } from "../leadership/leave-sequence.ts";
 import type { Peers } from "../peers/peers.ts";
 import { noQuorumPolicyOf } from "../peers/planning-gate.ts";
+import { isPlainMajority } from "../settings/quorum-policy.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
-import {
-  ASK_MS,
-  goesOnAlone,
-  isPlainMajority,
-  leaseMs,
-  type StandingMessage,
-  type StandingOrders,
-  UNKNOWN_ID,
-} from "./standing-order.ts";
+import { ASK_MS, goesOnAlone, leaseMs, UNKNOWN_ID } from "./standing-order.ts";
 
 /** The event of the note by which a node says what it would start. */
 export const ORDERS_HELD = "standing-orders-held";
@@ -161,14 +154,14 @@ function isForeseen(
 /** Takes what the DC says of standing orders. */
 export function standingOrdered(
   node: ThisNode,
-  member: OrderExecutor,
+  executor: OrderExecutor,
   held: HeldOrders,
   from: string,
   message: Extract<StandingMessage, { t: "standing" | "standing-lease" }>,
 ): void {
   const { by, id } = message;
   // It will say so again once this node serves it.
-  if (member.coordinator !== from || by.acting || by.term < member.term) return;
+  if (executor.coordinator !== from || by.acting || by.term < executor.term) return;
   if (message.t === "standing-lease") {
     const isFirst = !held.isAllowed(node.now);
     held.allowed(id, message.at + leaseMs(node));
@@ -179,7 +172,7 @@ export function standingOrdered(
   else held.hold({ id, orders: message.orders });
   held.ask(node.now);
   // What was begun before is in the status that goes first.
-  node.events.later(() => node.tell(from, { t: "standing-held", by, id, at: node.now }));
+  node.events.later(() => node.send(from, { t: "standing-held", by, id, at: node.now }));
 }
 
 function tellHeld(node: ThisNode, held: HeldOrders): void {
@@ -199,7 +192,7 @@ export function tellDueStarts(
 ): void {
   held.collected(by);
   if (held.due === undefined || by.acting) return;
-  node.tell(from, { t: "standing-held", by, id: UNKNOWN_ID, at: node.now });
+  node.send(from, { t: "standing-held", by, id: UNKNOWN_ID, at: node.now });
 }
 
 /** As the member that it is now; what it holds is another matter. */
@@ -207,25 +200,30 @@ export function mayActAlone(
   node: NodeFacts,
   { membership, links, cutOff }: Peers,
   leave: LeaveSequence,
-  force: ActiveDefinition,
+  activeDefinition: ActiveDefinition,
 ): boolean {
   const { view } = node;
-  if (view === undefined || leave.active || force.leftOutBy !== undefined || !force.committed)
+  if (
+    view === undefined ||
+    leave.active ||
+    activeDefinition.leftOutBy !== undefined ||
+    !activeDefinition.committed
+  )
     return false;
   if (view.quorum.quorate) return isPlainMajority(node, view.members);
   return (
     goesOnAlone(node, view.members) &&
-    noQuorumPolicyOf(node, membership, links, cutOff, force) === "ignore"
+    noQuorumPolicyOf(node, membership, links, cutOff, activeDefinition) === "ignore"
   );
 }
 
 /** To be called after every step: asks whether what is held still holds. */
-export function askForLease(node: ThisNode, member: OrderExecutor, held: HeldOrders): void {
+export function askForLease(node: ThisNode, executor: OrderExecutor, held: HeldOrders): void {
   const { now } = node;
-  const dc = member.coordinator;
+  const dc = executor.coordinator;
   if (!held.isToAsk(now)) return;
   const id = held.ask(now);
   if (id === undefined || dc === undefined) return;
-  const by = { term: member.term, acting: false };
-  node.tell(dc, { t: "standing-held", by, id, at: now });
+  const by = { term: executor.term, acting: false };
+  node.send(dc, { t: "standing-held", by, id, at: now });
 }

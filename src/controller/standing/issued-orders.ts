@@ -6,20 +6,22 @@ import type { Plan } from "../../model/reports/plan.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import { buildCommand } from "../../transition/requests.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
+import {
+  STANDING_KEY,
+  type StandingMessage,
+  type StandingOrders,
+} from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { peerGraceMs } from "../grace/grace-agreement.ts";
 import type { Peers } from "../peers/peers.ts";
 import { awaitsLost } from "../peers/planning-gate.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
 import { propertyOf } from "../settings/cluster-properties.ts";
+import { isPlainMajority } from "../settings/quorum-policy.ts";
 import { firstStarts, withinLimits } from "./first-starts.ts";
 import {
   goesOnAlone,
-  isPlainMajority,
   STANDING,
-  STANDING_KEY,
-  type StandingMessage,
-  type StandingOrders,
   UNKNOWN_ID,
   waitMs,
   wantsStandingOrders,
@@ -154,7 +156,7 @@ function issue(
   const orders = { members, cibIndex: node.cib.index, revision, starts };
   const given = { orders, state: foreseen.state };
   issued.set(name, { id, given, ...(until === undefined ? {} : { until }) });
-  node.tell(name, { t: "standing", by, id, orders });
+  node.send(name, { t: "standing", by, id, orders });
 }
 
 function withdraw(node: ThisNode, issued: IssuedOrders, name: string): void {
@@ -165,7 +167,7 @@ function withdraw(node: ThisNode, issued: IssuedOrders, name: string): void {
   const isAgain = known?.withdrawnAt !== undefined;
   const id = known !== undefined && isAgain ? known.id : issued.nextId();
   issued.set(name, { ...known, id, withdrawnAt: now });
-  node.tell(name, { t: "standing", by, id });
+  node.send(name, { t: "standing", by, id });
 }
 
 /** A member says what it holds: it may act by that if it still holds good, or has nothing to act by any more. */
@@ -194,7 +196,7 @@ export function ordersHeld(
       return;
     }
     issued.set(from, { ...known, until: now + waitMs(node) });
-    node.tell(from, { t: "standing-lease", by, id, at });
+    node.send(from, { t: "standing-lease", by, id, at });
   }
 }
 

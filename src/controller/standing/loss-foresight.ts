@@ -1,12 +1,12 @@
 import type { Instant, Millis } from "../../core/units.ts";
 import type { Plan } from "../../model/reports/plan.ts";
+import type { CalmInput } from "../contracts/machine-inputs.ts";
 import { isDc } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ReplicatedCib } from "../definition/replicated-cib.ts";
-import type { CalmInput } from "../leadership/dc-choice.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
 import { leftActiveOn } from "../planning/left-active.ts";
-import { isQuorateWithout, withoutNode } from "../requests/what-if-requests.ts";
+import { isQuorateWithout, withoutNode } from "../planning/what-if-plans.ts";
 import { type IssuedOrders, issueOrders } from "./issued-orders.ts";
 import { goesOnAlone, wantsStandingOrders } from "./standing-order.ts";
 

@@ -1,11 +1,9 @@
-import type { Instant, Millis } from "../../core/units.ts";
+import type { Millis } from "../../core/units.ts";
 import { parseBoolean } from "../../core/written-boolean.ts";
-import type { OperationRequest } from "../../model/agents/operation.ts";
 import type { Feature } from "../../model/cluster/feature.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
-import type { Coordination } from "../contracts/node-message.ts";
-import { arbitrationSettings } from "../peers/tie-breaker-input.ts";
 import { propertyOf } from "../settings/cluster-properties.ts";
+import { arbitrationSettings } from "../settings/quorum-policy.ts";
 
 /*
  * Standing orders: what a member is to start by itself when exactly one other member is lost.
@@ -35,52 +33,7 @@ import { propertyOf } from "../settings/cluster-properties.ts";
  * 6. Orders that became void by a change that needed no plan are given anew when their holder asks.
  */
 
-/** What one member holds. */
-export interface StandingOrders {
-  /** The view with the incarnations, the member included. */
-  readonly members: Readonly<Record<string, number>>;
-  readonly cibIndex: number;
-  /** Of the member's own status. */
-  readonly revision: number;
-  /** By the node that is lost: what the member starts then. */
-  readonly starts: Readonly<Record<string, readonly OperationRequest[]>>;
-}
-
-/** Only to and from nodes that have the feature. */
-export type StandingMessage =
-  /** DC to member: hold these, and no others. Without `orders`: hold none. */
-  | {
-      readonly t: "standing";
-      readonly by: Coordination;
-      readonly id: number;
-      readonly orders?: StandingOrders;
-    }
-  /** Member to DC: I hold what you sent under that id. `at`: by my clock. */
-  | {
-      readonly t: "standing-held";
-      readonly by: Coordination;
-      readonly id: number;
-      readonly at: Instant;
-    }
-  /** DC to member: you may act by it. With the time of the question that it answers. */
-  | {
-      readonly t: "standing-lease";
-      readonly by: Coordination;
-      readonly id: number;
-      readonly at: Instant;
-    };
-
-/** A start was begun by a standing order, so long ago. */
-export interface StandingCause {
-  readonly lost: string;
-  readonly agoMs: Millis;
-  readonly tookMs: Millis;
-}
-
 export const STANDING: Feature = "standing-checked";
-
-/** How the keys of their requests begin. */
-export const STANDING_KEY = "standing/";
 
 /** The id of orders that another DC gave. */
 export const UNKNOWN_ID = 0;
@@ -112,19 +65,6 @@ export function wantsStandingOrders(node: NodeFacts): boolean {
   const { policy, choices } = node.definition;
   const text = propertyOf(policy, "standing-orders");
   return !choices.fencingEnabled && parseBoolean(text) !== false;
-}
-
-/** Whether these have more than half of all votes, with no help of any option of quorum. */
-export function isPlainMajority(
-  node: Pick<NodeFacts, "definition">,
-  members: readonly string[],
-): boolean {
-  const { nodes, quorum } = node.definition;
-  const sum = (names?: readonly string[]) =>
-    nodes
-      .filter(({ name }) => names === undefined || names.includes(name))
-      .reduce((votes, each) => votes + each.votes, 0);
-  return 2 * sum(members) > Math.max(sum(), quorum.expectedVotes ?? 0);
 }
 
 /**

@@ -5,12 +5,14 @@ import type { Coordinator } from "../planning/coordinator.ts";
 import { BegunStarts } from "./begun-starts.ts";
 import { HeldOrders } from "./held-orders.ts";
 import { awaitsStandingOrders, IssuedOrders, nextIssuedDeadline } from "./issued-orders.ts";
+import { Foresight } from "./loss-foresight.ts";
 
 /** The standing orders of a node: those that it holds, what it did by them, and, while it is DC, those that it gave. */
 export class StandingParts {
   readonly held = new HeldOrders();
   readonly begun = new BegunStarts();
   readonly issued = new IssuedOrders();
+  readonly foresight = new Foresight();
 
   /** Nothing may be planned now. */
   delaysPlans(node: NodeFacts, coordinator: Coordinator): boolean {
@@ -19,6 +21,7 @@ export class StandingParts {
 
   nextDeadline(node: NodeFacts, coordinator: Coordinator): Instant | undefined {
     return earliest([
+      this.foresight.nextDeadline(),
       this.begun.justAt,
       this.held.nextDeadline(node.now),
       nextIssuedDeadline(node, coordinator, this.issued),

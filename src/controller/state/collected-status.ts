@@ -1,7 +1,7 @@
 import type { Instant } from "../../core/units.ts";
 import { timeoutOf } from "../../lrm/advertised-timeouts.ts";
 import type { LocalStatus } from "../../model/agents/operation.ts";
-import type { TicketRecord } from "../../model/cluster/cib.ts";
+import type { Cib, TicketRecord } from "../../model/cluster/cib.ts";
 import type {
   ClusterStatus,
   LeftActive,
@@ -283,7 +283,7 @@ export class CollectedStatus {
 }
 
 /** Marks alone change nothing, and a node that was told that it may go needs no second word. */
-export function isNews(action: PlanAction, status: CollectedStatus): boolean {
+export function isEffective(action: PlanAction, status: CollectedStatus): boolean {
   if (action.kind === "pseudo") return false;
   return !(action.operation === "do_shutdown" && status.isReleased(action.node ?? ""));
 }
@@ -291,4 +291,15 @@ export function isNews(action: PlanAction, status: CollectedStatus): boolean {
 function keysOn(node: string, inFlight: readonly InFlightAction[]): string[] {
   const there = ({ action }: InFlightAction) => action.kind !== "fence" && action.node === node;
   return inFlight.filter(there).map(({ key }) => key);
+}
+
+/** Every ticket that a constraint needs, or that was once granted, by name. */
+export function ticketsKnown(cib: Cib, policy: PolicyDefinition): TicketRecord[] {
+  const tickets = new Map<string, TicketRecord>();
+  for (const each of policy.constraints) {
+    if (each.kind !== "ticket") continue;
+    tickets.set(each.ticket, { id: each.ticket, granted: false, standby: false });
+  }
+  for (const ticket of cib.tickets) tickets.set(ticket.id, ticket);
+  return [...tickets.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
 }

@@ -4,14 +4,13 @@ import { EXECUTION } from "../../model/agents/exit-code.ts";
 import type { LocalStatus } from "../../model/agents/operation.ts";
 import type { OperationRecord } from "../../model/cluster/cluster-status.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
-import type {
-  PolicyDefinition,
-  PrimitiveDefinition,
+import {
+  type PolicyDefinition,
+  type PrimitiveDefinition,
+  primitivesIn,
 } from "../../model/definition/policy-definition.ts";
 import type { Placement, Plan } from "../../model/reports/plan.ts";
-
 import { foundRunning } from "../../transition/outcome.ts";
-import { primitivesOf } from "../reports/resource-reports.ts";
 import { metaValue } from "./failure-reports.ts";
 
 /** A failure that a node remembers of one of its resources. */
@@ -51,14 +50,14 @@ export function failedResources(
   if (failures.length === 0) return [];
   const found = removedResources(policy, plan, failures);
   for (const resource of policy.resources) {
-    const primitives = new Map(primitivesOf([resource]).map((each) => [each.id, each]));
+    const primitives = new Map(primitivesIn(resource).map((each) => [each.id, each]));
     const own = failures.filter((failure) => {
-      const primitive = primitives.get(withoutNumber(failure.resource));
+      const primitive = primitives.get(resourceIdOf(failure.resource));
       return primitive !== undefined && isTriedAgain(policy, primitive, failure);
     });
     if (own.length === 0) continue;
     const placements = plan.placements.filter((each) =>
-      primitives.has(withoutNumber(each.resource)),
+      primitives.has(resourceIdOf(each.resource)),
     );
     if (isIncomplete(placements)) found.push({ id: resource.id, failures: own });
   }
@@ -72,10 +71,10 @@ function removedResources(
   failures: readonly RememberedFailure[],
 ): FailedResource[] {
   const removed = plan.placements.filter(({ orphan, blocked }) => orphan && blocked);
-  const ids = [...new Set(removed.map(({ resource }) => withoutNumber(resource)))];
+  const ids = [...new Set(removed.map(({ resource }) => resourceIdOf(resource)))];
   return ids.flatMap((id) => {
     const own = failures.filter((failure) => {
-      const isStop = failure.failedStop !== undefined && withoutNumber(failure.resource) === id;
+      const isStop = failure.failedStop !== undefined && resourceIdOf(failure.resource) === id;
       return isStop && isTriedAgain(policy, undefined, failure);
     });
     return own.length === 0 ? [] : [{ id, failures: own }];
@@ -87,16 +86,11 @@ export function failedStops(
   policy: PolicyDefinition,
   status: LocalStatus | undefined,
 ): RememberedFailure[] {
-  const primitives = new Map(primitivesOf(policy.resources).map((each) => [each.id, each]));
+  const primitives = new Map(policy.resources.flatMap(primitivesIn).map((each) => [each.id, each]));
   return failuresOn(status?.node ?? "", status).filter((failure) => {
-    const primitive = primitives.get(withoutNumber(failure.resource));
+    const primitive = primitives.get(resourceIdOf(failure.resource));
     return failure.failedStop !== undefined && isTriedAgain(policy, primitive, failure);
   });
-}
-
-/** `web:1` is an instance of `web`. */
-export function withoutNumber(resource: string): string {
-  return resourceIdOf(resource);
 }
 
 const FAILCOUNT = /^fail-count-(.+)#(.+)_(\d+)$/;

@@ -1,4 +1,3 @@
-import type { WallTime } from "../../core/units.ts";
 import { parseDuration } from "../../core/written-duration.ts";
 import { describeResult, EXECUTION } from "../../model/agents/exit-code.ts";
 import type { LocalStatus } from "../../model/agents/operation.ts";
@@ -144,5 +143,3 @@ export function chainTo(
   }
   return [];
 }
-
-export type { WallTime };

@@ -5,8 +5,9 @@ import type {
   NodeStatus,
   OperationRecord,
 } from "../../model/cluster/cluster-status.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { Placement, Plan } from "../../model/reports/plan.ts";
-import { type RememberedFailure, withoutNumber } from "./failed-resources.ts";
+import type { RememberedFailure } from "./failed-resources.ts";
 
 /** Statuses and plans as they would be if some failures were forgotten. */
 
@@ -32,7 +33,7 @@ export function isActive(plan: Plan, { node, resource }: RememberedFailure): boo
 
 /** Instances that are all alike are recorded without a number. */
 function isSame(placement: Placement, recorded: string): boolean {
-  return placement.resource === recorded || withoutNumber(placement.resource) === recorded;
+  return placement.resource === recorded || resourceIdOf(placement.resource) === recorded;
 }
 
 function forget(node: NodeStatus, { resource }: RememberedFailure, active: boolean): NodeStatus {
@@ -126,7 +127,7 @@ export function gainedNodes(
 function presence(plan: Plan, primitives: ReadonlySet<string>): Map<string, number> {
   const found = new Map<string, number>();
   for (const { resource, next } of plan.placements) {
-    if (!primitives.has(withoutNumber(resource))) continue;
+    if (!primitives.has(resourceIdOf(resource))) continue;
     const weight = next.role === "Promoted" ? 2 : 1;
     for (const node of next.nodes) found.set(node, (found.get(node) ?? 0) + weight);
   }

@@ -8,6 +8,7 @@ import type { AgentCommand, LocalStatus } from "../../model/agents/operation.ts"
 import type { LeftActive } from "../../model/cluster/cluster-status.ts";
 import { FEATURES } from "../../model/cluster/feature.ts";
 import { keptNote } from "../contracts/kept-resources.ts";
+import type { MemberInput } from "../contracts/machine-inputs.ts";
 import type { Coordination, NodeMessage, NodeOrder } from "../contracts/node-message.ts";
 import { statusDelta } from "../contracts/status-delta.ts";
 
@@ -21,26 +22,6 @@ export type MemberOutput =
   | Extract<NodeOrder, { kind: "cut-off" | "announce" }>
   | { readonly kind: "all-stopped"; readonly failed: readonly string[] }
   | Note;
-
-/** What a coordinator wants of this node. */
-export type MemberInput =
-  /** Its status, and to give it orders. `held`: keys of orders that this node has taken and not begun. */
-  | {
-      readonly kind: "collect";
-      readonly from: string;
-      readonly by: Coordination;
-      readonly held: readonly string[];
-    }
-  /** That node is no longer a member: it gives no orders here. */
-  | { readonly kind: "node-lost"; readonly node: string }
-  /** Its status alone: the coordinator gives no orders here. */
-  | { readonly kind: "show"; readonly from: string; readonly by: Coordination }
-  | {
-      readonly kind: "order";
-      readonly from: string;
-      readonly by: Coordination;
-      readonly order: NodeOrder;
-    };
 
 /**
  * What a node does for its coordinator: reports its status, obeys its orders, and refuses those of
@@ -222,17 +203,12 @@ export class OrderExecutor {
   }
 
   #stale(from: string, by: Coordination): Note {
-    return note(
-      "debug",
-      "order-refused",
-      `an order of ${from} in term ${by.term} is ignored here`,
-      {
-        from,
-        term: by.term,
-        serves: this.#serves?.node,
-        current: this.#term,
-      },
-    );
+    return note("debug", "order-refused", `ignored an order from ${from} in term ${by.term}`, {
+      from,
+      term: by.term,
+      serves: this.#serves?.node,
+      current: this.#term,
+    });
   }
 
   #fromLrm(output: LocalOutput): MemberOutput[] {

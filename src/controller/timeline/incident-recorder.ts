@@ -12,7 +12,6 @@ import type {
 } from "../../model/reports/timeline-fact.ts";
 import { changesWords, firstChanges } from "../../model/text/change-words.ts";
 import { isChange } from "../../model/text/operation-words.ts";
-import type { StandingCause } from "../standing/standing-order.ts";
 import { OperationTimes } from "./operation-times.ts";
 import { StayingCopies } from "./staying-copies.ts";
 import { Timeline } from "./timeline.ts";
@@ -192,4 +191,11 @@ export class IncidentRecorder {
     this.#startedAlone.clear();
     for (const entry of this.timeline.stable(wall, left)) this.#publish(entry);
   }
+}
+
+/** A start was begun by a standing order, so long ago. */
+export interface StandingCause {
+  readonly lost: string;
+  readonly agoMs: Millis;
+  readonly tookMs: Millis;
 }
