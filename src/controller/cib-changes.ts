@@ -6,7 +6,7 @@ import type { ReplicatedCib, ReplicatedCibOutput } from "./definition/replicated
 import type { Leadership } from "./leadership/node-leadership.ts";
 import { noteWriteFailure, type Trust } from "./peers/node-trust.ts";
 
-/** The disk refuses: this node takes no part in decisions until it can write again. */
+/** Handles a failed write. This node takes no part in decisions until it can write again. */
 export function storeFailed(node: ThisNode, trust: Trust, message: string): void {
   node.out.push(
     note("error", "storage", `cannot write to the state directory: ${message}`, {
@@ -17,12 +17,13 @@ export function storeFailed(node: ThisNode, trust: Trust, message: string): void
   node.events.add("cib", { kind: "storage-trouble", on: true, message });
 }
 
-/** As DAEMON_EXIT.stayDown: systemd does not start it again, a person must look. */
+/** Equals DAEMON_EXIT.stayDown: systemd does not restart the daemon. */
 const STAY_DOWN = 100;
 
 /**
- * Nodes of a later release have given up the format that this one reads, which they may do once all are
- * upgraded. What this node runs would be by an old definition, so its guardian stops it.
+ * Exits because a later release has replaced the format that this release reads, which it may do
+ * once all nodes are upgraded. The guardian stops the resources, since they follow an old
+ * definition.
  */
 export function stayDown(node: ThisNode, reason: string): void {
   const hint = "upgrade paceline on this node; its state directory is kept as it is";
@@ -30,7 +31,7 @@ export function stayDown(node: ThisNode, reason: string): void {
   node.out.push({ kind: "exit", code: STAY_DOWN, reason, guardMs: 0 });
 }
 
-/** What was in force on the word of this node's disk alone is the cluster's definition after all. */
+/** Reports the definition read from disk as current, once the CIB has caught up. */
 export function confirmDefinition(
   node: ThisNode,
   activeDefinition: ActiveDefinition,
@@ -40,7 +41,7 @@ export function confirmDefinition(
   const { cib } = node;
   const { isCurrent } = store;
   if (!definitionNews.isUnconfirmed || !isCurrent || cib.definition === undefined) return;
-  // Its own file is to stay as it is: the DC commits it, or a person.
+  // Keep the local file with its new addresses until the DC or an operator commits it.
   if (activeDefinition.moved !== undefined) return;
   definitionNews.isUnconfirmed = false;
   const { text, version } = cib.definition;
@@ -61,7 +62,7 @@ export function roleChanged(
   node.out.push({ kind: "changed" });
 }
 
-/** Votes that do not count for now (last man standing, a dismissed peer) lower what is expected. */
+/** Excused votes (last man standing, a dismissed peer) lower the expected votes. */
 export function votersChanged(
   node: ThisNode,
   store: ReplicatedCib,
@@ -71,7 +72,7 @@ export function votersChanged(
   node.events.later(() => publishExcusedVoters(node, store, definitionNews));
 }
 
-/** Whose votes these are is read as late as possible: new rules may be on their way to the CIB. */
+/** Reads the excused voters as late as possible, because new rules may still be queued for the CIB. */
 export function publishExcusedVoters(
   node: ThisNode,
   store: ReplicatedCib,

@@ -11,7 +11,7 @@ import type { FailureRetries } from "./retries/failure-retries.ts";
 import { noteReleaseWait } from "./settle-grace.ts";
 import { fenceForPlan } from "./wanted-fencings.ts";
 
-/** Performs what the coordinator asks for. */
+/** Carries out the outputs of the coordinator. */
 export function fromCoordinator(parts: NodeParts, outputs: readonly CoordinatorOutput[]): void {
   const { node } = parts;
   for (const output of outputs) {
@@ -50,7 +50,7 @@ export function fromCoordinator(parts: NodeParts, outputs: readonly CoordinatorO
   }
 }
 
-/** That a node may leave is committed before it is told. */
+/** Sends a message to a member. Permission to leave is committed before it is sent. */
 function sendToMember(
   node: ThisNode,
   coordinator: Coordinator,
@@ -65,7 +65,7 @@ function sendToMember(
   else tell();
 }
 
-/** Says with a request that its failure would be no news. */
+/** Marks a request as a retry if its failure is expected. */
 function asRoutine(message: NodeMessage, isRoutine: (resource: string) => boolean): NodeMessage {
   if (message.t !== "order" || message.order.kind !== "execute") return message;
   const { request } = message.order;

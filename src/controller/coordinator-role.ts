@@ -24,10 +24,9 @@ import type { OrderExecutor } from "./state/order-executor.ts";
 import { leftUndone } from "./state/unfinished-work.ts";
 
 /**
- * Who coordinates: the Raft leader that is ready, while its view has quorum (the DC). In a view
- * without quorum, the first of its members by rank (the acting coordinator), which follows
- * no-quorum-policy and never changes the CIB. A node that has just started listens for a while
- * before it acts alone.
+ * Returns the coordinator role that this node should have, if any. With quorum, the Raft leader is
+ * the DC once it is ready. Without quorum, the highest-ranking member is the acting coordinator,
+ * which applies no-quorum-policy and never changes the CIB.
  */
 export function wantedCoordination(
   node: NodeFacts,
@@ -49,9 +48,9 @@ export function wantedCoordination(
 }
 
 /**
- * Just started, and nobody else was heard yet: who is alive may only not have been heard yet. That goes
- * for a node, too, that has quorum all alone, by a tie-breaker say; as long as it can say nothing, for it
- * may be a copy of one that serves.
+ * Whether a newly started node must keep listening for peers before it acts alone. This also
+ * applies to a node that has quorum alone, for example through a tie-breaker. Such a node waits for
+ * as long as it cannot send, because it may be a copy of a running node.
  */
 function isOnlyListening(
   node: NodeFacts,
@@ -65,15 +64,14 @@ function isOnlyListening(
   return isAlone && view.quorum.quorate && links.isMuteSinceStart;
 }
 
-/** What the coordinator's role of this node follows from. */
 export interface RoleFacts {
-  /** What `coordination` says. */
+  /** The result of `wantedCoordination`. */
   readonly wanted: Coordination | undefined;
-  /** The view has just changed, and these nodes are no longer in it. */
+  /** The nodes that have left the view; undefined if the view has not changed. */
   readonly lost: readonly string[] | undefined;
 }
 
-/** Starts or stops to coordinate, as view and election have it. */
+/** Takes, updates or resigns the coordinator role according to the view and the election. */
 export function settleDcRole(
   node: ThisNode,
   activeDefinition: ActiveDefinition,
@@ -89,7 +87,7 @@ export function settleDcRole(
   }
   const quorate = view.quorum.quorate;
   if (current?.term !== wanted.term || current.acting !== wanted.acting) {
-    // What was begun with a quorum is not gone on with without one, nor the other way round.
+    // Fencing that began with quorum does not continue without it, and vice versa.
     if (current !== undefined) endFencingAsCoordinator(node, fencing);
     node.events.add("retries", { kind: "role-ended" });
     node.events.add("dcRole", { kind: "take", by: wanted, members: node.members(), quorate });
@@ -188,7 +186,7 @@ export function onSettled(
   node.events.add("calm", { kind: "settled" });
 }
 
-/** Performs what trying again takes. */
+/** Carries out the outputs of `FailureRetries`. */
 export function fromRetries(node: ThisNode, outputs: readonly RetryOutput[]): void {
   for (const output of outputs) {
     const { by } = node;
@@ -203,7 +201,7 @@ export function fromRetries(node: ThisNode, outputs: readonly RetryOutput[]): vo
   }
 }
 
-/** Overrides that have expired are taken out of the CIB, so that nobody wonders about them. */
+/** Removes expired overrides and traces from the CIB. */
 function dropExpired(node: ThisNode): void {
   const wall = node.wall();
   const ids = node.cib.overrides

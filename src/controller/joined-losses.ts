@@ -2,8 +2,8 @@ import type { PeerEvent } from "../model/cluster/peer.ts";
 import type { NodeInput } from "./contracts/node-io.ts";
 
 /**
- * Takes the next input out of the queue; losses that wait there in a row as one. A node that is cut off loses all
- * others in a moment, and must let go as soon among 64 as among 3: it has no time for a view after each.
+ * Dequeues the next input, merging consecutive losses into one. An isolated node loses all peers at
+ * once; forming a view after each loss would delay its stops in a large cluster.
  */
 export function takeNext(queue: NodeInput[]): NodeInput | undefined {
   const events: PeerEvent[] = [];
@@ -16,7 +16,7 @@ export function takeNext(queue: NodeInput[]): NodeInput | undefined {
   return { kind: "losses", events };
 }
 
-/** Of a node, or of a link to it. A goodbye or a restart is no loss, and has a view of its own. */
+/** Whether a node or link fell silent. A goodbye or a restart gets a view of its own. */
 function isSilence(event: PeerEvent): boolean {
   return event.kind === "link"
     ? !event.up

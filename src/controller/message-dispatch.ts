@@ -23,7 +23,7 @@ import { ordersHeld } from "./standing/issued-orders.ts";
 import type { OrderExecutor } from "./state/order-executor.ts";
 import type { TimelineSync } from "./timeline/timeline-sync.ts";
 
-/** Hands a message of a peer, or of this node to itself, to the part that it is for. */
+/** Routes a message from a peer, or from this node itself, to the responsible part. */
 export function receive(parts: NodeParts, from: string, message: NodeMessage): void {
   const { node, peers, fencing } = parts;
   const { coordinator, executor } = parts.planning;
@@ -116,7 +116,7 @@ function receiveCollect(parts: NodeParts, from: string, by: Coordination): void 
   sendAwaitedNodes(node, peers.restarts, from);
   tellDueStarts(node, held, from, by);
   answerCollect(node, attachment, fencing, from, by);
-  // Who has just become DC knows no clock but its own.
+  // A new DC does not know the clocks of the members yet.
   peers.trust.clockDue = node.now;
   node.events.later(() => {
     tellStandingResults(node, executor, begun, by);
@@ -124,7 +124,6 @@ function receiveCollect(parts: NodeParts, from: string, by: Coordination): void 
   });
 }
 
-/** What other nodes say of restarts: their own, or that of this one. */
 function restartInput(
   from: string,
   message: Extract<NodeMessage, { t: "back-soon" | "back-soon-noted" | "awaited" }>,
@@ -141,7 +140,7 @@ function restartInput(
   }
 }
 
-/** With `active`: it is about to, and that stays active there. */
+/** Handles a request to leave or, with `active`, the list of resources that a node leaves running. */
 function receiveLeaving(
   node: ThisNode,
   activeDefinition: ActiveDefinition,
@@ -154,14 +153,14 @@ function receiveLeaving(
     status.setStays(from, active);
     return;
   }
-  // It asks every second: a plan that is under way sees to it already.
+  // The request repeats every second and must not abort the transition that handles it.
   if (status.setLeaving(from) || runner.isIdle) {
     node.events.add("coordinator", { kind: "replan", reason: `${from} wants to leave` });
   }
   releaseUnplanned(node, activeDefinition, coordinator, from);
 }
 
-/** What outlives the DC because every member knows it. */
+/** Stores state that is shared with all members so that it survives the loss of the DC. */
 function receiveSharedState(
   node: ThisNode,
   failbacks: FailbackMemory,
@@ -173,17 +172,17 @@ function receiveSharedState(
     const { timeline } = node.incidents;
     const wasSolved = !timeline.mayBeUnsolved;
     sharing.heard(node.now, from, node.incarnations.get(from) ?? 0, message);
-    // As a node that was cut off brings it: whether all is well now is seen when nothing is left to do.
+    // A returning node may bring an open incident, which is checked when the next plan settles.
     if (wasSolved && timeline.mayBeUnsolved) {
       const reason = `${from} reports an incident that is not over`;
       node.events.add("coordinator", { kind: "replan", reason });
     }
   }
-  // Who has become DC since knows better.
+  // A node that has since become the coordinator has newer data.
   else if (node.by === undefined) failbacks.hear(message.waiting);
 }
 
-/** What a coordinator that asks is to know beside the status, and after it. */
+/** Sends a collecting coordinator the facts that are not part of the status. */
 function resendLoadAndLeave(
   node: ThisNode,
   leave: LeaveSequence,
@@ -195,7 +194,7 @@ function resendLoadAndLeave(
   if (leave.active) askToLeave(node, leave, activeDefinition, executor);
 }
 
-/** Starts that waited for this node's watchdog; true: there were some. */
+/** Runs the starts that waited for this node's watchdog. Returns whether there were any. */
 export function releaseStarts(parts: NodeParts): boolean {
   const { node } = parts;
   const held = parts.fencing.heldStarts;
@@ -205,7 +204,7 @@ export function releaseStarts(parts: NodeParts): boolean {
   return true;
 }
 
-/** Told that it may go, and recorded as gone: another coordinator may not know it yet. */
+/** A node that is recorded as gone starts nothing, even for a coordinator that does not know yet. */
 function isTooLate(leave: LeaveSequence, order: NodeOrder): boolean {
   return leave.isReleased && isStart(order);
 }
@@ -226,7 +225,7 @@ function refuseLate(
   node.send(from, { t: "done", by, key: order.request.key, ok: false, detail });
 }
 
-/** What a member tells its coordinator; only of itself. */
+/** Handles a report to the coordinator. A member may report only about itself. */
 function receiveReport(
   parts: NodeParts,
   from: string,

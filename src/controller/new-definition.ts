@@ -26,7 +26,7 @@ import { configureFencing } from "./settings/fencer-settings.ts";
 import { arbitrationSettings } from "./settings/quorum-policy.ts";
 import type { OrderExecutor } from "./state/order-executor.ts";
 
-/** Does what the replicated CIB asks for. */
+/** Carries out the outputs of the replicated CIB. */
 export function fromCib(parts: NodeParts, outputs: readonly ReplicatedCibOutput[]): void {
   const { node } = parts;
   parts.definition.active.isStateLost = parts.definition.store.lost.isLost;
@@ -60,7 +60,7 @@ export function fromCib(parts: NodeParts, outputs: readonly ReplicatedCibOutput[
   confirmDefinition(node, parts.definition.active, parts.definition.store, parts.definition.news);
 }
 
-/** A command was applied: a new definition goes everywhere it matters, and the plan is stale. */
+/** Handles an applied command: distributes a new definition to the parts and requests a new plan. */
 function cibChanged(
   parts: NodeParts,
   { before, command, isLate }: Extract<ReplicatedCibOutput, { kind: "cib-changed" }>,
@@ -111,7 +111,7 @@ function cibChanged(
   node.events.add("coordinator", { kind: "replan", reason: changeReason(command) });
 }
 
-/** Another definition is in force: everybody who works by it is told. */
+/** Reconfigures all parts for a new definition. */
 export function definitionChanged(
   node: ThisNode,
   definition: ClusterDefinition,

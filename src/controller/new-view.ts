@@ -13,7 +13,7 @@ import { awaitReturn, excuseLoss, settleRestarts, unlessAnnounced } from "./peer
 import { noteReunions } from "./peers/short-reunions.ts";
 import { leftActiveOn } from "./planning/left-active.ts";
 
-/** Does what the membership asks for. */
+/** Carries out the outputs of the membership. */
 export function fromMembership(parts: NodeParts, outputs: readonly MembershipOutput[]): void {
   const { node } = parts;
   for (const output of outputs) {
@@ -23,13 +23,13 @@ export function fromMembership(parts: NodeParts, outputs: readonly MembershipOut
   }
 }
 
-/** That the others have gone from its view is no news to who said goodbye, and no warning. */
+/** Adjusts the level and text of a log entry. Losing peers after our own goodbye is expected. */
 function adjustMembershipNote({ node, leadership, peers }: NodeParts, entry: Note): Note {
   if (leadership.leave.saidGoodbye) return { ...entry, level: "debug" };
   return unlessAnnounced(peers.restarts, asSilent(node, entry));
 }
 
-/** The membership knows nothing of the grace period. */
+/** Adds the grace period, which the membership does not know, to the log entry of a loss. */
 function asSilent(node: NodeFacts, entry: Note): Note {
   if (entry.event !== "member-lost" || entry.level !== "warn") return entry;
   const { node: name, reason } = entry.fields as Pick<LostNode, "node" | "reason">;
@@ -52,7 +52,7 @@ function newView(parts: NodeParts, view: View): void {
   parts.grace.viewed(node, before, view);
   peers.lostQuorum.viewed(node.now, view.quorum.quorate);
   node.incidents.timeline.lacksQuorum = !view.quorum.quorate;
-  // Who has been with the others, and may run something, must let go as soon as they are lost.
+  // From now on this node may run resources, so it must react to a loss of quorum at once.
   if (view.quorum.quorate && view.peers.length > 0) {
     peers.listening.end(node.now);
   }

@@ -27,10 +27,10 @@ import { StandingParts } from "./standing/standing-parts.ts";
 import { OrderExecutor } from "./state/order-executor.ts";
 
 /**
- * The parts of a node, one for each folder beside this file, and the node as all of them see it.
+ * The parts of a node, each implemented in the subfolder of the same name.
  *
- * Only the files of this folder know them all: they take what happens to the parts that it concerns, and
- * carry out what these want. A part itself gets to know the node, and of other parts what it works with.
+ * Only the files in this folder know all parts: they route inputs to the parts and carry out their
+ * outputs. A part sees `ThisNode` and the collaborators that are passed to it.
  */
 export class NodeParts {
   readonly node: NodeContext;

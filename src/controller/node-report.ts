@@ -41,10 +41,13 @@ import type { CollectedStatus } from "./state/collected-status.ts";
 import { placementsByPrimitive } from "./state/unfinished-work.ts";
 import { TIMELINE_KEPT } from "./timeline/timeline.ts";
 
-/** As many entries as are kept. */
+/** Covers all retained entries. */
 const TIMELINE_LOOK_BACK = 500;
 
-/** What runs where is shown also while the coordinator waits; a node that restarts its daemon goes on running it. */
+/**
+ * The question whose plan the status shows. It is answered even while the coordinator waits, and
+ * treats a node that is restarting its daemon as online.
+ */
 export function statusQuestion({ node, peers, definition }: NodeParts): Question {
   const activeDefinition = definition.active;
   if (activeDefinition.leftOutBy !== undefined) return { explain: true };
@@ -59,7 +62,7 @@ export function statusQuestion({ node, peers, definition }: NodeParts): Question
   return { explain: true, isPartial: true, policy, otherwise };
 }
 
-/** Nodes that may run something of which this node has not been told. */
+/** The nodes that may run resources but whose status is unknown here. */
 function nodesWithoutStatus({ node, peers, planning }: NodeParts): string[] {
   const there = new Set([...node.members().keys(), ...peers.restarts.awaited.keys()]);
   const { status } = planning.coordinator;
@@ -223,7 +226,7 @@ function transitionReport(parts: NodeParts): TransitionReport {
   };
 }
 
-/** What planning waits for; undefined: for nothing. */
+/** The reason why planning is suspended, if any. */
 function awaitedBy(
   node: NodeFacts,
   restarts: Restarts,

@@ -42,7 +42,7 @@ import { fenceForQuorum } from "./wanted-fencings.ts";
 
 export type { NodeOptions };
 
-/** No tick is so late unless inputs wait before it. */
+/** A tick is this late only if it is queued behind other inputs. */
 const OVERDUE_MS = 250;
 
 export interface NodeBelief {
@@ -53,25 +53,25 @@ export interface NodeBelief {
   readonly follows: string | undefined;
   readonly view: View | undefined;
   readonly cib: Cib;
-  /** The CIB has caught up since the start: until then its changes may be old ones, read again. */
+  /** The CIB has caught up since the start. Earlier changes may be replays from the log. */
   readonly isCibCurrent: boolean;
-  /** As the coordinator: nothing is left to do. */
+  /** This node is the coordinator and has nothing left to do. */
   readonly settled: boolean;
 }
 
 /**
- * The root of a node: routes every input to the part it is for, then sees to what follows from any
- * change: who coordinates, what this node tells itself, what it advertises.
+ * The root machine of a node. It routes each input to the responsible part, then updates the
+ * coordinator role, delivers the node's messages to itself and refreshes the advertisement.
  */
 export class NodeMachine implements Machine<NodeInput, NodeOutput> {
   readonly #parts: NodeParts;
   readonly #remembered: readonly StartedResource[];
   #started = false;
-  /** Events were taken since all was settled. */
+  /** Events were processed since the last `#settle`. */
   #isUnsettled = false;
-  /** Events of this step. */
+  /** The number of events processed in this step. */
   #taken = 0;
-  /** Undefined: it has to be computed anew, since a step was taken. */
+  /** Cached until the next step. */
   #deadline: Instant | undefined;
 
   constructor(options: NodeOptions) {
@@ -79,12 +79,12 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     this.#remembered = options.remembered ?? [];
   }
 
-  /** What the messaging layer starts with; later changes come as `configure` commands. */
+  /** The initial messaging configuration. Changes follow as `configure` commands. */
   messagingConfig(): MessagingConfig {
     return this.#parts.definition.active.messagingConfig(this.#parts.node.self);
   }
 
-  /** What this node believes. For simulations and tests: nothing is decided by it. */
+  /** Returns this node's view of the cluster, for simulations and tests only. */
   observe(): NodeBelief {
     const parts = this.#parts;
     const { node } = parts;
@@ -106,13 +106,13 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
   }
 
   nextDeadline(): Instant | undefined {
-    // A node speaks as soon as it runs: others may have to tell it something before it acts alone.
+    // Advertise at once: peers may have to update this node before it acts alone.
     if (!this.#started) return this.#parts.node.now;
     this.#deadline ??= this.#earliestDeadline();
     return Number.isFinite(this.#deadline) ? this.#deadline : undefined;
   }
 
-  /** Infinity: there is none. */
+  /** Returns infinity if there is no deadline. */
   #earliestDeadline(): Instant {
     const parts = this.#parts;
     const { node } = parts;
@@ -146,7 +146,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     if (input.kind === "tick") this.#tick(input);
     else takeInput(this.#parts, input);
     this.#takeEvents();
-    // A reading of the clock comes before every other input: nothing follows from it alone.
+    // A clock reading precedes every other input and has no effect by itself.
     if (input.kind === "clock") return node.out;
     const { store, active: activeDefinition } = parts.definition;
     // A tick may wait for seconds behind answers, and followers replace a leader that is silent.
@@ -165,7 +165,8 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     const turn = nextAddressSwitch(listening, activeDefinition) ?? Number.POSITIVE_INFINITY;
     if (now >= turn) alternateAddresses(node, listening, activeDefinition, store);
     if (parts.standing.held.due !== undefined) this.#standingOrders();
-    // A client waits for the first start. All else that follows comes first in the next step, which is due at once.
+    // Clients are waiting for the first start, so defer the rest to the next step, which is due at
+    // once.
     if (parts.standing.begun.rest === undefined) this.#finishStep();
     return node.out;
   }
@@ -200,11 +201,11 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     if (isEnd) keepTimelineAtExit(node, parts.reports.sharing);
   }
 
-  /** One after the other, until nothing follows any more. */
+  /** Processes events until the queue is empty. */
   #takeEvents(): void {
     const { events } = this.#parts.node;
     for (let event = events.next(); event !== undefined; event = events.next()) {
-      // Every step hands the watchdog what is: that changes nothing for the others.
+      // The watchdog is updated in every step, which does not affect the other parts.
       this.#isUnsettled ||= event.to !== "selfFence";
       this.#taken += 1;
       takeEvent(this.#parts, event);
@@ -258,7 +259,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     this.#dispatch("sharing", { kind: "tick" });
   }
 
-  /** What follows from any input, until nothing follows any more. */
+  /** Processes events, role changes and messages to this node until none are left. */
   #settle(): void {
     const parts = this.#parts;
     const { node } = parts;
@@ -325,14 +326,20 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
   }
 }
 
-/** The membership alone has taken an advertisement, and had nothing to say. Each peer sends one for each loss. */
+/**
+ * Whether an advertisement reached only the membership and had no effect. Each peer sends one per
+ * loss.
+ */
 function isIdleAdvert({ out }: ThisNode, input: NodeInput, events: number): boolean {
   return (
     input.kind === "peer" && input.event.kind === "peer-advert" && events === 1 && out.length === 0
   );
 }
 
-/** Starts what is due by standing orders: before the DC asks to have it dropped, and before this node coordinates. */
+/**
+ * Carries out due standing orders before the DC can revoke them or this node becomes the
+ * coordinator.
+ */
 function obeyStandingOrders({
   node,
   peers,
@@ -344,7 +351,7 @@ function obeyStandingOrders({
   const { held, begun } = standing;
   if (held.due === undefined) return;
   const isCurrent = held.isCurrent(node.now, node.cib.index, planning.executor.revision);
-  // Whatever the no-quorum-policy: a node that only this one misses has not been given up.
+  // Under any no-quorum-policy, a node that another member still hears is not declared down.
   const isHeard = node.view?.elsewhere.includes(held.due.lost) === true;
   if (!isCurrent || !mayActAlone(node, peers, leadership.leave, definition.active)) held.drop();
   else if (!isHeard && !awaitsLost(node, peers, planning.coordinator.status)) {

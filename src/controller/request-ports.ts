@@ -20,7 +20,6 @@ export function makeRequests(parts: NodeParts): Requests {
   return new Requests(routerPorts(parts), requestPorts(parts));
 }
 
-/** How requests come to where they can be answered, from this node. */
 function routerPorts(parts: NodeParts): RouterPorts {
   const { node } = parts;
   const ports = requestPorts(parts);
@@ -38,7 +37,7 @@ function routerPorts(parts: NodeParts): RouterPorts {
   };
 }
 
-/** Requests whose answers go by what runs where. */
+/** Requests whose answers depend on the members' statuses. */
 const NEED_STATUSES: ReadonlySet<ControlRequest["method"]> = new Set([
   ...(["status", "explain", "what-if", "config-apply", "config-rollback"] as const),
   ...(["override-set", "cleanup", "fail", "drill", "ticket"] as const),
@@ -50,7 +49,6 @@ function isEarlyFor({ node, definition, planning }: NodeParts, request: ControlR
   return NEED_STATUSES.has(request.method) && planning.coordinator.status.missing().length > 0;
 }
 
-/** What the request handler may see of a node, and ask of it. */
 export function requestPorts(parts: NodeParts): RequestPorts {
   const { node } = parts;
   const { coordinator } = parts.planning;
@@ -100,7 +98,7 @@ export function requestPorts(parts: NodeParts): RequestPorts {
   };
 }
 
-/** What a node answers by itself while no coordinator does. */
+/** Answers a request from local state while there is no coordinator, if possible. */
 export function answerAlone(
   ports: RequestPorts,
   request: ControlRequest,
@@ -116,7 +114,7 @@ export function answerAlone(
     case "attribute": {
       if (request.action !== "get" || request.scope === "transient") return undefined;
       let reply: ControlReply | undefined;
-      // To read it takes no commit, so it is answered before this returns.
+      // A read needs no commit, so the callback runs synchronously.
       ports.attribute(request, (answer) => {
         reply = answer;
       });

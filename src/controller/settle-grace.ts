@@ -15,7 +15,7 @@ import { awaitsRestart } from "./peers/restart-grace.ts";
 import { isQuorateWithout } from "./planning/what-if-plans.ts";
 import { watchdogWait } from "./settings/fencer-settings.ts";
 
-/** Carries out what follows from the grace period (`grace/grace.ts`). Called at the end of each step. */
+/** Applies the rules of the grace period (`grace/grace.ts`). Called at the end of each step. */
 export function settleGrace(parts: NodeParts): void {
   const { node, grace, peers } = parts;
   const { status } = parts.planning.coordinator;

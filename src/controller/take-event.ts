@@ -32,7 +32,10 @@ import { foreseeLosses } from "./standing/loss-foresight.ts";
 import type { MemberOutput } from "./state/order-executor.ts";
 import type { TimelineSync } from "./timeline/timeline-sync.ts";
 
-/** Steps the machine that an event is for, and carries its outputs out. No other place does. */
+/**
+ * Steps the machine that an event addresses and carries out its outputs. Machines are stepped only
+ * here.
+ */
 export function takeEvent(parts: NodeParts, event: NodeEvent): void {
   const { node, peers, requests, fencing } = parts;
   const { takeovers, cutOff, arbitration } = peers;
@@ -114,7 +117,7 @@ function stepMembership(parts: NodeParts, input: MachineInputs["membership"]): v
   if (input.kind === "tick") listening.tick(input.heardUntil ?? now, membership.joinsAt);
 }
 
-/** Tells the others what they lack of the timeline. */
+/** Sends peers the timeline entries that they lack. */
 function shareTimeline(
   node: ThisNode,
   sharing: TimelineSync,
@@ -153,7 +156,7 @@ function stepRestarts(
   }
 }
 
-/** Performs what the node does as a member. */
+/** Carries out the outputs of the order executor. */
 export function fromMember(parts: NodeParts, outputs: readonly MemberOutput[]): void {
   const { node } = parts;
   for (const output of outputs) {
@@ -188,7 +191,7 @@ export function fromMember(parts: NodeParts, outputs: readonly MemberOutput[]): 
 
 function chooseDc(parts: NodeParts): void {
   const { node } = parts;
-  // What comes of a fencing only who began it can say; and it may be of the very node that is idle.
+  // Only the node that began a fencing learns its result, and the idle node may be the target.
   if (parts.fencing.isBusy) node.events.add("calm", { kind: "settled" });
   else if (isDc(node) && parts.planning.coordinator.settled) {
     transferToIdleNode(
@@ -200,7 +203,7 @@ function chooseDc(parts: NodeParts): void {
   }
 }
 
-/** What a DC does once nothing has happened for a while. */
+/** Runs the DC's background work once the cluster has been idle for a while. */
 function stepCalm(parts: NodeParts, input: MachineInputs["calm"]): void {
   const { node, definition, planning, standing } = parts;
   if (parts.leadership.dcChoice.step(node, input)) chooseDc(parts);

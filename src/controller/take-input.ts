@@ -16,7 +16,7 @@ import { asOf, ownAttribute } from "./requests/attribute-requests.ts";
 import { isCutOff } from "./settle-grace.ts";
 import { peerEvent, peersLost } from "./view-changes.ts";
 
-/** Hands what the driver tells to the part that it is for. */
+/** Routes an input from the driver to the responsible part. */
 export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "tick" }>): void {
   const { node } = parts;
   switch (input.kind) {

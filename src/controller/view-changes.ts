@@ -13,7 +13,7 @@ import { handleNameConflict, heardElsewhere } from "./peers/duplicate-name.ts";
 import { restartWithHigherIncarnation } from "./peers/outlived-node.ts";
 import type { Peers } from "./peers/peers.ts";
 
-/** What the messaging layer says of peers, links and this node; messages are not for here. */
+/** Handles an event from the messaging layer about a peer, a link or this node. */
 export function peerEvent(
   node: ThisNode,
   peers: Peers,
@@ -68,7 +68,7 @@ export function peerEvent(
   });
 }
 
-/** As `peerEvent` for each of these, but with a single view after the last. */
+/** Like `peerEvent` for each event, but forms a single view at the end. */
 export function peersLost(
   node: ThisNode,
   peers: Peers,
@@ -92,7 +92,7 @@ export function peersLost(
   });
 }
 
-/** That peer has worked by the same definition as this node, and still does. */
+/** Whether the peer used the same definition as this node both before and in this advertisement. */
 function isOfOwnDefinition(
   node: ThisNode,
   membership: Membership,
@@ -102,7 +102,7 @@ function isOfOwnDefinition(
   return advert.definitionVersion === own && membership.definitionVersionOf(name) === own;
 }
 
-/** Somebody was heard, or not any more: who works by an older definition, and who by a newer one? */
+/** Plans again when the first peer with a newer definition appears or the last one disappears. */
 function compareDefinitions(
   node: ThisNode,
   membership: Membership,

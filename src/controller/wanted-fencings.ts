@@ -17,7 +17,7 @@ import { fencingOperation, fencingTimeout, splitDelay } from "./settings/fencing
 import type { CollectedStatus } from "./state/collected-status.ts";
 import type { OrderExecutor } from "./state/order-executor.ts";
 
-/** The plan wants a node fenced. */
+/** Starts a fencing that the plan requires. */
 export function fenceForPlan(
   node: ThisNode,
   status: CollectedStatus,
@@ -35,7 +35,7 @@ export function fenceForPlan(
   const { key, delayMs = 0 } = wanted;
   if (wanted.operation === "on" && !mayLetIn(node)) return;
   const answer = ({ ok, detail }: FencingAnswer): void => {
-    // One failure may be a moment's; a stop that hangs would hold the next attempt up.
+    // A single failure may be transient, and a hanging stop would delay the next attempt.
     const failures = fencing.failures.get(failureKey(wanted))?.count ?? 0;
     if (!ok && failures > 1) {
       node.events.add("retries", { kind: "fencing-failed", node: wanted.target });
@@ -57,9 +57,9 @@ export function fenceForPlan(
 }
 
 /**
- * A survivor that would have quorum if the others were certain not to act makes that certain. To be
- * called whenever view or DC may have changed. That a node has left counts if this daemon has seen
- * it go: a record on its disk may be older than that node's return, and than its fencing of this one.
+ * Fences the peers whose dismissal would give this side quorum. Call it whenever the view or the DC
+ * may have changed. A clean leave counts only if this daemon saw it: since a record was stored, the
+ * peer may have returned and even fenced this node.
  */
 export function fenceForQuorum(
   node: ThisNode,
@@ -72,7 +72,7 @@ export function fenceForQuorum(
   if (view === undefined || !isActing(node) || awaitsRestart(peers.restarts)) return;
   // The target may have the only copy of the state.
   if (activeDefinition.isStateLost) return;
-  // Others may have left this node out, and serve; or only this one is not heard.
+  // The others may be serving under a definition without this node, or this node cannot send.
   if (
     peersWithNewerDefinition(node, peers.membership, activeDefinition).length > 0 ||
     peers.links.isMute

@@ -12,43 +12,43 @@ import type { RunnerInput } from "../../transition/transition-events.ts";
 import type { NodeMessage } from "./node-message.ts";
 import type { StatusDelta } from "./status-delta.ts";
 
-/** What the coordinator is given, and what it asks for. */
+/** The inputs, outputs and dependencies of the coordinator. */
 
-/** The policy engine, handed in so that a test may put another in its place. */
+/** The policy engine. It is injected so that tests can replace it. */
 export type Planner = (
   definition: PolicyDefinition,
   status: ClusterStatus,
   now: WallTime,
   options?: {
-    /** Collect what every score is made of; costs time. */
+    /** Records the components of each score, which takes extra time. */
     readonly explain?: boolean;
     /** Promotable clone to the nodes on which the plan under way promotes it. */
     readonly promoting?: ReadonlyMap<string, readonly string[]>;
-    /** The partition has no quorum: what only a failed probe says to be here may run elsewhere. */
+    /** The partition has no quorum, so a resource known only from a failed probe may run elsewhere. */
     readonly wary?: boolean;
-    /** What the last plan had go back to a better node, now or later, by resource. */
+    /** The failbacks of the last plan, due or pending, by resource. */
     readonly failbacks?: ReadonlyMap<string, Failback> | undefined;
   },
 ) => Plan;
 
-/** The same engine in slices (see PlanRun); it answers as the planner does. */
+/** The same engine, run in time slices (see `PlanRun`). */
 export type SlicedPlanner = (...input: Parameters<Planner>) => Work<Plan>;
 
-/** A plan that is only looked at: as things are now, or with another policy, tickets or status. */
+/** A request for a plan that is not executed, optionally with another policy, tickets or status. */
 export interface Question {
   readonly policy?: PolicyDefinition;
   readonly tickets?: Cib["tickets"];
-  /** The status as it would be. */
+  /** Transforms the current status into the hypothetical one. */
   readonly otherwise?: (status: ClusterStatus) => ClusterStatus;
   readonly explain?: boolean;
-  /** From what is known so far, also while nothing may be decided. It takes a `policy`. */
+  /** Plans from the statuses known so far, even while decisions are suspended. Requires `policy`. */
   readonly isPartial?: boolean;
 }
 
-/** What the coordinator works from; all of it may change between two steps. */
+/** The dependencies of the coordinator. Their results may change between steps. */
 export interface CoordinatorContext {
   readonly self: string;
-  /** With the name it makes the keys of orders unique, whatever term they are of. */
+  /** Together with the node name, makes order keys unique across terms. */
   readonly incarnation: number;
   readonly planner: Planner;
   /** Without it every plan is made in one go. */
@@ -58,16 +58,16 @@ export interface CoordinatorContext {
   /** The part of a plan that may be carried out now; the same object if that is all of it. */
   restrict?(plan: Plan): Plan;
   cib(): Cib;
-  /** Attributes of a node beside those that it tells of itself. */
+  /** Node attributes in addition to those that the node reports. */
   attributes?(node: string): Readonly<Record<string, string>>;
-  /** The status as the policy engine is to see it. */
+  /** Adjusts the status before it goes to the policy engine. */
   prepared?(status: ClusterStatus): ClusterStatus;
-  /** What waits to go back to a better node; without it every plan begins to wait anew. */
+  /** The pending failbacks. Without them, every plan restarts the wait. */
   readonly failbacks?: {
     readonly known: ReadonlyMap<string, Failback>;
     follow(plan: Plan): void;
   };
-  /** What a node that left went on running. */
+  /** The resources that a departed node left running. */
   leftActive?(node: string): readonly LeftActive[];
 }
 
@@ -83,7 +83,7 @@ export type CoordinatorOutput =
       /** priority-fencing-delay, where it applies. */
       readonly delayMs?: Millis;
     }
-  /** Orders of fencing that the newest plan does not want any more. */
+  /** Fencing requests that the newest plan no longer contains. */
   | { readonly kind: "fencing-unwanted"; readonly keys: readonly string[] }
   | { readonly kind: "planned"; readonly plan: Plan; readonly transitionId: number }
   | { readonly kind: "settled" }
@@ -94,22 +94,21 @@ export function toMember(node: string, message: NodeMessage): CoordinatorOutput 
   return { kind: "tell", node, message };
 }
 
-/** What the coordinator takes in while it is DC. */
 export type CoordinatorInput =
   | Tick
-  /** What members report. */
+  /** Reports from members. */
   | { readonly kind: "status"; readonly status: LocalStatus }
   | { readonly kind: "delta"; readonly delta: StatusDelta }
   | { readonly kind: "result"; readonly result: OperationResult }
   | { readonly kind: "load"; readonly node: string; readonly part: number }
-  /** What came of an order that is no agent run, and of a fencing. */
+  /** The result of a fencing, or of an order that runs no agent. */
   | Extract<RunnerInput, { readonly kind: "done" | "fence-result" }>
   /** Something outside of the statuses may change the plan. */
   | { readonly kind: "replan"; readonly reason: string }
-  /** What is known of that member is void. */
+  /** The stored status of that member is stale. */
   | { readonly kind: "collect-anew"; readonly node: string };
 
-/** The members of a new view with their incarnations, and who was lost and who joined. */
+/** The members of a new view with their incarnations, and the difference from the previous view. */
 export interface MemberChange {
   readonly members: ReadonlyMap<string, number>;
   readonly quorate: boolean;

@@ -2,19 +2,19 @@ import { type Note, note } from "../../core/note.ts";
 import { isLocalAddress } from "../../model/definition/vip-addresses.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 
-/** Something that was active on several nodes, as after a healed split, and stays on one of them. */
+/** A resource that was active on several nodes, as after a split, and stays on one of them. */
 export interface KeptResource {
   readonly resource: string;
   readonly node: string;
-  /** Where it was active, too. */
+  /** The other nodes on which it was active. */
   readonly others: readonly string[];
 }
 
 /**
- * The others announced and advertised it last: a provider's network, told by alerts of their starts, sends
- * to them. Who keeps it starts nothing, and so would tell of nothing. keepalived has
- * `notify_master_rx_lower_pri` for that (vrrp.c), with cloud addresses as its reason; Pacemaker starts anew
- * what was active twice.
+ * Finds the resources that a plan keeps on one of several nodes. The other nodes may have announced
+ * them last, so a provider's network that follows start alerts routes there, and the remaining node
+ * has no start to report. Keepalived has `notify_master_rx_lower_pri` for this case (vrrp.c, for
+ * cloud addresses); Pacemaker restarts the resource.
  */
 export function keptBy({ placements, actions }: Plan): KeptResource[] {
   return placements.flatMap(({ resource, current, next }) => {
@@ -53,7 +53,7 @@ export function withSurplusAddressesFirst(plan: Plan): Plan {
   return { ...plan, actions };
 }
 
-/** Of these notes the alerts tell as of a start. */
+/** Alerts report this log event as a start. */
 export const KEPT_HERE = "kept-here";
 
 export function keptNote({ resource, others }: KeptResource): Note {

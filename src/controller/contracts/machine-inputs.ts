@@ -16,7 +16,7 @@ import type { NodeInput } from "./node-io.ts";
 import type { Coordination, NodeOrder } from "./node-message.ts";
 import type { Respond } from "./replies.ts";
 
-/** The machines of a node, and what each of them takes. */
+/** The input type of each machine of a node. */
 export interface MachineInputs {
   readonly cib: RaftInput;
   readonly checks: ChecksInput;
@@ -28,7 +28,7 @@ export interface MachineInputs {
   readonly membership: MembershipInput;
   readonly arbitration: ArbitrationInput;
   readonly coordinator: CoordinatorInput;
-  /** Goes to the coordinator as well, but before all that is decided in that role. */
+  /** Also goes to the coordinator, but ahead of the `coordinator` inputs. */
   readonly dcRole: DcRoleInput;
   readonly router: RouterInput;
   readonly requests: RequestInput;
@@ -38,21 +38,21 @@ export interface MachineInputs {
   readonly retries: RetryInput;
   readonly leave: LeaveInput;
   readonly calm: CalmInput;
-  /** `hurry`: the others are to have all at once. */
+  /** `hurry` sends all pending timeline entries at once. */
   readonly sharing: Tick | { readonly kind: "hurry" };
   readonly restarts: RestartInput;
 }
 
-/** What the rules of `restart-grace.ts` take. */
+/** The inputs of `restart-grace.ts`. */
 export type RestartInput =
   | { readonly kind: "tick" }
-  /** The daemon is to end, and to leave its resources running. */
+  /** The daemon must exit and leave its resources running. */
   | { readonly kind: "begin"; readonly isCutOff: boolean }
-  /** That node restarts, and is to be waited for. */
+  /** A peer announces its restart. */
   | { readonly kind: "back-soon"; readonly node: string; readonly forMs: Millis }
-  /** That node knows that this one restarts. */
+  /** A peer confirms this node's restart. */
   | { readonly kind: "noted"; readonly node: string }
-  /** Somebody else says that a node, in that incarnation, is waited for. */
+  /** A member reports that it is waiting for that incarnation to restart. */
   | {
       readonly kind: "awaited";
       readonly node: string;
@@ -64,9 +64,9 @@ export type LeaveInput = {
   readonly kind:
     | "tick"
     | "begin"
-    /** There is a coordinator that knows of our wish. */
+    /** The request to leave has been sent to a coordinator. */
     | "heard"
-    /** The cluster lets this node go: nothing is active here but what nobody may stop. */
+    /** This node may leave: only resources that must not be stopped are still active. */
     | "released"
     /** This node has stopped everything by itself. */
     | "stopped"
@@ -78,7 +78,7 @@ export interface CalmInput {
   readonly kind: "tick" | "settled";
 }
 
-/** Who the coordinator has to do with. */
+/** The partition that a coordinator manages. */
 interface Partition {
   readonly by: Coordination;
   /** Name to incarnation, this node included. */
@@ -104,10 +104,10 @@ export interface PlanQuery {
 export type QuestionInput =
   | { readonly kind: "tick" }
   | ({ readonly kind: "ask" } & PlanQuery)
-  /** Nobody waits for the answers any more. */
+  /** Cancels all open questions. */
   | { readonly kind: "drop" };
 
-/** What a node is to count as failed, and who wants to know of it. */
+/** A request to treat a resource as failed on a node. */
 export interface RequestedFailure {
   readonly resource: string;
   readonly node: string;
@@ -116,7 +116,7 @@ export interface RequestedFailure {
 
 export type FailureInput =
   | Tick
-  /** `name`: what the node calls it; `by`: the DC that orders it. */
+  /** `name` is the resource's name on that node; `by` is the DC that gives the order. */
   | {
       readonly kind: "ask";
       readonly wanted: RequestedFailure;
@@ -135,13 +135,13 @@ export type RequestInput =
   | { readonly kind: "handle"; readonly request: ControlRequest; readonly respond: Respond }
   /** The cluster has settled. */
   | { readonly kind: "settled" }
-  /** This node is the coordinator no longer: nobody here can say when the cluster settles. */
+  /** This node is no longer the coordinator, so it cannot report when the cluster settles. */
   | { readonly kind: "close" };
 
 export type RouterInput =
   | Tick
   | { readonly kind: "request"; readonly request: ControlRequest; readonly respond: Respond }
-  /** A request that another node passed on: for this node, or for the coordinator that it believes to be here. */
+  /** A request that a peer forwarded to this node, or to the coordinator that it expects here. */
   | {
       readonly kind: "ask";
       readonly from: string;
@@ -154,32 +154,32 @@ export type RouterInput =
       readonly id: number;
       readonly reply: ControlReply;
     }
-  /** A node went away: what was asked of it will not be answered. */
+  /** A node was lost, so requests to it will not be answered. */
   | { readonly kind: "node-lost"; readonly node: string };
 
 export type TakePlan = (plan: Plan | undefined) => void;
 
 export type RetryInput =
   | { readonly kind: "tick" }
-  /** Nothing is left to do by the plan in force. */
+  /** The current plan is complete. */
   | { readonly kind: "settled" }
   /** The result of an operation has arrived. */
   | { readonly kind: "result"; readonly result: OperationResult }
-  /** What was asked by `ask`; undefined: no such plan can be made. */
+  /** The plan requested by `ask`; undefined if it cannot be computed. */
   | { readonly kind: "answer"; readonly plan: Plan | undefined; readonly take: TakePlan }
   /**
-   * A node can't be fenced for a stop that failed there: the next plan has the stop tried again, and
-   * one that fails has the node fenced again.
+   * Fencing failed after a failed stop. The next plan retries the stop, and another failure leads
+   * to another fencing attempt.
    */
   | { readonly kind: "fencing-failed"; readonly node: string }
-  /** A person had failures forgotten: the pauses begin anew. */
+  /** An operator cleaned up failures, which resets the backoff. */
   | { readonly kind: "cleaned-up" }
-  /** Another node coordinates, or nobody. */
+  /** This node's coordinator role has ended. */
   | { readonly kind: "role-ended" };
 
-/** What a coordinator wants of this node. */
+/** The inputs of the order executor. */
 export type MemberInput =
-  /** Its status, and to give it orders. `held`: keys of orders that this node has taken and not begun. */
+  /** Report the status and obey the sender. `held` lists the keys of accepted orders not yet begun. */
   | {
       readonly kind: "collect";
       readonly from: string;
@@ -188,7 +188,7 @@ export type MemberInput =
     }
   /** That node is no longer a member: it gives no orders here. */
   | { readonly kind: "node-lost"; readonly node: string }
-  /** Its status alone: the coordinator gives no orders here. */
+  /** Report the status without accepting orders from the sender. */
   | { readonly kind: "show"; readonly from: string; readonly by: Coordination }
   | {
       readonly kind: "order";

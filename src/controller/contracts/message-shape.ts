@@ -25,7 +25,7 @@ const isHistory = has({
   agentType: isText,
   operations: listOf(isRecord),
 });
-/** Of a node's status, whole or what has changed. */
+/** The fields that a full status and a delta share. */
 const STATUS = {
   node: isText,
   incarnation: isInteger,
@@ -43,7 +43,7 @@ const isStandingOrders = has({
   ),
 });
 
-/** What a message of each type must have, so that no part of the program misses it. */
+/** The required fields of each message type. */
 const SHAPES: Readonly<Record<string, Check>> = {
   raft: () => true,
   collect: has({ by: isCoordination }),
@@ -91,7 +91,7 @@ const SHAPES: Readonly<Record<string, Check>> = {
   history: () => true,
 };
 
-/** A message of a known type with everything in it that one of its type must have. */
+/** Whether a value is a message of a known type with all required fields. */
 export function hasMessageShape(value: unknown): boolean {
   const type = isFields(value) ? value["t"] : undefined;
   if (!isText(type) || !Object.hasOwn(SHAPES, type)) return false;

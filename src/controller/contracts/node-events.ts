@@ -1,7 +1,7 @@
 import type { CibCommand, CibResult } from "../../model/cluster/cib.ts";
 import type { MachineInputs } from "./machine-inputs.ts";
 
-/** One input for one machine, or the rest of a rule that has to see what came of the events before it. */
+/** An input for one machine, or a callback that must run after the preceding events. */
 export type NodeEvent =
   | {
       [To in keyof MachineInputs]: { readonly to: To; readonly input: MachineInputs[To] };
@@ -9,12 +9,12 @@ export type NodeEvent =
   | { readonly to: "rule"; readonly act: () => void };
 
 /**
- * What the parts of a node want of each other.
+ * The queue through which the parts of a node communicate.
  *
- * No part steps the machine of another one: it adds an event, and returns. `node.ts` takes the events
- * one by one, in the order in which they were added, and carries out all outputs of a step before the next.
- * So no machine is stepped while its own outputs are still being carried out, and what it is told last is
- * what is newest. The coordinator comes after all others: it decides once everything else is known.
+ * A part never steps another part's machine; it adds an event. `node.ts` processes the events in
+ * order and carries out all outputs of a step before the next. A machine is therefore never
+ * re-entered, and its last input is the newest. Events for the coordinator come last, so that it
+ * decides with complete information.
  */
 export class EventQueue {
   readonly #events: NodeEvent[] = [];
@@ -36,22 +36,21 @@ export class EventQueue {
     this.add("cib", { kind: "propose", id: this.#proposals.open(done), command });
   }
 
-  /** What came of a proposal. */
+  /** Delivers the result of a proposal. */
   decided(id: string, result: CibResult): void {
     this.#proposals.decided(id, result);
   }
 
-  /** What is to be done once the events before it have been taken. */
+  /** Runs `act` after the events queued so far, but before those for the coordinator. */
   later(act: () => void): void {
     this.#events.push({ to: "rule", act });
   }
 
-  /** What is to be done once all that follows from the events before it is known. */
+  /** Runs `act` after the events queued so far and their consequences. */
   atLast(act: () => void): void {
     this.#decisions.push({ to: "rule", act });
   }
 
-  /** The next event to take; undefined: nothing is left. */
   next(): NodeEvent | undefined {
     return this.#events.shift() ?? this.#decisions.shift();
   }
@@ -69,7 +68,7 @@ class Proposals {
     this.#incarnation = incarnation;
   }
 
-  /** The id of a new proposal; `done` is called with its result. */
+  /** Registers a proposal and returns its id. `done` receives the result. */
   open(done: Done): string {
     this.#count += 1;
     const id = `${this.#incarnation}-${this.#count}`;

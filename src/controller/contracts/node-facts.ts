@@ -6,7 +6,7 @@ import type { Cib } from "../../model/cluster/cib.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import type { Coordination } from "./node-message.ts";
 
-/** What every part may know of this node; nothing is changed by it. */
+/** The read-only state of this node that every part may use. */
 export interface NodeFacts {
   readonly self: string;
   readonly incarnation: number;
@@ -15,7 +15,7 @@ export interface NodeFacts {
   /** Last incarnation heard of each peer. */
   readonly incarnations: ReadonlyMap<string, number>;
   readonly election: ElectionState;
-  /** As what this node coordinates; undefined: it does not. */
+  /** The coordinator role of this node; undefined if it has none. */
   readonly by: Coordination | undefined;
   /** The definition in force. */
   readonly definition: Definition;
@@ -26,11 +26,11 @@ export interface NodeFacts {
 }
 
 /*
- * A partition with quorum has a DC: the elected leader, which alone changes the CIB. Without quorum an
- * acting coordinator sees to `no-quorum-policy`. Either one is the coordinator of its partition.
+ * A partition with quorum has a DC: the elected leader, which alone changes the CIB. Without
+ * quorum, an acting coordinator applies `no-quorum-policy`. "Coordinator" means either of them.
  */
 
-/** This node is the DC: elected, with quorum, and at work. */
+/** Whether this node is elected, has quorum and has taken the DC role. */
 export function isDc(node: NodeFacts): boolean {
   return node.by?.acting === false;
 }
@@ -40,12 +40,11 @@ export function isActing(node: NodeFacts): boolean {
   return node.by?.acting === true;
 }
 
-/** The view of this node has quorum. */
 export function isQuorate({ view }: NodeFacts): boolean {
   return view?.quorum.quorate === true;
 }
 
-/** The coordinator that this node looks to, itself included; undefined: there is none. */
+/** The coordinator that this node follows, if any. It may be this node. */
 export function coordinatorOf(node: NodeFacts): string | undefined {
   if (node.by !== undefined) return node.self;
   const { view } = node;
@@ -54,12 +53,12 @@ export function coordinatorOf(node: NodeFacts): string | undefined {
   return name !== undefined && name !== node.self && view.members.includes(name) ? name : undefined;
 }
 
-/** Who coordinates that view while it has no quorum: every member comes to the same answer. */
+/** The acting coordinator of a view without quorum. All members compute the same one. */
 export function actingOf({ self }: NodeFacts, view: View): string | undefined {
   return actingCoordinator([{ name: self, priority: RAFT_DEFAULTS.priority }, ...view.peers]);
 }
 
-/** What this node knows of the election. */
+/** The state of the election as seen by this node. */
 export interface ElectionState {
   readonly leads: boolean;
   readonly ready: boolean;

@@ -36,11 +36,11 @@ export type NodeInput =
   | { readonly kind: "store-failed"; readonly token: number; readonly message: string }
   | { readonly kind: "agent-done"; readonly runId: number; readonly outcome: AgentOutcome }
   | { readonly kind: "device-done"; readonly runId: number; readonly outcome: DeviceOutcome }
-  /** What the metadata of the definition's fence agents says; again when it may have changed. */
+  /** The metadata of the definition's fence agents. Repeated when it may have changed. */
   | { readonly kind: "fence-agents"; readonly facts: ReadonlyMap<string, FenceAgentFacts> }
-  /** What this machine starts when it boots; again when that has changed. */
+  /** The services that this machine starts at boot. Repeated when they change. */
   | { readonly kind: "boot-services"; readonly services: BootServices }
-  /** What came of arming the watchdog; again when it is lost. */
+  /** The result of arming the watchdog. Repeated when the watchdog is lost. */
   | { readonly kind: "watchdog-state"; readonly state: WatchdogState }
   | ({ readonly kind: "unit-state" } & UnitReport)
   | {
@@ -48,9 +48,9 @@ export type NodeInput =
       readonly id: number;
       readonly answer: TieBreakerAnswer;
     }
-  /** A probe of a check has ended: which of its targets answered. */
+  /** The result of a `probe`: the targets that answered. */
   | Extract<ChecksInput, { kind: "probed" }>
-  /** What a `read-log` has found. */
+  /** The result of a `read-log`. */
   | { readonly kind: "log-read"; readonly id: number; readonly text: string }
   /** A check of a server has ended. */
   | {
@@ -58,14 +58,14 @@ export type NodeInput =
       readonly run: Pick<CheckRun, "id" | "runId">;
       readonly result: CheckResult;
     }
-  /** How the kernel carries out the last `forward`. */
+  /** The kernel's forwarding state after the last `forward`. */
   | { readonly kind: "forwarding"; readonly services: readonly ServiceForwarding[] }
   /** The interfaces of this host: all of them, at the start and after every change. */
   | { readonly kind: "network"; readonly state: NetworkState }
   | { readonly kind: "address-claimed"; readonly claim: AddressClaim }
-  /** How many processes want to run on each core of this host; told while agents run. */
+  /** The number of runnable processes per core. Reported while agents run. */
   | { readonly kind: "host-load"; readonly perCore: number }
-  /** The daemon before this one went down then without leaving, and what it ran is not running. */
+  /** The previous daemon went down without leaving, and its resources are no longer running. */
   | { readonly kind: "was-down"; readonly since: WallTime }
   | { readonly kind: "request"; readonly requestId: number; readonly request: ControlRequest }
   /** leave: move the resources away and say goodbye; stop: exit, leaving them running. */
@@ -74,9 +74,9 @@ export type NodeInput =
 /** Everything a node may do to the world. The driver performs them in order. */
 export type NodeOutput =
   | { readonly kind: "messaging"; readonly command: MessagingCommand }
-  /** Its time has come, and nobody else begins it. */
+  /** Run a scheduled drill that is due. No other node starts it. */
   | { readonly kind: "begin-drill"; readonly drill: PlannedDrill }
-  /** Hear nobody and be heard by nobody, from in a moment on and for that time. */
+  /** After a short delay, drop all cluster traffic for `forMs`. */
   | { readonly kind: "cut-off"; readonly forMs: Millis }
   | {
       readonly kind: "persist";
@@ -85,7 +85,7 @@ export type NodeOutput =
     }
   | { readonly kind: "run"; readonly command: AgentCommand }
   | { readonly kind: "kill"; readonly runId: number }
-  /** Call a fencing device; run ids of devices are apart from those of agents. */
+  /** Call a fence device. Devices and agents have separate run ids. */
   | { readonly kind: "run-device"; readonly command: DeviceCommand }
   | { readonly kind: "kill-device"; readonly runId: number }
   /** For this node's own watchdog. */
@@ -93,12 +93,12 @@ export type NodeOutput =
   /** Probe a check once. */
   | { readonly kind: "probe"; readonly check: CheckSettings }
   | { readonly kind: "check-server"; readonly run: CheckRun }
-  /** All that the kernel is to forward, from now on. */
+  /** Replace the kernel's forwarding table. */
   | { readonly kind: "forward"; readonly table: ForwardingTable }
-  /** Routes change unnoticed: give the network's state again if one has. */
+  /** Route changes raise no event: read the routes, and report the network state if they changed. */
   | { readonly kind: "read-routes" }
   | { readonly kind: "ask-tie-breaker"; readonly ask: TieBreakerAsk }
-  /** Read what the daemons of this node logged between two times. Answered by `log-read`. */
+  /** Read this node's log for a time range. Answered by `log-read`. */
   | {
       readonly kind: "read-log";
       readonly id: number;
@@ -106,14 +106,14 @@ export type NodeOutput =
       readonly to: WallTime;
     }
   | { readonly kind: "reply"; readonly requestId: number; readonly reply: ControlReply }
-  /** The whole list of what the guardian must stop, and what is known to be stopped. */
+  /** All resources that the guardian must stop, and those known to be stopped. */
   | {
       readonly kind: "guard";
       readonly entries: readonly GuardEntry[];
       readonly inactive: readonly string[];
     }
   | { readonly kind: "guard-hold"; readonly hold: GuardianHold }
-  /** For the next daemon on this host, before the agent runs: what was started, and how. */
+  /** Store a started resource for the next daemon on this host, before the agent runs. */
   | {
       readonly kind: "remember";
       readonly resource: string;
@@ -122,17 +122,17 @@ export type NodeOutput =
   /** Something that `status` shows may have changed. */
   | { readonly kind: "changed" }
   | { readonly kind: "timeline"; readonly entry: TimelineEntry }
-  /** These entries of the timeline are certain: they are to outlive this daemon. */
+  /** Store these confirmed timeline entries for later daemons. */
   | { readonly kind: "keep-timeline"; readonly entries: readonly TimelineEntry[] }
   /**
-   * A definition that was committed is in force. `isCurrent`: the driver writes it to cluster.yaml on this
-   * node. Before that a node that was restarted knows an older one at times, and goes by it until it
-   * hears of the newer; the file stays as it is meanwhile, and the same text follows once it is current.
+   * A committed definition is in force. If `isCurrent`, the driver writes it to cluster.yaml.
+   * Otherwise this node has restarted and may be using an old definition; the file stays unchanged,
+   * and the output is repeated once the CIB has caught up.
    */
   | {
       readonly kind: "definition";
       readonly text: string;
-      /** What the text says; undefined where this release cannot read it. */
+      /** The parsed text; undefined if this release cannot read it. */
       readonly definition: Definition | undefined;
       readonly version: number;
       readonly isCurrent: boolean;
@@ -141,14 +141,14 @@ export type NodeOutput =
       readonly kind: "exit";
       readonly code: number;
       readonly reason: string;
-      /** The others wait: the guardian is to wait for so long before it acts. */
+      /** How long the guardian waits before it stops resources. */
       readonly guardMs?: Millis;
-      /** There are others that wait so long, at least, for the next daemon. */
+      /** Peers wait at least `guardMs` for the next daemon. */
       readonly isAwaited?: boolean;
     }
   | Note;
 
-/** One key of the node's storage; no bytes: the key is removed. */
+/** A write to the node's storage. Undefined `bytes` remove the key. */
 export interface StoredWrite {
   readonly key: string;
   readonly bytes: Uint8Array | undefined;

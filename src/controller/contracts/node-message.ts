@@ -13,23 +13,23 @@ import type { KeptResource } from "./kept-resources.ts";
 import { hasMessageShape } from "./message-shape.ts";
 import type { StatusDelta } from "./status-delta.ts";
 
-/** Who speaks for the cluster: the DC of a term, or the acting coordinator of a minority. */
+/** A coordinator role: the DC of a term, or the acting coordinator of a minority. */
 export interface Coordination {
   readonly term: number;
-  /** True: no quorum behind it; it never changes the CIB. */
+  /** The coordinator has no quorum and never changes the CIB. */
   readonly acting: boolean;
 }
 
-/** What nodes say to one another over the reliable channel. JSON on the wire. */
+/** The messages between nodes, sent as JSON over the reliable channel. */
 export type NodeMessage =
   | StandingMessage
   | { readonly t: "raft"; readonly body: unknown }
-  /** Coordinator to member: tell me all you know of yourself, and report to me from now on. */
+  /** Coordinator to member: send your full status, and report to me from now on. */
   | { readonly t: "collect"; readonly by: Coordination }
   | { readonly t: "status"; readonly by: Coordination; readonly status: LocalStatus }
   | { readonly t: "delta"; readonly by: Coordination; readonly delta: StatusDelta }
   | { readonly t: "order"; readonly by: Coordination; readonly order: NodeOrder }
-  /** Answer to an order that is no agent run. */
+  /** The answer to an order that runs no agent. */
   | {
       readonly t: "done";
       readonly by: Coordination;
@@ -47,11 +47,11 @@ export type NodeMessage =
   /** A control request that only the coordinator can answer, and its reply. */
   | { readonly t: "ask"; readonly id: number; readonly request: ControlRequest }
   | { readonly t: "answer"; readonly id: number; readonly reply: ControlReply }
-  /** My daemon restarts and leaves its resources running: wait for me for so long. */
+  /** The sender restarts its daemon with resources running, and asks peers to wait `forMs`. */
   | { readonly t: "back-soon"; readonly forMs: number }
   /**
-   * Member to coordinator: that node restarts its daemon, and is waited for. Who has just started was not
-   * there when it said so. Earlier releases don't know the word.
+   * Member to coordinator: that node is restarting its daemon. A newly started coordinator has
+   * missed the announcement. Earlier releases ignore this message.
    */
   | {
       readonly t: "awaited";
@@ -59,16 +59,16 @@ export type NodeMessage =
       readonly incarnation: number;
       readonly forMs: number;
     }
-  /** Answer to it: you are waited for. */
+  /** Confirms a `back-soon`. */
   | { readonly t: "back-soon-noted" }
-  /** Coordinator to member: feed your watchdog no more. Answered by `done`. */
+  /** Coordinator to member: stop feeding your watchdog. Answered by `done`. */
   | {
       readonly t: "self-fence";
       readonly by: Coordination;
       readonly key: string;
       readonly reason: string;
     }
-  /** Coordinator to member: have that device let you in (`on`). Answered by `done`. */
+  /** Coordinator to member: unfence yourself with that device (`on`). Answered by `done`. */
   | {
       readonly t: "unfence";
       readonly by: Coordination;
@@ -80,20 +80,20 @@ export type NodeMessage =
   | { readonly t: "disk"; readonly detail?: string }
   /** To all members, since 0.3: an operator has run `paceline node recover`. */
   | { readonly t: "accept-loss"; readonly author: string }
-  /** Member to coordinator: my wall clock shows that. */
+  /** Member to coordinator: the member's wall clock. */
   | { readonly t: "clock"; readonly wall: number }
-  /** Member to coordinator: by the load of my host I can take this part of the usual work. */
+  /** Member to coordinator: the share of the usual work that the member's load allows. */
   | { readonly t: "load"; readonly part: number }
-  /** Member to coordinator: I report to somebody else, or to nobody; ask for my status. */
+  /** Member to coordinator: I am not reporting to you; collect my status. */
   | { readonly t: "ask-me" }
   /**
-   * Member to coordinator: move my resources away, I want to leave. With `active` to every member: I
-   * go now, and these go on running here (an earlier release takes it for the wish).
+   * Member to coordinator: a request to leave. With `active`, to all members: the sender is leaving
+   * now, and these resources keep running. Earlier releases read both forms as the request.
    */
   | { readonly t: "leaving"; readonly active?: readonly LeftActive[] }
-  /** To a node that is in no view with this one: the committed definition is newer than yours. */
+  /** To a node outside the view: a committed definition that is newer than its own. */
   | { readonly t: "definition"; readonly version: number; readonly text: string }
-  /** DC to members: what goes back to a better node, and when. Earlier releases don't know the word. */
+  /** DC to members: the pending failbacks. Earlier releases ignore this message. */
   | { readonly t: "failbacks"; readonly waiting: readonly SharedFailback[] }
   /** Entries of the timeline that the other node lacks; `known`: see `TimelineBatch`. */
   | {
@@ -102,17 +102,17 @@ export type NodeMessage =
       readonly known?: Readonly<Record<string, number>>;
     };
 
-/** What a coordinator may tell a node: steps of a transition, and housekeeping outside of one. */
+/** An order from a coordinator: a step of a transition, or housekeeping. */
 export type NodeOrder =
   | NodeCommand
-  /** Make the neighbours know the addresses that are up here (after a partition healed). */
+  /** Announce the active addresses to the neighbours, after a partition has healed. */
   | {
       readonly kind: "announce";
       readonly term: number;
-      /** Absent: none, or the DC is older. */
+      /** Absent if there are none, or if the DC runs an earlier release. */
       readonly kept?: readonly KeptResource[];
     }
-  /** Something active is to count as failed; only to nodes that have the feature. */
+  /** Treat an active resource as failed. Sent only to nodes that have the feature. */
   | {
       readonly kind: "fail";
       readonly key: string;
@@ -120,7 +120,7 @@ export type NodeOrder =
       readonly resource: string;
       readonly reason: string;
     }
-  /** A drill: hear nobody and be heard by nobody for that time. Only to nodes that have the feature. */
+  /** Drop all cluster traffic for a drill. Sent only to nodes that have the feature. */
   | {
       readonly kind: "cut-off";
       readonly key: string;
@@ -129,7 +129,7 @@ export type NodeOrder =
       /** Not a drill: the node keeps falling silent (`grace/flapping.ts`). */
       readonly isExpelled?: true;
     }
-  /** An agent on another node sets a transient attribute of this one; null: it goes. */
+  /** Set a transient attribute for an agent on another node. Null removes it. */
   | {
       readonly kind: "set-attribute";
       readonly term: number;
@@ -142,8 +142,8 @@ export function encodeMessage(message: NodeMessage): Uint8Array {
 }
 
 /**
- * Reads a message of an authenticated peer; undefined if it is none that this version knows, or
- * lacks what one of its type must have. Peers share our key but not always our version.
+ * Decodes a message from an authenticated peer, which may run another release. Returns undefined if
+ * the type is unknown or a required field is missing.
  */
 export function decodeMessage(payload: Uint8Array): NodeMessage | undefined {
   let value: unknown;
@@ -155,39 +155,39 @@ export function decodeMessage(payload: Uint8Array): NodeMessage | undefined {
   return hasMessageShape(value) ? (value as NodeMessage) : undefined;
 }
 
-/** As members get it. */
+/** A failback as the DC sends it to the members. */
 export interface SharedFailback extends Failback {
   readonly resource: string;
 }
 
-/** What one member holds. */
+/** The standing orders of one member (see `standing/standing-order.ts`). */
 export interface StandingOrders {
   /** The view with the incarnations, the member included. */
   readonly members: Readonly<Record<string, number>>;
   readonly cibIndex: number;
-  /** Of the member's own status. */
+  /** The revision of the member's status. */
   readonly revision: number;
-  /** By the node that is lost: what the member starts then. */
+  /** The operations that the member starts, by lost node. */
   readonly starts: Readonly<Record<string, readonly OperationRequest[]>>;
 }
 
-/** Only to and from nodes that have the feature. */
+/** Exchanged only between nodes that support standing orders. */
 export type StandingMessage =
-  /** DC to member: hold these, and no others. Without `orders`: hold none. */
+  /** DC to member: replaces the member's orders. Without `orders`, revokes them. */
   | {
       readonly t: "standing";
       readonly by: Coordination;
       readonly id: number;
       readonly orders?: StandingOrders;
     }
-  /** Member to DC: I hold what you sent under that id. `at`: by my clock. */
+  /** Member to DC: confirms the orders with that id. `at` is the member's time. */
   | {
       readonly t: "standing-held";
       readonly by: Coordination;
       readonly id: number;
       readonly at: Instant;
     }
-  /** DC to member: you may act by it. With the time of the question that it answers. */
+  /** DC to member: grants a lease on the orders. `at` echoes the `standing-held` message. */
   | {
       readonly t: "standing-lease";
       readonly by: Coordination;
@@ -195,5 +195,5 @@ export type StandingMessage =
       readonly at: Instant;
     };
 
-/** How the keys of their requests begin. */
+/** The key prefix of operations that standing orders start. */
 export const STANDING_KEY = "standing/";

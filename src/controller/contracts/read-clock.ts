@@ -1,6 +1,6 @@
 import type { Instant, WallTime } from "../../core/units.ts";
 
-/** The wall clock as last read, moved on by the monotonic one. */
+/** The last wall clock reading, advanced by the monotonic clock. */
 export class ReadClock {
   #reading: { readonly wall: WallTime; readonly at: Instant };
   #recordedAt: WallTime = 0;
@@ -22,8 +22,8 @@ export class ReadClock {
   }
 
   /**
-   * The time that results are dated with. Unlike the wall clock it never goes back: the engine takes
-   * the result with the later date for the later one, so a failure must not look older than the success before.
+   * Returns the timestamp for an operation result. It never decreases: the policy engine orders
+   * results by time, so a failure must not appear older than the preceding success.
    */
   recordTime(now: Instant): WallTime {
     this.#recordedAt = Math.max(this.#recordedAt, this.wall(now));

@@ -1,6 +1,6 @@
 import type { ControlFailure, ControlReply } from "../../model/reports/control.ts";
 
-/** How the coordinator answers who has asked it something. */
+/** Delivers the reply to a control request. */
 export type Respond = (reply: ControlReply) => void;
 
 export function ok(result: unknown): ControlReply {

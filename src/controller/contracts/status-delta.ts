@@ -2,7 +2,7 @@ import type { AgentTimeouts, LocalStatus } from "../../model/agents/operation.ts
 import type { ResourceHistory } from "../../model/cluster/cluster-status.ts";
 import type { ServiceStanding } from "../../model/network/service-health.ts";
 
-/** What changed in a node's status from one revision to the next. */
+/** The difference between two revisions of a node's status. */
 export interface StatusDelta {
   readonly node: string;
   readonly incarnation: number;
@@ -14,15 +14,15 @@ export interface StatusDelta {
   readonly history: readonly ResourceHistory[];
   readonly forgotten: readonly string[];
   readonly inFlight: readonly string[];
-  /** All of them, where an agent has told its own. */
+  /** The complete agent timeouts, if they changed. */
   readonly timeouts?: AgentTimeouts;
-  /** Services whose servers stand otherwise than before. */
+  /** The services in which the state of a server changed. */
   readonly services?: readonly ServiceStanding[];
-  /** The names of all services in their order, where one has come or gone. */
+  /** The names of all services in order, if the list changed. */
   readonly serviceNames?: readonly string[];
 }
 
-/** Whether a plan could be another one for it: servers count by attributes of the node alone. */
+/** Whether a delta can change the plan. Servers affect it only through node attributes. */
 export function concernsPlan({ services, history, forgotten, timeouts }: StatusDelta): boolean {
   const isOfServers = services !== undefined && timeouts === undefined;
   return !isOfServers || history.length > 0 || forgotten.length > 0;
@@ -33,7 +33,7 @@ export function statusDelta(from: LocalStatus, to: LocalStatus): StatusDelta {
   const before = from.history;
   const history: ResourceHistory[] = [];
   const forgotten: string[] = [];
-  // Both are in the order of their names.
+  // Both lists are sorted by resource name.
   let at = 0;
   for (const entry of to.history) {
     if (before[at] === entry) {
@@ -104,8 +104,9 @@ function changedServices(
 }
 
 /**
- * Applies a delta; undefined if it does not follow on `from` (the whole status must be asked for). The
- * outcome is what the whole status would be, order and all: whoever coordinates plans from the same.
+ * Applies a delta. Returns undefined if it is not based on `from`; the full status is then needed.
+ * The result equals the full status, including its order, so all coordinators plan from the same
+ * input.
  */
 export function applyDelta(from: LocalStatus, delta: StatusDelta): LocalStatus | undefined {
   if (from.incarnation !== delta.incarnation || from.revision !== delta.fromRevision) {
@@ -140,7 +141,7 @@ function changedAttributes(
   return Object.fromEntries(Object.entries(attributes).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** In the order of their names. Of hundreds, one has changed as a rule. */
+/** Updates the sorted list by insertion, since usually one of hundreds of entries has changed. */
 function changedHistory(
   from: readonly ResourceHistory[],
   delta: StatusDelta,
@@ -154,7 +155,7 @@ function changedHistory(
   return history;
 }
 
-/** Of the histories of a status, which are in the order of their names. */
+/** Finds the history of a resource in a list sorted by resource name. */
 export function historyOf(
   resource: string,
   history: readonly ResourceHistory[],
@@ -163,7 +164,7 @@ export function historyOf(
   return found?.resource === resource ? found : undefined;
 }
 
-/** Where that resource is, or belongs. */
+/** Returns the index or insertion point of a resource. */
 function placeOf(resource: string, history: readonly ResourceHistory[]): number {
   let low = 0;
   let high = history.length;

@@ -19,25 +19,24 @@ function leftOut(version: number): Note {
   return note("warn", "left-out", message, { version });
 }
 
-/** Comes after whatever the definition says itself. */
+/** Ranks below all defaults in the definition. */
 const LIVE_DEFAULTS: AttributeSet = {
   id: "paceline-live-defaults",
   score: -1_000_000,
   values: new Map([["multiple-active", "stop_unexpected"]]),
 };
 
-/** A node whose main loop is silent for so long reports it in its advertisements. */
+/** A node advertises that it is stuck once its main loop has not run for this long. */
 const STUCK_AFTER_MS = 10_000;
 
 /**
- * The definition that this node works by: the committed one, and before there is any the local
- * file's; with the operator's overrides on top. One that does not name this node is nothing that it
- * could use: it continues with the one before, by which the others can find it once they name it
- * again, and meanwhile decides nothing.
+ * The definition in force on this node, with the operator's overrides: the committed one, or the
+ * local file until there is one. If the committed definition omits this node, the node makes no
+ * decisions and keeps the previous one, so that peers can reach it when it is added again.
  */
 export class ActiveDefinition {
   readonly #self: string;
-  /** What the file of this node says. */
+  /** The definition in this node's file. */
   readonly local: Definition;
   #definition: Definition;
   #unfencingAgents: ReadonlySet<string> = new Set();
@@ -53,15 +52,14 @@ export class ActiveDefinition {
       }
     | undefined;
 
-  /** The nodes as the local file has them, where its addresses are to be used: `moved-nodes.ts`. */
+  /** The nodes of the local file, while its addresses are in use (see `moved-nodes.ts`). */
   moved: readonly NodeSettings[] | undefined;
-  /** How often these and the committed addresses have taken turns; undefined: they need not. */
+  /** How often local and committed addresses have alternated; undefined if they need not. */
   turns: number | undefined;
   /** This node has lost stored changes, so its definition and overrides may be incomplete. */
   isStateLost = false;
   #leftOutBy: DefinitionVersion | undefined;
   #loaded: { readonly text: string; readonly result: LoadResult } | undefined;
-  /** The version that a peer told of, where that is newer than the newest known to be committed. */
   #heard = 0;
 
   constructor(self: string, local: Definition) {
@@ -75,7 +73,7 @@ export class ActiveDefinition {
     return this.#definition;
   }
 
-  /** Whether the cluster has committed it, or it is only what the local file says. */
+  /** Whether the cluster has committed a definition for this node. */
   get committed(): boolean {
     return this.#committed;
   }
@@ -85,12 +83,12 @@ export class ActiveDefinition {
     return this.#leftOutBy?.version;
   }
 
-  /** The version that a peer told of; 0: none, or it is committed here by now. */
+  /** The version adopted from a peer; 0 if there is none or the local CIB has caught up. */
   get heardVersion(): number {
     return this.#heard;
   }
 
-  /** Takes over what the CIB says; true if the definition changed. */
+  /** Adopts the definition in the CIB. */
   update(cib: Cib): { changed: boolean; notes: Note[] } {
     const version = cib.definition;
     if (version === undefined || version === this.#leftOutBy || version.version < this.#heard) {
@@ -110,7 +108,7 @@ export class ActiveDefinition {
     }
     this.#committed = true;
     if (definition === undefined) {
-      // A newer version of paceline wrote it: the one in use stays, and a person must be informed.
+      // A later release wrote it. Keep the current definition and tell the operator.
       return {
         changed: false,
         notes: [
@@ -127,7 +125,10 @@ export class ActiveDefinition {
     return { changed: true, notes: [] };
   }
 
-  /** Takes over what a peer says is committed; false: it is nothing that this node could work by. */
+  /**
+   * Adopts a definition that a peer reports as committed. Returns false if it is not newer or is
+   * unusable.
+   */
   hear(version: number, text: string): boolean {
     const { definition } = this.#load(text);
     if (version <= this.#heard || definition?.cluster !== this.#definition.cluster) return false;
@@ -143,13 +144,13 @@ export class ActiveDefinition {
     this.#mentionsUnfencing = wantsUnfencing(definition.policy);
   }
 
-  /** What a committed text says; undefined where this release cannot read it. */
+  /** Parses a committed text. Returns undefined if this release cannot read it. */
   read(text: string): Definition | undefined {
     if (text === this.#definition.text) return this.#definition;
     return this.#load(text).definition;
   }
 
-  /** The same text is read once, whoever asks for it again. */
+  /** Caches the result for the last text. */
   #load(text: string): LoadResult {
     if (this.#loaded?.text !== text) {
       this.#loaded = { text, result: loadDefinition(text, { inForce: true }) };
@@ -158,8 +159,8 @@ export class ActiveDefinition {
   }
 
   /**
-   * After a healed split an instance may be up twice. Pacemaker's default restarts both; a live
-   * cluster of ours stops only the one too many, so that the winner serves on.
+   * Adapts the policy for a running cluster. After a split, an instance may be active twice.
+   * Pacemaker restarts it by default; paceline stops only the surplus copy, so service continues.
    */
   #live(cib: Cib, definition = this.#definition): PolicyDefinition {
     const attributes = (cib.attributes ?? []).filter(({ name }) => !isGraceAttribute(name));
@@ -172,13 +173,13 @@ export class ActiveDefinition {
     };
   }
 
-  /** Agents whose metadata says that they let nodes in whenever they join. */
+  /** Sets the agents whose metadata requires unfencing whenever a node joins. */
   setUnfencingAgents(agents: readonly string[]): void {
     this.#unfencingAgents = new Set(agents);
     this.#cache = undefined;
   }
 
-  /** Resources may have to wait until a node was let in. */
+  /** Whether resources may have to wait for a node to be unfenced. */
   get wantsUnfencing(): boolean {
     return this.#mentionsUnfencing || this.#hasUnfencing;
   }
@@ -208,7 +209,7 @@ export class ActiveDefinition {
     return nextExpiry === undefined ? { policy } : { policy, nextExpiry };
   }
 
-  /** The policy as it would be with one more override, and without some. */
+  /** The policy that would result from adding `override` and dropping the `removed` ones. */
   withOverride(
     cib: Cib,
     override: Override | undefined,
@@ -220,12 +221,12 @@ export class ActiveDefinition {
     return applyOverrides(this.#live(cib), all, wall).policy;
   }
 
-  /** The policy as it would be with another definition: what was set by hand stays. */
+  /** The policy that would result from another definition with the current overrides. */
   withDefinition(cib: Cib, definition: Definition, wall: WallTime): PolicyDefinition {
     return applyOverrides(this.#live(cib, definition), cib.overrides, wall).policy;
   }
 
-  /** A resource with all that it is made of, by id. */
+  /** The id of a resource and the ids of its primitives. */
   expand(id: string): Set<string> {
     const found = chainTo(this.#definition.policy.resources, id).at(-1);
     const ids = new Set([id]);

@@ -9,7 +9,7 @@ import { nextAddressSwitch } from "./moved-nodes.ts";
 import { ReplicatedCib } from "./replicated-cib.ts";
 import { isUserChange } from "./state-recovery.ts";
 
-/** What the cluster has committed, and what this node makes of it. */
+/** The replicated CIB and the definition that this node derives from it. */
 export class ClusterDefinition {
   readonly store: ReplicatedCib;
   readonly active: ActiveDefinition;

@@ -4,15 +4,15 @@ import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "./active-definition.ts";
 
 /*
- * News of the definition for who has missed it.
+ * Spreads the committed definition to nodes that have missed it.
  *
- * A node works by the last definition that it knows to be committed. While it was down, or lost the
- * last of its memory with its power, nodes may have been added that it has never heard of: it takes
- * none of their frames, they let it into no view, and a DC among them cannot tell it anything. By an
- * old definition of two nodes it would even fence the one that it knows. A node that knows both informs it.
+ * Nodes may have been added while a node was down, or in changes that it lost in a power failure.
+ * It rejects their frames and cannot join their view, so a DC among them cannot update it. Under an
+ * old two-node definition it would even fence its only known peer. A node that it does know
+ * therefore sends it the definition.
  */
 
-/** Tells every node that is heard, is in no view of ours and works by an older definition than ours. */
+/** Sends the definition to each reachable node outside the view that uses an older one. */
 export function updateOutdatedPeers(
   node: ThisNode,
   membership: Membership,
@@ -31,8 +31,8 @@ export function updateOutdatedPeers(
 }
 
 /**
- * Heard nodes that work by a newer definition than this one: it may leave this node out, or be about to
- * arrive. Until that is known they may do what this node believes to be its own.
+ * The reachable nodes with a newer definition. It may omit this node, so until it arrives, they may
+ * be running this node's resources.
  */
 export function peersWithNewerDefinition(
   node: NodeFacts,
@@ -43,12 +43,12 @@ export function peersWithNewerDefinition(
   return membership.nodesBeyond(own).sort();
 }
 
-/** What this node has under way with changes of the CIB and of the definition in it. */
+/** The pending notifications about changes of the CIB and the definition. */
 export class DefinitionNews {
-  /** Which definition each peer was told of that works by an older one, and in which of its incarnations. */
+  /** The incarnation of each outdated peer and the version that was sent to it. */
   readonly told = new Map<string, string>();
   /** The definition in force may be older than the newest committed one: `ReplicatedCib.isCurrent`. */
   isUnconfirmed = false;
-  /** The membership is to be told which votes do not count. */
+  /** The membership has yet to learn the excused voters. */
   haveVotersChanged = false;
 }

@@ -20,7 +20,7 @@ export class Listening {
     this.#awaitedUntil = awaitedUntil;
   }
 
-  /** Infinity: messaging has not told yet that this node can speak, or that it cannot. */
+  /** Infinity until messaging has reported whether this node can send. */
   get until(): Instant {
     return this.#until;
   }
@@ -44,8 +44,9 @@ export class Listening {
   }
 
   /**
-   * It is over by what has been read, not by the clock: a busy node would act alone beside those that it has heard.
-   * `joinsAt`: when those that it has just met become members.
+   * Ends the period according to the input processed, not the clock; otherwise a busy node would
+   * act alone with frames from peers still queued. `joinsAt` is when newly heard peers become
+   * members.
    */
   tick(heardUntil: Instant, joinsAt: Instant | undefined): void {
     if (this.#isOver || heardUntil < this.#until) return;
@@ -53,7 +54,7 @@ export class Listening {
     else this.#until = joinsAt;
   }
 
-  /** In a view with quorum: who has been with the others, and may run something, must let go as soon as they are lost. */
+  /** Ends the period early. A node that has shared a quorum must react to its loss at once. */
   end(now: Instant): void {
     this.#isOver = true;
     this.#until = Math.min(this.#until, now);

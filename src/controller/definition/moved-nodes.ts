@@ -9,15 +9,20 @@ import type { ActiveDefinition } from "./active-definition.ts";
 import type { Listening } from "./listening.ts";
 import type { ReplicatedCib } from "./replicated-cib.ts";
 
-/** So long a node that hears too few others goes by the addresses of its file, and then by the committed ones. */
+/**
+ * How long a node without enough peers tries the local or the committed addresses before it
+ * switches.
+ */
 const TURN_MS: Millis = 10_000;
 
 /**
- * Hosts that were given other addresses while their daemons were down. What the cluster committed still
- * has the old ones, and by these nobody would ever hear anybody again. So a node whose host has none of
- * them, but one that its own file gives it, speaks and listens as the file says, until it has heard what is
- * in force now. One that has not moved itself, but whose file has other addresses for others, goes by both
- * in turn. Where it was needed, the first DC commits the file, if it changes nothing else.
+ * Handles hosts that were renumbered while their daemons were down, so that the committed addresses
+ * no longer work.
+ *
+ * If this host has an address from the local file but none of its committed ones, the node uses the
+ * file's addresses until it learns the current definition. If only other nodes have moved, it
+ * alternates between both sets. A DC that needed the file commits it, provided that only addresses
+ * differ.
  */
 export function settleMoved(
   node: ThisNode,
@@ -59,7 +64,7 @@ function logMove(node: ThisNode, activeDefinition: ActiveDefinition): void {
   node.out.push(note("warn", "moved", message, { from: old, to: now }));
 }
 
-/** With the nodes as the file has them; undefined: as they are committed. */
+/** Switches to the addresses of `nodes`, or to the committed ones if undefined. */
 function switchAddresses(
   node: ThisNode,
   activeDefinition: ActiveDefinition,
@@ -71,7 +76,6 @@ function switchAddresses(
   node.out.push({ kind: "messaging", command: { kind: "configure", config } });
 }
 
-/** When the other addresses have their turn. */
 export function nextAddressSwitch(
   listening: Listening,
   activeDefinition: ActiveDefinition,
@@ -81,7 +85,7 @@ export function nextAddressSwitch(
     : listening.until + activeDefinition.turns * TURN_MS;
 }
 
-/** To be called when that time has come. */
+/** Call this at the time that `nextAddressSwitch` returns. */
 export function alternateAddresses(
   node: ThisNode,
   listening: Listening,
@@ -89,10 +93,10 @@ export function alternateAddresses(
   store: ReplicatedCib,
 ): void {
   const { out } = node;
-  // It may hear them at new addresses, and send what it has to say to the old ones.
+  // Quorum is not enough: this node may hear peers at new addresses but send to the old ones.
   const isLed = isQuorate(node) && coordinatorOf(node) !== undefined;
   if (isLed && store.isCurrent) {
-    // Nobody needed the file's addresses, or its DC would have committed them by now.
+    // The file's addresses were not needed, or the DC would have committed them by now.
     activeDefinition.turns = undefined;
     switchAddresses(node, activeDefinition, undefined);
     return;
@@ -102,7 +106,7 @@ export function alternateAddresses(
       "too few other nodes answer at the addresses in the committed definition: this node tries them in turn with those in its own file";
     out.push(note("warn", "moved", message));
   }
-  // The next one is later in any case, whatever a division loses.
+  // Always advance, even if the division rounds down.
   const passed = Math.floor((node.now - listening.until) / TURN_MS);
   activeDefinition.turns = 1 + Math.max(activeDefinition.turns ?? 0, passed);
   if (!isLed)
@@ -124,7 +128,7 @@ function namesOf({ nodes }: Definition): string {
     .join();
 }
 
-/** This node has become the DC of a cluster that has moved. */
+/** Commits the local file's addresses when this node becomes the DC of a renumbered cluster. */
 export function commitMoved(node: ThisNode, activeDefinition: ActiveDefinition): void {
   const { self } = node;
   if (activeDefinition.moved === undefined) return;

@@ -29,7 +29,7 @@ export type ReplicatedCibOutput =
       readonly before: Cib;
       /** Undefined: the whole CIB was replaced. */
       readonly command: CibCommand | undefined;
-      /** Others had decided it before this node heard of it: what it tells may be long over. */
+      /** The command was committed before this node received it, so it may describe a past state. */
       readonly isLate: boolean;
     }
   | { readonly kind: "proposed"; readonly id: string; readonly result: CibResult }
@@ -51,8 +51,8 @@ const REFUSALS: Readonly<Record<string, string>> = {
 const RESULTS_KEPT = 1_024;
 
 /**
- * The CIB on top of Raft: applies what is committed, keeps what may only be said once it is
- * durable, and tells the proposer what its command did.
+ * The CIB on top of Raft. It applies committed commands, holds back outputs until the writes that
+ * they depend on are durable, and returns each result to its proposer.
  */
 export class ReplicatedCib {
   readonly #raft: Raft;
@@ -70,7 +70,10 @@ export class ReplicatedCib {
     return this.#raft.excused();
   }
 
-  /** As the leader with all counting voters here: whose votes could count now. */
+  /**
+   * The nodes whose votes could count now. Defined only on a leader that reaches all current
+   * voters.
+   */
   electorate(): readonly string[] | undefined {
     return this.#raft.electorate();
   }
@@ -80,7 +83,7 @@ export class ReplicatedCib {
     return this.#raft.inSync;
   }
 
-  /** The CIB is no older than it ever was here, in earlier incarnations too. */
+  /** Whether the CIB is at least as new as it was in any earlier incarnation of this node. */
   get isCurrent(): boolean {
     return this.#raft.isCurrent;
   }
@@ -106,7 +109,7 @@ export class ReplicatedCib {
     return [...this.#perform(now, held), ...this.#perform(now, this.#raft.step(now, input))];
   }
 
-  /** The write of that token is on the disk: what it held back may be said. */
+  /** Returns the outputs that waited for the write with this token. */
   #takeHeld(token: number): readonly RaftOutput[] {
     const held = this.#whenDurable.get(token) ?? [];
     this.#whenDurable.delete(token);

@@ -22,7 +22,10 @@ export function withoutHeld(plan: Plan, isHeld: (action: PlanAction) => boolean)
   };
 }
 
-/** The id of the resource that an action may disturb. Undefined for probes, monitors and marks. */
+/**
+ * The id of the resource that an action may disturb. Undefined for probes, monitors and
+ * pseudo-actions.
+ */
 export function disturbedBy({ kind, operation, resource }: PlanAction): string | undefined {
   const disturbs = kind === "resource" && operation !== "monitor" && resource !== undefined;
   return disturbs ? resourceIdOf(resource) : undefined;

@@ -1,7 +1,7 @@
 import type { ChecksOutput, CheckTurned } from "../../lrm/health-checks.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 
-/** Performs what the node's checks ask for; a witness runs nothing and so has no checks. */
+/** Carries out the outputs of the node's health checks. */
 export function fromChecks(node: ThisNode, outputs: readonly ChecksOutput[]): void {
   for (const output of outputs) {
     if (output.kind === "attribute") {
@@ -12,7 +12,7 @@ export function fromChecks(node: ThisNode, outputs: readonly ChecksOutput[]): vo
   }
 }
 
-/** That a check passes at first is expected; everything else may explain what the cluster does next. */
+/** Records a check result in the timeline, unless it is the expected initial success. */
 function noteCheck(node: ThisNode, { check, target, passes, isFirst, note }: CheckTurned): void {
   node.out.push(note);
   if (passes && isFirst) return;
@@ -21,7 +21,7 @@ function noteCheck(node: ThisNode, { check, target, passes, isFirst, note }: Che
   node.incidents.witnessed(fact, node.wall(), { node: node.self });
 }
 
-/** Takes over the checks of the definition in force. */
+/** Configures the checks of the current definition. A witness runs nothing, so it has none. */
 export function configureChecks(node: ThisNode): void {
   const { definition } = node;
   const role = definition.nodes.find((each) => each.name === node.self)?.role;

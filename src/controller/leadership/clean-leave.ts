@@ -8,7 +8,7 @@ import type { OrderExecutor } from "../state/order-executor.ts";
 import { isPlanned } from "./leave-permission.ts";
 import { LEAVE_TIMEOUT_MS, type LeaveSequence, type LeaveStep } from "./leave-sequence.ts";
 
-/** A node that runs nothing waits no longer than that for the word that it may go. */
+/** How long a node outside the plan waits for permission to leave. */
 const UNANSWERED_MS: Millis = 1_000;
 
 /** This node is asked to leave the cluster. */
@@ -55,7 +55,7 @@ export function leaveSteps(
         node.events.add("cib", { kind: "leave" });
         break;
       case "say-goodbye":
-        // Others may know neither that nor what was stopped here, and this disk may not come back.
+        // Peers may not know of the leave or the last stops, and this disk may never return.
         node.incidents.leaves(
           node.self,
           node.wall(),
@@ -78,21 +78,21 @@ function stopAll(node: ThisNode, reason: string): void {
   node.events.add("lrm", { kind: "stop-all", reason });
 }
 
-/** Nothing is left here that the cluster would move away. */
+/** Continues the leave once the cluster has nothing more to move away. */
 export function releaseHere(
   node: ThisNode,
   leave: LeaveSequence,
   activeDefinition: ActiveDefinition,
   executor: OrderExecutor,
 ): void {
-  // What an earlier definition started on a node that is a witness now is in nobody's plan.
+  // No plan covers resources that were started before this node became a witness.
   const isForgotten =
     !isPlanned(node, activeDefinition, node.self) && executor.activeResources().length > 0;
   if (isForgotten && leave.active) stopAll(node, "it is leaving, and no plan stops its resources");
   else node.events.add("leave", { kind: "released" });
 }
 
-/** What nobody may stop runs on. The others must know, or they would start it beside this one. */
+/** Reports the resources that must not be stopped, so that peers do not start a second copy. */
 function reportLeftActive(node: ThisNode, executor: OrderExecutor): void {
   const active = executor.leftActive();
   if (active.length === 0) return;
@@ -107,7 +107,7 @@ function reportLeftActive(node: ThisNode, executor: OrderExecutor): void {
   }
 }
 
-/** `systemctl stop` says nothing while it waits: the log does. */
+/** Logs the reason for the delay, since `systemctl stop` prints nothing while it waits. */
 function logLeaveWait(node: ThisNode, leave: LeaveSequence, executor: OrderExecutor): void {
   const coordinator = coordinatorOf(node);
   const resources = executor.activeResources();
@@ -129,7 +129,7 @@ export function askToLeave(
   executor: OrderExecutor,
 ): void {
   const coordinator = coordinatorOf(node);
-  // A coordinator of an earlier release never lets such a node go.
+  // A coordinator of an earlier release never allows such a node to leave.
   if (!isPlanned(node, activeDefinition, node.self) && leave.askedFor(node.now) >= UNANSWERED_MS) {
     releaseHere(node, leave, activeDefinition, executor);
     return;
@@ -141,8 +141,8 @@ export function askToLeave(
 }
 
 /**
- * A coordinator goes last in its own plan, after the fencing of others, which may never succeed. With
- * nothing left here that is its successor's to see to.
+ * Transfers the DC role away from an idle, leaving node. A coordinator shuts down last in its own
+ * plan, after the fencing of other nodes, which may never succeed.
  */
 function leaveDcRole(node: ThisNode, leave: LeaveSequence, executor: OrderExecutor): void {
   const isIdle = executor.activeResources().length === 0 && executor.load() === 0;
@@ -151,8 +151,9 @@ function leaveDcRole(node: ThisNode, leave: LeaveSequence, executor: OrderExecut
 }
 
 /**
- * What did not stop may go on running: no goodbye is said then, for a node that left cleanly is never
- * fenced. The guardian tries once more when this process is gone, and the others treat it as lost.
+ * Continues the leave after this node has stopped its resources. If a stop failed, it exits without
+ * a goodbye, because a node that left cleanly is never fenced. The guardian then retries the stop,
+ * and the peers treat the node as lost.
  */
 export function allStopped(node: ThisNode, leave: LeaveSequence, failed: readonly string[]): void {
   if (failed.length > 0) {

@@ -8,24 +8,27 @@ import type { CollectedStatus } from "../state/collected-status.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 
 /**
- * A member reports to the coordinator that asked for its status last. Views do not change everywhere
- * at once: a node that lost the others for a moment may have coordinated itself meanwhile, and the
- * DC never noticed. It would go on reporting to itself, and the DC would go by what it knew before.
- * So a member that serves another one than it follows says so, and is asked again.
+ * A member reports to the coordinator that last collected its status. Views do not change
+ * everywhere at once: a briefly isolated node may have coordinated itself without the DC noticing.
+ * It would keep reporting to itself while the DC used a stale status. Such a member therefore asks
+ * the DC to collect its status again.
  */
 
-/** A new coordinator asks by itself; that takes a round trip. */
+/** The time allowed for a new coordinator to collect the status unprompted. */
 const PATIENCE_MS: Millis = 300;
-/** A word that was lost is said again. */
+/** The interval at which `ask-me` is repeated. */
 const RESEND_MS: Millis = 1_000;
 
-/** Since when a member waits for its coordinator to ask. */
+/** Tracks a member's wait for its coordinator to collect its status. */
 export class CoordinatorLink {
   coordinator: string | undefined;
   remindAt: Instant | undefined;
-  /** Whom the log named last. */
+  /** The coordinator that was logged last. */
   told: string | undefined;
-  /** Asked for this node's status before this node had it in its view, or had lost its quorum too. */
+  /**
+   * A collection that arrived before its sender was in the view, or before this node lost quorum
+   * too.
+   */
   early: { readonly from: string; readonly by: Coordination } | undefined;
 
   nextDeadline(): Instant | undefined {
@@ -34,8 +37,8 @@ export class CoordinatorLink {
 }
 
 /**
- * A coordinator asks for the status of this node. It gets it in any case, but gives orders here only if
- * both are in one view: else this node may have lost it long ago, and follow another one or nobody.
+ * Answers a status request. The sender may give orders only if it is in this node's view; otherwise
+ * this node may long have been following another coordinator, or none.
  */
 export function answerCollect(
   node: ThisNode,
@@ -52,21 +55,21 @@ export function answerCollect(
 }
 
 /**
- * Views don't change everywhere at once: a node that has no quorum yet, or not any more, may have
- * this one in its view and mean to coordinate it. A node that has quorum takes no orders from it.
+ * A node with quorum takes no orders from an acting coordinator. The two can meet because views do
+ * not change everywhere at once.
  */
 function outranksCoordinator(node: NodeFacts, from: string, by: Coordination): boolean {
   return by.acting && from !== node.self && isQuorate(node);
 }
 
-/** Orders that this node has taken and not begun. */
+/** The keys of orders that this node has accepted but not begun. */
 function heldKeys(fencing: FencingState): string[] {
   return fencing.heldStarts.flatMap(({ message: { order } }) =>
     order.kind === "execute" ? [order.request.key] : [],
   );
 }
 
-/** To be called after every step: whoever this node follows must know it. */
+/** Ensures that this node reports to the coordinator that it follows. Call it after every step. */
 export function settleAttachment(
   node: ThisNode,
   attachment: CoordinatorLink,
@@ -86,7 +89,7 @@ export function settleAttachment(
   } else awaitCollection(node, attachment, executor, leader);
 }
 
-/** A leader that has not asked for the status of this node is told so. */
+/** Reminds a coordinator that has not collected this node's status. */
 function awaitCollection(
   node: ThisNode,
   attachment: CoordinatorLink,
@@ -107,7 +110,7 @@ function awaitCollection(
   }
 }
 
-/** Of itself a coordinator tells when it becomes DC. */
+/** Logs a change of coordinator. The coordinator itself logs when it takes the role. */
 function logCoordinator(
   node: ThisNode,
   attachment: CoordinatorLink,
@@ -120,10 +123,10 @@ function logCoordinator(
   node.out.push(note("info", "coordinator", message, { node: leader }));
 }
 
-/** A member was away without this coordinator noticing: what is known of it may be wrong. */
+/** Collects the status of a member that was away without this coordinator noticing. */
 export function collectAgain(node: ThisNode, status: CollectedStatus, name: string): void {
   if (node.by === undefined || !status.isMember(name)) return;
-  // It is being asked already: on a busy machine the question may take longer than its patience.
+  // A request is already under way; on a busy machine it may cross the reminder.
   if (status.missing().includes(name)) return;
   const message = `${name} was on its own for a moment: its status is collected again`;
   node.out.push(note("info", "member-strayed", message, { node: name }));

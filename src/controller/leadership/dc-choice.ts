@@ -8,17 +8,20 @@ import type { Coordinator } from "../planning/coordinator.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import type { LeaveSequence } from "./leave-sequence.ts";
 
-/** With two voters the DC is ahead of the other one in a split: it should have what is at stake. */
+/**
+ * With two voters the DC has the advantage in a split, so the role is not moved off the active
+ * node.
+ */
 const VOTERS_FROM = 3;
 
-/** All is settled for so long: everybody has the members in view whom the successor will count on. */
+/** The idle time after which all nodes have the view that the successor will rely on. */
 const CALM_INTERVALS = 10;
 const CALM_FLOOR_MS: Millis = 100;
 
 /**
- * A DC that runs resources transfers the DC role to a voter that runs none, a witness first. A node that
- * is lost with what it runs then takes no DC with it, and nobody has to be elected before the others
- * act. Nothing is handed on while every voter runs something.
+ * A DC that runs resources transfers its role to an idle voter, preferably a witness. The loss of
+ * an active node then needs no election before recovery. If all voters run resources, the role
+ * stays.
  */
 export class DcChoice {
   #dueAt: Instant | undefined;
@@ -27,7 +30,7 @@ export class DcChoice {
     return this.#dueAt;
   }
 
-  /** True: all has been calm for long enough to choose. */
+  /** Returns true once the cluster has been idle for long enough. */
   step({ now, definition }: NodeFacts, { kind }: CalmInput): boolean {
     if (kind === "settled") {
       const { advertIntervalMs } = definition.messaging;

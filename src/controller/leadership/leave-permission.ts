@@ -5,10 +5,10 @@ import { recordLeave } from "../fencing/departures.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
 
 /**
- * When a coordinator allows a member to leave. As a rule the plan does, once everything is stopped there
- * (`do_shutdown`). Two kinds of members would wait for that forever:
- * 1. Those that the policy engine does not plan for: witnesses, and nodes outside of the definition.
- * 2. Those where something cannot be stopped because what depends on it is not managed.
+ * Normally the plan allows a member to leave once its resources are stopped (`do_shutdown`). This
+ * file handles the members that would wait for that forever:
+ * 1. Witnesses and nodes outside the definition, which the policy engine does not plan for.
+ * 2. Nodes with a resource that cannot be stopped because an unmanaged one depends on it.
  */
 
 /** Whether the policy engine plans for a node. */
@@ -22,7 +22,7 @@ export function isPlanned(
   return nodes.some((each) => each.name === name && each.type === "member");
 }
 
-/** A member wants to leave: at once, if no plan will say that it may. */
+/** Allows a member to leave at once if no plan covers it. */
 export function releaseUnplanned(
   node: ThisNode,
   activeDefinition: ActiveDefinition,
@@ -33,8 +33,9 @@ export function releaseUnplanned(
 }
 
 /**
- * Nothing is left to do, and yet these were not let go: what is active there stays so. Where a stop has
- * failed the node tries it once more by itself, and says no goodbye if that fails too.
+ * Allows the remaining leaving members to go once the plan is complete; their resources stay
+ * active. A node with a failed stop is excluded: it retries the stop itself, and says no goodbye if
+ * that fails.
  */
 export function releaseHeldUp(node: ThisNode, coordinator: Coordinator): void {
   const { status, plan } = coordinator;

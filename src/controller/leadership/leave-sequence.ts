@@ -2,22 +2,22 @@ import { Timers } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { LeaveInput } from "../contracts/machine-inputs.ts";
 
-/** Ask again so often: the coordinator may have changed, or the first word was lost. */
+/** The request is repeated at this interval, in case it was lost or the coordinator has changed. */
 const ASK_MS: Millis = 1_000;
 
-/** After so long a coordinator that only waits for others hands the DC role over. */
+/** After this time, a leaving DC that only waits for other nodes transfers its role. */
 const AS_DC_MS: Millis = 5_000;
 
-/** No coordinator for so long: the node stops its resources by itself. */
+/** After this time without a coordinator, the node stops its resources itself. */
 const ALONE_MS: Millis = 5_000;
 
 /** Longest time that the cluster may take to move everything away. */
 export const LEAVE_TIMEOUT_MS: Millis = 120_000;
 
-/** After so long, and so often, the log says what the stop of the service waits for. */
+/** The interval at which the reason for the delay is logged. */
 const LOG_INTERVAL_MS: Millis = 10_000;
 
-/** Handing over leadership takes a round trip or two; then we go, handed over or not. */
+/** A leadership transfer takes one or two round trips. After this time the node leaves regardless. */
 const HANDOVER_MS: Millis = 1_000;
 
 /** The goodbye is sent several times over about 50 ms. */
@@ -34,9 +34,8 @@ export type LeaveStep =
   | "exit";
 
 /**
- * A clean leave, step by step: ask the coordinator to move everything away; released, hand over
- * leadership; say goodbye in the advertisements; exit. Each step has a time after which the next
- * one is taken all the same, because a leaving node that hangs is worse than one that goes.
+ * The steps of a clean leave: ask the coordinator to move all resources away, transfer leadership,
+ * advertise the goodbye, and exit. Each step has a timeout, so that a leaving node does not hang.
  */
 export class LeaveSequence {
   readonly #timers = new Timers<"ask" | "tell" | "alone" | "patience" | "hand-over" | "exit">();
@@ -48,12 +47,12 @@ export class LeaveSequence {
     return this.#phase !== "no";
   }
 
-  /** Nothing is left here, and the cluster knows it: nothing may be started any more. */
+  /** Whether this node has been cleared to leave, after which it must not start anything. */
   get isReleased(): boolean {
     return this.#phase === "handing-over" || this.#phase === "goodbye";
   }
 
-  /** The others take this node out of their view, and it is no part of anything any more. */
+  /** Whether this node has told its peers to remove it from their views. */
   get saidGoodbye(): boolean {
     return this.#phase === "goodbye";
   }
@@ -92,17 +91,17 @@ export class LeaveSequence {
     return ["ask"];
   }
 
-  /** How long the cluster has been asked. */
+  /** The time since the first request to leave. */
   askedFor(now: Instant): Millis {
     return this.#phase === "asking" ? now - (this.#until - LEAVE_TIMEOUT_MS) : 0;
   }
 
-  /** It asks for so long that a coordinator with nothing left here had better be another node. */
+  /** Whether the leave has taken so long that an idle DC should transfer its role. */
   isOverdue(now: Instant): boolean {
     return this.#phase === "asking" && now >= this.#dcUntil;
   }
 
-  /** How long the cluster is still given. */
+  /** The time that the cluster has left to move the resources. */
   patience(now: Instant): Millis {
     return Math.max(0, this.#until - now);
   }

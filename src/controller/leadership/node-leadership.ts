@@ -5,7 +5,7 @@ import { CoordinatorLink } from "./coordinator-link.ts";
 import { DcChoice } from "./dc-choice.ts";
 import { LeaveSequence } from "./leave-sequence.ts";
 
-/** Who leads, whom this node follows, and how it leaves. */
+/** The state of the election, the link to the coordinator, and this node's leave. */
 export class Leadership {
   election: ElectionState = { leads: false, ready: false, term: 0, leader: undefined };
   readonly attachment = new CoordinatorLink();

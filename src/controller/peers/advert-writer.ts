@@ -1,7 +1,7 @@
 import { RAFT_DEFAULTS } from "../../consensus/raft-types.ts";
 import { type AdvertBody, saysTheSame } from "../../model/cluster/peer.ts";
 
-/** What of the node's state goes into its advertisements beside the view. */
+/** The advertised state of the node, apart from the view. */
 export interface AdvertFacts {
   readonly dc: string;
   readonly term: number;
@@ -11,7 +11,7 @@ export interface AdvertFacts {
   readonly load: number;
 }
 
-/** Writes the node's advertisement, and only when it differs from the last one in more than its load. */
+/** Builds the node's advertisement. A change of load alone does not produce a new one. */
 export class AdvertWriter {
   #viewId = "";
   #quorate = false;
@@ -23,7 +23,7 @@ export class AdvertWriter {
     this.#quorate = quorate;
   }
 
-  /** The advertisement to send from now on; undefined: as before. */
+  /** Returns the new advertisement, or undefined if it is unchanged. */
   write(facts: AdvertFacts): AdvertBody | undefined {
     const body: AdvertBody = {
       priority: RAFT_DEFAULTS.priority,
@@ -42,7 +42,7 @@ export class AdvertWriter {
   }
 
   #digestOf(active: readonly string[]): string {
-    // The same list as long as it says the same.
+    // The list keeps its identity while its contents are unchanged.
     if (this.#digest.active !== active) this.#digest = { active, text: digestOf(active) };
     return this.#digest.text;
   }
@@ -56,7 +56,7 @@ function digestOf(active: readonly string[]): string {
   return active.length === 0 ? "" : fnv1a(active.join(" "));
 }
 
-/** FNV-1a, 32 bits: tells two lists apart, no more is wanted of it. */
+/** 32-bit FNV-1a, used only to tell lists apart. */
 function fnv1a(text: string): string {
   let hash = 0x811c9dc5;
   for (let i = 0; i < text.length; i++) {

@@ -1,18 +1,18 @@
 import type { Millis } from "../../core/units.ts";
 
 export interface ClockVerdict {
-  /** Farther than the limit from what a majority agrees on. */
+  /** The clocks that differ from the majority by more than the limit. */
   readonly off: ReadonlyMap<string, Millis>;
-  /** Worth a warning: a tenth of the limit away, or more where nobody knows who is right. */
+  /** The other clocks that differ by more than a tenth of the limit. They cause only a warning. */
   readonly doubtful: ReadonlyMap<string, Millis>;
 }
 
 const NOBODY: ClockVerdict = { off: new Map(), doubtful: new Map() };
 
 /**
- * Whose clock is wrong. Only a majority of all members whose clocks agree (within the limit of their
- * median) can say that of another: of two that differ neither is known to be right, and one wrong
- * clock, be it the judge's own, condemns nobody but itself. `limit` 0: nobody is judged.
+ * Finds the wrong clocks. A clock is wrong only if a majority of all members agree, within the
+ * limit of the median. Of two differing clocks neither is known to be right, and one wrong clock,
+ * even the DC's, implicates no other. A `limit` of 0 disables the check.
  */
 export function judgeClocks(
   offsets: ReadonlyMap<string, Millis>,

@@ -4,29 +4,29 @@ import { CUT_OFF_MAX_MS } from "../../model/definition/drill-result.ts";
 import type { NodeOrder } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 
-/** Orders that are remembered: one that comes again, late, must not cut the node off once more. */
+/** The number of order keys kept, so that a late duplicate does not isolate the node again. */
 const REMEMBERED = 100;
 
 /**
- * A drill or an expulsion: this node is cut off from the others, as by a cable that is pulled.
+ * Isolates this node for a drill or an expulsion, as if its cable were pulled.
  *
- * 1. The messaging layer hears nobody and sends nothing for the time, and sees to its end by itself. So a
- *    drill whose command died ends too.
- * 2. The tie-breaker is on the side of the others: this node does not reach it.
- * 3. The others go on, and this node knows it. So it lets go of what it runs, also where it would otherwise
- *    go on without quorum (`ignore`, `freeze`).
+ * 1. The messaging layer drops all traffic and ends the isolation itself, so a drill ends even if
+ *    its command has died.
+ * 2. This node cannot reach the tie-breaker.
+ * 3. This node knows that its peers continue, so it releases its resources even under `ignore` or
+ *    `freeze`.
  */
 export class CutOff {
   #until: Instant | undefined;
   isExpelled = false;
   readonly #known = new Set<string>();
 
-  /** Until when; undefined: it is not cut off. */
+  /** The end of the isolation, if there is one. */
   get until(): Instant | undefined {
     return this.#until;
   }
 
-  /** False: this order was carried out before. */
+  /** Returns false for a duplicate order. */
   begin(key: string, until: Instant): boolean {
     if (this.#known.has(key)) return false;
     this.#known.add(key);
@@ -38,7 +38,7 @@ export class CutOff {
     return true;
   }
 
-  /** True: it is over since this moment. */
+  /** Returns true if the isolation has just ended. */
   expire(now: Instant): boolean {
     if (this.#until === undefined || now < this.#until) return false;
     this.#until = undefined;

@@ -7,14 +7,13 @@ import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { LinkTable } from "./link-table.ts";
 
-/** As DAEMON_EXIT.stayDown: systemd does not start it again, a person must look. */
+/** Equals DAEMON_EXIT.stayDown: systemd does not restart the daemon. */
 const STAY_DOWN = 100;
 
 /**
- * Another daemon runs under this node's name: a cloned disk, or a wrong `--node`. The peers heed
- * the one that was started later and no longer hear the other, so that one must not run anything any
- * more: it ends at once and stays down, and its guardian stops what it ran. The later one says in
- * its status that it has displaced somebody.
+ * Handles another daemon with this node's name, caused by a cloned disk or a wrong `--node`. Peers
+ * accept only the daemon that started later, which shows a warning in its status. The earlier one
+ * exits and stays down, and its guardian stops its resources.
  */
 export function handleNameConflict(
   node: ThisNode,
@@ -30,10 +29,10 @@ export function handleNameConflict(
   node.out.push({ kind: "exit", code: STAY_DOWN, reason, guardMs: 0 });
 }
 
-/** For so long after it was last heard a namesake is warned of. */
+/** How long the warning lasts after the other daemon was last heard. */
 const WARN_MS: Millis = 10 * 60_000;
 
-/** The warning of the one that continues; undefined if no namesake was heard lately. */
+/** The warning on the surviving daemon; undefined if there was no recent conflict. */
 export function nameConflictWarning(node: NodeFacts, links: LinkTable): StatusWarning | undefined {
   const met = links.namesake;
   if (met === undefined || node.wall() - met.at > WARN_MS) return undefined;
@@ -41,7 +40,7 @@ export function nameConflictWarning(node: NodeFacts, links: LinkTable): StatusWa
   return warning("NAME_CONFLICT", "error", values, { node: node.self });
 }
 
-/** A copy of this cluster, or a node that has moved: what it says is not heeded. */
+/** Records ignored frames from an unexpected address: a copy of this cluster, or a moved node. */
 export function heardElsewhere(
   node: ThisNode,
   links: LinkTable,
@@ -55,7 +54,7 @@ export function heardElsewhere(
   node.out.push({ kind: "changed" });
 }
 
-/** Those that were heard lately. */
+/** Warns of the nodes that were recently heard from an unexpected address. */
 export function elsewhereWarnings(node: NodeFacts, links: LinkTable): StatusWarning[] {
   return [...links.elsewhere.keys()].flatMap((name) => {
     const address = links.elsewhereNow(name, node.wall());

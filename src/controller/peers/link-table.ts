@@ -2,14 +2,13 @@ import type { Millis, WallTime } from "../../core/units.ts";
 import type { NodeSettings } from "../../model/definition/definition.ts";
 import type { LinkReport } from "../../model/reports/status-report.ts";
 
-/** Messaging tells of each every ten seconds while it speaks. */
+/** Messaging repeats the `elsewhere` event every ten seconds while such frames arrive. */
 const ELSEWHERE_MS: Millis = 30_000;
 
-/** Which links carry which peer, as the messaging layer told. */
+/** The state of each link to each peer, as reported by the messaging layer. */
 export class LinkTable {
-  /** This node can say nothing to anybody: that nobody answers proves nothing. */
+  /** This node cannot send on any link, so the silence of its peers proves nothing. */
   isMute = false;
-  /** It could never say anything since its start. */
   isMuteSinceStart = false;
   /** Another daemon with this node's name, as last heard. */
   namesake: { readonly address: string; readonly at: WallTime } | undefined;
@@ -17,7 +16,7 @@ export class LinkTable {
   readonly elsewhere = new Map<string, { readonly address: string; readonly at: WallTime }>();
   readonly #links = new Map<string, { up: boolean; since: WallTime }>();
 
-  /** `isFirst`: messaging says so for the first time. */
+  /** `isFirst` marks the first report from messaging. */
   setMute(isMute: boolean, isFirst: boolean): void {
     this.isMuteSinceStart = isMute && (isFirst || this.isMuteSinceStart);
     this.isMute = isMute;
@@ -27,7 +26,7 @@ export class LinkTable {
     this.#links.set(`${node} ${link}`, { up, since });
   }
 
-  /** The address where that daemon speaks now. */
+  /** The unexpected address from which a node was recently heard, if any. */
   elsewhereNow(node: string, now: WallTime): string | undefined {
     const told = this.elsewhere.get(node);
     return told === undefined || now - told.at > ELSEWHERE_MS ? undefined : told.address;

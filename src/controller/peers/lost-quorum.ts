@@ -33,7 +33,7 @@ export function quorumWaitMs(definition: Definition): Millis {
   return Math.min(FENCED_MS, fireMs * WATCHDOG_SHARE);
 }
 
-/** When this node lost quorum, after it had some. */
+/** Tracks when this node lost quorum. */
 export class LostQuorum {
   #had = false;
   #since: Instant | undefined;
@@ -49,13 +49,13 @@ export class LostQuorum {
     return until !== undefined && until > now ? until : undefined;
   }
 
-  /** Until when nothing is stopped for it. */
+  /** The time until which the loss of quorum stops no resources. */
   waitsUntil(definition: Definition): Instant | undefined {
     return this.#since === undefined ? undefined : this.#since + quorumWaitMs(definition);
   }
 }
 
-/** Quorum was lost so lately that it may be back before anything must be stopped. */
+/** Whether quorum was lost so recently that it may return before resources must stop. */
 export function maySoonBeQuorate(node: NodeFacts, lostQuorum: LostQuorum): boolean {
   return isActing(node) && node.now < (lostQuorum.waitsUntil(node.definition) ?? node.now);
 }

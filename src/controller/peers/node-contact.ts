@@ -7,13 +7,13 @@ import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import type { LinkTable } from "./link-table.ts";
 
-/** Messaging tells of it every ten seconds while such frames arrive. */
+/** Messaging repeats the `unreadable` event every ten seconds while such frames arrive. */
 const UNREADABLE_MS: Millis = 30_000;
 
 type Down = Extract<PeerEvent, { kind: "peer-down" }>;
 type Unreadable = Extract<PeerEvent, { kind: "unreadable" }>;
 
-/** How nodes went silent, as this node heard it itself. */
+/** Records how each peer fell silent, as observed by this node. */
 export class LastContacts {
   /** When this node began to listen. */
   readonly since: Instant;
@@ -48,7 +48,7 @@ interface ContactSources {
   readonly lastContacts: LastContacts;
 }
 
-/** What this node hears of one that is no member: the one reason, seen from here, why it is none. */
+/** The reason, as seen from this node, why another node is not a member. */
 export function contactOf(
   node: NodeFacts,
   { membership, links, lastContacts }: ContactSources,
@@ -70,10 +70,13 @@ export function contactOf(
   return { code: down.isCrashed === true ? "CRASHED" : "SILENT", agoMs };
 }
 
-/** Nothing is heard of it now. */
+/** The states in which no frames arrive from the node. */
 const GONE: ReadonlySet<Contact["code"]> = new Set(["NEVER", "SILENT", "CRASHED"]);
 
-/** For the status. `isBack`: it was started again since it had left or was fenced. */
+/**
+ * The contact for the status report. `isBack` means that the node restarted after it left or was
+ * fenced.
+ */
 export function contactReport(
   node: NodeFacts,
   peers: ContactSources,

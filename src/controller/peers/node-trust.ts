@@ -15,54 +15,52 @@ import { judgeClocks } from "./clock-comparison.ts";
 import { FailingDisks } from "./failing-disks.ts";
 
 /**
- * Members that cannot be trusted though they are alive: their disk takes nothing, or their clock is
- * far off. (One whose main thread hangs reports it by its messaging thread, is no longer a member, and is
- * fenced like any other that was lost.)
+ * Handles members that are alive but untrusted, because their disk fails or their clock is far off.
+ * (A hung main thread is reported by the messaging thread, and that node is treated as lost.)
  *
- * Theory of operation: each member tells the DC what its clock says, and by an attribute that its disk
- * refuses. The DC compares clocks with the majority of them, for its own may be the wrong one. By
- * `untrusted-node-policy` such a node is only told of (`warn`), or gives its resources to the others
- * (`move`; a stop that fails then has it fenced), or is fenced. Only where others that can be trusted
- * are left: all of them with full disks are better than none. A DC that is itself not to be trusted
- * hands the DC role over.
+ * Each member sends its clock to the DC and reports a failing disk in an attribute. The DC compares
+ * each clock with the majority, since its own may be wrong. Depending on `untrusted-node-policy`,
+ * the node is reported (`warn`), loses its resources (`move`; a failed stop then leads to fencing),
+ * or is fenced. The last two need a remaining trusted node, since nodes with full disks are better
+ * than none. An untrusted DC transfers its role.
  */
 
-/** Transient: since a while this node cannot write its state. */
+/** The transient attribute of a node that has been unable to write its state for `DISK_MS`. */
 const DISK = "#disk-trouble";
 
-/** A disk that refuses for less than that is a matter for its operator. */
+/** Shorter write failures are left to the operator. */
 const DISK_MS: Millis = 30_000;
 
-/**
- * So often something is written, though nothing changes, under a token that is nobody else's: a disk
- * that takes nothing, or never answers, is to be known before it is needed.
- */
+/** The interval of test writes, which reveal a failing or hanging disk before it is needed. */
 const PROBE_EVERY_MS: Millis = 10_000;
 const PROBE_TOKEN = -1;
 const PROBE_KEY = "probe";
 const WRITE_HANGS = "a write does not end";
 
-/** How often nodes report their clocks; at once when one was set. */
+/** The interval at which nodes report their clocks. A jump is reported at once. */
 const CLOCK_EVERY_MS: Millis = 30_000;
 const JUMP_MS: Millis = 1_000;
 
-/** clock-offset-limit. A tenth of it is worth a warning. */
+/** The default of clock-offset-limit. A tenth of the limit causes a warning. */
 const LIMIT_MS: Millis = 300_000;
 
 type TrustPolicy = "warn" | "move" | "fence";
 
-/** What a node knows of its own troubles and, as the DC, of those of others. */
+/** The health of this node's disk and clock and, on the DC, those of the members. */
 export class Trust {
   diskSince: Instant | undefined;
   readonly disks = new FailingDisks();
   isProbing = false;
   probeDue: Instant;
   clockDue: Instant;
-  /** What the clocks of members showed at 0 of this node's monotonic time: its own may be set meanwhile. */
+  /**
+   * Each member's wall time at this node's monotonic time 0, which a local clock jump does not
+   * affect.
+   */
   readonly clocks = new Map<string, WallTime>();
-  /** Whom the DC does not trust, and why. */
+  /** The members that the DC distrusts, with the reason. */
   distrusted: ReadonlyMap<string, Distrust> = new Map();
-  /** When it may be asked to hand the DC role over again. */
+  /** The earliest time for another attempt to transfer the DC role. */
   handOverDue: Instant = 0;
 
   constructor(now: Instant) {
@@ -76,14 +74,13 @@ export class Trust {
   }
 }
 
-// --- This node's own troubles.
+// --- This node's disk and clock.
 
 export function noteWriteFailure(node: NodeFacts, trust: Trust, message: string): void {
   trust.diskSince ??= node.now;
   trust.disks.own = message.split("\n")[0]?.slice(0, 200);
 }
 
-/** Something was written. */
 export function noteWriteSuccess(
   node: ThisNode,
   trust: Trust,
@@ -115,7 +112,7 @@ function setDiskTrouble(node: ThisNode, executor: OrderExecutor, value: string |
   node.events.add("lrm", { kind: "set-attribute", name: DISK, value });
 }
 
-/** The wall clock was read: one that was set is reported at once. */
+/** Schedules an immediate report if the wall clock has jumped. */
 export function clockRead(node: ThisNode, trust: Trust, before: WallTime): void {
   if (Math.abs(node.clock.lastRead - before) > JUMP_MS) trust.clockDue = node.now;
 }
@@ -134,7 +131,6 @@ export function tickTrust(node: ThisNode, trust: Trust, executor: OrderExecutor)
 
 // --- The DC's judgement.
 
-/** A member says what its clock shows. */
 export function notePeerClock(node: NodeFacts, trust: Trust, from: string, wall: WallTime): void {
   trust.clocks.set(from, wall - node.now);
 }
@@ -205,7 +201,7 @@ function reportTrustChange(
   node.events.add("coordinator", { kind: "replan", reason: "the trusted nodes have changed" });
 }
 
-/** Its resources are for others, or it is to be fenced; undefined: it is as good as any. */
+/** The action to take against an untrusted node, if any. */
 function actionFor(node: NodeFacts, trust: Trust, name: string): "move" | "fence" | undefined {
   const policy = policyOf(node);
   if (policy === "warn" || !trust.distrusted.has(name) || !othersLeft(node, trust))
@@ -223,7 +219,7 @@ function othersLeft(node: NodeFacts, trust: Trust): boolean {
   );
 }
 
-/** What the policy engine gets to know of it. */
+/** The node attributes that make the policy engine evacuate or fence an untrusted node. */
 export function trustAttributes(
   node: NodeFacts,
   trust: Trust,
@@ -247,9 +243,9 @@ function leaveDcRole(node: ThisNode, trust: Trust): void {
   handOver(node, to);
 }
 
-// --- What `status` says.
+// --- Status reports.
 
-/** Why a node has given its resources to others. */
+/** The reason why resources are moved away from a node, if any. */
 export function distrustOf(node: NodeFacts, trust: Trust, name: string): Distrust | undefined {
   if (actionFor(node, trust, name) === undefined) return undefined;
   return trust.distrusted.get(name);

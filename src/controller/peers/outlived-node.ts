@@ -5,15 +5,15 @@ import type { ThisNode } from "../contracts/this-node.ts";
 /** Key in the state directory under which the last incarnation is kept. */
 export const INCARNATION_KEY = "incarnation";
 
-/** As DAEMON_EXIT.failed: systemd starts it again at once. */
+/** Equals DAEMON_EXIT.failed: systemd restarts the daemon at once. */
 const START_AGAIN = 1;
 
-/** Writes for this node's own sake have negative tokens. */
+/** Writes that do not come from Raft have negative tokens. */
 const TOKEN = -2;
 
 /**
- * The others know a later incarnation of this node than this one: its clock was behind when it was installed anew,
- * or the whole machine went back to a snapshot. Nobody heeds it until it begins an incarnation above that.
+ * Peers know a higher incarnation of this node and ignore it until it exceeds that one. This
+ * happens after a reinstallation with a clock that was behind, or after restoring a snapshot.
  */
 export function restartWithHigherIncarnation(
   node: ThisNode,

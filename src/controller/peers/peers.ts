@@ -18,7 +18,7 @@ import { Restarts } from "./restart-grace.ts";
 import { ShortReunions } from "./short-reunions.ts";
 import { FollowedDc } from "./tie-breaker-input.ts";
 
-/** How long a view may take to form once somebody was heard. */
+/** How long a view may take to form after a peer is heard. */
 const FORM_DELAY_MS: Millis = 20;
 
 export interface ViewNews {
@@ -26,7 +26,7 @@ export interface ViewNews {
   readonly lost: readonly string[];
 }
 
-/** The other nodes: who is heard, who is a member, and whom this node has to wait for. */
+/** The state of the other nodes: their reachability, their membership and the waits for them. */
 export class Peers {
   readonly membership: Membership;
   view: View | undefined;
@@ -36,7 +36,6 @@ export class Peers {
   readonly incarnations = new Map<string, number>();
   readonly lastContacts: LastContacts;
   readonly links = new LinkTable();
-  /** What the others hear of this node. */
   readonly advert = new AdvertWriter();
   readonly listening: Listening;
   /** Asks the tie-breaker of the definition, where there is one. */

@@ -17,7 +17,7 @@ import { nodesStillReleasing } from "./release-time.ts";
 import { awaitsRestart } from "./restart-grace.ts";
 import { awaitsReunion } from "./short-reunions.ts";
 
-/** The policy that this node plans by as the coordinator. */
+/** The policy that this node uses for planning as the coordinator. */
 export function policyNow(
   node: NodeFacts,
   peers: Peers,
@@ -31,9 +31,9 @@ export function policyNow(
 }
 
 /**
- * What this node goes by without quorum. `ignore` does not hold for one that others may have left out. One
- * that can send nothing to anybody keeps what it runs, and does not take the others for dead. One that
- * has lost its state starts nothing either: it does not know what was stopped by hand.
+ * The effective no-quorum-policy. `ignore` becomes `stop` if a newer definition may omit this node.
+ * It becomes `freeze` if the node cannot send, since its peers may be alive, or has lost its state,
+ * since it does not know which resources an operator stopped.
  */
 export function noQuorumPolicyOf(
   node: NodeFacts,
@@ -71,7 +71,7 @@ function unlessAlone<Policy extends { readonly policy: Definition["policy"] }>(
   return { ...inForce, policy: withProperty(inForce.policy, "no-quorum-policy", policy) };
 }
 
-/** Nothing may be planned now. */
+/** Whether planning is suspended. */
 export function mustWait(
   node: NodeFacts,
   peers: Peers,
@@ -83,12 +83,12 @@ export function mustWait(
   const { by } = node;
   if ((!isActing(node) && !activeDefinition.committed) || activeDefinition.leftOutBy !== undefined)
     return true;
-  // The view has gained or lost quorum in this very step: who coordinates is decided first.
+  // The view gained or lost quorum in this step, so the coordinator role must be updated first.
   if (by !== undefined && by.acting === view?.quorum.quorate) return true;
   return awaitsRecords(node, fencing) || awaitsLost(node, peers, status);
 }
 
-/** Whoever was lost may still run what it ran, or be back in a moment. */
+/** Whether a lost node may still be running resources, or is about to return. */
 export function awaitsLost(node: NodeFacts, peers: Peers, status: CollectedStatus): boolean {
   return (
     peers.arbitration.isDeciding() ||

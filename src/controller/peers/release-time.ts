@@ -5,43 +5,42 @@ import { noticeMs, planningMs, releaseDelayMs } from "../settings/release-delay.
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { GUARDED_MS } from "./restart-grace.ts";
 
-/** Who is left out is decided sooner than that, or never. */
+/** The membership decides which node to exclude within this time, or not at all. */
 const DECIDED_WITHIN_INTERVALS = 20;
 
 /**
- * Without fencing nothing proves that a lost node has let go of what it runs; it can only be given
- * the time to.
+ * Gives a lost node time to release its resources. Without fencing, nothing proves that it has.
  *
- * Theory of operation: both sides of a cut count the silence of the other from its last advertisement or a later frame.
- * Those lie up to an advertisement interval apart, so the side that must stop
- * may notice up to an interval later than the side that goes on, and in two cuts of three does.
- * 1. So the side that goes on plans nothing for one interval after it has lost a node that must let
- *    go, and for as long as that one waits for its quorum to come back (`lost-quorum.ts`). The election and the
- *    collecting of statuses, where they are needed, fall into that time.
- *    Where a tie-breaker chose this side it waits longer by what the other one gives it to answer.
- * 2. Two that do not hear each other may both be in a view with a third. Who is left out is decided
- *    after a grace time (`membership.ts`); until then the lost node may run what it does with every
- *    right. So its time begins when no member hears it any more, or it was left out. The same holds
- *    of one that a member hears again, or that only this node has never met.
- * 3. From there the one stops, and the other starts. But the side that goes on has planned beforehand, and the lost
- *    node has not: it gets the time for its plan too.
- * 4. That makes two at once the exception, for what stops as fast as it starts. It is no proof: a
- *    slow stop, a hung node or an agent that waits for its processor take longer. Fencing is one.
- * 5. Nobody waits where the lost node goes on anyway (`no-quorum-policy: freeze`, or `ignore` unless
- *    the tie-breaker refused it), where it runs nothing (a witness, one that left or was fenced), or
- *    where fencing decides.
- * 6. Where nothing that it may run does harm twice for a moment (addresses), only rules 2
- *    and 7 have anybody wait: the moment would not be one.
- * 7. A node that has just started knows nothing of those that it has never heard. One of them may have
- *    served until a moment ago, and restart its daemon alone: what it runs goes on for as long as its
- *    guardian waits, or until the new daemon has listened for the others. So from the first quorum on
- *    it is given that time. Not in a cluster that begins: nothing has run there yet.
+ * Each side of a split counts the other's silence from its last frame. These frames are up to one
+ * advertisement interval apart, so the side that must stop may notice up to one interval later than
+ * the surviving side. It is the later one in two splits out of three.
+ *
+ * 1. After a loss, the surviving side plans nothing for one interval, plus the time that the lost
+ *    node waits for quorum (`lost-quorum.ts`). The election and the collection of statuses overlap
+ *    with this wait. If a tie-breaker chose this side, the other side's timeout for its answer is
+ *    added.
+ * 2. Two nodes that cannot hear each other may both share a view with a third. Until the membership
+ *    excludes one (`membership.ts`), the lost node is entitled to its resources. Its time therefore
+ *    begins when it is excluded or no member hears it. The same applies to a node that a member
+ *    hears again, or that only this node has never met.
+ * 3. The surviving side has planned in advance and the lost node has not, so planning time is
+ *    added.
+ * 4. An overlap is then rare for resources that stop as fast as they start. A slow stop, a hung
+ *    node or a starved agent can still cause one; only fencing rules it out.
+ * 5. There is no wait if the lost node keeps its resources anyway (`no-quorum-policy: freeze`, or
+ *    `ignore` unless the tie-breaker refused it), if it runs nothing (a witness, or a node that
+ *    left or was fenced), or if fencing is enabled.
+ * 6. If a brief overlap is harmless (addresses), only rules 2 and 7 cause a wait, because there the
+ *    overlap would not be brief.
+ * 7. A newly started node knows nothing about peers that it has never heard. One may be restarting
+ *    its daemon, and its resources keep running while its guardian waits or the new daemon listens.
+ *    It is given that time, counted from the first quorum. A new cluster skips this wait.
  */
 export class Takeovers {
   readonly #lost = new Map<string, LostOwner>();
   /** This node has been in a view with quorum. */
   hasMetQuorum = false;
-  /** Before this incarnation of the node its cluster has decided something already. */
+  /** The cluster committed something before this incarnation of the node. */
   readonly hasServed: boolean;
 
   constructor(hasServed = false) {
@@ -53,13 +52,13 @@ export class Takeovers {
     this.#lost.set(node, { ...JUST_LOST, at: now, until, noticesWithinMs });
   }
 
-  /** Never heard in this incarnation: it may restart its daemon, and run on meanwhile. */
+  /** Rule 7: waits for a node that was never heard and may be restarting its daemon. */
   unheard(node: string, now: Instant, restartsWithinMs: Millis): void {
     const until = now + restartsWithinMs;
     this.#lost.set(node, { ...JUST_LOST, at: now, until, mayRestart: true });
   }
 
-  /** The tie-breaker chose this side: that node knows so much later, if it gets no answer. */
+  /** Extends the wait by the time that the losing side waits for the tie-breaker's answer. */
   refused(node: string, now: Instant, answersWithinMs: Millis): void {
     const known = this.#lost.get(node);
     if (known === undefined || known.isRefused) return;
@@ -68,9 +67,9 @@ export class Takeovers {
   }
 
   /**
-   * Members still hear these, or hear them again; each notices so soon after the last of them has
-   * lost it too. One that this node has never met, or whose time was over, may run what a
-   * coordinator before this one has given it meanwhile: its time begins anew.
+   * Rule 2: sets the nodes that some member still hears. Each notices its isolation
+   * `noticesWithinMs` after the last member loses it. The wait restarts for an unknown or expired
+   * node, because an earlier coordinator may have given it resources.
    */
   heard(nodes: readonly string[], now: Instant, noticesWithinMs: Millis): void {
     const decidedInMs = DECIDED_WITHIN_INTERVALS * noticesWithinMs;
@@ -100,12 +99,15 @@ export class Takeovers {
     }
   }
 
-  /** It is back, or is known to run nothing. */
+  /** Ends the wait for a node that is back or is known to run nothing. */
   over(node: string): void {
     this.#lost.delete(node);
   }
 
-  /** The nodes that may not have noticed yet, by name; `only` those refused, or those that need long. */
+  /**
+   * The nodes still awaited, sorted. `only` selects refused nodes, or the long waits of rules 2 and
+   * 7.
+   */
   awaited(now: Instant, only: { readonly refused: boolean; readonly long: boolean }): string[] {
     return [...this.#lost]
       .filter(([, lost]) => lost.until > now)
@@ -115,7 +117,7 @@ export class Takeovers {
       .sort();
   }
 
-  /** Notes whose time is over. The coordinator asks for a plan in the same step, if it still wants one. */
+  /** Marks expired waits. The coordinator plans in the same step if it needs to. */
   expire(now: Instant): void {
     for (const [name, lost] of this.#lost) {
       if (!lost.isOver && lost.until <= now) this.#lost.set(name, { ...lost, isOver: true });
@@ -134,13 +136,13 @@ export class Takeovers {
 interface LostOwner {
   readonly at: Instant;
   readonly until: Instant;
-  /** As it was when this node lost it. */
+  /** The value at the time of the loss. */
   readonly noticesWithinMs: Millis;
   /** A member still hears it, and so may be in a view with it. */
   readonly isHeard: boolean;
   readonly isRefused: boolean;
   readonly mayRestart: boolean;
-  /** Its time was over in a step of this node. */
+  /** A step of this node has seen the wait expire. */
   readonly isOver: boolean;
 }
 
@@ -152,7 +154,7 @@ const JUST_LOST = {
   isOver: false,
 };
 
-/** The view has changed: gives those who fell out of it, or were never in one, their time. */
+/** Starts the waits for the nodes that a new view has lost or that were never members. */
 export function noteTakeovers(node: NodeFacts, takeovers: Takeovers, view: View): void {
   const { now } = node;
   for (const name of view.members) takeovers.over(name);
@@ -174,7 +176,7 @@ export function noteTakeovers(node: NodeFacts, takeovers: Takeovers, view: View)
   takeovers.heard(owners, now, noticesWithinMs);
 }
 
-/** Rule 7: who may run something from before this incarnation of the node. */
+/** Rule 7: the nodes that may have been running resources since before this daemon started. */
 function unheardOwners(node: NodeFacts, takeovers: Takeovers, view: View): string[] {
   if (!takeovers.hasServed) return [];
   return node.definition.nodes
@@ -182,7 +184,7 @@ function unheardOwners(node: NodeFacts, takeovers: Takeovers, view: View): strin
     .map(({ name }) => name);
 }
 
-/** Rule 1: whom this node gives time to let go: nothing is planned, nor started by a standing order, meanwhile. */
+/** Rule 1: the nodes whose wait is running. Plans and standing orders are suspended meanwhile. */
 export function nodesStillReleasing(
   node: NodeFacts,
   takeovers: Takeovers,
@@ -196,7 +198,7 @@ export function nodesStillReleasing(
     .filter((name) => mayRun(status, name));
 }
 
-/** Rule 1, told beforehand: how long nothing would be planned if a node were lost now. */
+/** Predicts the wait of rule 1 if a node were lost now. */
 export function releaseMs(node: NodeFacts): Millis {
   const { choices } = node.definition;
   const isAwaited = !choices.harmlessTwice && choices.noQuorumPolicy !== "ignore";
@@ -208,7 +210,7 @@ function mayRun(status: CollectedStatus, name: string): boolean {
   return departure !== "left" && departure !== "fenced";
 }
 
-/** Rule 5, as far as it is a matter of the definition; and nobody starts what others ran without quorum. */
+/** The part of rule 5 that depends on the definition. The wait applies only to a side with quorum. */
 function givesTime(node: NodeFacts): boolean {
   const { fencingEnabled, noQuorumPolicy } = node.definition.choices;
   return isQuorate(node) && !fencingEnabled && noQuorumPolicy !== "freeze";

@@ -7,28 +7,25 @@ import type { ThisNode } from "../contracts/this-node.ts";
 import type { LeaveSequence } from "../leadership/leave-sequence.ts";
 
 /**
- * A daemon that is restarted, for an upgrade say, leaves its resources running and takes no one's
- * time: it tells the others that it will be back, and they wait.
+ * A daemon can restart, for example for an upgrade, while its resources keep running.
  *
- * Theory of operation:
- * 1. The node tells every member; each notes until when it waits, and confirms.
- * 2. With all confirmations in hand the daemon ends. Its guardian holds on to the resources for
- *    `GUARDED_MS`, and stops them then; a daemon that restarts in time finds and adopts them. For the rest of
- *    that time the new daemon listens for the others, who wait for it, before it acts alone.
- * 3. Until the node is a member in a later incarnation, or `AWAITED_MS` have passed, no coordinator plans
- *    or fences: nothing that ran there starts elsewhere. After that it is a lost node as any other,
- *    and its guardian has stopped what it could.
- *    The same for a node that was heard in a later incarnation without having said so: its daemon crashed and
- *    is back already, and in a moment it is a member, and tells what runs there.
- *    A coordinator that was not there when the node announced it learns it from the members.
- * 4. If somebody does not confirm, the daemon ends all the same, without a promise: it is a crash
- *    then, its guardian acts as after one, and the others take over.
- * 5. An announced absence opens no incident, and nothing counts as down. It becomes one after `GUARDED_MS`, or
- *    when the wait ends sooner without the node.
+ * 1. The node announces the restart to every member. Each records a deadline and confirms.
+ * 2. Once all have confirmed, the daemon exits. Its guardian stops the resources after
+ *    `GUARDED_MS`, unless a new daemon adopts them. The new daemon listens for its peers for the
+ *    rest of that time before it acts alone.
+ * 3. No coordinator plans or fences until the node rejoins in a later incarnation or `AWAITED_MS`
+ *    have passed. After that the node is lost, and its guardian has stopped what it could. A node
+ *    that appears unannounced in a later incarnation is also awaited: it has recovered from a crash
+ *    and is about to report its status. A coordinator that missed the announcement learns it from
+ *    the members.
+ * 4. If a member does not confirm, the daemon still exits. The guardian and the peers treat that as
+ *    a crash.
+ * 5. An announced absence is neither an incident nor downtime. It becomes an incident after
+ *    `GUARDED_MS`, or if the wait ends earlier without the node.
  */
 const AWAITED_MS: Millis = 10_000;
 
-/** Its resources are gone for certain, addresses first, before the others would start them. */
+/** Leaves the guardian time to stop the resources, addresses first, before peers would start them. */
 export const GUARDED_MS: Millis = 6_000;
 
 /** The longest time that a node may ask the others to wait. */
@@ -36,24 +33,24 @@ const AWAITED_MAX_MS: Millis = 60_000;
 
 const CONFIRM_MS: Millis = 1_000;
 
-/** From the first word of a new incarnation to membership it takes an interval or two. */
+/** A new incarnation becomes a member one or two intervals after its first frame. */
 const RETURN_INTERVALS = 5;
 const RETURN_LEAST_MS: Millis = 1_000;
 
 interface AwaitedNode {
-  /** The one that ends. */
+  /** The incarnation that is exiting. */
   readonly incarnation: number;
   readonly until: Instant;
-  /** Until when its resources run on, if it told this node so itself. */
+  /** When its guardian stops its resources. Set only if it announced the restart to this node. */
   readonly guardedUntil?: Instant;
 }
 
-/** What a node knows of restarts: its own, and those of others. */
+/** The restarts in progress, of this node and of its peers. */
 export class Restarts {
-  /** Who has to confirm yet; undefined: this node does not restart. */
+  /** The members that have yet to confirm; undefined unless this node is restarting. */
   asked: Set<string> | undefined;
   askedUntil: Instant | undefined;
-  /** Somebody was asked. */
+  /** At least one peer was asked to wait. */
   isAwaited = false;
   /** Nodes that will be back. */
   readonly awaited = new Map<string, AwaitedNode>();
@@ -66,7 +63,7 @@ export class Restarts {
   }
 }
 
-/** The daemon is to end and to leave its resources running. */
+/** Begins an exit that leaves the resources running. */
 export function beginRestart(
   node: ThisNode,
   restarts: Restarts,
@@ -88,7 +85,7 @@ export function beginRestart(
   endIfConfirmed(node, restarts);
 }
 
-/** Another node restarts: nothing is done about it until it is back, or its time is over. */
+/** Starts the wait for a peer that has announced its restart, and confirms it. */
 export function awaitNode(node: ThisNode, restarts: Restarts, name: string, forMs: Millis): void {
   const incarnation = node.incarnations.get(name);
   if (incarnation === undefined) return;
@@ -101,7 +98,7 @@ export function awaitNode(node: ThisNode, restarts: Restarts, name: string, forM
   node.out.push({ kind: "changed" });
 }
 
-/** A coordinator asks for this node's status: first it learns which nodes it has to wait for. */
+/** Tells a collecting coordinator which nodes are restarting, ahead of the status. */
 export function sendAwaitedNodes(node: ThisNode, restarts: Restarts, coordinator: string): void {
   if (coordinator === node.self) return;
   for (const [name, { incarnation, until }] of restarts.awaited) {
@@ -123,7 +120,7 @@ export function awaitOther(
   restarts.awaited.set(name, { incarnation, until: node.now + wait });
 }
 
-/** A member was heard in a later incarnation than the one that it is lost in. */
+/** Waits for a lost member that has already been heard in a later incarnation. */
 export function awaitReturn(
   node: NodeFacts,
   restarts: Restarts,
@@ -135,7 +132,7 @@ export function awaitReturn(
   restarts.awaited.set(name, { incarnation, until: node.now + wait });
 }
 
-/** Rule 5. False: this loss was not announced. */
+/** Applies rule 5. Returns false if the loss was not announced. */
 export function excuseLoss(node: ThisNode, restarts: Restarts, lost: LostNode): boolean {
   const awaited = restarts.awaited.get(lost.node);
   if (awaited?.guardedUntil === undefined || awaited.incarnation !== lost.incarnation) return false;
@@ -146,7 +143,7 @@ export function excuseLoss(node: ThisNode, restarts: Restarts, lost: LostNode): 
   return true;
 }
 
-/** What the membership says of a loss that was announced is no warning. */
+/** Downgrades the membership's warning about a loss that was announced. */
 export function unlessAnnounced({ awaited }: Restarts, told: Note): Note {
   if (told.event !== "member-lost" || told.level !== "warn") return told;
   const name = String(told.fields?.["node"]);
@@ -154,7 +151,7 @@ export function unlessAnnounced({ awaited }: Restarts, told: Note): Note {
   return { ...told, level: "info", message: `${name} is away while its daemon restarts` };
 }
 
-/** Rule 5: by then it is back, or lost after all. */
+/** Rule 5: records the loss of each node that has not returned in time. */
 function endExcuses(node: ThisNode, { awaited, excused }: Restarts): void {
   for (const [name, { lost, until }] of excused) {
     if (awaited.has(name) && node.now < until) continue;
@@ -163,7 +160,7 @@ function endExcuses(node: ThisNode, { awaited, excused }: Restarts): void {
   }
 }
 
-/** A member knows that this node restarts. */
+/** Records a member's confirmation of this node's restart. */
 export function restartNoted(node: ThisNode, restarts: Restarts, from: string): void {
   if (restarts.asked?.delete(from) === true) endIfConfirmed(node, restarts);
 }
@@ -183,8 +180,9 @@ export function tickRestarts(node: ThisNode, restarts: Restarts): void {
 }
 
 /**
- * The view has changed: who is back in a later incarnation is no longer waited for. Nor is anybody once this node
- * has lost quorum with others: these may go on, together with the one that is back among them.
+ * Ends the wait for nodes that have rejoined in a later incarnation. All waits end if this node
+ * loses quorum through other losses, since those peers may continue together with the restarted
+ * node.
  */
 export function settleRestarts(node: ThisNode, restarts: Restarts, { lost, quorum }: View): void {
   const { awaited } = restarts;
@@ -197,7 +195,7 @@ export function settleRestarts(node: ThisNode, restarts: Restarts, { lost, quoru
   endExcuses(node, restarts);
 }
 
-/** Rule 3: somebody restarts. */
+/** Rule 3: whether a peer is restarting. */
 export function awaitsRestart(restarts: Restarts): boolean {
   return restarts.awaited.size > 0;
 }

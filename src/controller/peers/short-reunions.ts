@@ -6,31 +6,33 @@ import type { ThisNode } from "../contracts/this-node.ts";
 import { leftActiveOn } from "../planning/left-active.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 
-/** Who is lost again sooner than that was hardly back. */
+/** A reunion is short if the node is lost again within this time. */
 const SHORT_MS: Millis = 5_000;
 
-/** What a start or stop sets off, such as a notify script that reloads a firewall, has cut the nodes off by then. */
+/**
+ * The time within which a side effect of a start or stop, such as a firewall reload, disconnects
+ * nodes.
+ */
 const EFFECT_MS: Millis = 150;
 
-/** The first wait; each one in a row is twice as long. */
+/** The first wait. It doubles with each consecutive short reunion. */
 const FIRST_WAIT_MS: Millis = 3_000;
 const WAIT_MAX_MS: Millis = 12_000;
 
 /**
- * Nodes that meet and lose each other again at once.
+ * Dampens takeovers that themselves disconnect the nodes, for example through a firewall that
+ * reloads or a switch that relearns whenever an address moves. Each takeover would cause the next.
  *
- * A takeover may itself cut nodes off for a moment: a firewall that loads its rules anew whenever an
- * address moves, a switch that learns it. Then each takeover would lead to the next one, for ever. So who
- * loses a node again that had only just returned, and last heard of it right after a start or stop of its own,
- * takes nothing over for a while, which is longer each time. A cable that is pulled twice costs no such wait.
- * A daemon that has restarted was lost with good reason, and with fencing a lost node is off in any case.
+ * If a peer is lost again soon after its return, and was last heard right after a local start or
+ * stop, this node delays the takeover, for longer each time. There is no delay for a cable that is
+ * pulled twice, for a restarted daemon, or with fencing.
  */
 export class ShortReunions {
   readonly #peers = new Map<string, Reunion>();
 
   /**
-   * Returns who was lost again, and for how long nothing is taken over for that. `lastChangeAt`: when a resource was
-   * last started or stopped here.
+   * Returns the nodes that were lost again, with the delay for each. `lastChangeAt` is the time of
+   * the last local start or stop.
    */
   viewed(
     now: Instant,
@@ -59,12 +61,12 @@ export class ShortReunions {
     });
   }
 
-  /** There is nothing to take over from it. */
+  /** Cancels the wait for a node that has no resources to take over. */
   forgive(node: string): void {
     this.#peers.delete(node);
   }
 
-  /** Until when nothing is taken over; undefined: it may be now. */
+  /** The end of the longest running wait, if any. */
   nextDeadline(now: Instant): Instant | undefined {
     let last: Instant | undefined;
     for (const { until, returnedAt } of this.#peers.values()) {
@@ -88,7 +90,6 @@ interface Relapse {
   readonly waitMs: Millis;
 }
 
-/** The view has changed. */
 export function noteReunions(
   node: ThisNode,
   reunions: ShortReunions,
@@ -113,7 +114,7 @@ export function awaitsReunion(node: NodeFacts, reunions: ShortReunions): boolean
   return takesOver(node) && reunions.nextDeadline(node.now) !== undefined;
 }
 
-/** What must stop without quorum is not kept up by this, and fencing has its own limits. */
+/** The wait must not delay stops after a loss of quorum, and fencing has its own loop limit. */
 function takesOver(node: NodeFacts): boolean {
   const { fencingEnabled, noQuorumPolicy } = node.definition.choices;
   return !fencingEnabled && (isQuorate(node) || noQuorumPolicy === "ignore");

@@ -18,7 +18,7 @@ export class FollowedDc {
   dc: string | undefined;
 }
 
-/** Does what the arbitration asks for. */
+/** Carries out the outputs of the arbitration. */
 export function fromArbitration(
   node: ThisNode,
   takeovers: Takeovers,
@@ -49,7 +49,7 @@ export function fromArbitration(
   }
 }
 
-/** Who is cut off for a drill does not reach it: it belongs to those who go on. */
+/** Queries the tie-breaker. It counts as unreachable while this node is cut off for a drill. */
 function askTieBreaker(node: ThisNode, cutOff: CutOff, ask: TieBreakerAsk): void {
   if (cutOff.until === undefined) {
     node.out.push({ kind: "ask-tie-breaker", ask });
@@ -68,7 +68,7 @@ function gaveVerdict(
   node.events.later(() => followVerdict(node, takeovers, verdict));
 }
 
-/** The view that came of the verdict says whom it leaves out. */
+/** Dismisses the peers that the view excludes after the verdict. */
 function followVerdict(
   node: ThisNode,
   takeovers: Takeovers,

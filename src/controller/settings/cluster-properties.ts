@@ -1,15 +1,12 @@
 import { plainValue } from "../../model/definition/plain-value.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 
-/** A cluster option as it holds by the sets without a rule; the engine itself evaluates rules. */
+/** The value of a cluster option, ignoring sets with rules. Only the policy engine evaluates rules. */
 export function propertyOf(policy: PolicyDefinition, name: string): string | undefined {
   return plainValue(policy.properties, name);
 }
 
-/**
- * The policy with one cluster option replaced, whatever its own sets say of it: among them one may
- * rank above any score.
- */
+/** Overrides a cluster option. It is removed from all other sets, since one may outrank any score. */
 export function withProperty(
   policy: PolicyDefinition,
   name: string,

@@ -23,13 +23,13 @@ interface FencerSetup extends KnownFenceAgents {
   watchdogTargets: string;
 }
 
-/** The attribute in which a node says after how many milliseconds its watchdog fires; 0: it has none. */
+/** The node attribute with the watchdog timeout in milliseconds; 0 if the node has no watchdog. */
 export const WATCHDOG_ATTRIBUTE = "#watchdog";
 
-/** The name of the device that is no device: the wait for a node's own watchdog. */
+/** The name of the pseudo-device that waits for a node's own watchdog. */
 export const WATCHDOG = "watchdog";
 
-/** fencing-watchdog-timeout: how long the others wait; 0: there is no such fencing. */
+/** The value of fencing-watchdog-timeout; 0 if watchdog fencing is off. */
 export function watchdogWait(definition: Definition): Millis {
   if (!definition.choices.fencingEnabled) return 0;
   const text = propertyOf(definition.policy, "fencing-watchdog-timeout");
@@ -81,7 +81,7 @@ export function withWatchdog(node: NodeFacts, fencing: FencerSetup): FencingSett
   return { devices: [...settings.devices, device], topology };
 }
 
-/** The definition's devices, with what their agents' metadata says where the definition does not. */
+/** The fencing settings, with device options completed from the agents' metadata. */
 export function withAgentFacts(node: NodeFacts, fencing: KnownFenceAgents): FencingSettings {
   const settings = node.definition.fencing;
   const devices = settings.devices.map((device) => withFacts(device, fencing));

@@ -8,7 +8,7 @@ import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import { primitivesIn, type ResourceDefinition } from "../../model/definition/policy-definition.ts";
 import { propertyOf, withProperty } from "./cluster-properties.ts";
 
-/** Where the definition says nothing of priority-fencing-delay. */
+/** The default of priority-fencing-delay. */
 const PRIORITY_DELAY_MS: Millis = 2_000;
 
 const FENCING_TIMEOUT_MS: Millis = 60_000;
@@ -52,9 +52,8 @@ export function splitDelay(
 }
 
 /**
- * While a survivor without quorum still has to fence the other side, it keeps what runs here: the
- * other side does the same, nothing starts on either, and one of them is off in a moment. Unless the
- * definition says itself what to do without quorum.
+ * Freezes resources while this side must fence the other to gain quorum. The other side does the
+ * same, so nothing starts until one of them is off. An explicit no-quorum-policy takes precedence.
  */
 export function untilFenced<Policy extends { readonly policy: Definition["policy"] }>(
   definition: Definition,
@@ -98,8 +97,8 @@ function metaNumber(resource: ResourceDefinition, name: string): number | undefi
 }
 
 /**
- * Why a member must not be fenced now; undefined: it may be. A cluster that fences itself below its
- * quorum has lost more than the node was worth. The last of two may, for then it leads alone.
+ * Returns the reason why a member must not be fenced now, if any. Fencing must not cost the cluster
+ * its quorum. Two-node clusters are exempt, because the survivor continues alone.
  */
 export function reasonNotToFence(
   definition: Definition,

@@ -5,16 +5,18 @@ import { watchdogWait } from "./fencer-settings.ts";
 import { arbitrationSettings, isPlainMajority, startsUnfenced } from "./quorum-policy.ts";
 
 /**
- * Three default intervals. A shorter interval is for noticing cables and power sooner: it does not shorten the time
- * for which a virtual processor stands still while its hypervisor fetches a page.
+ * Three default intervals. A shorter interval detects cable and power failures sooner, but does not
+ * shorten the stall of a virtual processor while its hypervisor fetches a page.
  */
 const STALL_FLOOR_MS: Millis = 300;
 
 /**
- * For which silent daemons a node may wait while their hosts answer (`host-probes.ts`). A node that waits
- * notices later that it is cut off. That does harm only where the others count on its letting go in time
- * (`release-time.ts`); there it waits only for a single node, and only if the rest has quorum without any one.
- * There, and with a watchdog (`watchdog-times.ts`), the times rest on VRRP's bound, so no node waits beyond it.
+ * Decides for how many silent daemons a node may wait while their hosts answer (`host-probes.ts`).
+ *
+ * A waiting node notices its own isolation later. That is harmful only if peers rely on it to
+ * release resources in time (`release-time.ts`). It then waits for one node at most, and only if
+ * quorum survives any single loss. In that case, and with a watchdog (`watchdog-times.ts`), timing
+ * depends on VRRP's bound, so the wait never exceeds it.
  */
 export function hostPatience(
   definition: Definition,

@@ -7,9 +7,9 @@ import type { NodeFacts } from "../contracts/node-facts.ts";
 import { withProperty } from "./cluster-properties.ts";
 
 /**
- * What a tie-breaker changes about no-quorum-policy: `ignore` does not hold for a side that it
- * refused, because the other side carries on; nor, where it decides alone (arbiter, disk), for one
- * that it gave nothing, because the other side may have it. Such a side stops.
+ * Replaces `no-quorum-policy: ignore` by `stop` if the tie-breaker refused this side. The same
+ * applies if an exclusive tie-breaker (arbiter, disk) gave no verdict, since the other side may
+ * hold it.
  */
 export function underArbitration<Policy extends { readonly policy: Definition["policy"] }>(
   definition: Definition,
@@ -26,7 +26,7 @@ export function underArbitration<Policy extends { readonly policy: Definition["p
   return { ...inForce, policy: withProperty(inForce.policy, "no-quorum-policy", "stop") };
 }
 
-/** Whether these have more than half of all votes, with no help of any option of quorum. */
+/** Whether the members hold more than half of all votes, without help from any quorum option. */
 export function isPlainMajority(
   node: Pick<NodeFacts, "definition">,
   members: readonly string[],
@@ -39,13 +39,13 @@ export function isPlainMajority(
   return 2 * sum(members) > Math.max(sum(), quorum.expectedVotes ?? 0);
 }
 
-/** How often a tie-breaker is asked while nothing is to be decided. */
+/** The polling interval of a tie-breaker while there is no split. */
 const POLL_MS = 2_000;
 
 /** How long an answer may take: a round trip and a write; for ping, a second and the process. */
 const RETRY_MS = { arbiter: 250, disk: 1_000, ping: 1_500 } as const;
 
-/** The tie-breaker of a definition. Of several, the one that can decide alone. */
+/** The tie-breaker of a definition. If there are several, an exclusive one takes precedence. */
 export function arbitrationSettings(definition: Pick<Definition, "quorum">): ArbitrationSettings {
   const { arbiter, disk, pingTargets } = definition.quorum;
   const pollMs = POLL_MS;
@@ -58,7 +58,10 @@ export function arbitrationSettings(definition: Pick<Definition, "quorum">): Arb
   return { means, place, pollMs, retryMs: RETRY_MS.ping };
 }
 
-/** Whether the others start something before this node is off. What requires nothing keeps running here, too. */
+/**
+ * Whether peers start a resource before this node is fenced. `requires: nothing` does not count,
+ * since such a resource also keeps running here.
+ */
 export function startsUnfenced({ policy }: Definition): boolean {
   const resources = [...policy.resources, ...policy.templates];
   const sets = [...policy.resourceDefaults, ...resources.flatMap(metaOf)];

@@ -4,13 +4,16 @@ import type { ResourceDefinition } from "../../model/definition/policy-definitio
 import { planBundle } from "../../policy/unpack/bundle-parts.ts";
 import { countOr } from "../../policy/unpack/counts.ts";
 
-/** A node that has not planned before needs about so long for so many instances of resources. */
+/** The approximate time of a node's first plan, per number of resource instances. */
 const PLANNING = { ms: 10, instances: 25 };
 
-/** A container, its address, the connection into it, and what runs there. */
+/** A container, its address, its connection and the resource inside. */
 const PARTS_OF_REPLICA = 4;
 
-/** How long a lost node is given to plan its stops. Where nobody waits, counting would only delay the first start. */
+/**
+ * How long a lost node is given to plan its stops. If no node waits, counting would only delay the
+ * first start.
+ */
 export function planningMs(definition: Definition): Millis {
   if (definition.choices.harmlessTwice) return 0;
   const { resources } = definition.policy;
@@ -18,7 +21,7 @@ export function planningMs(definition: Definition): Millis {
   return Math.floor(instances / PLANNING.instances) * PLANNING.ms;
 }
 
-/** At most, whichever rules hold. */
+/** An upper bound on the number of instances, whichever rules apply. */
 function instancesOf(resource: ResourceDefinition, definition: Definition): number {
   switch (resource.kind) {
     case "primitive":
@@ -38,12 +41,12 @@ function instancesOf(resource: ResourceDefinition, definition: Definition): numb
 /** Without fencing, a node waits this many intervals for a lost quorum (`lost-quorum.ts`). */
 export const UNFENCED_INTERVALS = 1 / 2;
 
-/** So much later than this node misses another, that one has begun to let go. */
+/** The time from detecting a loss until the lost node has begun to release its resources. */
 export function releaseDelayMs(definition: Definition): Millis {
   return noticeMs(definition) + planningMs(definition);
 }
 
-/** So much later than this node misses another, that one knows that it must let go. */
+/** The time from detecting a loss until the lost node knows that it must release its resources. */
 export function noticeMs(definition: Definition): Millis {
   const intervals = 1 + UNFENCED_INTERVALS;
   return intervals * definition.messaging.advertIntervalMs;

@@ -2,7 +2,7 @@ import type { PolicyDefinition } from "../../model/definition/policy-definition.
 import type { TransitionLimits } from "../../transition/transition-events.ts";
 import { propertyOf } from "./cluster-properties.ts";
 
-/** Agents wait more than they compute: this is more than Pacemaker's default, twice the cores. */
+/** Higher than Pacemaker's default of twice the cores, because agents mostly wait. */
 const NODE_LIMIT = 16;
 
 /** Bounds the answers that wait for the DC. Three nodes with the default node-action-limit never reach it. */
@@ -12,9 +12,9 @@ const BATCH_LIMIT = 512;
 const LOAD_THRESHOLD = 0.8;
 
 /**
- * How much less work a loaded node is given: the load of each core, as a multiple of load-threshold,
- * and the part of node-action-limit that is left from there on. The steps are Pacemaker's
- * (controld_throttle.c); at the highest it leaves one action, whatever the limit.
+ * Maps the load per core, as a multiple of load-threshold, to a share of node-action-limit. The
+ * thresholds are those of Pacemaker (controld_throttle.c), which allows a single action at the
+ * highest.
  */
 const STEPS = [
   { above: 2, part: 1 / 8 },
@@ -22,7 +22,7 @@ const STEPS = [
   { above: 1.2, part: 1 / 2 },
 ];
 
-/** The part of the usual work that a node of this load can take; 1: all of it. */
+/** The share of the usual work, at most 1, that a node with this load can take. */
 export function workShareFor(loadPerCore: number, policy: PolicyDefinition): number {
   const threshold = thresholdOf(policy);
   if (threshold <= 0) return 1;
@@ -40,7 +40,7 @@ export class WorkLimits {
   readonly #parts = new Map<string, number>();
   #limits: TransitionLimits = { batchLimit: 0, nodeLimit: NODE_LIMIT, migrationLimit: 0 };
 
-  /** batch-limit, node-action-limit and migration-limit of the definition, from now on. */
+  /** Adopts batch-limit, node-action-limit and migration-limit from the policy. */
   follow(policy: PolicyDefinition): TransitionLimits {
     this.#limits = {
       batchLimit: limit(policy, "batch-limit", BATCH_LIMIT),
@@ -59,7 +59,7 @@ export class WorkLimits {
     return { ...this.#limits, nodeLimits: new Map([...this.#parts].map(ofNode)) };
   }
 
-  /** A node says which part of the usual work it can take. */
+  /** Records the share of the usual work that a node can take. */
   told(node: string, part: number): void {
     if (part > 0 && part < 1) this.#parts.set(node, part);
     else this.#parts.delete(node);

@@ -14,7 +14,7 @@ import type { InFlightAction, RunnerInput } from "../../transition/transition-ev
 import type { CoordinatorContext } from "../contracts/coordinator-ports.ts";
 import { applyDelta, type StatusDelta } from "../contracts/status-delta.ts";
 
-/** The tickets as the policy engine takes them: its times are in seconds. */
+/** Converts tickets for the policy engine, which counts time in seconds. */
 export function ticketsOf(tickets: readonly TicketRecord[]): TicketStatus[] {
   return tickets.map(({ id, granted, standby, lastGranted }) => ({
     id,
@@ -24,7 +24,7 @@ export function ticketsOf(tickets: readonly TicketRecord[]): TicketStatus[] {
   }));
 }
 
-/** Nodes that one definition has and the other one has not. */
+/** The nodes that are in `next` but not in `before`. */
 export function newNodes(next: PolicyDefinition, before: PolicyDefinition): string[] {
   const known = new Set(before.nodes.map((node) => node.name));
   return next.nodes.map((node) => node.name).filter((name) => !known.has(name));
@@ -36,8 +36,8 @@ type Failure = Extract<RunnerInput, { kind: "done" }>;
 export type Departure = "lost" | "left" | "fenced";
 
 /**
- * What the coordinator knows of every node. A node owns its own status; the coordinator keeps what
- * it was last told. The status of a lost node is kept, because it says what may still run there.
+ * The coordinator's copy of the status that each node last reported. The status of a lost node is
+ * kept, because it shows which resources may still run there.
  */
 export class CollectedStatus {
   readonly #statuses = new Map<string, LocalStatus>();
@@ -48,12 +48,12 @@ export class CollectedStatus {
   readonly #leaving = new Set<string>();
   readonly #stays = new Map<string, readonly LeftActive[]>();
   readonly #released = new Set<string>();
-  /** Keys of what each node had been ordered and not answered when it was asked for its status. */
+  /** The keys of each node's unanswered orders at the time its status was requested. */
   readonly #asked = new Map<string, { readonly keys: readonly string[]; readonly at: Instant }>();
 
   /**
-   * The view: node to incarnation. What was known of a node that comes (back) is forgotten: while
-   * it was away it may have stopped or started anything, though it be the same incarnation.
+   * Sets the members and their incarnations. The status of a joining node is discarded even if it
+   * did not restart, because it may have started or stopped resources while it was away.
    */
   setMembers(members: ReadonlyMap<string, number>): void {
     for (const [name, incarnation] of members) {
@@ -76,7 +76,7 @@ export class CollectedStatus {
     }
   }
 
-  /** Tells how a node went: one that left or was fenced runs nothing that its status tells of. */
+  /** Records how a node departed. Its status is discarded if it left or was fenced. */
   setDeparture(node: string, how: Departure): void {
     if (this.#members.has(node)) return;
     this.#departures.set(node, how);
@@ -91,8 +91,8 @@ export class CollectedStatus {
   }
 
   /**
-   * It was a member again after that incarnation, though not here: that it left holds no more. A goodbye of
-   * a later incarnation does.
+   * Cancels the leave of an incarnation, because the node has since rejoined elsewhere. The goodbye
+   * of a later incarnation remains valid.
    */
   endLeave(node: string, incarnation: number): void {
     if ((this.#goodbyes.get(node) ?? 0) > incarnation) return;
@@ -118,14 +118,14 @@ export class CollectedStatus {
     return this.#departures.get(node);
   }
 
-  /** True: that is news. */
+  /** Returns true if the member was not already leaving. */
   setLeaving(node: string): boolean {
     if (!this.#members.has(node) || this.#leaving.has(node)) return false;
     this.#leaving.add(node);
     return true;
   }
 
-  /** The node was told that nothing is left on it and that it may go. */
+  /** Records that the node has been allowed to leave. */
   setReleased(node: string): void {
     this.#released.add(node);
   }
@@ -138,19 +138,19 @@ export class CollectedStatus {
     return this.#leaving.has(node);
   }
 
-  /** The node is asked for its status. Of several questions without an answer the first counts. */
+  /** Records a status request. Repeated requests keep the order keys of the first. */
   asked(now: Instant, node: string, inFlight: readonly InFlightAction[]): void {
     this.#asked.set(node, { keys: this.#asked.get(node)?.keys ?? keysOn(node, inFlight), at: now });
   }
 
-  /** Whether a question, later than `since`, has no answer yet. */
+  /** Whether a status request made after `since` is unanswered. */
   isAsked(node: string, since: Instant): boolean {
     return (this.#asked.get(node)?.at ?? since) > since;
   }
 
   /**
-   * Orders to a node whose answers it gave to somebody else, or to nobody: it was asked after they were
-   * given, and now neither has answered them nor knows of them.
+   * Returns failures for orders whose answers were lost: they predate the status request, are still
+   * unanswered, and are not in flight according to the status.
    */
   lostAnswers(status: LocalStatus, inFlight: readonly InFlightAction[]): Failure[] {
     const { node } = status;
@@ -162,7 +162,7 @@ export class CollectedStatus {
     return lost.map((key) => ({ kind: "done", key, node, ok: false, detail }));
   }
 
-  /** The action with the timeout that its agent asks for, where nothing else is said. */
+  /** Extends a default timeout to the one that the agent's metadata recommends. */
   timed(action: PlanAction): PlanAction {
     const { agent, operation, isTimeoutDefault, node = "", timeoutMs } = action;
     if (agent === undefined || isTimeoutDefault !== true) return action;
@@ -170,7 +170,7 @@ export class CollectedStatus {
     return wanted > timeoutMs ? { ...action, timeoutMs: wanted } : action;
   }
 
-  /** Takes a full status; false if it is of another incarnation or older than what is known. */
+  /** Stores a full status. Returns false if it is outdated or from another incarnation. */
   accept(status: LocalStatus): boolean {
     if (this.#members.get(status.node) !== status.incarnation) return false;
     const known = this.#statuses.get(status.node);
@@ -179,7 +179,7 @@ export class CollectedStatus {
     return true;
   }
 
-  /** Takes a change; false if it does not follow on what is known, and all must be asked for. */
+  /** Applies a delta. Returns false if it does not fit, in which case the full status is needed. */
   acceptDelta(delta: StatusDelta): boolean {
     const known = this.#statuses.get(delta.node);
     const next = known === undefined ? undefined : applyDelta(known, delta);
@@ -188,7 +188,7 @@ export class CollectedStatus {
     return true;
   }
 
-  /** What is known of a node is void: it is missing until it reports anew. */
+  /** Discards a node's status until the node reports again. */
   forget(node: string): void {
     this.#statuses.delete(node);
   }
@@ -222,9 +222,9 @@ export class CollectedStatus {
     readonly quorate: boolean;
     readonly coordinator: string;
     readonly tickets: readonly TicketStatus[];
-    /** Would be new in the definition: they have run nothing. */
+    /** Nodes that a proposed definition adds. They have never run anything. */
     readonly newcomers?: readonly string[];
-    /** What is known of a node beside what it tells of itself. */
+    /** Facts about a node that are not in its own status. */
     readonly beside?: Pick<CoordinatorContext, "attributes" | "leftActive">;
   }): ClusterStatus {
     const nodes: NodeStatus[] = [];
@@ -269,7 +269,7 @@ export class CollectedStatus {
       };
     }
     const departure = this.#departures.get(name) ?? (isNew ? "left" : undefined);
-    // A node that was never seen has no status at all: whether it is fenced is startup-fencing's say.
+    // A node that was never seen has no status; startup-fencing decides whether it is fenced.
     if (departure === undefined) return undefined;
     return {
       name,
@@ -282,7 +282,7 @@ export class CollectedStatus {
   }
 }
 
-/** Marks alone change nothing, and a node that was told that it may go needs no second word. */
+/** Whether an action has an effect. Pseudo-actions and a repeated permission to leave have none. */
 export function isEffective(action: PlanAction, status: CollectedStatus): boolean {
   if (action.kind === "pseudo") return false;
   return !(action.operation === "do_shutdown" && status.isReleased(action.node ?? ""));

@@ -20,13 +20,13 @@ export interface RememberedFailure {
   readonly resource: string;
   readonly operation: string;
   readonly intervalMs: number;
-  /** When it failed last, seconds since the epoch; 0: not known. */
+  /** The time of the last failure in seconds since the epoch; 0 if unknown. */
   readonly at: number;
-  /** A stop that failed: its number on that node. */
+  /** The call id of the failed stop, if the operation was one. */
   readonly failedStop?: number;
 }
 
-/** A resource of the top level that is not all there, and the failures that may be why. */
+/** A top-level resource that is not fully running, with the failures that may be the cause. */
 export interface FailedResource {
   readonly id: string;
   readonly failures: readonly RememberedFailure[];
@@ -38,8 +38,8 @@ type Statuses = {
 };
 
 /**
- * What may be kept off by its failures alone. Only what the definition lets be tried again is among
- * it; a healthy cluster costs no more than a look at its attributes.
+ * Finds the resources that may be down only because of failures which the definition allows to be
+ * retried. In a healthy cluster it returns after scanning the statuses.
  */
 export function failedResources(
   policy: PolicyDefinition,
@@ -64,7 +64,7 @@ export function failedResources(
   return found;
 }
 
-/** What is no longer defined and could not be stopped. */
+/** The resources that are no longer defined and could not be stopped. */
 function removedResources(
   policy: PolicyDefinition,
   plan: Plan,
@@ -117,8 +117,8 @@ function failuresOn(node: string, status: LocalStatus | undefined): RememberedFa
 }
 
 /**
- * A failure has a record of its own. The engine has that deleted where the definition has changed since; a
- * stop that failed and was the last thing that happened is in the way all the same.
+ * A failure has its own record, which the policy engine deletes when the definition changes. A
+ * failed stop that was the last operation still blocks the resource then.
  */
 function isFailure(record: OperationRecord, all: readonly OperationRecord[]): boolean {
   if (record.id.endsWith("_last_failure_0")) return true;
@@ -128,7 +128,7 @@ function isFailure(record: OperationRecord, all: readonly OperationRecord[]): bo
   return !all.some((other) => other !== record && other.callId === callId);
 }
 
-/** With one of these an administrator wants to look at the failure before anything else happens. */
+/** The `on-fail` values that leave recovery to an administrator. */
 const BY_HAND: ReadonlySet<string | undefined> = new Set(["block", "stop", "standby"]);
 
 function isTriedAgain(
@@ -141,7 +141,7 @@ function isTriedAgain(
   return wanted && !BY_HAND.has(onFailOf(policy, primitive, failure));
 }
 
-/** `on-fail` as the definition says it; undefined: it says nothing. */
+/** The configured `on-fail` of the failed operation, if any. */
 function onFailOf(
   policy: PolicyDefinition,
   primitive: PrimitiveDefinition | undefined,
@@ -156,7 +156,7 @@ function onFailOf(
   return written?.options.get("on-fail") ?? byDefault;
 }
 
-/** Something of it has no place, is blocked, or is promoted nowhere though it may be. */
+/** Whether an instance is unplaced or blocked, or a promotable clone has no promoted instance. */
 function isIncomplete(placements: readonly Placement[]): boolean {
   const known = placements.filter(({ orphan }) => !orphan);
   if (known.some(({ blocked, next }) => blocked || next.nodes.length === 0)) return true;

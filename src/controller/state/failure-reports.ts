@@ -20,8 +20,8 @@ interface FailureSource {
 }
 
 /**
- * The remembered failures of all members, newest first. A probe that found something running is
- * among the records of failures, as with Pacemaker, and is none.
+ * The recorded failures of all members, newest first. Probes that found a resource running are
+ * skipped; as in Pacemaker, they are recorded like failures.
  */
 export function failuresOf(source: FailureSource): FailureReport[] {
   const failures: FailureReport[] = [];
@@ -105,7 +105,7 @@ function metaNumber(policy: PolicyDefinition, resource: string, name: string): n
   return value === undefined ? null : (parseScore(value) ?? null);
 }
 
-/** A meta attribute as the definition says it, from the inside out; rules are left to the engine. */
+/** Looks up a meta attribute on a resource, its parents and the defaults. Rules are not evaluated. */
 export function metaValue(
   policy: PolicyDefinition,
   instance: string,
@@ -126,7 +126,7 @@ function firstValue(sets: readonly AttributeSet[], name: string): string | undef
   return sets.find((set) => set.values.has(name))?.values.get(name);
 }
 
-/** The resource and what it is a part of, outermost first. */
+/** The path from a top-level resource down to the resource with that id. */
 export function chainTo(
   resources: readonly ResourceDefinition[],
   id: string,

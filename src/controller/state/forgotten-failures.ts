@@ -11,7 +11,7 @@ import type { RememberedFailure } from "./failed-resources.ts";
 
 /** Statuses and plans as they would be if some failures were forgotten. */
 
-/** Forgets all that is known of what runs nowhere, and the failures of what is active there. */
+/** Removes the failures of active resources, and the entire history of inactive ones. */
 export function withoutFailures(
   status: ClusterStatus,
   failures: readonly RememberedFailure[],
@@ -31,7 +31,7 @@ export function isActive(plan: Plan, { node, resource }: RememberedFailure): boo
   );
 }
 
-/** Instances that are all alike are recorded without a number. */
+/** Instances of anonymous clones are recorded without a number. */
 function isSame(placement: Placement, recorded: string): boolean {
   return placement.resource === recorded || resourceIdOf(placement.resource) === recorded;
 }
@@ -89,7 +89,7 @@ function asProbe(record: OperationRecord): OperationRecord {
   };
 }
 
-/** These end or interrupt what something does at present. */
+/** The operations that end or interrupt service. */
 const DISTURBING: ReadonlySet<string> = new Set([
   "stop",
   "demote",
@@ -109,7 +109,10 @@ export function disturbs(wanted: Plan, inForce: Plan): boolean {
   );
 }
 
-/** Where more of some primitives would run, or be promoted, than by the plan in force. */
+/**
+ * The nodes on which `wanted` runs or promotes more of the primitives, provided that the total
+ * grows.
+ */
 export function gainedNodes(
   wanted: Plan,
   inForce: Plan,

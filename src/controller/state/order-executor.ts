@@ -17,16 +17,16 @@ export type MemberOutput =
   | { readonly kind: "run"; readonly command: AgentCommand }
   | { readonly kind: "kill"; readonly runId: number }
   | Extract<LocalOutput, { kind: "guard" | "remember" }>
-  /** The coordinator says that nothing is left here: the node may leave. */
+  /** The coordinator allows this node to leave. */
   | { readonly kind: "released" }
   | Extract<NodeOrder, { kind: "cut-off" | "announce" }>
   | { readonly kind: "all-stopped"; readonly failed: readonly string[] }
   | Note;
 
 /**
- * What a node does for its coordinator: reports its status, obeys its orders, and refuses those of
- * an earlier term. It serves one coordinator at a time: the last one that collected its status in a
- * term no older than any seen.
+ * Reports this node's status to the coordinator and executes its orders, refusing those from an
+ * earlier term. It serves one coordinator at a time: the last that collected the status in the
+ * highest term seen.
  */
 export class OrderExecutor {
   readonly #lrm: LocalManager;
@@ -40,7 +40,7 @@ export class OrderExecutor {
     this.#lrm = lrm;
   }
 
-  /** The highest term in which anybody gave orders here. */
+  /** The highest term of any coordinator that this node has served. */
   get term(): number {
     return this.#term;
   }
@@ -63,7 +63,7 @@ export class OrderExecutor {
     return this.#lastChangeAt;
   }
 
-  /** What runs on here when this node leaves. */
+  /** The resources that keep running when this node leaves. */
   leftActive(): LeftActive[] {
     return this.#lrm.leftActive();
   }
@@ -76,7 +76,7 @@ export class OrderExecutor {
     return this.#lrm.status();
   }
 
-  /** Of the status, which is dear to make with many resources. */
+  /** The revision of the status. With many resources, this is much cheaper than `status()`. */
   get revision(): number {
     return this.#revision;
   }
@@ -86,7 +86,7 @@ export class OrderExecutor {
     return this.#lrm.status().attributes;
   }
 
-  /** Operations that run or wait here. */
+  /** The number of running and queued operations. */
   load(): number {
     return this.#lrm.load();
   }
@@ -116,7 +116,7 @@ export class OrderExecutor {
     }
   }
 
-  /** `held`: keys of orders that this node has taken and not begun. */
+  /** `held` lists the keys of orders that this node has accepted but not begun. */
   collect(
     now: Instant,
     from: string,
@@ -135,8 +135,8 @@ export class OrderExecutor {
   }
 
   /**
-   * A coordinator without quorum asks, and this node is in a view that has quorum: it may see how
-   * things are, so that it can let go of its own resources, but it gives no orders here.
+   * Reports the status to a coordinator that this node does not obey, for example one without
+   * quorum, which needs it to release its own resources.
    */
   show(from: string, by: Coordination): MemberOutput[] {
     if (this.#serves?.node === from && this.#serves.by.acting) this.#serves = undefined;
@@ -193,7 +193,7 @@ export class OrderExecutor {
     return { kind: "tell", node, message: { t: "done", by, key, ok: true } };
   }
 
-  /** Says so, instead of letting the sender wait for an answer that will not come. */
+  /** Refuses an order explicitly, so that the sender does not wait for a timeout. */
   #refuse(node: string, by: Coordination, order: NodeOrder): MemberOutput[] {
     const key =
       order.kind === "execute" ? order.request.key : "key" in order ? order.key : undefined;
@@ -247,7 +247,7 @@ function isChange(output: LocalOutput): boolean {
   return output.kind === "result" && changesState(output.result.record);
 }
 
-/** The coordinator is of a later release, and should not have asked. */
+/** A coordinator of a later release should have checked this node's features first. */
 function unknownOrder(from: string, order: { readonly kind: string }): Note {
   const message = `${from} orders "${order.kind}", which this release does not know: nothing is done`;
   return note("warn", "order-unknown", message, { from });

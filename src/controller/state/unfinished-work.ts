@@ -4,10 +4,7 @@ import type { NodeScore, Placement, Plan } from "../../model/reports/plan.ts";
 import type { Undone } from "../../model/reports/timeline-fact.ts";
 import { metaValue } from "./failure-reports.ts";
 
-/**
- * What a plan leaves undone: what is blocked until somebody helps, what should run and has no place, and
- * what cannot be done now, for want of quorum say.
- */
+/** Lists the resources that a plan leaves blocked, unplaced, or waiting (for quorum, for example). */
 export function leftUndone(plan: Plan, policy: PolicyDefinition): Undone[] {
   const left = new Map<string, Undone>();
   const add = (undone: Undone) => left.set(JSON.stringify(undone), undone);
@@ -49,9 +46,8 @@ export function placementsByPrimitive(plan: Plan | undefined): Map<string, Place
 }
 
 /**
- * Instances of clones that no node is left for, while others have theirs: as many run as there are
- * nodes for, and that is what was asked for. An instance that only a failure keeps from a node is not
- * spare, nor is a part of a cloned group of which other parts run.
+ * The clone instances that are unplaced only because there are too few nodes. An instance is not
+ * spare if a failure keeps it from a node, or if other members of its cloned group run.
  */
 export function spareInstances(plan: Plan | undefined): ReadonlySet<Placement> {
   const instances = [...placementsByPrimitive(plan).values()].filter(({ length }) => length > 1);
@@ -88,7 +84,7 @@ function groupedBy(
   return [...groups.values()];
 }
 
-/** Only told where the plan explains its scores. */
+/** Score components are present only in plans made with `explain`. */
 function isFailure({ parts }: NodeScore): boolean {
   return parts.some(({ cause }) => cause?.code === "FAILED");
 }
