@@ -38,6 +38,10 @@ test.each([
   `resources: { r: { agent: dummy, params: { password: *${MARKER}1 } } }`,
   `resources: { r: { agent: dummy, params: { password: !${MARKER}1 } } }`,
   `alerts: { a: { url: chat.example/${MARKER}1 } }`,
+  `alert: { a: { url: https://chat.example/${MARKER}1, env: { KEY: ${MARKER}2 } } }`,
+  `webhooks: { a: { url: https://chat.example/${MARKER}1 } }`,
+  `resources: { r: { agent: dummy, notfy: "curl https://chat.example/${MARKER}1" } }`,
+  `resources: { r: { agent: dummy, params: { pasword: ${MARKER}1 } } }`,
   `alerts: { a: { uri: https://chat.example/${MARKER}1 } }`,
   `alerts: { a: https://chat.example/${MARKER}${"1".repeat(99)} }`,
 ])("diagnostics do not quote the secret in %s", (line) => {
@@ -73,4 +77,39 @@ test.each([
   const { masked, values } = definitionSecrets(form.replace("SECRET", `${MARKER}1234`));
   expect(values).toContain(`${MARKER}1234`);
   expect(masked).not.toContain(MARKER);
+});
+
+test.each([
+  ["password: abc #tail", "password: *** #****"],
+  ["password: abc # a comment", "password: *** # a comment"],
+  ['password: "abc" #comment', 'password: "***" #comment'],
+  ["password: #horse", "password: #*****"],
+  ["password: &horse", "password: &*****"],
+  ["password: !horse", "password: ******"],
+  ["password: *horse", "password: ******"],
+  ['header: "Authorization: Bearer abc"', 'header: "Authorization: Bearer ***"'],
+  [`check: "curl -H 'authorization: abc'"`, `check: "curl -H 'authorization: ***'"`],
+  ['header: "Authorization: Bearer $T"', 'header: "Authorization: Bearer $T"'],
+])("%j is shown as %j", (text, shown) => {
+  expect(maskDefinition(text)).toBe(shown);
+});
+
+const withParams = (params: string) =>
+  `${HEAD}\nresources: { r: { agent: dummy, params: { ${params} } } }\n`;
+
+test("a diff hides a word-like password that an alias repeats", () => {
+  const [before, after] = ["horse", "abc"].map(
+    (word) => loadDefinition(withParams(`password: &p ${word}, fake: *p`)).definition!,
+  );
+  expect(diffDefinitions(before, after!)).toEqual([
+    "resource r: params: password changes from ****** to ******",
+    "resource r: params: fake changes from ****** to ******",
+  ]);
+});
+
+test("a diagnostic hides a word-like password that is joined to its key", () => {
+  const text = withParams("password:horse");
+  const shown = renderDiagnostics(loadDefinition(text).diagnostics, text);
+  expect(shown).toContain("is a name without a value");
+  expect(shown).not.toContain("horse");
 });

@@ -3,8 +3,8 @@ import type { Constraint } from "../../model/definition/policy-definition.ts";
 import { formatScore } from "../../model/definition/score.ts";
 import { withoutValues } from "../../model/definition/secret-mask.ts";
 import { plainNotify } from "../resources/notify-setting.ts";
-import { definitionSecrets } from "../yaml/definition-secrets.ts";
-import { diffFields, diffNamed, type Lines, line, plainOf } from "./diff-parts.ts";
+import { type DefinitionSecrets, definitionSecrets } from "../yaml/definition-secrets.ts";
+import { diffFields, diffNamed, HIDDEN, type Lines, line, plainOf } from "./diff-parts.ts";
 
 /**
  * What changes from one definition to the next, one sentence per line, in the order of the file:
@@ -27,8 +27,23 @@ export function diffDefinitions(old: Definition | undefined, next: Definition): 
   diffFields(lines, "access", old.access ?? {}, next.access ?? {});
   diffFields(lines, "monitoring", old.monitoring ?? {}, next.monitoring ?? {});
   // An alias can repeat a secret under an innocent name.
-  const secrets = [old, next].flatMap(({ text }) => definitionSecrets(text).distinctive);
-  return lines.map((each) => withoutValues(each, secrets));
+  const secrets = [old, next].map(({ text }) => definitionSecrets(text));
+  const distinctive = secrets.flatMap((each) => each.distinctive);
+  const words = new Set(secrets.flatMap(secretWords));
+  const hideWords = (values: string) =>
+    values.replace(WORD, (word) => (words.has(word) ? HIDDEN : word));
+  return lines.map((each) => withoutValues(each, distinctive).replace(VALUES, hideWords));
+}
+
+const WORD = /[^\s,()[\]{}"']+/g;
+/** The part of a line that shows values. */
+const VALUES = /(?<= is set to | changes from | \(was ).*/s;
+
+/** Omits secrets that equal a public word, such as a user name: hiding that word would reveal them. */
+function secretWords({ values, masked }: DefinitionSecrets): readonly string[] {
+  if (values.length === 0) return values;
+  const visible = new Set(masked.match(WORD));
+  return values.filter((value) => !visible.has(value));
 }
 
 /** Servers by their names, so that a change of one names only that server. */

@@ -12,7 +12,7 @@ export type Lines = string[];
 const VALUE_LENGTH_MAX = 80;
 
 /** In place of a secret: a diff goes to logs and screens. */
-const HIDDEN = "******";
+export const HIDDEN = "******";
 
 /** `node node1: votes changes from 1 to 2`. */
 export function line(subject: string, name: string, old: unknown, next: unknown): string {

@@ -1,4 +1,5 @@
 import { isAlias, isMap, isNode, isScalar, isSeq, type Node, type Scalar } from "yaml";
+import { editDistance } from "../../core/suggestion.ts";
 import {
   maskLine,
   mayHaveSecrets,
@@ -89,7 +90,12 @@ class SecretFinder {
   /** `path`: the keys that lead to the node. */
   visit(node: unknown, path: readonly string[], depth = 0): void {
     if (!isNode(node) || depth > DEPTH_MAX) return;
-    this.values.push(...secretsIn(nameOf(path), this.#misread(node) ?? ""));
+    for (const secret of secretsIn(nameOf(path), this.#misread(node) ?? "")) {
+      this.values.push(secret);
+      // An anchor or a tag precedes the node's range; an alias or a comment begins one character in.
+      const at = this.#text.lastIndexOf(secret, (node.range?.[0] ?? 0) + 1);
+      if (at >= 0) this.characters.fill("*", at, at + secret.length);
+    }
     if (isAlias(node)) {
       const target = this.#anchors.get(node.source);
       const use = `${target?.range?.[0]} ${isReceiver(path)} ${isMap(target) || nameOf(path)}`;
@@ -132,7 +138,7 @@ class SecretFinder {
     return text;
   }
 
-  #hide({ range, value }: Scalar, secrets: readonly string[]): void {
+  #hide({ range, value, type }: Scalar, secrets: readonly string[]): void {
     if (secrets.length === 0 || !range) return;
     for (const secret of secrets) this.values.push(secret);
     const [start, end] = range;
@@ -148,17 +154,27 @@ class SecretFinder {
     for (let at = 0; at < masked.length; at++) {
       if (masked[at] === "*") this.characters[start + at] = "*";
     }
+    // YAML reads the end of the unquoted password `abc #def` as a comment.
+    const tail = /^([ \t]+#)\S.*/.exec(this.#text.slice(end));
+    if (tail !== null && type === "PLAIN" && masked.endsWith("*")) {
+      this.characters.fill("*", end + tail[1]!.length, end + tail[0].length);
+    }
   }
 }
 
 /** The name of the setting; empty where the key is the name of a host or tag, such as `compass`. */
 function nameOf(path: readonly string[]): string {
   const isChosen = path.length === 2 && ["nodes", "tags"].includes(path[0] ?? "");
-  return isChosen || ["servers", "targets", "topology"].includes(path.at(-2) ?? "")
-    ? ""
-    : (path.at(-1) ?? "");
+  if (isChosen || ["servers", "targets", "topology"].includes(path.at(-2) ?? "")) return "";
+  const name = path.at(-1) ?? "";
+  return resembles(name, "password") ? "password" : name;
 }
 
 function isReceiver(path: readonly string[]): boolean {
-  return path[0] === "alerts" || path.includes("notify");
+  return resembles(path[0] ?? "", "alerts") || path.includes("notify");
+}
+
+/** Allows for one typing error: diagnostics quote exactly the lines that have one. */
+function resembles(key: string, word: string): boolean {
+  return Math.abs(key.length - word.length) <= 1 && editDistance(key.toLowerCase(), word) <= 1;
 }

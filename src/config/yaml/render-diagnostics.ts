@@ -23,8 +23,18 @@ export function renderDiagnostics(
   options: RenderOptions = {},
 ): string {
   if (diagnostics.length === 0) return "";
-  const source = new SourceText(maskDefinition(text));
+  const masked = maskDefinition(text);
+  const isInvalid = diagnostics.some(({ severity }) => severity === "error");
+  const source = new SourceText(isInvalid ? maskUrlPaths(masked) : masked);
   return diagnostics.map((each) => `${renderOne(each, source, options)}\n`).join("");
+}
+
+/** In an invalid definition, any URL except that of an HTTP check may be a misplaced webhook. */
+function maskUrlPaths(text: string): string {
+  return text.replace(
+    /(?<!https?: ["']?)(https?:\/\/[^\s/?"']+[/?])([^\s"']*[^\s"',}\]])/gi,
+    (_, origin: string, path: string) => origin + "*".repeat(path.length),
+  );
 }
 
 function renderOne(diagnostic: Diagnostic, source: SourceText, options: RenderOptions): string {

@@ -1,4 +1,5 @@
 import type { YAMLError } from "yaml";
+import { maskValue } from "../../model/definition/secret-mask.ts";
 import type { DefinitionReport } from "./definition-report.ts";
 import type { Span } from "./source-text.ts";
 import { OPEN_BRACKET_HINT } from "./text-checks.ts";
@@ -83,9 +84,12 @@ function missingSpace(text: string, { code, pos }: YAMLError): Words | undefined
   if (item !== undefined) {
     return { message: "a line without a space after its -", hint: `write - ${item}` };
   }
-  const [, key, value] = /^\s*([\w.-]+):([^\s:].{0,60})$/.exec(line.trimEnd()) ?? [];
+  const [, key, value = ""] = /^\s*([\w.-]+):([^\s:].{0,60})$/.exec(line.trimEnd()) ?? [];
   if (key === undefined) return undefined;
-  return { message: "a line without a space after its colon", hint: `write ${key}: ${value}` };
+  return {
+    message: "a line without a space after its colon",
+    hint: `write ${key}: ${maskValue(key, value)}`,
+  };
 }
 
 function describe(problem: YAMLError): Words {

@@ -9,6 +9,7 @@ import {
   type YAMLMap,
 } from "yaml";
 import { closest } from "../../core/suggestion.ts";
+import { maskValue } from "../../model/definition/secret-mask.ts";
 import type { DefinitionReport } from "./definition-report.ts";
 import type { Span } from "./source-text.ts";
 import { OPEN_BRACKET_HINT } from "./text-checks.ts";
@@ -203,10 +204,11 @@ class TreeBuilder {
     const [, key, between, quote, text] =
       /^([\w.-]+)(\s*[:=]\s*|\s+)(["']?)(\S(?:.*\S)?)\3$/s.exec(written.text) ?? [];
     if (key === undefined || between === undefined || text === undefined) return undefined;
-    const message = `"${shortened(written.text)}" is a name without a value`;
+    const shown = `${quote}${maskValue(key, text)}${quote}`;
+    const message = `"${shortened(key + between + shown)}" is a name without a value`;
     // An address of the web: its name is what is missing.
     const isAddress = text.startsWith("//");
-    const whole = isAddress ? `NAME: ${written.text}` : `${key}: ${quote}${text}${quote}`;
+    const whole = isAddress ? `NAME: ${written.text}` : `${key}: ${shown}`;
     const hint = `put a colon and a space between the two: ${shortened(whole)}`;
     this.#report.mistake("NO_SPACE", span, message, hint);
     if (this.#report.inForce) return undefined;

@@ -34,6 +34,9 @@ const FORMS: readonly RegExp[] = [
   new RegExp(`((?:^|\\s)--?[\\w-]{0,20}${WORD}\\s+)(?!-)(${VALUE})`, "gi"),
   /((?:^|\s)(?:-u|--user)[\s=]["']?[^\s:"']{0,64}:)([^\s"']+)/g,
   /(\b(?:Bearer|Basic|Authorization:\s*\w+)\s+)([\w+/=.~-]{8,})/g,
+  // A shorter token needs more context to be distinguished from prose.
+  /(\bauthorization["']?:[ \t"']{0,9}(?:bearer|basic|token|\w{0,9}key) +)([\w+/=.~-]+)/gi,
+  /(["']authorization: *(?:\w+ +)?)([\w+/=.~-]+)(?=["'])/gi,
   // `app:PASSWORD@tcp(db:3306)/x`, as programs in Go write it.
   /(\b[\w.-]{1,64}:)([^\s"':]{1,256})(?=@[a-z]{0,8}\()/gi,
   // Options without a word: mysql(1), sshpass(1), redis-cli(1), ipmitool(1).
@@ -72,7 +75,10 @@ const EMBEDDED = new RegExp(
   "gim",
 );
 
-const SECRET_WORD = new RegExp(`${WORD}|authorization|key\\b(?!-)|_kg|\\B--?u|url|://|\\\\`, "i");
+const SECRET_WORD = new RegExp(
+  `${WORD}|pasw|authorization|key\\b(?!-)|_kg|\\B--?u|url|://|\\\\`,
+  "i",
+);
 
 /** A quick test: false if a definition certainly has no secret. */
 export function mayHaveSecrets(text: string): boolean {
