@@ -1,4 +1,4 @@
-import { attribute, child, children, type XmlElement } from "../../src/interop/xml/xml-element.ts";
+import { attribute, child, children, type XmlElement } from "../../src/core/xml/xml-element.ts";
 import type { PlanAction } from "../../src/model/reports/plan.ts";
 
 /** One action of a transition graph; without a label it is a mark that only joins others. */

@@ -9,8 +9,8 @@ import {
   children,
   descendants,
   type XmlElement,
-} from "../../src/interop/xml/xml-element.ts";
-import { readXml } from "../../src/interop/xml/xml-reader.ts";
+} from "../../src/core/xml/xml-element.ts";
+import { readXml } from "../../src/core/xml/xml-reader.ts";
 
 /** What an agent is told, by operation: `web:0 start/0 node1`, notifications with their kind. */
 export type Environments = ReadonlyMap<string, ReadonlyMap<string, string>>;

@@ -8,8 +8,8 @@ import {
   children,
   descendants,
   type XmlElement,
-} from "../../src/interop/xml/xml-element.ts";
-import { readXml } from "../../src/interop/xml/xml-reader.ts";
+} from "../../src/core/xml/xml-element.ts";
+import { readXml } from "../../src/core/xml/xml-reader.ts";
 import { type ActionOrder, crmGraph, orderOf, withoutNumber } from "./action-order.ts";
 
 /** What an engine makes of a cluster: text lines, sorted, instances without their numbers. */

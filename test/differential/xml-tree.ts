@@ -1,5 +1,5 @@
-import { attributeMap, type XmlElement } from "../../src/interop/xml/xml-element.ts";
-import { readXml } from "../../src/interop/xml/xml-reader.ts";
+import { attributeMap, type XmlElement } from "../../src/core/xml/xml-element.ts";
+import { readXml } from "../../src/core/xml/xml-reader.ts";
 
 /** An XML document that can be edited: elements and attributes, no text. */
 export class XmlTree {

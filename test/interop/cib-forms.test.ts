@@ -1,15 +1,15 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { formOf } from "../../src/interop/cib/cib-forms.ts";
 import {
   attribute,
   child,
   children,
   descendants,
   type XmlElement,
-} from "../../src/interop/xml/xml-element.ts";
-import { readXml } from "../../src/interop/xml/xml-reader.ts";
+} from "../../src/core/xml/xml-element.ts";
+import { readXml } from "../../src/core/xml/xml-reader.ts";
+import { formOf } from "../../src/interop/cib/cib-forms.ts";
 import { lacks } from "../support/prerequisites.ts";
 
 /** Where Debian's pacemaker-cli-utils and Pacemaker itself keep the schemas. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { checkXmlCharacters } from "../../src/config/yaml/lookalike-characters.ts";
-import { decodeXml } from "../../src/interop/xml/xml-encoding.ts";
+import { decodeXml } from "../../src/core/xml/xml-encoding.ts";
 
 const BODY = '<cib description="Küche"/>';
 const declared = (encoding: string) => `<?xml version="1.0" encoding="${encoding}"?>${BODY}`;

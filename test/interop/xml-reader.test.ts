@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
+import { attribute, children } from "../../src/core/xml/xml-element.ts";
+import { readXml } from "../../src/core/xml/xml-reader.ts";
 import { LineIndex } from "../../src/interop/xml/line-index.ts";
-import { attribute, children } from "../../src/interop/xml/xml-element.ts";
-import { readXml } from "../../src/interop/xml/xml-reader.ts";
 
 describe("readXml", () => {
   test("reads elements and attributes, passing over everything else", () => {

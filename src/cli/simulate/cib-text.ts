@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { foreignFile, isOwnDefinition } from "../../config/yaml/foreign-files.ts";
 import { errorText } from "../../core/error-text.ts";
 import { decodeWritten } from "../../core/written-text.ts";
-import { type DecodedXml, decodeXml } from "../../interop/xml/xml-encoding.ts";
+import { type DecodedXml, decodeXml } from "../../core/xml/xml-encoding.ts";
 import { CliError } from "../common/cli-error.ts";
 
 /** Of a cluster with thousands of resources; a small file must not become gigabytes. */

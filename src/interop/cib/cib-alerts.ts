@@ -1,5 +1,5 @@
+import { attribute, children, type XmlElement } from "../../core/xml/xml-element.ts";
 import type { AlertDefinition } from "../../model/definition/alert-definition.ts";
-import { attribute, children, type XmlElement } from "../xml/xml-element.ts";
 import { readAttributeSets } from "./cib-rules.ts";
 import type { CibSource } from "./cib-source.ts";
 

@@ -1,5 +1,5 @@
+import type { XmlElement } from "../../core/xml/xml-element.ts";
 import { LineIndex } from "../xml/line-index.ts";
-import type { XmlElement } from "../xml/xml-element.ts";
 
 /** A CIB that was made of another text, and what of that text has no place in it. */
 export interface ForeignCib {

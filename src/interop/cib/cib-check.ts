@@ -1,5 +1,5 @@
 import { compilePattern } from "../../core/posix-pattern.ts";
-import { withAttribute, type XmlElement } from "../xml/xml-element.ts";
+import { withAttribute, type XmlElement } from "../../core/xml/xml-element.ts";
 import { choiceOf } from "./cib-choices.ts";
 import { type Form, formOf } from "./cib-forms.ts";
 import type { CibSource } from "./cib-source.ts";

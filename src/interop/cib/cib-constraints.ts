@@ -1,3 +1,4 @@
+import { attribute, child, children, type XmlElement } from "../../core/xml/xml-element.ts";
 import type {
   ColocationConstraint,
   Constraint,
@@ -6,7 +7,6 @@ import type {
   ResourceSet,
   TicketConstraint,
 } from "../../model/definition/policy-definition.ts";
-import { attribute, child, children, type XmlElement } from "../xml/xml-element.ts";
 import { optional, readRule, readScore } from "./cib-rules.ts";
 import type { CibSource } from "./cib-source.ts";
 

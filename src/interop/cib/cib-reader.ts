@@ -1,4 +1,6 @@
 import type { WallTime } from "../../core/units.ts";
+import { attribute, children, type XmlElement } from "../../core/xml/xml-element.ts";
+import { readXml } from "../../core/xml/xml-reader.ts";
 import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import type { AlertDefinition } from "../../model/definition/alert-definition.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
@@ -7,8 +9,6 @@ import type {
   PolicyNode,
   TopologyLevel,
 } from "../../model/definition/policy-definition.ts";
-import { attribute, children, type XmlElement } from "../xml/xml-element.ts";
-import { readXml } from "../xml/xml-reader.ts";
 import { readAlerts } from "./cib-alerts.ts";
 import { checkForms } from "./cib-check.ts";
 import { readConstraints } from "./cib-constraints.ts";

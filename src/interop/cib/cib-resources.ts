@@ -1,3 +1,4 @@
+import { attribute, attributeMap, children, type XmlElement } from "../../core/xml/xml-element.ts";
 import type {
   AgentName,
   BundleDefinition,
@@ -7,7 +8,6 @@ import type {
   PrimitiveDefinition,
   ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
-import { attribute, attributeMap, children, type XmlElement } from "../xml/xml-element.ts";
 import { optional, readAttributeSets } from "./cib-rules.ts";
 import type { CibSource } from "./cib-source.ts";
 

@@ -1,6 +1,12 @@
+import {
+  attribute,
+  attributeMap,
+  child,
+  children,
+  type XmlElement,
+} from "../../core/xml/xml-element.ts";
 import type { AttributeSet, Expression, Rule } from "../../model/definition/rule.ts";
 import { parseLooseScore, type Score } from "../../model/definition/score.ts";
-import { attribute, attributeMap, child, children, type XmlElement } from "../xml/xml-element.ts";
 import type { CibSource } from "./cib-source.ts";
 
 /** Copies the named optional attributes that are present. */

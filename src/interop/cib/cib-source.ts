@@ -1,6 +1,6 @@
+import { attribute, descendants, type XmlElement } from "../../core/xml/xml-element.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
 import { LineIndex } from "../xml/line-index.ts";
-import { attribute, descendants, type XmlElement } from "../xml/xml-element.ts";
 
 /**
  * The text of a CIB while it is being read: collects diagnostics with their positions and resolves

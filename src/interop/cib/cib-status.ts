@@ -1,4 +1,11 @@
 import { parseBoolean } from "../../core/written-boolean.ts";
+import {
+  attribute,
+  attributeMap,
+  child,
+  children,
+  type XmlElement,
+} from "../../core/xml/xml-element.ts";
 import type {
   ClusterStatus,
   NodeStatus,
@@ -7,7 +14,6 @@ import type {
   TicketStatus,
 } from "../../model/cluster/cluster-status.ts";
 import type { PolicyNode } from "../../model/definition/policy-definition.ts";
-import { attribute, attributeMap, child, children, type XmlElement } from "../xml/xml-element.ts";
 import { readAttributeSets } from "./cib-rules.ts";
 import type { CibSource } from "./cib-source.ts";
 

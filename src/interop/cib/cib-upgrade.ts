@@ -1,4 +1,4 @@
-import { attribute, child, type XmlElement } from "../xml/xml-element.ts";
+import { attribute, child, type XmlElement } from "../../core/xml/xml-element.ts";
 
 /**
  * Brings a CIB of an older schema (1.x, 2.x) to the forms of 3.x, as Pacemaker does when it loads

@@ -1,5 +1,5 @@
+import type { XmlElement } from "../../core/xml/xml-element.ts";
 import { element } from "../cib/cib-builder.ts";
-import type { XmlElement } from "../xml/xml-element.ts";
 import { type CrmCursor, readValues } from "./crm-cursor.ts";
 
 /** `alert ID PATH [attributes …] [meta …] [select …] [to RECIPIENT …] …` (parse_alert in crmsh/parse.py). */

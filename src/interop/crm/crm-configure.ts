@@ -1,6 +1,6 @@
+import { attribute, type XmlElement } from "../../core/xml/xml-element.ts";
+import { readXml } from "../../core/xml/xml-reader.ts";
 import { CibBuilder, element, type ForeignCib, type SectionName } from "../cib/cib-builder.ts";
-import { attribute, type XmlElement } from "../xml/xml-element.ts";
-import { readXml } from "../xml/xml-reader.ts";
 import { readAlert } from "./crm-alerts.ts";
 import { readColocation, readLocation, readOrder, readTicket } from "./crm-constraints.ts";
 import { CrmCursor, CrmSyntaxError, readValues } from "./crm-cursor.ts";

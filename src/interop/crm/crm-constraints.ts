@@ -1,5 +1,5 @@
+import type { XmlElement } from "../../core/xml/xml-element.ts";
 import { element, type Fields } from "../cib/cib-builder.ts";
-import type { XmlElement } from "../xml/xml-element.ts";
 import { type CrmCursor, readRules, scoreFields } from "./crm-cursor.ts";
 import type { CrmWord } from "./crm-lines.ts";
 

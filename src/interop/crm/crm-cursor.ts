@@ -1,5 +1,5 @@
+import type { XmlElement } from "../../core/xml/xml-element.ts";
 import { element, type Fields } from "../cib/cib-builder.ts";
-import type { XmlElement } from "../xml/xml-element.ts";
 import type { CrmWord } from "./crm-lines.ts";
 
 /** A command that is not written as crmsh writes it. Never leaves the reader of the text. */

@@ -1,5 +1,5 @@
+import { attribute, type XmlElement } from "../../core/xml/xml-element.ts";
 import { element, type Fields } from "../cib/cib-builder.ts";
-import { attribute, type XmlElement } from "../xml/xml-element.ts";
 import { type CrmCursor, readPairs, readValues } from "./crm-cursor.ts";
 
 /** A resource of a crm command; what it holds is named, and put in its place when all are known. */

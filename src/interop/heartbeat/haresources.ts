@@ -1,6 +1,6 @@
+import type { XmlElement } from "../../core/xml/xml-element.ts";
 import { GRACE_PERIOD } from "../../model/definition/grace-period.ts";
 import { CibBuilder, element, type ForeignCib, valueSet } from "../cib/cib-builder.ts";
-import type { XmlElement } from "../xml/xml-element.ts";
 import type { HaCf } from "./ha-cf.ts";
 
 /** The check that Heartbeat's ipfail did, as the section `checks` of a definition has it. */

@@ -1,3 +1,4 @@
+import type { XmlElement } from "../../core/xml/xml-element.ts";
 import {
   CibBuilder,
   element,
@@ -5,7 +6,6 @@ import {
   type SectionName,
   valueSet,
 } from "../cib/cib-builder.ts";
-import type { XmlElement } from "../xml/xml-element.ts";
 import {
   type ConstraintReader,
   readPcsColocation,

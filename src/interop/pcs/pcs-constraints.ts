@@ -1,5 +1,5 @@
+import type { XmlElement } from "../../core/xml/xml-element.ts";
 import { element, type Fields } from "../cib/cib-builder.ts";
-import type { XmlElement } from "../xml/xml-element.ts";
 import { headingOf, type PcsLine, pairsBelow, readPcsPairs } from "./pcs-lines.ts";
 import { readPcsRule } from "./pcs-rules.ts";
 

@@ -1,7 +1,7 @@
+import type { XmlElement } from "../../core/xml/xml-element.ts";
 import { CibBuilder, element, type Fields, type ForeignCib } from "../cib/cib-builder.ts";
 import { type CorosyncCluster, corosyncCluster } from "../corosync/corosync-conf.ts";
 import type { CorosyncSection } from "../corosync/corosync-text.ts";
-import type { XmlElement } from "../xml/xml-element.ts";
 
 /** Plain data of JSON: whatever is not of the form that pcs writes reads as absent. */
 type Json = Readonly<Record<string, unknown>>;

@@ -1,5 +1,5 @@
+import type { XmlElement } from "../../core/xml/xml-element.ts";
 import { element, type Fields } from "../cib/cib-builder.ts";
-import type { XmlElement } from "../xml/xml-element.ts";
 import { headingOf, type PcsLine, readPcsPairs } from "./pcs-lines.ts";
 
 const UNARY = /^(defined|not_defined) (\S+)$/;
