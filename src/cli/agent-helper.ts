@@ -3,8 +3,8 @@ import { connectControl } from "../io/control/control-client.ts";
 import type { AttributeAnswer, ControlRequest } from "../model/reports/control.ts";
 
 /**
- * `agent-helper.js COMMAND …`: a helper command as a process of its own, where the daemon can't be
- * reached through its pipe (agents/lib/helper-client). It loads only what the command needs.
+ * `agent-helper.js COMMAND …`: runs a helper command in its own process when the daemon's pipe
+ * cannot be reached (agents/lib/helper-client). It loads only the modules that the command needs.
  */
 const [command = "", ...args] = process.argv.slice(2);
 let opened: ReturnType<typeof connectControl> | undefined;
@@ -29,8 +29,8 @@ await opened?.then(
 );
 
 /**
- * The guardian runs agents without a daemon, and the node's transient attributes have ended with that.
- * Changing them must still succeed: pgsql, for one, does not demote until it has reset its promotion score.
+ * The guardian runs agents without a daemon, so the node has no transient attributes. Changing one
+ * must still succeed: pgsql, for example, does not demote until it has reset its promotion score.
  */
 function answerForGuardian(request: ControlRequest): AttributeAnswer | undefined {
   const { PACELINE_GUARDIAN, PACELINE_NODE: own = "" } = process.env;

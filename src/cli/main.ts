@@ -1,7 +1,7 @@
 #!/usr/bin/env -S node --max-semi-space-size=2
 /**
- * The first file of `paceline` says at once when Node.js is too old for the others. Node.js from 10 on
- * can read it: it has no import statement, so that it is a script as well as a module.
+ * The entry point of `paceline` checks the Node.js version before it loads anything else. It has no
+ * import statement, so Node.js 10 and later can parse it as a script or as a module.
  */
 {
   const { node } = process.versions;

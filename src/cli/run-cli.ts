@@ -26,7 +26,7 @@ export async function runCli(args: readonly string[], host: CliProcess): Promise
     await program.parseAsync(withWholeWaits(args), { from: "user" });
     return exit;
   } catch (error) {
-    // Commander has printed what it had to say.
+    // Commander has already printed its message.
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
     const shown = shownError(error);
     printError(used ?? makeContext(host, {}), shown);
@@ -74,7 +74,7 @@ function printError(context: CliContext, error: ShownError): void {
   if (error.hint !== undefined) context.err(`${paint("cyan", `→ ${shown(error.hint)}`)}\n`);
 }
 
-/** What was typed comes back in messages, and names come from elsewhere; lines stay lines. */
+/** Messages contain user input and remote names, so strip control characters except line breaks. */
 function shown(text: string): string {
   return text.split("\n").map(plain).join("\n");
 }

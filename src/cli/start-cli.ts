@@ -2,7 +2,7 @@ import { createInterface } from "node:readline/promises";
 import { wantsColor } from "../views/format/paint.ts";
 import { runCli } from "./run-cli.ts";
 
-/** Writes that fail because the reader went away (`paceline status | head`) are no error. */
+/** A closed pipe (`paceline status | head`) is not an error. */
 function ignoreBrokenPipe(stream: NodeJS.WriteStream): void {
   stream.on("error", (error: NodeJS.ErrnoException) => {
     if (error.code === "EPIPE") process.exit(0);

@@ -20,7 +20,7 @@ const CRM_ATTRIBUTE: OptionTable = {
   verbose: ["flag", "V", "verbose", "!", "inhibit-policy-engine"],
 };
 
-/** How Pacemaker calls the places where the scopes are kept. */
+/** Pacemaker's CIB section name for each scope. */
 const PLACES: Readonly<Record<AttributeScope, string>> = {
   transient: "status",
   permanent: "nodes",
@@ -68,7 +68,7 @@ async function attribute(
   return 0;
 }
 
-/** Options of the cluster that agents ask for by Pacemaker's names; null: another attribute. */
+/** Returns a cluster option by its Pacemaker name; null for any other attribute. */
 async function clusterOption(context: HelperContext, name: string): Promise<string | null> {
   const asked = ["cluster-name", "stonith-enabled", "fencing-enabled", "no-quorum-policy"];
   if (!asked.includes(name)) return null;
@@ -112,7 +112,7 @@ const ATTRD_UPDATER: OptionTable = {
   query: ["flag", "Q", "query"],
   all: ["flag", "A", "all"],
   refresh: ["flag", "R", "refresh"],
-  // Here every change is sent at once: there is nothing to delay, to wait for, or to keep private.
+  // Ignored: paceline sends every change at once, and has no delayed or private attributes.
   flags: ["flag", "p", "private", "q", "quiet", "V", "verbose", "Y", "update-delay"],
   values: ["value", "d", "delay", "S", "section", "s", "set", "W", "wait", "t", "lifetime"],
 };

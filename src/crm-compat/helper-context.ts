@@ -1,6 +1,6 @@
 import type { ControlMethod, ControlRequest, ControlResults } from "../model/reports/control.ts";
 
-/** Exit codes as agents know them from Pacemaker's tools (crm_exit_e). */
+/** The exit codes of Pacemaker's tools (crm_exit_e). */
 export const HELPER_EXIT = {
   ok: 0,
   error: 1,
@@ -11,7 +11,7 @@ export const HELPER_EXIT = {
   quorum: 106,
 } as const;
 
-/** What a helper command works with. */
+/** A helper command's access to its environment. */
 export interface HelperContext {
   /** The name it was called by. */
   readonly command: string;

@@ -10,7 +10,7 @@ export type OptionTable = Readonly<
 
 export interface ParsedOptions {
   has(key: string): boolean;
-  /** The last one counts, as with getopt. */
+  /** Returns the last value given, as getopt does. */
   get(key: string): string | undefined;
   /** Which of these was given last. */
   last(...keys: readonly string[]): string | undefined;

@@ -17,7 +17,7 @@ const CRM_MON: OptionTable = {
   ],
 };
 
-/** `crm_mon -1`: the state of the cluster once, as XML for those agents that search it. */
+/** `crm_mon -1`: prints the cluster's status once, as text or XML. */
 export const crmMon: Helper = async (context, args) => {
   const options = parseOptions(args, CRM_MON);
   if (options.has("daemon") || options.has("html")) {
@@ -49,7 +49,7 @@ ${lines.join("\n")}
 `;
 }
 
-/** The attributes stand in Pacemaker's order: agents search by regular expressions. */
+/** Attributes are in Pacemaker's order, because agents match them with regular expressions. */
 function asXml(report: StatusReport): string {
   const dc = coordinatorOf(report) ?? "";
   const quorate = report.quorum.quorate;
@@ -92,7 +92,9 @@ function nodeElement(node: NodeReport, report: StatusReport): string {
   )}`;
 }
 
-/** What is under way, as Pacemaker shows it in place of the role (native.c, `native_pending_state`). */
+/**
+ * The pending states that Pacemaker shows instead of the role (native.c, `native_pending_state`).
+ */
 const UNDER_WAY: Readonly<Record<string, string>> = {
   start: "Starting",
   stop: "Stopping",
@@ -105,7 +107,7 @@ const UNDER_WAY: Readonly<Record<string, string>> = {
 interface ShownState {
   readonly role: string;
   readonly nodes: readonly string[];
-  /** What runs without changing the role: a monitor. */
+  /** A pending operation that does not change the role: a monitor. */
   readonly pending?: string;
 }
 
@@ -153,7 +155,7 @@ const CRM_SIMULATE: OptionTable = {
   ignored: ["flag", "s", "show-scores", "S", "simulate", "Q", "quiet", "V", "verbose"],
 };
 
-/** `crm_simulate -Ls`: what is still to be done; agents wait until that is nothing. */
+/** `crm_simulate -Ls`: lists the running actions. Agents poll until the list is empty. */
 export const crmSimulate: Helper = async (context, args) => {
   if (!parseOptions(args, CRM_SIMULATE).has("live")) {
     const message = "only --live-check is understood; for files there is paceline simulate";
@@ -174,8 +176,8 @@ const CIBADMIN: OptionTable = {
 };
 
 /**
- * `cibadmin -Q`: only the node attributes, which is what agents look for. There is no CIB in XML
- * here; an `--xpath` is understood as far as it asks for a name, and for nodes that are online.
+ * `cibadmin -Q`: prints only node attributes, which are all that agents look for. paceline has no
+ * XML CIB, so `--xpath` supports only filters by attribute name and for online nodes.
  */
 export const cibadmin: Helper = async (context, args) => {
   const options = parseOptions(args, CIBADMIN);

@@ -13,7 +13,7 @@ const CRM_NODE: OptionTable = {
   ignored: ["flag", "V", "verbose", "Q", "quiet"],
 };
 
-/** `crm_node`: who is in the cluster. Numbers follow from the names: see `nodeNumber`. */
+/** `crm_node`: reports membership. Node ids are derived from the names; see `nodeNumber`. */
 export const crmNode: Helper = async (context, args) => {
   const options = parseOptions(args, CRM_NODE);
   const action = options.last("name", "id", "list", "partition", "quorum", "name-for-id");
@@ -55,7 +55,7 @@ function nameOf(node: NodeReport): string {
   return node.name;
 }
 
-/** Whether it is in the partition of the node that was asked. */
+/** Whether the node is in the local partition. */
 export function isMember(node: NodeReport): boolean {
   return node.state !== "offline" && node.state !== "unclean";
 }

@@ -98,7 +98,7 @@ async function ban(context: HelperContext, options: ParsedOptions): Promise<numb
   return 0;
 }
 
-/** What is inside a clone can only be banned with it, as in Pacemaker. */
+/** As in Pacemaker, a ban of a cloned resource applies to its clone. */
 function cloneAround({ resources }: StatusReport, id: string): string | undefined {
   return resources.find((each) => each.resource === id)?.clone ?? undefined;
 }
@@ -131,7 +131,7 @@ async function cleanup(context: HelperContext, options: ParsedOptions): Promise<
   return 0;
 }
 
-/** Only what is running now: agents ask whether anything is pending. */
+/** Lists only running operations, because agents only check whether any is pending. */
 function listOperations(
   context: HelperContext,
   report: StatusReport,

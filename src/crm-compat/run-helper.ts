@@ -1,6 +1,6 @@
 import { HELPER_EXIT, type Helper, type HelperContext, HelperError } from "./helper-context.ts";
 
-/** The commands that OCF agents call as Pacemaker's (agents/helpers/), each loaded when it is wanted. */
+/** The Pacemaker commands that OCF agents call (agents/helpers/), loaded on demand. */
 const HELPERS: Readonly<Record<string, () => Promise<Helper>>> = {
   crm_attribute: async () => (await import("./attribute-helpers.ts")).crmAttribute,
   crm_master: async () => (await import("./attribute-helpers.ts")).crmMaster,
@@ -53,7 +53,7 @@ function explained(error: unknown): { exit: number; message: string } {
   if (!(error instanceof Error)) return { exit: HELPER_EXIT.error, message: "failed" };
   const { message } = error;
   const code = "code" in error ? String(error.code) : "";
-  // Agents look for these two words.
+  // Agents search the output for "not connected".
   if (UNREACHABLE.has(code)) {
     return { exit: HELPER_EXIT.disconnected, message: `not connected: ${message}` };
   }

@@ -13,7 +13,7 @@ const CRM_STANDBY: OptionTable = {
   verbose: ["flag", "V", "verbose"],
 };
 
-/** `crm_standby`: with paceline an operator's override, shown and removed like any other. */
+/** `crm_standby`: manages an ordinary standby override. */
 export const crmStandby: Helper = async (context, args) => {
   const options = parseOptions(args, CRM_STANDBY);
   const action = options.last("update", "delete", "query");
@@ -23,7 +23,7 @@ export const crmStandby: Helper = async (context, args) => {
   return await answerStandby(context, { node, value, quiet: options.has("quiet") });
 };
 
-/** Sets standby, or says whether it is set where no value is given. */
+/** Sets or clears standby. Without a value, prints the current state. */
 export async function answerStandby(
   context: HelperContext,
   wanted: { readonly node: string; readonly value: string | undefined; readonly quiet: boolean },

@@ -1,11 +1,11 @@
 /**
- * Whether a request is meant for this page. A page of another site can have a name of its own lead to
- * an address here, and read what is served to that name (DNS rebinding); to an address it can't. So
- * the `Host` must be an address, or a name that is known: `names`, and what lies below them.
+ * Guards against DNS rebinding, in which another site points its own name at this address to read
+ * the responses. The `Host` must be an IP address, localhost, one of `names`, or a subdomain of
+ * one.
  */
 export function isAllowedHost(host: string | undefined, names: readonly string[]): boolean {
   const name = nameOf(host);
-  // HTTP/1.0, and programs that speak to a Unix socket.
+  // HTTP/1.0 clients and clients of a Unix socket may send no Host.
   if (name === "") return true;
   if (name === "localhost" || /^\d{1,3}(\.\d{1,3}){3}$/.test(name) || name.startsWith("[")) {
     return true;
@@ -13,21 +13,21 @@ export function isAllowedHost(host: string | undefined, names: readonly string[]
   return names.some((each) => name === each || name.endsWith(`.${each}`));
 }
 
-/** A browser names the site that asks: it must be this one. `null` is a page without a site. */
+/** If a browser sends an Origin, it must be this site. The opaque origin `null` is rejected. */
 export function isAllowedOrigin(origin: string | undefined, host: string | undefined): boolean {
   if (origin === undefined) return true;
   return /^https?:\/\/(.+)$/.exec(origin.toLowerCase())?.[1] === host?.toLowerCase();
 }
 
 /**
- * What a page of another site has the browser load, such as an image, names no origin. Browsers tell of it
- * otherwise (Fetch Metadata, 2.2 and 2.4). A link that a person follows is no such thing.
+ * Cross-site subresource requests, such as images, carry no Origin, but browsers mark them with
+ * Fetch Metadata (sections 2.2 and 2.4). Following a link is allowed.
  */
 export function isAllowedFetch(site: unknown, mode: unknown): boolean {
   return site !== "cross-site" || mode === "navigate";
 }
 
-/** `Host` without its port, in small letters. */
+/** The `Host` in lower case, without its port. */
 export function nameOf(host: string | undefined): string {
   return (host ?? "").toLowerCase().replace(/:\d*$/, "").replace(/\.$/, "");
 }

@@ -10,13 +10,13 @@ import { type Incident, type IncidentPhase, incidentsOf } from "./incidents.ts";
 import { type Outage, serviceRecord } from "./outages.ts";
 import { toldOnce } from "./partition-incidents.ts";
 
-/** What `paceline report --json` prints: fields are added, never renamed. */
+/** The output of `paceline report --json`. Fields may be added, but never renamed. */
 export interface AvailabilityReport {
   readonly cluster: string;
   readonly at: WallTime;
-  /** The figures are of the time from then on; null: the timeline is empty, and nothing is known. */
+  /** The start of the reported period; null if the timeline is empty. */
   readonly from: WallTime | null;
-  /** Since then anything is recorded at all; null: nothing is. */
+  /** The time of the first recorded entry; null if there is none. */
   readonly recordedFrom: WallTime | null;
   /** False: the timeline does not reach back as far as was asked. */
   readonly isWhole: boolean;
@@ -24,22 +24,22 @@ export interface AvailabilityReport {
   /** Newest first. */
   readonly incidents: readonly IncidentSummary[];
   readonly failovers: number;
-  /** Of the incidents that ended well; null: there was none. */
+  /** The mean duration of fully recovered incidents; null if there were none. */
   readonly meanRecoveryMs: Millis | null;
   readonly fencingDevices: readonly FencingDeviceReport[];
 }
 
-/** Of a clone all instances together. */
+/** The availability of one resource. A clone's instances count together. */
 export interface ResourceAvailability {
   readonly resource: string;
   /** When the record of this resource begins. */
   readonly from: WallTime;
-  /** Share of that time, of 1, in which it was not down by a fault. */
+  /** The fraction of that period, from 0 to 1, without an unplanned outage. */
   readonly availability: number;
-  /** Down by faults. */
+  /** Unplanned downtime. */
   readonly downMs: Millis;
   readonly outages: number;
-  /** Stopped or moved on purpose. */
+  /** Downtime from deliberate stops and moves. */
   readonly plannedMs: Millis;
   /** Null: none is on record. */
   readonly lastDrill: LastDrill | null;
@@ -48,22 +48,22 @@ export interface ResourceAvailability {
 export interface IncidentSummary {
   readonly id: string;
   readonly from: WallTime;
-  /** Null: it is not over. */
+  /** Null while the incident is open. */
   readonly tookMs: Millis | null;
-  /** It ended with something that does not run, or is blocked. */
+  /** The incident ended with a resource stopped or blocked. */
   readonly left: boolean;
   /** Another node took over. */
   readonly isFailover: boolean;
-  /** What it began with. */
+  /** The message of the first entry. */
   readonly fault: string;
-  /** In the order in which they came; each phase once. */
+  /** The total time of each phase, in order of first occurrence. */
   readonly phases: readonly { readonly phase: IncidentPhase["phase"]; readonly ms: Millis }[];
 }
 
 /** Entries to ask for: more than a daemon keeps. */
 export const WHOLE_TIMELINE = 10_000;
 
-/** How available each resource was since a time, and what the failovers took. */
+/** Computes each resource's availability and the failover times since `since`. */
 export function availabilityReport(
   { cluster, at, resources, fencing }: StatusReport,
   told: readonly TimelineEntry[],
@@ -88,7 +88,9 @@ export function availabilityReport(
   };
 }
 
-/** What an older DC recorded does not say what agents did: all until its last entry of that kind goes. */
+/**
+ * Entries from an older DC do not name the operation. Drops everything up to the last such entry.
+ */
 function withOperations(timeline: readonly TimelineEntry[]): readonly TimelineEntry[] {
   const unclear = timeline.filter(
     ({ phase, resource, operation }) =>

@@ -5,8 +5,8 @@ import { healthProblems, type Observed, wholeReport } from "./observed.ts";
 import { serviceMetrics } from "./service-metrics.ts";
 
 /**
- * All metrics but the counted events. Where the DC has not told for a while, nothing is said about
- * nodes and resources: an old value would read as if all were well.
+ * All metrics except the event counters. Node and resource metrics are omitted when the DC's data
+ * is stale, because old values could look healthy.
  */
 export function clusterMetrics(observed: Observed): Metric[] {
   const { report, self, version, ageMs = Number.POSITIVE_INFINITY } = observed;
@@ -29,7 +29,7 @@ export function clusterMetrics(observed: Observed): Metric[] {
   ];
 }
 
-/** As this node hears them, whoever is the DC. */
+/** Link quality as measured by this node, independent of the DC. */
 function peerMetrics({ peers }: Observed): Metric[] {
   const of = (pick: (peer: Observed["peers"][number]) => number | undefined) =>
     peers.flatMap((peer) => {

@@ -6,15 +6,15 @@ import type { StatusReport } from "../model/reports/status-report.ts";
 import { incidentsOf } from "./incidents.ts";
 import { Counts, DurationSums, gauge, type Metric, single } from "./metric.ts";
 
-/** Runs that look at an agent, not at a resource. */
+/** Agent actions that are not counted as resource operations. */
 const SILENT: ReadonlySet<string> = new Set(["meta-data", "validate-all", "announce"]);
 
-/** Enough for a thousand resources: what goes beyond is counted without the name of its resource. */
+/** Limits label cardinality. Further resources are counted under an empty name. */
 const RESOURCES_MAX = 1_000;
 
 /**
- * Counts what happens while this daemon runs: its own operations as they end, and incidents and
- * fencings of the whole cluster once each, as the replicated history shows them.
+ * Counts events since this daemon started: its own completed operations, and each incident and
+ * fencing action in the cluster's replicated history.
  */
 export class EventCounts {
   readonly #startedAt: WallTime;
@@ -102,7 +102,7 @@ export class EventCounts {
     return this.#resources.has(resource) ? resource : "";
   }
 
-  /** The history goes back before this daemon, and a counter begins with it. */
+  /** The history predates this daemon, but counters start with the daemon. */
   #isNew(id: string, at: WallTime): boolean {
     if (at < this.#startedAt || this.#seen.has(id)) return false;
     this.#seen.add(id);

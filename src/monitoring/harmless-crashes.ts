@@ -1,13 +1,13 @@
 import { resourceIdOf } from "../model/definition/instance-id.ts";
 import type { TimelineEntry } from "../model/reports/control.ts";
 
-/** After these a resource serves where it did not before. */
+/** The operations that bring a resource into service on a node. */
 const BEGINNINGS: readonly (string | undefined)[] = ["start", "promote"];
 
 /**
- * The faults of nodes that did not interrupt this resource: a daemon crashed, and the next one was heard before the
- * node was missed. Its guardian may have acted all the same, or the whole machine may have restarted. So the proof is
- * the incident, which has ended without any need to start the resource.
+ * The node faults that did not interrupt this resource: a daemon crashed and restarted before the
+ * node was declared lost. The guardian may still have acted, or the machine may have rebooted, so a
+ * fault counts as harmless only if its incident ended without starting the resource.
  */
 export function harmlessCrashes(
   resource: string,
@@ -42,7 +42,7 @@ function mayBeLeft(id: string, { left, fact }: TimelineEntry): boolean {
   return fact.more > 0 || fact.left.some((each) => "resource" in each && each.resource === id);
 }
 
-/** Not those of a node that was also lost in another way, or fenced. */
+/** Excludes nodes that were also fenced or lost for another reason. */
 function faultsOfRestarted(incident: readonly TimelineEntry[]): TimelineEntry[] {
   return incident.filter(({ phase, node, resource }) => {
     if (phase !== "fault" || resource !== undefined) return false;

@@ -3,7 +3,7 @@ import type { TimelineEntry } from "../model/reports/control.ts";
 import { onsetOf, type ShownPhase, shownPhase } from "../model/reports/incident-times.ts";
 import { toldOnce } from "./partition-incidents.ts";
 
-/** A phase of an incident: it ends with its own entry, and begins with the one before. */
+/** A phase of an incident, from the previous entry to the phase's own entry. */
 export interface IncidentPhase {
   readonly phase: ShownPhase;
   readonly from: WallTime;
@@ -15,16 +15,16 @@ export interface Incident {
   readonly from: WallTime;
   /** Undefined: it is still open. */
   readonly to?: WallTime;
-  /** It ended with something that does not run, or is blocked. */
+  /** The incident ended with a resource stopped or blocked. */
   readonly left: boolean;
-  /** Something went on elsewhere than where the fault was. */
+  /** Recovery took place on a node other than the faulty ones. */
   readonly isFailover: boolean;
-  /** Without gaps, in order; neighbours of one phase are one. */
+  /** Contiguous and in order. Adjacent phases of the same kind are merged. */
   readonly phases: readonly IncidentPhase[];
   readonly entries: readonly TimelineEntry[];
 }
 
-/** The incidents of a timeline that are there with their beginnings, newest first. */
+/** The incidents whose first entry is still in the timeline, newest first. */
 export function incidentsOf(timeline: readonly TimelineEntry[]): Incident[] {
   const byId = new Map<string, TimelineEntry[]>();
   for (const entry of toldOnce(timeline)) {
@@ -39,7 +39,7 @@ export function incidentsOf(timeline: readonly TimelineEntry[]): Incident[] {
 }
 
 function incident(id: string, unsorted: readonly TimelineEntry[]): Incident | undefined {
-  // What happened at one moment is kept in the order in which it was recorded: sort is stable.
+  // The sort is stable, so simultaneous entries keep their recorded order.
   const entries = [...unsorted].sort((a, b) => a.at - b.at);
   const [first] = entries;
   if (first?.phase !== "fault") return undefined;

@@ -1,4 +1,4 @@
-/** How a node hears another one. */
+/** The links on which one node receives from another. */
 export interface HeardLinks {
   readonly from: string;
   readonly to: string;
@@ -9,14 +9,14 @@ export interface HeardLinks {
 export interface LinkEnd {
   readonly link: number;
   readonly address: string;
-  /** unknown: there is nobody to tell by. */
+  /** `unknown` if no peer's report covers the link. */
   readonly state: "up" | "down" | "unknown";
 }
 
 /**
- * A link has an end at each node, and what is cut is mostly one of them: an end is well if anybody hears
- * anybody through it. Of who is silent everywhere nothing follows for the others. `places`: the addresses
- * of each node, one for each link.
+ * Derives the state of each node's end of each link, since a fault usually affects one end. An end
+ * is up if any traffic passes through it. A node that is silent on all links says nothing about the
+ * ends of its peers. `places` has each node's addresses, one per link.
  */
 export function linkEnds(
   places: ReadonlyMap<string, readonly string[]>,

@@ -10,7 +10,7 @@ export interface Metric {
 export interface Sample {
   readonly labels: Readonly<Record<string, string>>;
   readonly value: number;
-  /** Of a summary: `_sum` or `_count`. */
+  /** Set only for a summary. */
   readonly suffix?: "_sum" | "_count";
 }
 
@@ -33,7 +33,7 @@ export function sample(labels: Labels, value: number | boolean): Sample {
   return { labels, value: Number(value) };
 }
 
-/** How many there were and how long they took together, in seconds. */
+/** A Prometheus summary of durations: their count and their sum in seconds. */
 export class DurationSums {
   readonly #sums = new Map<string, { labels: Labels; seconds: number; count: number }>();
 
@@ -56,7 +56,7 @@ export class DurationSums {
 export class Counts {
   readonly #counts = new Map<string, { labels: Labels; count: number }>();
 
-  /** `expected`: they begin with 0, so that the first event is seen as a rise. */
+  /** The `expected` series start at 0, so that the first event shows as an increase. */
   constructor(expected: readonly Labels[] = []) {
     for (const labels of expected) this.#counts.set(keyOf(labels), { labels, count: 0 });
   }

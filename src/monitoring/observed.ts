@@ -2,24 +2,24 @@ import type { Millis } from "../core/units.ts";
 import type { PeerQuality } from "../model/cluster/peer.ts";
 import type { StatusReport } from "../model/reports/status-report.ts";
 
-/** What a daemon knows at the moment when it is asked. */
+/** A snapshot of a daemon's view of the cluster. */
 export interface Observed {
   readonly self: string;
   readonly version: string;
   /** The last answer to `status`; undefined: there was none yet. */
   readonly report: StatusReport | undefined;
-  /** Since the DC, or who acts for it, last told how the cluster is; undefined: it never did. */
+  /** The time since the last status from the DC or acting DC; undefined if none has arrived. */
   readonly ageMs: Millis | undefined;
-  /** How this node hears the others. */
+  /** This node's link quality to each peer. */
   readonly peers: readonly PeerQuality[];
 }
 
-/** A daemon asks at least every ten seconds while it is asked: three answers were missed. */
+/** Three missed replies: a monitored daemon polls the DC at least every ten seconds. */
 const STALE_MS: Millis = 30_000;
 
 /**
- * The report, if it tells of the whole cluster: not of the answering node alone, nor of a side that
- * takes all others for dead and decides nothing.
+ * Returns the report if it is fresh and covers the whole cluster. Excludes a node's local view, and
+ * a partition that cannot manage resources.
  */
 export function wholeReport({ report, ageMs }: Observed): StatusReport | undefined {
   if (report === undefined || report.isOwnView === true) return undefined;
@@ -27,7 +27,7 @@ export function wholeReport({ report, ageMs }: Observed): StatusReport | undefin
   return report.dc !== null || report.quorum.policy === "ignore" ? report : undefined;
 }
 
-/** Why nobody should rely on this node; empty: it is a working part of a working cluster. */
+/** The reasons why this node is unhealthy. Empty for a working member of a working cluster. */
 export function healthProblems(observed: Observed): string[] {
   const { report, self } = observed;
   if (report === undefined) return ["this daemon has not seen the cluster yet"];

@@ -6,7 +6,7 @@ import type { ResourceReport } from "../model/reports/status-report.ts";
 import { isUnknown } from "../model/text/status-words.ts";
 import { harmlessCrashes } from "./harmless-crashes.ts";
 
-/** A time in which a service was to be had nowhere. */
+/** A period in which a service was unavailable on every node. */
 export interface Outage {
   readonly from: WallTime;
   readonly to: WallTime;
@@ -15,15 +15,16 @@ export interface Outage {
 }
 
 export interface ServiceRecord {
-  /** Since when it has been there to be watched. */
+  /** The start of the observed period. */
   readonly from: WallTime;
   readonly outages: readonly Outage[];
 }
 
 type ServiceEvent = Pick<TimelineEntry, "at" | "incident"> & {
   /**
-   * gone: its node has left the cluster, and it was stopped before, if it was there; unstarted: a start failed;
-   * failed: it, or its node, was there and is no more; found: it is active there, with or without a start.
+   * `gone`: the node left the cluster with the resource stopped. `unstarted`: a start failed.
+   * `failed`: the resource or its node failed. `found`: the resource is active on the node, with or
+   * without a start.
    */
   readonly kind: "up" | "found" | "stopped" | "gone" | "unstarted" | "failed" | "settled";
   readonly node: string;
@@ -32,9 +33,9 @@ type ServiceEvent = Pick<TimelineEntry, "at" | "incident"> & {
 };
 
 /**
- * When a resource served and when it did not, by what the timeline tells. `rows`: its instances as
- * they are at the time `now`. A clone serves as long as one instance does; a promotable one, where it
- * is promoted. Undefined: it has never run, and was not meant to.
+ * Derives a resource's outages from the timeline. `rows` are its instances at `now`. A clone is
+ * available while any instance runs, and a promotable clone while one is promoted. Returns
+ * undefined if the resource never ran and was not meant to.
  */
 export function serviceRecord(
   rows: readonly ResourceReport[],
@@ -122,10 +123,12 @@ function unnoticedLoss(
   return { node, incident: last.incident };
 }
 
-/** By when the others may have missed a node that knows only roughly when it went down. */
+/**
+ * The tolerance for matching a node's approximate down time with the loss that its peers recorded.
+ */
 const MISSED_WITHIN_MS: Millis = 60_000;
 
-/** Nothing where others saw it: they know better when that was. */
+/** Returns no event if a peer recorded the loss, because the peer's time is more accurate. */
 function wentDown(
   { node = "", at: backAt }: TimelineEntry,
   downSince: WallTime,
@@ -142,7 +145,7 @@ function wentDown(
   return isSeen ? [] : [{ at: downSince, node, incident: `${node} down`, kind: "failed" }];
 }
 
-/** Where it was active before the first event: from where it is, back through all of them. */
+/** Replays the events backwards to find where the resource was active before the first one. */
 function activeBefore(events: readonly ServiceEvent[], nodes: readonly string[]): Set<string> {
   const active = new Set(nodes);
   const recovered = new Set<string>();
@@ -150,7 +153,7 @@ function activeBefore(events: readonly ServiceEvent[], nodes: readonly string[])
     if (kind === "up") recovered.add(incident);
     if (kind === "up" || kind === "unstarted") active.delete(node);
     if (kind === "stopped" || kind === "found") active.add(node);
-    // What had to be started somewhere for that was here.
+    // The incident had to start the resource, so it was running on the failed node.
     if (kind === "failed" && active.size === 0 && recovered.has(incident)) active.add(node);
   }
   return active;
@@ -159,7 +162,7 @@ function activeBefore(events: readonly ServiceEvent[], nodes: readonly string[])
 interface Ending {
   readonly begin: WallTime;
   readonly now: WallTime;
-  /** Since when it is as it is; null: not known. */
+  /** When the resource entered its current state; null if unknown. */
   readonly since: WallTime | null;
   readonly isActive: boolean;
   /** It should run and does not. */
@@ -190,7 +193,8 @@ class ServiceWatch {
       return;
     }
     if (this.#from === undefined) return;
-    // Where nothing is left to do, what is down is meant to be.
+    // Once the cluster has settled with nothing left undone, a stopped resource is stopped on
+    // purpose.
     const isPlanned = kind === "settled" || (kind !== "unstarted" && incident === undefined);
     const isTurn = kind === "settled" || kind === "unstarted";
     if (this.#down !== undefined && (!isTurn || this.#down.isPlanned === isPlanned)) return;
@@ -215,7 +219,7 @@ class ServiceWatch {
       this.#active.add(node);
       this.#failed.delete(node);
     } else if (kind === "settled") {
-      // A failure that nothing had to be done about.
+      // The failure needed no recovery, so the resource is still active.
       if (this.#active.size === 0) for (const each of this.#failed) this.#active.add(each);
       this.#failed.clear();
     } else {

@@ -4,7 +4,7 @@ import { overrideId } from "../model/cluster/override-id.ts";
 import type { ControlFailure, ManualChange } from "../model/reports/control.ts";
 import type { ResourceReport, StatusReport } from "../model/reports/status-report.ts";
 
-/** What the status page can have done, each as the command line does it. */
+/** The actions of the status page. Each behaves like its CLI command. */
 const ACTIONS = [
   "standby",
   "online",
@@ -20,13 +20,13 @@ export interface PageWish {
   readonly action: PageAction;
   /** A node, or a resource of the top level. */
   readonly target: string;
-  /** Where to. */
+  /** The destination of a move. */
   readonly node?: string;
-  /** Only say what would come of it. */
+  /** Only predict the effect. */
   readonly isPreview: boolean;
 }
 
-/** Undefined: that is no wish. */
+/** Parses a request body; undefined if it is invalid. */
 export function readWish(value: unknown): PageWish | undefined {
   const fields: Fields = isFields(value) ? value : {};
   const { target, node, preview } = fields;
@@ -41,14 +41,14 @@ export function wishWords({ action, target, node }: PageWish): string {
   return `${action} ${target}${node === undefined ? "" : ` to ${node}`}`;
 }
 
-/** Which overrides each action takes back. */
+/** The override kinds that each action removes. */
 const ENDED: Partial<Record<PageAction, readonly OverrideKind[]>> = {
   online: ["standby"],
   ready: ["maintenance", "unmanage"],
   unmigrate: ["migrate", "ban"],
 };
 
-/** What is to be changed for a wish; or why there is nothing to change. */
+/** Translates a command into a change, or into a failure if there is nothing to change. */
 export function changeFor(
   { action, target, node }: PageWish,
   { overrides, resources }: StatusReport,
@@ -71,7 +71,7 @@ export function changeFor(
   const role = rows.some(({ promotable }) => promotable) ? { role: "Promoted" } : {};
   const place = node === undefined ? {} : { node };
   const id = overrideId("migrate", target, node);
-  // A ban from there would win over the move.
+  // A ban from the destination would override the move.
   const banned = overrides.filter((each) => each.id === overrideId("ban", target, node));
   return {
     override: { id, kind: "migrate", target, ...place, ...role, author },
@@ -79,11 +79,11 @@ export function changeFor(
   };
 }
 
-/** What the page offers to do with a node or a resource. */
+/** The actions that the page offers for a node or resource. */
 export interface Offer {
   readonly label: string;
   readonly target: string;
-  /** It can be moved, to each of `movePlaces`: the page has a choice for each. */
+  /** The page also offers a move to each node of `movePlaces`. */
   readonly isMovable?: true;
   readonly choices: readonly {
     readonly words: string;
@@ -91,7 +91,7 @@ export interface Offer {
   }[];
 }
 
-/** Nodes that can run something. */
+/** The nodes that can run resources. */
 export function movePlaces({ nodes }: StatusReport): string[] {
   return nodes.filter(({ role }) => role !== "witness").map(({ name }) => name);
 }
@@ -128,7 +128,7 @@ export function pageOffers(report: StatusReport): Offer[] {
   return [...ofNodes, ...ofResources];
 }
 
-/** What it is a part of, as the definition names that, or itself. */
+/** The id of the enclosing clone or group, or else of the resource itself. */
 function topOf({ clone, group, resource }: ResourceReport): string {
   return clone ?? group ?? resource;
 }

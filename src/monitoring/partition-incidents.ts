@@ -1,13 +1,12 @@
 import type { Millis, WallTime } from "../core/units.ts";
 import type { TimelineEntry } from "../model/reports/control.ts";
 
-/** Both sides of a cut miss each other within this time. */
+/** Both sides of a partition detect it within this time of each other. */
 const NEAR_MS: Millis = 60_000;
 
 /**
- * A timeline that tells each cut once. A node that is cut off records that all others are lost, and the others
- * that it is. Those who had quorum went on, so what counts is their story: by the other one everything would
- * have been down that the others ran all the time.
+ * Both sides of a partition record an incident. Keeps only that of the quorate side, because the
+ * other would count resources as down that kept running.
  */
 export function toldOnce(timeline: readonly TimelineEntry[]): readonly TimelineEntry[] {
   const begun = new Map<string, { readonly at: WallTime; readonly by: string | undefined }>();

@@ -5,7 +5,7 @@ import { gauge, type Metric, sample } from "./metric.ts";
 
 const STATES: readonly ServerState[] = ["up", "suspected", "down", "maintenance", "unknown"];
 
-/** Services and their servers, as the node sees them that forwards. */
+/** Service and server metrics, as seen by the forwarding node. */
 export function serviceMetrics({ services = [] }: StatusReport): Metric[] {
   const perServer = (value: (server: ServerReport) => number) =>
     services.flatMap(({ name: service, servers }) =>

@@ -55,7 +55,7 @@ function scripts(directory: string, agentClass: string): string[] {
   }
 }
 
-/** Empty where systemd does not run. */
+/** Returns an empty list if systemd is not running. */
 function systemdUnits(): Promise<string[]> {
   const args = ["list-unit-files", "--type=service", "--no-legend", "--plain", "--no-pager"];
   return new Promise((resolve) => {
@@ -67,7 +67,7 @@ function systemdUnits(): Promise<string[]> {
   });
 }
 
-/** `paceline agent info AGENT`: its meta-data for people, with a piece of definition to copy. */
+/** `paceline agent info AGENT`: prints the meta-data and a sample resource definition. */
 export async function agentInfo(context: CliContext, given: string): Promise<ExitCode> {
   const agent = readName(given);
   const name = formatAgentName(agent);
@@ -77,7 +77,7 @@ export async function agentInfo(context: CliContext, given: string): Promise<Exi
   return EXIT.ok;
 }
 
-/** Where an OCF agent is, and what it says of itself. */
+/** Finds an OCF agent and reads its meta-data. */
 export async function describeAgent(
   agent: AgentName,
 ): Promise<{ readonly path: string; readonly metaData: AgentMetaData }> {
@@ -105,7 +105,10 @@ export async function describeAgent(
   return { path, metaData: parsed.metaData };
 }
 
-/** As in a definition: `vip` is ours, `ocf:TYPE` is of resource-agents. */
+/**
+ * Parses an agent name as a definition does: `vip` is `ocf:paceline:vip`, and `ocf:TYPE` is
+ * `ocf:heartbeat:TYPE`.
+ */
 export function readName(given: string): AgentName {
   const parts = given.replace("::", ":").split(":");
   if (parts.length > 3 || parts.some((part) => part === "")) {

@@ -27,11 +27,11 @@ import { whileLeftAlone } from "./trial-guard.ts";
 
 const HELPERS = fileURLToPath(new URL("../../../agents/helpers", import.meta.url));
 const OCF_ROOT = "/usr/lib/ocf";
-/** As in a definition that says nothing. */
+/** The same minimum as for an operation that has no timeout in the definition. */
 const TIMEOUT_MIN_MS = 20_000;
 const RESOURCE = "agent-test";
 
-/** What an agent gets in a promotable clone of one instance. */
+/** The meta attributes of a promotable clone with one instance. */
 const PROMOTABLE: Params = {
   ...{ CRM_meta_clone: "0", CRM_meta_clone_max: "1", CRM_meta_clone_node_max: "1" },
   ...{ CRM_meta_globally_unique: "false", CRM_meta_notify: "true", CRM_meta_promotable: "true" },
@@ -39,7 +39,7 @@ const PROMOTABLE: Params = {
   ...{ CRM_meta_master_max: "1", CRM_meta_master_node_max: "1" },
 };
 
-/** There is no other machine at hand. */
+/** Only one machine is available, so it is both source and target of a migration. */
 function toItself(node: string): Params {
   return { CRM_meta_migrate_source: node, CRM_meta_migrate_target: node };
 }
@@ -47,16 +47,17 @@ function toItself(node: string): Params {
 type Params = Readonly<Record<string, string>>;
 
 export interface TestOptions {
-  /** The agent and the parameters of this resource. */
+  /** Use the agent and parameters of this resource. */
   readonly resource?: string;
-  /** As this definition has it, not the one in force. */
+  /** Read the resource from this file instead of the active definition. */
   readonly file?: string;
   readonly yes?: boolean;
 }
 
 /**
- * `paceline agent test AGENT [NAME=VALUE …]`: takes an agent through the life of a resource on this machine,
- * and says what a cluster would make of what it answers. What runs already is left alone.
+ * `paceline agent test AGENT [NAME=VALUE …]`: runs an agent through a resource's life cycle on this
+ * machine, and explains how a cluster would react to each result. A resource that is already
+ * running is not touched.
  */
 export async function testAgent(
   context: CliContext,
@@ -94,7 +95,7 @@ async function tryOut(
   );
   const required = requiredOf(given, metaData, params);
   adviseOnParams(context, agent, params, metaData);
-  // An agent may be promoted only where the definition wants that.
+  // A defined resource is promoted only if it is promotable.
   const isPromotable = defined === undefined || defined["CRM_meta_promoted_max"] !== undefined;
   const unused = isPromotable ? [] : ["promote", "demote", "notify"];
   const actions = new Set([...timeouts.keys()].filter((name) => !unused.includes(name)));
@@ -116,7 +117,7 @@ async function tryOut(
     if (!context.json) context.out(describe(context, result));
     return result.ok || step.isVital !== true;
   };
-  // Whatever runs here is somebody's.
+  // If the probe finds the resource running, it is in use and must not be touched.
   if (await run(PROBE)) {
     for (const step of stepsOf(actions, required)) {
       if (await run(step)) continue;
@@ -131,7 +132,7 @@ async function tryOut(
   return failed === 0 ? EXIT.ok : EXIT.failed;
 }
 
-/** The parameters that the agent cannot do without; all of them must be given. */
+/** Returns the names of the required parameters; throws if one is missing. */
 function requiredOf(given: string, { parameters }: AgentMetaData, params: Params): string[] {
   const required = parameters.filter((each) => each.required).map(({ name }) => name);
   const missing = required.filter((name) => params[name] === undefined);
@@ -187,7 +188,7 @@ function describe({ paint }: CliContext, result: StepResult): string {
 
 const NOWHERE = { start: 0, end: 0 };
 
-/** Says on standard error what `config check` would say of parameters that were typed. */
+/** Prints the warnings of `config check` for parameters given on the command line. */
 function adviseOnParams(
   context: CliContext,
   agent: AgentName,

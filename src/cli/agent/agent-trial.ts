@@ -1,17 +1,17 @@
 import { describeExitCode, OCF } from "../../model/agents/exit-code.ts";
 import type { AgentOutcome } from "../../model/agents/operation.ts";
 
-/** One step of a trial: what is run, and what OCF 1.1 wants to come of it. */
+/** One step of an agent test: the action, and the exit codes that OCF 1.1 requires. */
 export interface TrialStep {
   readonly action: string;
-  /** In a few words: when, or why. */
+  /** A short label, such as "after the start". */
   readonly when: string;
   readonly wanted: readonly number[];
-  /** What a cluster would make of anything else. */
+  /** How a cluster would react to any other exit code. */
   readonly otherwise: string;
-  /** Without these parameters. */
+  /** Parameters to omit in this step. */
   readonly without?: readonly string[];
-  /** Nothing further is tried where it goes wrong. */
+  /** If this step fails, the remaining steps are skipped. */
   readonly isVital?: boolean;
 }
 
@@ -21,7 +21,7 @@ export interface StepResult {
   readonly ok: boolean;
   readonly rc: number | null;
   readonly durationMs: number;
-  /** What came instead, in the agent's own words if it has any. */
+  /** The unexpected result, with the agent's exit reason if it gave one. */
   readonly said?: string;
   readonly otherwise?: string;
 }
@@ -29,7 +29,7 @@ export interface StepResult {
 const RUNS = "it would count as failed and be started anew, again and again";
 const AGAIN = "a cluster that repeats an order after a lost answer would see a failure";
 
-/** Before anything is started. */
+/** The first step, which checks that the resource is stopped. */
 export const PROBE: TrialStep = {
   action: "monitor",
   when: "before the start",
@@ -38,7 +38,7 @@ export const PROBE: TrialStep = {
   isVital: true,
 };
 
-/** The life of a resource, from its first start to its last stop. */
+/** The steps of a resource's life cycle, from validation to the last stop. */
 export function stepsOf(actions: ReadonlySet<string>, required: readonly string[]): TrialStep[] {
   const steps: TrialStep[] = [];
   const add = (
@@ -99,7 +99,7 @@ export function stepsOf(actions: ReadonlySet<string>, required: readonly string[
   return [...steps, ...lastSteps()];
 }
 
-/** They are run whatever went wrong before. */
+/** The final steps, which run even after a failure. */
 export function lastSteps(): TrialStep[] {
   const ok = [OCF.success];
   const fence = "the node would be fenced, or the resource blocked";

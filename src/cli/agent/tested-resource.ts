@@ -9,17 +9,17 @@ import { type CliContext, withClient } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { readDefinition } from "../common/definition-source.ts";
 
-/** A resource as its agent gets to see it. */
+/** A resource as its agent sees it. */
 export interface TestedResource {
   readonly id: string;
   readonly agent: AgentName;
   readonly params: Readonly<Record<string, string>>;
   readonly meta: Readonly<Record<string, string>>;
-  /** The node that this host is; undefined where the file names no such node. */
+  /** This host's node name; undefined if the file does not list this host. */
   readonly node: string | undefined;
 }
 
-/** Of the definition in force, or of that file; as on this node. */
+/** Resolves a resource for this node, from `file` or else from the active definition. */
 export async function testedResource(
   context: CliContext,
   id: string,
@@ -53,7 +53,10 @@ async function fromFile(
   throw new CliError("INVALID_DEFINITION", message, `paceline config check ${file}`);
 }
 
-/** What a new cluster would probe it with: templates, rules and defaults are worked in. */
+/**
+ * Takes the values from the probe that a new cluster would plan, so that templates, rules and
+ * defaults are applied.
+ */
 function probeOf(
   { policy }: Definition,
   id: string,

@@ -6,17 +6,16 @@ import { authorOf, type CliContext, confirm, withClient } from "../common/cli-co
 import { CliError, shownError } from "../common/cli-error.ts";
 import { activeNodes, rowsOf } from "../common/report-names.ts";
 
-/** A trial that is killed halfway leaves the resource in maintenance for no longer. */
+/** The maintenance override expires after this time, in case the test is killed. */
 const HELD_MS = 30 * 60_000;
 const SETTLE_MS = 10_000;
 
-/** There is no daemon on this machine. */
+/** Error codes that mean that no daemon runs on this machine. */
 const ALONE: ReadonlySet<string> = new Set(["NO_DAEMON", "NO_RUN_DIR"]);
 
 /**
- * Does something with a resource on this machine while the cluster leaves it alone. What is active
- * anywhere in the cluster is refused: its agent's stop would end the service, and a second start could
- * damage its data.
+ * Runs `use` while the resource is in maintenance. Refuses a resource that is active on any node: a
+ * stop would interrupt the service, and a second start could damage its data.
  */
 export async function whileLeftAlone<Result>(
   context: CliContext,
@@ -44,7 +43,7 @@ export async function whileLeftAlone<Result>(
   );
 }
 
-/** In maintenance nothing is started, and what a probe finds is left as it is. */
+/** In maintenance, the cluster neither starts the resource nor acts on probe results. */
 async function held<Result>(
   context: CliContext,
   client: ControlClient,
@@ -62,7 +61,7 @@ async function held<Result>(
   const isHeld = status.overrides.some((each) => each.id === override.id);
   if (!isHeld) await client.request({ method: "override-set", override });
   try {
-    // What was about to start when it was asked for has started by now.
+    // Let a start that was already in progress finish before checking again.
     await client.request({ method: "wait", timeoutMs: SETTLE_MS }).catch(() => undefined);
     refuseActive(await client.request({ method: "status" }), id);
     const result = await use();

@@ -17,14 +17,14 @@ const RETRY_FOR_MS: Millis = 30_000;
 
 interface Sent {
   readonly recipient?: string;
-  /** Which of several samples. */
+  /** Identifies the sample if several are sent. */
   readonly task?: string;
   readonly ok: boolean;
   readonly tookMs: Millis;
   readonly error?: string;
 }
 
-/** `paceline alert test NAME`: what a command prints is shown, as the daemon's log has none of it. */
+/** `paceline alert test NAME`. Shows the alert command's output, which the daemon does not log. */
 export async function testAlert(context: CliContext, name: string): Promise<ExitCode> {
   // The connection stays open: it keeps the process alive while a webhook is tried again.
   const sent = await withClient(context, async (client) => {
@@ -60,7 +60,10 @@ function alertNamed(alerts: readonly AlertSettings[] | undefined = [], name = ""
   throw new CliError("UNKNOWN_ALERT", `there is no alert ${name}`, didYouMean(name, names, all));
 }
 
-/** Of the first kind that the receiver wants; an incident begins and ends, so that no pager stays open. */
+/**
+ * Builds samples of the first kind that the alert selects. A sample incident is also resolved, so
+ * that no page stays open.
+ */
 function samplesFor(
   settings: AlertSettings,
   node: string,

@@ -25,16 +25,19 @@ interface Trial {
     readonly reason?: string;
   }[];
   readonly tookMs: Millis;
-  /** What this result would change, if it went on. */
+  /** The changes that this result would cause if it persisted. */
   readonly changes: readonly SummaryRow[];
-  /** What would change if nothing answered. */
+  /** The changes if every target failed. */
   readonly changesIfFailed: readonly SummaryRow[];
-  /** And what would move only after a while. */
+  /** Moves that would follow after a delay. */
   readonly later: readonly LaterMove[];
   readonly laterIfFailed: readonly LaterMove[];
 }
 
-/** `paceline check test NAME`: the check runs here and now; the cluster is only asked, and counts nothing. */
+/**
+ * `paceline check test NAME`: runs the check once on this node. The result does not affect the
+ * cluster.
+ */
 export async function testCheck(context: CliContext, name: string): Promise<ExitCode> {
   const trial = await withClient(context, async (client): Promise<Trial> => {
     const report = await client.request({ method: "status" });

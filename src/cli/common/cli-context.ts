@@ -4,7 +4,7 @@ import type { Paint } from "../../views/format/paint.ts";
 import { usageError } from "./cli-error.ts";
 import { patient } from "./retrying-client.ts";
 
-/** The process around the CLI, so that tests can run it inside theirs. */
+/** The process interface of the CLI, which lets tests run it in-process. */
 export interface CliProcess {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly color: boolean;
@@ -15,24 +15,24 @@ export interface CliProcess {
   ask(question: string): Promise<string>;
 }
 
-/** What a command may use of the outside. Tests hand in another one. */
+/** A command's access to its environment. Tests supply their own. */
 export interface CliContext {
   readonly runDir: string;
   /** Print JSON for programs instead of text for people. */
   readonly json: boolean;
   readonly paint: Paint;
-  /** A person sits at the terminal and can be asked. */
+  /** Whether there is a terminal to prompt on. */
   readonly interactive: boolean;
   readonly env: Readonly<Record<string, string | undefined>>;
   now(): WallTime;
   out(text: string): void;
   err(text: string): void;
-  /** Asks the person; resolves with what was typed. Only if `interactive`. */
+  /** Prompts the user and returns the answer. Requires `interactive`. */
   ask(question: string): Promise<string>;
   connect(): Promise<ControlClient>;
 }
 
-/** Who is at work: with sudo the person, not root. Goes into overrides and history. */
+/** The user name recorded in overrides and history. Under sudo it is the invoking user. */
 export function authorOf(context: Pick<CliContext, "env">): string {
   const { SUDO_USER, USER, LOGNAME } = context.env as Record<string, string | undefined>;
   return SUDO_USER || USER || LOGNAME || "root";
@@ -55,7 +55,7 @@ export function printJson(context: CliContext, value: unknown): void {
   context.out(`${JSON.stringify(value, undefined, 2)}\n`);
 }
 
-/** True to continue. Without a terminal the answer must be on the command line. */
+/** Asks for confirmation unless `yes` is set. Returns false if there is no terminal. */
 export async function confirm(
   context: CliContext,
   question: string,

@@ -1,7 +1,7 @@
 import { errorText } from "../../core/error-text.ts";
 import { type ExitCode, exitCodeOf } from "./cli-exit-codes.ts";
 
-/** What a command throws to end with a message: what is wrong, and what to do about it. */
+/** Ends a command with a stable code, a message and an optional hint. */
 export class CliError extends Error {
   override readonly name = "CliError";
   readonly code: string;
@@ -14,12 +14,12 @@ export class CliError extends Error {
   }
 }
 
-/** Wrong usage that only a command itself can notice. */
+/** A usage error that the command-line parser cannot detect. */
 export function usageError(message: string, hint?: string): CliError {
   return new CliError("USAGE", message, hint);
 }
 
-/** An error as it is shown, wherever it was thrown. */
+/** An error of any origin, prepared for display. */
 export interface ShownError {
   readonly code: string;
   readonly message: string;
@@ -28,7 +28,7 @@ export interface ShownError {
   readonly exit: ExitCode;
 }
 
-/** Reads CliError and ControlError alike, and the system's errors as far as people understand them. */
+/** Converts a CliError, a ControlError or a system error for display. */
 export function shownError(error: unknown): ShownError {
   const fields = (typeof error === "object" && error !== null ? error : {}) as {
     readonly code?: unknown;

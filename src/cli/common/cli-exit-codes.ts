@@ -1,21 +1,21 @@
 /** Exit codes of `paceline`: a contract with scripts. They are listed in `paceline --help`. */
 export const EXIT = {
   ok: 0,
-  /** It was tried and did not work, or --check found something wrong. */
+  /** The command failed, or --check found a problem. */
   failed: 1,
-  /** The command line makes no sense. */
+  /** The command line is invalid. */
   usage: 2,
-  /** No daemon runs here, or it does not answer, or it is not for this user. */
+  /** The daemon is not running, does not answer, or denies access to this user. */
   unreachable: 3,
-  /** This partition has no quorum, or no coordinator yet: nothing can be changed. */
+  /** This partition has no quorum or no DC, so nothing can be changed. */
   notQuorate: 4,
   /** The definition has errors. */
   invalidDefinition: 5,
-  /** Somebody else changed it in the meantime. */
+  /** A concurrent change conflicts with this one. */
   conflict: 6,
-  /** It was begun, and was not done in the time given. */
+  /** The change began but did not finish in time. */
   timedOut: 7,
-  /** Interrupted by the operator, as shells count it. */
+  /** Interrupted by the operator (128 + SIGINT, as in shells). */
   interrupted: 130,
 } as const;
 

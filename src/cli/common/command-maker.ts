@@ -14,18 +14,18 @@ export interface ProgramHost {
   readonly setExit: (code: ExitCode) => void;
 }
 
-/** A command's work: loads its module only when it is called, so that the others start quickly. */
+/** A command's handler. Handlers import their modules on demand to keep startup fast. */
 export type Action<Options> = (
   context: CliContext,
   args: readonly string[],
   options: Options,
 ) => Promise<ExitCode | undefined>;
 
-/** What the parts of the program use to hang their commands in. */
+/** Registers commands with the program. */
 export interface CommandMaker {
   /**
-   * `spec` as commander takes it: `migrate <resource> [node]`. Without a description the command is
-   * not in the help: it is for our own scripts.
+   * `spec` uses commander's syntax: `migrate <resource> [node]`. A command without a description is
+   * internal, and hidden from the help.
    */
   add<Options>(
     parent: Command,
@@ -66,7 +66,7 @@ export function commandMaker(programHost: ProgramHost): CommandMaker {
   };
 }
 
-/** A command that only holds others: `paceline node`. */
+/** Adds a command that only has subcommands, such as `paceline node`. */
 export function commandGroup(parent: Command, name: string, description: string): Command {
   const command = parent.command(name).description(description);
   command.copyInheritedSettings(parent);

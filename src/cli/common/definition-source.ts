@@ -8,7 +8,7 @@ import { CliError } from "./cli-error.ts";
 
 export const DEFAULT_DEFINITION = "/etc/paceline/cluster.yaml";
 
-/** A definition as it lies in a file, and what the loader says to it. */
+/** The text of a definition file and the result of loading it. */
 export interface CheckedSource {
   readonly file: string;
   readonly text: string;
@@ -17,10 +17,10 @@ export interface CheckedSource {
   readonly agentUses?: readonly AgentUse[];
 }
 
-/** Larger than any cluster; a wrong file name such as a disk image is not read into memory. */
+/** Far above any real definition, so that a wrong file such as a disk image is rejected. */
 const FILE_BYTES_MAX = 4 * 1024 * 1024;
 
-/** Reads and checks a file; `-` is standard input. Only an unreadable file is thrown. */
+/** Reads and checks a file; `-` is standard input. Throws only if the file cannot be read. */
 export async function readDefinition(given: string | undefined): Promise<CheckedSource> {
   const file = given ?? DEFAULT_DEFINITION;
   const bytes = await readBytes(file, given === undefined);

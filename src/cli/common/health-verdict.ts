@@ -6,9 +6,9 @@ import type { Verify } from "./override-change.ts";
 import { rowsOf } from "./report-names.ts";
 
 /**
- * Whether all that should run runs, and all that was removed is gone: by the same judgement as
- * `status`. With a target, only what it means counts. If not, the error says what came of it, each with
- * the command that helps.
+ * Verifies, by the same rules as `status`, that all wanted resources run and all removed ones are
+ * gone. `target` limits this to one resource, group or clone. The error lists each problem with its
+ * remedy.
  */
 export function isWell(words: string, target?: string): Verify {
   return (report) => {
@@ -27,7 +27,7 @@ export function isWell(words: string, target?: string): Verify {
   };
 }
 
-/** As before, and what it means is well. */
+/** Extends `verify` by a check that the target is healthy. */
 export function andWell(target: string, verify: Verify): Verify {
   return (report) => {
     const verdict = verify(report);
@@ -38,11 +38,12 @@ export function andWell(target: string, verify: Verify): Verify {
 function notWell(report: StatusReport, target: string | undefined): readonly Problem[] {
   const problems = findProblems(report);
   const errors = problems.filter(({ severity, isExpected }) => severity === "error" && !isExpected);
-  // Where nobody decides, that is why nothing runs.
+  // Without a DC, report that cause instead of each stopped resource.
   if (!decides(report)) return errors.filter(({ rows }) => rows === undefined).slice(0, 1);
   const meant = new Set(target === undefined ? report.resources : rowsOf(report, target));
   const isAbout = ({ rows = [] }: Problem) => rows.some((row) => meant.has(row));
-  // What is left running on purpose is no error in status, and yet it is not as defined.
+  // `status` only warns about a resource that is deliberately left running, but it still differs
+  // from the definition.
   const isLeft = ({ rows = [], severity }: Problem) => severity === "warn" && rows.some(isLeftOver);
   return problems.filter((each) => isAbout(each) && (errors.includes(each) || isLeft(each)));
 }

@@ -3,8 +3,8 @@ import { CliError } from "./cli-error.ts";
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
- * For work that has to be undone when somebody ends it early. Until `end` a signal does not end the
- * process, but what is waited for.
+ * Lets a command undo its work when it is interrupted. Until `end` is called, a signal rejects the
+ * current wait instead of terminating the process.
  */
 export class Interruption {
   #interrupt: (reason: CliError) => void = () => undefined;
@@ -14,12 +14,15 @@ export class Interruption {
   readonly #listener = (): void => this.#interrupt(new CliError("INTERRUPTED", "interrupted"));
 
   constructor() {
-    // Nothing may be waited for when the signal comes.
+    // Avoids an unhandled rejection if the signal arrives while no wait is in progress.
     this.#interrupted.catch(() => undefined);
     for (const signal of SIGNALS) process.on(signal, this.#listener);
   }
 
-  /** The result of a wait; rejects at once after a signal. Changes are not waited for in this way. */
+  /**
+   * Awaits `wait`, but rejects as soon as a signal has arrived. Do not use it for requests that
+   * change state.
+   */
   async during<Result>(wait: Promise<Result>): Promise<Result> {
     return await Promise.race([this.#interrupted, wait]);
   }

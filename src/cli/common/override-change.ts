@@ -11,7 +11,7 @@ import { EXIT, type ExitCode } from "./cli-exit-codes.ts";
 import { type OverrideOptions, waitMs } from "./program-options.ts";
 import { settleAndVerify } from "./settle.ts";
 
-/** What somebody wants to set by hand. */
+/** The override that a command wants to set. */
 export interface Wish {
   readonly kind: OverrideKind;
   readonly target: string;
@@ -19,10 +19,10 @@ export interface Wish {
   readonly role?: string;
 }
 
-/** Whether the wish has come true: words for it, or the error. */
+/** Checks that a change had its intended effect. Returns a success message or an error. */
 export type Verify = (report: StatusReport) => CliError | string;
 
-/** Of these something is expected to come at once. */
+/** Override kinds that are expected to take effect immediately. */
 const MOVES: ReadonlySet<OverrideKind> = new Set(["migrate", "ban", "stop"]);
 
 const NOTHING_TO_VERIFY: Verify = () => "nothing is left to do";
@@ -44,7 +44,7 @@ export function overrideFor(
   };
 }
 
-/** Sets an override, says what it does and how to take it back, and waits if that is wanted. */
+/** Sets an override, prints its effect and how to undo it, and waits if `--wait` is given. */
 export async function setOverride(
   context: CliContext,
   client: ControlClient,
@@ -73,7 +73,7 @@ export async function setOverride(
   return EXIT.ok;
 }
 
-/** What was set has no effect at present: a user who does not wait for it must not think otherwise. */
+/** Tells a user who did not ask to wait that the override currently has no effect. */
 async function sayWhyNothing(
   context: CliContext,
   client: ControlClient,
@@ -94,7 +94,7 @@ export async function currentStatus(client: ControlClient): Promise<StatusReport
   return await client.request({ method: "status" });
 }
 
-/** Takes overrides back. Which ones is known to exist from the report. */
+/** Removes overrides that the caller found in a status report. */
 export async function removeOverrides(
   context: CliContext,
   client: ControlClient,
@@ -113,7 +113,7 @@ export async function removeOverrides(
   return EXIT.ok;
 }
 
-/** Says that things are already as wanted: repeating a command is no error. */
+/** Reports that the requested state already holds. Repeating a command is not an error. */
 export function nothingToDo(context: CliContext, message: string): ExitCode {
   if (context.json) printJson(context, { removed: [], message });
   else context.out(`${message}\n`);

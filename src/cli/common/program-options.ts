@@ -24,7 +24,7 @@ export interface OverrideOptions extends WaitOptions {
   readonly expires?: Millis;
 }
 
-/** Who sets something by hand may say why and for how long. */
+/** The options of every command that sets an override. */
 export const OVERRIDE: readonly OptionSpec[] = [
   ["--reason <text>", "why: shown by status until it is undone"],
   ["--expires <span>", "undo it automatically after 30min, 2h, 1d …", readSpan],
@@ -47,8 +47,9 @@ export function readSpan(value: string): Millis {
 }
 
 /**
- * Commander takes any word behind `--wait` for its value: in `resource stop --wait web` the name. A word that
- * is no span is given back, by saying the default.
+ * Commander treats any word after `--wait` as its value, even `web` in `resource stop --wait web`.
+ * If the next word is not a duration, this makes the default explicit, so that the word remains an
+ * argument.
  */
 export function withWholeWaits(args: readonly string[]): string[] {
   const end = args.indexOf("--");
@@ -60,7 +61,7 @@ export function withWholeWaits(args: readonly string[]): string[] {
   });
 }
 
-/** The time to wait, or undefined if nobody wants to wait. */
+/** The timeout of `--wait`; undefined if the option was not given. */
 export function waitMs(options: { readonly wait?: Millis | true }): Millis | undefined {
   return options.wait === true ? WAIT_DEFAULT_MS : options.wait;
 }

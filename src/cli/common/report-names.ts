@@ -3,21 +3,21 @@ import { type Feature, missingFeature } from "../../model/cluster/feature.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { CliError } from "./cli-error.ts";
 
-/** The rows that a name means: a resource, all of a group, all instances of a clone. */
+/** The rows that match a name: a resource, the members of a group, or the instances of a clone. */
 export function rowsOf(report: StatusReport, name: string): readonly ResourceReport[] {
   return report.resources.filter((each) =>
     [each.id, each.resource, each.group, each.clone].includes(name),
   );
 }
 
-/** As `rowsOf`, but a name that nothing has is an error with the name that was meant. */
+/** Like `rowsOf`, but throws for an unknown name. */
 export function knownRows(report: StatusReport, name: string): readonly ResourceReport[] {
   const rows = rowsOf(report, name);
   if (rows.length > 0) return rows;
   throw unknownResource(report, name);
 }
 
-/** That nothing is called so, with the name that was meant. */
+/** The error for an unknown resource, with a suggestion. */
 export function unknownResource(report: StatusReport, name: string): CliError {
   const isNode = report.nodes.some((node) => node.name === name);
   return new CliError(
@@ -29,7 +29,7 @@ export function unknownResource(report: StatusReport, name: string): CliError {
   );
 }
 
-/** The node that is meant: without a name the one whose daemon was asked. */
+/** Validates a node name. The default is the local node. */
 export function knownNode(report: StatusReport, name: string | undefined): string {
   if (name === undefined) return report.node;
   const known = report.nodes.map((node) => node.name);
@@ -50,7 +50,7 @@ export function activeNodes(rows: readonly ResourceReport[], role?: string): str
   return [...new Set(counted.flatMap((row) => row.nodes))].sort();
 }
 
-/** Refuses what that node's daemon, or the coordinator, is too old for. */
+/** Throws if the node's daemon or the DC is too old for a feature. */
 export function requireFeature(report: StatusReport, node: string, feature: Feature): void {
   const missing = missingFeature(report, node, feature);
   if (missing !== undefined) throw new CliError("UNSUPPORTED", missing.message, missing.hint);

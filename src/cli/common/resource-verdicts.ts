@@ -6,7 +6,10 @@ import { andWell, isWell } from "./health-verdict.ts";
 import type { Verify } from "./override-change.ts";
 import { activeNodes, rowsOf } from "./report-names.ts";
 
-/** After the cluster has settled: is it as the operator wanted? */
+/**
+ * These checks run after the cluster has settled, and verify that a command had its intended
+ * effect.
+ */
 
 export function isOn(target: string, node: string, role?: string): Verify {
   return andWell(target, (report) => {
@@ -40,7 +43,7 @@ export function isStarted(target: string): Verify {
   return andWell(target, (report) => {
     const rows = rowsOf(report, target);
     const nodes = activeNodes(rows);
-    // Of a clone some instances may have no place; of a group every member must run.
+    // Some instances of a clone may stay stopped, but every member of a group must run.
     const stopped = rows.filter((row) => row.clone === null && row.role === "Stopped");
     if (nodes.length > 0 && stopped.length === 0) return `${target} runs on ${nodes.join(", ")}`;
     const names = stopped.map((row) => row.id).join(", ") || target;
@@ -56,7 +59,7 @@ function unmanagedReason({ id, managed }: ResourceReport): string | null {
   return managed ? null : `${id} is unmanaged`;
 }
 
-/** With what the report knows about the cause, and the command that tells more. */
+/** Builds an error with the cause from the report and a command to run next. */
 function failed(report: StatusReport, target: string, message: string, explain = target): CliError {
   const rows = rowsOf(report, target);
   const reason = rows
@@ -67,7 +70,7 @@ function failed(report: StatusReport, target: string, message: string, explain =
   return new CliError("NOT_REACHED", text, command ?? `paceline explain ${explain}`);
 }
 
-/** Nothing runs there any more; what is unmanaged may. */
+/** Verifies that no managed resource runs on the node. */
 export function isEmpty(node: string): Verify {
   return (report) => {
     const left = report.resources.filter((each) => each.managed && each.nodes.includes(node));

@@ -1,17 +1,17 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ControlClient, ControlError } from "../../io/control/control-client.ts";
 
-/** The coordinator changes now and then, without need for anybody to notice: an election takes less. */
+/** Longer than an election, so that users do not notice a change of DC. */
 const PATIENCE_MS = 3_000;
 const AGAIN_MS = 200;
 
 /**
- * What may be asked for twice. The refusal comes also where a coordinator was lost before it answered, and
- * it may have done by then what was asked: nobody is to be fenced a second time.
+ * Idempotent requests. NO_DC is also returned when the DC was lost before it replied, possibly
+ * after it acted, so a request such as fencing must not be repeated.
  */
 const REPEATABLE: ReadonlySet<string> = new Set(["override-set", "override-remove", "cleanup"]);
 
-/** A connection that asks again while there is no coordinator. */
+/** Wraps a client so that it retries idempotent requests while there is no DC. */
 export function patient(client: ControlClient): ControlClient {
   return {
     closed: client.closed,

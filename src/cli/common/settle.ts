@@ -10,13 +10,13 @@ import { CliError, shownError } from "./cli-error.ts";
 /** Time for the answer itself to travel, on top of the time to wait. */
 const ANSWER_MARGIN_MS = 5_000;
 
-/** What passes by itself: the coordinator changes, often because of what one waits for. */
+/** These errors occur while the DC changes, which the awaited change itself often causes. */
 const PASSING: ReadonlySet<string> = new Set(["NO_DC", "NOT_QUORATE"]);
 const RETRY_MS = 200;
 
 /**
- * Waits until the cluster is settled, and returns what it is then. Fails with TIMED_OUT and with
- * what is still under way.
+ * Waits until the cluster has settled and returns its status. A TIMED_OUT error lists the work
+ * still in progress.
  */
 export async function settle(client: ControlClient, timeoutMs: Millis): Promise<StatusReport> {
   for (let leftMs = timeoutMs; ; ) {
@@ -55,12 +55,12 @@ async function notSettled(client: ControlClient, timeoutMs: Millis): Promise<Cli
   return new CliError("TIMED_OUT", why === "" ? message : `${message}: ${why}`, hint);
 }
 
-/** What has failed meanwhile must stay well for so long before that counts. */
+/** A resource that failed during the wait must run for this long to count as stable. */
 const CALM_MS: Millis = 10_000;
 
 /**
- * Settles, and waits on while what runs may be about to fail again: a service that dies every three
- * seconds is settled in between.
+ * Like `settle`, but keeps waiting while a resource may be about to fail again. A service that
+ * crashes every three seconds looks settled between crashes.
  */
 export async function settleCalmly(
   client: ControlClient,
@@ -79,7 +79,10 @@ export async function settleCalmly(
 
 const CALM_CHECK_MS: Millis = 1_000;
 
-/** Whether something runs that failed a moment ago. One that kept failing since is not waited for. */
+/**
+ * Whether a running resource failed recently. A flapping resource that has failed again since the
+ * wait began is not waited for.
+ */
 function isShaky({ resources, failures, at }: StatusReport, since: WallTime): boolean {
   return resources.some(({ id, nodes, blocked, trouble }) => {
     if (nodes.length === 0 || blocked !== null) return false;
@@ -91,7 +94,7 @@ function isShaky({ resources, failures, at }: StatusReport, since: WallTime): bo
   });
 }
 
-/** `--wait`: settles, then sees whether what was wanted is so. */
+/** Implements `--wait`: waits until the cluster has settled, then verifies the result. */
 export async function settleAndVerify(
   context: CliContext,
   client: ControlClient,

@@ -11,8 +11,8 @@ import type { CheckedSource } from "../common/definition-source.ts";
 import { isNode } from "./boot-checks.ts";
 
 /**
- * Adds what the agents installed on this host know better, and which are missing. A definition with
- * errors is not worth their time.
+ * Adds diagnostics from the meta-data of the agents on this host, and reports missing agents. Skips
+ * a definition that has errors.
  */
 export async function checkWithAgents(
   source: CheckedSource,

@@ -6,7 +6,7 @@ import type { Definition } from "../../model/definition/definition.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
 import type { CheckedSource } from "../common/definition-source.ts";
 
-/** Adds what this host starts at boot although the cluster decides where it runs. */
+/** Adds warnings for cluster-managed services that this host also starts at boot. */
 export function checkWithBoot(source: CheckedSource, root = "/"): CheckedSource {
   const { definition, diagnostics } = source;
   if (definition === undefined || !isNode(definition)) return source;
@@ -25,7 +25,7 @@ export function bootDiagnostics({ policy }: Definition, root = "/"): Diagnostic[
   }));
 }
 
-/** A definition is often written on a machine that is not in the cluster. */
+/** Whether this host is a node. Definitions are often written on a machine outside the cluster. */
 export function isNode(definition: Definition): boolean {
   return ownNode(definition, thisHost()) !== undefined;
 }

@@ -56,7 +56,7 @@ export async function checkConfig(
   return valid ? EXIT.ok : EXIT.invalidDefinition;
 }
 
-/** Prints what the loader said, to standard error. */
+/** Prints the diagnostics to standard error. */
 export function showDiagnostics(context: CliContext, source: CheckedSource): void {
   if (source.diagnostics.length === 0) return;
   const color = context.paint("bold", "x") !== "x";

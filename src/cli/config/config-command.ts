@@ -70,7 +70,7 @@ export async function configHistory(context: CliContext): Promise<ExitCode> {
   return EXIT.ok;
 }
 
-/** `paceline config diff [file]`: what differs in words, then line by line. */
+/** `paceline config diff [file]`: prints a summary of the differences, then a line diff. */
 export async function diffConfig(context: CliContext, file: string | undefined): Promise<ExitCode> {
   const source = await withAddressNames(context, await readDefinition(file));
   const inForce = await withClient(context, (client) => client.request({ method: "config-show" }));
@@ -111,7 +111,10 @@ export async function applyConfig(
   return await applySource(context, await readDefinition(file), options);
 }
 
-/** Checks here, so that errors come with the line, then lets the cluster commit it. */
+/**
+ * Validates locally, so that errors show their source lines, then asks the cluster to commit the
+ * text.
+ */
 export async function applySource(
   context: CliContext,
   read: CheckedSource,
@@ -145,7 +148,10 @@ export async function applySource(
   });
 }
 
-/** A daemon that catches up replaces its file: the text read before that would undo the change. */
+/**
+ * A daemon that catches up rewrites its definition file. Applying text that was read earlier would
+ * revert that change.
+ */
 async function refuseIfReplaced({ file, text }: CheckedSource): Promise<void> {
   if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return;
   if (decodeDefinition(await readFile(file)).text === text) return;
@@ -153,12 +159,14 @@ async function refuseIfReplaced({ file, text }: CheckedSource): Promise<void> {
   throw new CliError("VERSION_CONFLICT", message, `see: paceline config diff ${file}`);
 }
 
-/** Mistakes that a release before let pass are no reason to refuse the text that is in force. */
+/**
+ * Accepts the text of the active definition even if it has errors that an earlier release allowed.
+ */
 async function knownInForce(context: CliContext, source: CheckedSource): Promise<CheckedSource> {
   if (source.definition !== undefined) return source;
   const kept = loadDefinition(source.text, { file: source.file, inForce: true });
   if (kept.definition === undefined) return source;
-  // Without a daemon, or before anything is in force, the text is a new one.
+  // Without a daemon or an active definition, the text counts as new.
   const shown = await withClient(context, (client) =>
     client.request({ method: "config-show" }),
   ).catch(() => undefined);
@@ -201,7 +209,7 @@ export async function rollback(
 
 type Carry = (client: ControlClient, dryRun: { readonly dryRun?: true }) => Promise<ApplyReport>;
 
-/** Shows what would change and asks, where somebody can be asked; then does it. */
+/** Applies a change. On a terminal, it first shows the plan and asks for confirmation. */
 async function carryOut(
   context: CliContext,
   options: ApplyOptions,

@@ -10,8 +10,8 @@ import { countDiagnostics, showDiagnostics } from "./config-check.ts";
 import { type ApplyOptions, applySource } from "./config-command.ts";
 
 /**
- * `paceline config edit`: the definition in force in the operator's editor, until it is valid or
- * given up. Applied only if nobody else changed the definition meanwhile.
+ * `paceline config edit`: opens the active definition in an editor until it is valid or the user
+ * cancels. The result is applied only if the definition has not changed in the meantime.
  */
 export async function editConfig(context: CliContext, options: ApplyOptions): Promise<ExitCode> {
   const editor = context.env["VISUAL"] || context.env["EDITOR"] || "vi";
@@ -56,7 +56,10 @@ async function editUntilValid(
   }
 }
 
-/** Through the shell, because EDITOR may hold options (`code --wait`); the file is an argument. */
+/**
+ * Uses the shell because EDITOR may contain options (`code --wait`). The file name is passed as an
+ * argument.
+ */
 function runEditor(editor: string, file: string): Promise<void> {
   return new Promise((resolve, reject) => {
     const child = spawn("/bin/sh", ["-c", `${editor} "$1"`, "sh", file], { stdio: "inherit" });

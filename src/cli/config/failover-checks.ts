@@ -6,7 +6,7 @@ import { formatScore } from "../../model/definition/score.ts";
 import { type IdleCheck, idleChecks } from "../../policy/outcome/idle-checks.ts";
 import type { CheckedSource } from "../common/definition-source.ts";
 
-/** Adds the checks that can never cause a failover, since other scores outweigh them. */
+/** Adds warnings for checks that can never cause a failover because other scores outweigh them. */
 export function checkFailovers(source: CheckedSource, now: WallTime): CheckedSource {
   const { definition, diagnostics } = source;
   if (definition === undefined || definition.checks.length === 0) return source;

@@ -5,7 +5,7 @@ import type { ApplyOptions } from "./config-command.ts";
 
 const load = () => import("./config-command.ts");
 
-/** `paceline config …`: the definition, from the file to the cluster and back. */
+/** `paceline config …`. */
 export function addConfigCommands(program: Command, maker: CommandMaker): void {
   const config = commandGroup(program, "config", "check, apply, show and roll back the definition");
   maker.add<{ strict?: boolean }>(

@@ -7,7 +7,7 @@ import { HELD_MS, putBack, SETTLE_MS } from "./drill-return.ts";
 import type { DrillMoves } from "./drill-run.ts";
 import type { Drill } from "./drill-target.ts";
 
-/** The clean way: what somebody would do by hand. */
+/** The moves of a clean drill, which sets the same override as an operator would. */
 export function cleanMoves(context: CliContext, client: ControlClient, drill: Drill): DrillMoves {
   return {
     away: async (interruption) => {

@@ -24,12 +24,12 @@ export interface DrillOptions extends YesOptions {
   readonly as?: string;
 }
 
-/** What does not answer now would not tell anything of the drill. */
+/** Probes must succeed within this time before the drill, or they could not measure it. */
 const FIRST_ANSWER_MS = 3_000;
 
 const PATIENCE_MS = 60_000;
 
-/** `paceline drill RESOURCE|NODE`: a failover on purpose, measured, and everything back afterwards. */
+/** `paceline drill RESOURCE|NODE`: causes a failover, measures it, and restores the placement. */
 export async function drillCommand(
   context: CliContext,
   name: string,
@@ -50,7 +50,7 @@ export async function drillCommand(
   let begun: readonly SummaryRow[] | undefined;
   try {
     return await withClient(context, async (client) => {
-      // For the schedule nobody looks whether the cluster is just at work.
+      // A scheduled drill may begin during a transition, so wait for that to end.
       if (options.as !== undefined) await settle(client, PATIENCE_MS).catch(() => undefined);
       const { drill, changes, moves, warning } = await prepare(context, client, name, options);
       if (!(await isAgreed(context, drill, changes, warning, options.yes === true))) {
@@ -78,11 +78,11 @@ interface Prepared {
   readonly drill: Drill;
   readonly changes: readonly SummaryRow[];
   readonly moves: DrillMoves;
-  /** What a person should know before it begins. */
+  /** A warning shown before the confirmation prompt. */
   readonly warning?: string;
 }
 
-/** Finds out what would happen; refuses where that would be an outage. */
+/** Predicts the drill's changes, and refuses a drill that would cause an outage. */
 async function prepare(
   context: CliContext,
   client: ControlClient,

@@ -8,13 +8,13 @@ import type { DrillLeg, DrillOperation } from "../../views/reports/drill-view.ts
 import { CliError } from "../common/cli-error.ts";
 import type { Interruption } from "../common/interruption.ts";
 
-/** A service that is looked at during the drill. */
+/** A service that is probed during the drill. */
 export interface NamedProbe {
   readonly name: string;
   readonly probe: OutageProbe;
 }
 
-/** What measures a move. */
+/** The sources of a move's measurements. */
 export interface Observers {
   readonly client: ControlClient;
   readonly probes: readonly NamedProbe[];
@@ -26,7 +26,7 @@ const ANSWER_MS: Millis = 30_000;
 /** As many entries as a daemon keeps. */
 const TIMELINE_LIMIT = 500;
 
-/** Makes the move, and measures it from outside and by what the cluster notes of its operations. */
+/** Performs a move and measures it with the probes and the cluster's timeline. */
 export async function measured(
   { client, probes }: Observers,
   interruption: Interruption,
@@ -50,7 +50,7 @@ export async function measured(
   };
 }
 
-/** Fails unless everything that is looked at answers within the time. */
+/** Throws unless every probe gets an answer within the given time. */
 export async function requireAnswers(
   probes: readonly NamedProbe[],
   withinMs: Millis,
@@ -69,7 +69,9 @@ function keyOf({ origin, number }: TimelineEntry): string {
   return `${origin}#${number}`;
 }
 
-/** The DC notes its decision first, and each operation when the result arrives: all by one clock. */
+/**
+ * The DC records its decision and then each operation's result, so all times come from one clock.
+ */
 function operationsIn(entries: readonly TimelineEntry[]): DrillOperation[] {
   const steps = entries.filter(({ phase }) => phase !== "note");
   const decidedAt = steps[0]?.at ?? 0;

@@ -11,16 +11,16 @@ import { activeNodes, rowsOf } from "../common/report-names.ts";
 import { settle } from "../common/settle.ts";
 import type { Drill, Placed } from "./drill-target.ts";
 
-/** What a drill has set ends by itself after this time, should the command be killed. */
+/** A drill's overrides expire after this time, in case the command is killed. */
 export const HELD_MS: Millis = 1_800_000;
 
 /** Long enough for a slow database to stop. */
 export const SETTLE_MS: Millis = 600_000;
-/** The daemon here may just be restarting. */
+/** How long to retry, since the local daemon may be restarting. */
 const INSIST_MS: Millis = 30_000;
 const AGAIN_MS: Millis = 500;
 
-/** Takes the drill back, and returns what stays away by itself for its stickiness. */
+/** Removes the drill's override, and moves back the resources that stickiness keeps away. */
 export async function putBack(context: CliContext, { wish, placed }: Drill): Promise<void> {
   await takeBack(context, [wish]);
   const strays = await withClient(context, async (client) => {
@@ -55,7 +55,7 @@ async function set(context: CliContext, client: ControlClient, wish: Wish): Prom
   await client.request({ method: "override-set", override });
 }
 
-/** On a connection of its own: that of the drill may be why it has failed. */
+/** Uses a new connection, because a broken connection may be why the drill failed. */
 async function takeBack(context: CliContext, wishes: readonly Wish[]): Promise<void> {
   const overrides = wishes.map((wish) => ({ ...overrideFor(context, wish, {}), at: 0 }));
   const ids = overrides.map(({ id }) => id);

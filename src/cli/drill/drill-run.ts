@@ -12,14 +12,14 @@ export interface DrillLegs {
   readonly back: DrillLeg;
 }
 
-/** How the cluster is brought to fail over, and how all is put back. */
+/** The steps that cause a failover and reverse it. */
 export interface DrillMoves {
   away(interruption: Interruption): Promise<void>;
-  /** Also after `away` has failed halfway. */
+  /** Also called after `away` has failed partway. */
   back(): Promise<void>;
 }
 
-/** Moves away and back; whatever happens meanwhile, all that was changed is put back. */
+/** Moves the resources away and back. The move back also runs after an error or a signal. */
 export async function runDrill(
   context: CliContext,
   moves: DrillMoves,
@@ -40,7 +40,10 @@ export async function runDrill(
   }
 }
 
-/** Keeps what came of a drill in the timeline. An earlier release has no place for it. */
+/**
+ * Records a drill's outcome in the timeline. Failure is not fatal, because older daemons lack this
+ * request.
+ */
 export async function recordDrill(
   context: CliContext,
   name: string,

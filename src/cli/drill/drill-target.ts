@@ -7,7 +7,7 @@ import type { Verify, Wish } from "../common/override-change.ts";
 import { activeNodes, knownRows, rowsOf } from "../common/report-names.ts";
 import { isEmpty, isOff } from "../common/resource-verdicts.ts";
 
-/** Something that runs on one node, and is to be there again after the drill. */
+/** A resource's placement before the drill, which is restored afterwards. */
 export interface Placed {
   readonly target: string;
   readonly node: string;
@@ -15,17 +15,17 @@ export interface Placed {
 }
 
 export interface Drill {
-  /** As it was named. */
+  /** The node or top-level resource being drilled. */
   readonly name: string;
-  /** The node that is left. */
+  /** The node that the resources move away from. */
   readonly node: string;
-  /** What makes the cluster leave it. */
+  /** The override that causes the move. */
   readonly wish: Wish;
   readonly placed: readonly Placed[];
   readonly verify: Verify;
 }
 
-/** What a drill of that resource or node does; refused where the cluster is not as it should be. */
+/** Plans the drill of a resource or node. Throws if the cluster is unhealthy or busy. */
 export function drillOf(report: StatusReport, name: string): Drill {
   const isNode = report.nodes.some((each) => each.name === name);
   const rows = isNode ? [] : knownRows(report, name);
@@ -60,7 +60,7 @@ function drillOfNode(report: StatusReport, node: string): Drill {
   return { name: node, node, wish, placed: placedIn(report), verify };
 }
 
-/** A part of a group or clone stands for all of it: that is what would fail over. */
+/** A member of a group or clone selects the whole, which is the unit of failover. */
 function drillOfResource(
   report: StatusReport,
   name: string,
@@ -84,12 +84,12 @@ function drillOfResource(
 }
 
 /**
- * What is active on one node, in all of the cluster: a drill may also move what makes room for others.
- * Instances of clones come back by themselves, but for a promoted one.
+ * The placement of every resource that is active on exactly one node, since a drill may also
+ * displace other resources. Clone instances return automatically, except for the promoted role.
  */
 function placedIn({ resources, overrides }: StatusReport): Placed[] {
   const managed = resources.filter((row) => row.managed);
-  // What somebody has moved by hand returns for that reason.
+  // A manually moved resource returns because of its own override.
   const moved = overrides.flatMap(({ kind, target }) => (kind === "migrate" ? [target] : []));
   const targets = new Set(managed.map(wholeOf));
   return [...targets].flatMap((target) => {
@@ -105,7 +105,7 @@ function wholeOf({ clone, group, resource }: ResourceReport): string {
   return clone ?? group ?? resource;
 }
 
-/** Refuses a drill after which something would not run any more, or that would move nothing. */
+/** Refuses a drill that would leave a resource stopped or would move nothing. */
 export function refuseOutage(
   report: StatusReport,
   { name, node }: Drill,
@@ -123,8 +123,8 @@ export function refuseOutage(
 }
 
 /**
- * What would stop and start nowhere else. A clone loses an instance on purpose, as it has others; but
- * where one is demoted another has to be promoted.
+ * The resources that would stop and not start elsewhere. A clone may lose an instance, but each
+ * demotion must be matched by a promotion.
  */
 function lostBy({ resources }: StatusReport, changes: readonly SummaryRow[]): string[] {
   const lost = new Set<string>();

@@ -13,7 +13,9 @@ import type { Drill } from "./drill-target.ts";
 
 type CutOff = Extract<DrillRequest, { action: "cut-off" }>;
 
-/** The others take over in this time, as far as it is known, and there is some to look at it. */
+/**
+ * The cut-off lasts FACTOR times the predicted takeover time, plus EXTRA_MS to observe the result.
+ */
 const FACTOR = 2;
 const EXTRA_MS: Millis = 15_000;
 
@@ -21,7 +23,10 @@ const EXTRA_MS: Millis = 15_000;
 const RETURN_MS: Millis = 900_000;
 const LOOK_EVERY_MS: Millis = 100;
 
-/** What is asked of the cluster; refused where it would hurt more than that node. */
+/**
+ * Builds the cut-off request and validates it with a dry run, which fails if more than this node
+ * would be affected.
+ */
 export async function cutOffOf(
   context: CliContext,
   client: ControlClient,
@@ -42,7 +47,7 @@ export async function cutOffOf(
   return request;
 }
 
-/** The hard way: the node is gone for the others, and comes back by itself. */
+/** The moves of a hard drill: the node is cut off from its peers and rejoins automatically. */
 export function hardMoves(
   context: CliContext,
   client: ControlClient,
@@ -67,7 +72,10 @@ export function hardMoves(
   };
 }
 
-/** As the cluster has it; a daemon that has just lost its DC knows little of the others. */
+/**
+ * Meaningful only in a report with a DC: a daemon that has just lost its DC knows little about its
+ * peers.
+ */
 function isOnline({ nodes }: StatusReport, node: string): boolean {
   return nodes.find(({ name }) => name === node)?.state === "online";
 }

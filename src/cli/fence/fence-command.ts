@@ -22,7 +22,7 @@ import { currentStatus } from "../common/override-change.ts";
 import type { YesOptions } from "../common/program-options.ts";
 import { activeNodes, knownNode } from "../common/report-names.ts";
 
-/** A BMC may take minutes over a power cycle. */
+/** A BMC may need minutes for a power cycle. */
 const FENCE_TIMEOUT_MS = 600_000;
 
 /** `paceline fence history`, newest first. */
@@ -99,7 +99,7 @@ function sayWatchdog(context: CliContext, { waitMs, here, state, counted }: Watc
   context.out(`  relied on for: ${who}\n  this node: ${state}; ${plain(here)}\n`);
 }
 
-/** What a DC before this one was answered is not known any more. */
+/** The results of device checks are lost when the DC changes. */
 function deviceRow(
   context: CliContext,
   device: FencingDeviceReport,
@@ -131,7 +131,10 @@ export interface FenceOptions extends YesOptions {
   readonly unlessOff?: boolean;
 }
 
-/** `paceline fence off|on|reboot|confirm NODE`: says what it costs, asks, does it. */
+/**
+ * `paceline fence off|on|reboot|confirm NODE`: shows the consequences and asks for confirmation
+ * first.
+ */
 export async function fenceNode(
   context: CliContext,
   action: "off" | "on" | "reboot" | "confirm",
@@ -168,7 +171,7 @@ export async function fenceNode(
   return await ask(context, action, name);
 }
 
-/** Fenced since it was lost, or gone after it had stopped all that it ran. */
+/** Whether the node was fenced after it was lost, or left after stopping all its resources. */
 function isKnownOff({ nodes }: StatusReport, name: string): boolean {
   const node = nodes.find((each) => each.name === name);
   if (node?.state !== "offline") return false;
@@ -176,7 +179,10 @@ function isKnownOff({ nodes }: StatusReport, name: string): boolean {
   return why?.code === "FENCED" || (why?.code === "LEFT" && (why.active ?? []).length === 0);
 }
 
-/** The cluster spares a node by itself only where quorum can; a person may know better. */
+/**
+ * Warns if fencing the node would lose quorum. The cluster avoids that on its own, but an operator
+ * may insist.
+ */
 function quorumCost({ nodes, quorum }: StatusReport, name: string): string {
   const node = nodes.find((each) => each.name === name);
   if (!quorum.quorate || node === undefined || node.incarnation === null) return "";

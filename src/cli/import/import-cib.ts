@@ -8,7 +8,9 @@ export interface ImportCibOptions extends ImportOptions {
   readonly devicesAsResources?: boolean;
 }
 
-/** `paceline import cib FILE`: our definition for a Pacemaker cluster. `notes`: what else is to be said of it. */
+/**
+ * `paceline import cib FILE`: converts a Pacemaker CIB. `notes` are added to the header comment.
+ */
 export async function importCibCommand(
   context: CliContext,
   file: string,

@@ -40,7 +40,7 @@ export async function importCorosyncCommand(
     nodes: Object.fromEntries(nodes.map((node) => [node.name, plainNode(node, given)])),
     ...(Object.keys(messaging).length === 0 ? {} : { messaging }),
     ...(Object.keys(quorum).length === 0 ? {} : { quorum }),
-    // Pacemaker's default, where ours depends on the nodes.
+    // Pacemaker's default is written out, because paceline's default depends on the nodes.
     properties: { "no-quorum-policy": "stop", ...cluster.properties },
   };
   const resources =
@@ -53,7 +53,7 @@ export async function importCorosyncCommand(
   return writeOut(context, text, options.output);
 }
 
-/** Those of the nodelist; else what is known of them, or given. */
+/** Takes the nodes from the nodelist, else from `--address`, else from the member addresses. */
 function nodesOf(
   { nodes, members }: CorosyncCluster,
   given: ReadonlyMap<string, readonly string[]>,
@@ -79,7 +79,7 @@ function plainNode(node: CorosyncNode, given: ReadonlyMap<string, readonly strin
   return addresses.length === 1 ? only : addresses;
 }
 
-/** The resources may be there in any of Pacemaker's forms. */
+/** Imports the file given by `--cib`, which may be XML or the output of crm or pcs. */
 async function importBoth(
   context: CliContext,
   file: string,

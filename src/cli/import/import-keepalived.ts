@@ -26,7 +26,10 @@ export interface ImportKeepalivedOptions {
 
 const FILE_BYTES_MAX = 4 * 1024 * 1024;
 
-/** `paceline import keepalived node1=FILE node2=FILE`: our definition for what these hosts do together. */
+/**
+ * `paceline import keepalived node1=FILE node2=FILE`: combines the hosts' files into one
+ * definition.
+ */
 export function importKeepalivedCommand(
   context: CliContext,
   files: readonly string[],
@@ -83,7 +86,7 @@ function namedFile(text: string): { readonly name?: string; readonly file: strin
   return named === null ? { file: text } : { name: named[1]!, file: named[2]! };
 }
 
-/** What all files together leave to be told. */
+/** Remarks collected from all files. */
 interface Found {
   readonly remarks: KeepalivedRemarks;
   readonly guesses: Set<string>;
@@ -102,7 +105,7 @@ function hostOf(
   return readHost(name, text.blocks, remarks);
 }
 
-/** `host`: whose lines count. */
+/** `host` selects the conditional lines that apply. */
 function readFor(source: KeepalivedSource, host: string, context: CliContext): KeepalivedText {
   const place = { host, environment: context.env };
   return readKeepalived(source, place, (pattern, from) => readIncluded(pattern, from, context.err));
@@ -110,7 +113,10 @@ function readFor(source: KeepalivedSource, host: string, context: CliContext): K
 
 const HOME = "/etc/keepalived";
 
-/** Where a file lies on the host that it is for: a copy elsewhere comes from keepalived's own folder. */
+/**
+ * The file's directory on its original host. A copy outside /etc is assumed to come from
+ * /etc/keepalived.
+ */
 function hostDirectory(file: string): string {
   const directory = dirname(resolve(file));
   return directory.startsWith("/etc/") ? directory : HOME;
@@ -125,8 +131,8 @@ function readSource(file: string, directory: string, err: CliContext["err"]): Ke
 }
 
 /**
- * Relative to the file that names it; `*` and `?` in the last part, as glob(7). What a copied file names by its whole
- * path was copied with it, or is the same on this host.
+ * Resolves an include relative to the including file. The last component may contain `*` and `?` as
+ * in glob(7). An absolute path is looked up next to the copied file first, then on this host.
  */
 function readIncluded(
   pattern: string,

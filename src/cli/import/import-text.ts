@@ -46,7 +46,9 @@ export interface ImportHaresourcesOptions extends ImportOptions {
   readonly haCf?: string;
 }
 
-/** `paceline import haresources FILE`: from Heartbeat 1, with the ha.cf that lies beside it. */
+/**
+ * `paceline import haresources FILE`: converts Heartbeat 1, using the ha.cf in the same directory.
+ */
 export function importHaresourcesCommand(
   context: CliContext,
   file: string,

@@ -22,7 +22,7 @@ import { usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { corosyncBeside, readCorosync } from "./imported-corosync.ts";
 
-/** What every import of a Pacemaker cluster may be told. */
+/** The options shared by all imports of a Pacemaker cluster. */
 export interface ImportOptions {
   readonly cluster?: string;
   readonly address?: readonly string[];
@@ -30,32 +30,31 @@ export interface ImportOptions {
   readonly output?: string;
 }
 
-/** A cluster as Pacemaker has it, wherever it was read. */
+/** A cluster in Pacemaker's model, independent of the input format. */
 export interface ForeignCluster {
-  /** The file that it was read from: a corosync.conf may lie beside it. */
+  /** The input file. Its directory is searched for a corosync.conf. */
   readonly file: string;
-  /** "a Pacemaker CIB". */
+  /** The source as named in the header comment, such as "a Pacemaker CIB". */
   readonly origin: string;
   readonly definition: PolicyDefinition;
   readonly alerts?: readonly AlertDefinition[];
   readonly hasAcls?: boolean;
   readonly lineOf?: (id: string) => number | undefined;
-  /** What of the text has no place in a CIB. */
+  /** Notes about input that a CIB cannot represent. */
   readonly notes?: readonly string[];
   readonly checks?: Readonly<Record<string, unknown>>;
-  /** It may have been copied without the options of the cluster. */
+  /** The input may be an excerpt without the cluster options. */
   readonly mayBePart?: boolean;
-  /** Of its quorum options it is only known that there are some. */
+  /** The input mentions quorum options, but their values are unknown. */
   readonly hasQuorum?: boolean;
-  /** Where no corosync.conf is given. */
+  /** Used if no corosync.conf is given. */
   readonly corosync?: CorosyncCluster;
-  /** What failed everywhere is not Pacemaker's to decide. */
+  /** The source is Heartbeat, so Pacemaker's defaults for failure handling do not apply. */
   readonly isHeartbeat?: boolean;
-  /** To compare plans: fencing devices, and what was set by hand, as they are. */
+  /** Keep fencing devices and manual changes unconverted, for comparing plans. */
   readonly isUnchanged?: boolean;
 }
 
-/** Said of a definition that is only to be compared. */
 const AS_RESOURCES = "- fencing devices are resources in it: to compare plans, not to be applied";
 
 const QUORUM = "- its quorum options are in the corosync.conf: name that with --corosync";
@@ -67,7 +66,7 @@ const PART =
 const ACLS =
   "- access control lists are left out: `access:` lets in two groups beside root, one to look";
 
-/** Prints our definition for a cluster of another manager, with what a person still has to see to on top. */
+/** Writes the converted definition, headed by a comment that lists the remaining manual steps. */
 export function writeImported(
   context: CliContext,
   source: ForeignCluster,
@@ -164,7 +163,7 @@ function notesOf({ notes, members }: CorosyncCluster): readonly string[] {
   return [...notes, ...unnamed];
 }
 
-/** What is imported may hold passwords of devices: a new file is for its owner alone. */
+/** Imported text may contain device passwords, so a new file is readable only by its owner. */
 export function writeOut(context: CliContext, text: string, output: string | undefined): ExitCode {
   if (output === undefined) context.out(text);
   else writeFileSync(output, text, { mode: 0o600 });
@@ -191,7 +190,7 @@ function importCurrent(policy: PolicyDefinition, placeOf: PlaceOf) {
   return { policy: ignored.policy, devices, remarks: found };
 }
 
-/** The node that a corosync.conf and a CIB both speak of, by its name or number. */
+/** Whether a CIB node and a corosync node have the same name or id. */
 function sameNode(node: PolicyNode, other: { readonly name: string; readonly id?: string }) {
   return node.name === other.name || node.id === other.id;
 }
@@ -204,7 +203,7 @@ function withNodes(
   const others = (corosync?.nodes ?? []).filter(
     (each) => !definition.nodes.some((node) => sameNode(node, each)),
   );
-  // Some texts have resources alone.
+  // Some inputs contain only resources.
   const isWithout = definition.nodes.length + others.length === 0;
   const missing = isWithout ? [...given.keys()].map((name) => ({ name })) : others;
   const added = missing.map(
@@ -213,7 +212,7 @@ function withNodes(
     },
   );
   const known = definition.nodes.map((node) => {
-    // A text that names its nodes alone has no numbers, which rules may speak of.
+    // Rules may refer to node ids, so take them from corosync.conf if the input has only names.
     const id = corosync?.nodes.find((each) => sameNode(node, each))?.id;
     return node.id === node.name && id !== undefined ? { ...node, id } : node;
   });
@@ -256,7 +255,7 @@ function nodeSettings(
   });
 }
 
-/** Nodes whose addresses are still to be given, and how. */
+/** A remark that lists the nodes without addresses and how to supply them. */
 function withoutAddresses(
   definition: PolicyDefinition,
   nodes: readonly NodeSettings[],

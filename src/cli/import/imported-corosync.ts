@@ -17,7 +17,10 @@ export interface CorosyncBeside {
   readonly remark: string;
 }
 
-/** The corosync.conf in the folder of a CIB, if it is of the same cluster; undefined: there is none. */
+/**
+ * Reads the corosync.conf next to a CIB, and uses it if it describes the same cluster. Returns
+ * undefined if there is none.
+ */
 export function corosyncBeside(
   file: string,
   nodes: readonly PolicyNode[],
@@ -33,11 +36,11 @@ export function corosyncBeside(
 
 export interface CibBeside {
   readonly path: string;
-  /** It is of the same cluster. */
+  /** Whether it describes the same cluster. */
   readonly isSame: boolean;
 }
 
-/** The cib.xml in the folder of a corosync.conf; undefined: there is none that can be read. */
+/** Finds the cib.xml next to a corosync.conf; undefined if it is missing or unreadable. */
 export function cibBeside(file: string, corosync: CorosyncCluster): CibBeside | undefined {
   const path = join(dirname(file), "cib.xml");
   if (!existsSync(path)) return undefined;
@@ -49,7 +52,7 @@ export function cibBeside(file: string, corosync: CorosyncCluster): CibBeside | 
   }
 }
 
-/** A corosync.conf without a nodelist does not tell. */
+/** Assumes a match if either file lists no nodes. */
 function isSameCluster(nodes: readonly PolicyNode[], corosync: CorosyncCluster): boolean {
   const isUnknown = nodes.length === 0 || corosync.nodes.length === 0;
   return isUnknown || corosync.nodes.some((each) => hasNode(nodes, each));

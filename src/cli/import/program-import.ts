@@ -18,7 +18,7 @@ const COROSYNC: OptionSpec = [
   "a corosync.conf that is not beside the file: addresses, name and quorum",
 ];
 
-/** Taking over other managers' configurations. */
+/** `paceline import …`. */
 export function addImportCommands(program: Command, maker: CommandMaker): void {
   const group = commandGroup(program, "import", "write a definition from another manager's files");
   maker.add<ImportCibOptions>(
@@ -51,7 +51,7 @@ export function addImportCommands(program: Command, maker: CommandMaker): void {
   );
 }
 
-/** What other tools print or keep of a cluster, beside the CIB. */
+/** Adds the imports from crm, pcs, corosync and Heartbeat files. */
 function addTextImports(group: Command, maker: CommandMaker): void {
   maker.add<ImportOptions>(
     group,

@@ -1,20 +1,20 @@
 import type { LinkTrial } from "../../io/transport/network-trial.ts";
 import { letPass } from "../../model/text/firewall-words.ts";
 
-/** What a node's check of the network found on one link to one other node. */
+/** The result of testing one link to one peer. */
 export interface CheckedLink {
   readonly node: string;
   readonly link: number;
   readonly address: string;
   readonly port: number;
   readonly trial: LinkTrial;
-  /** This host takes the address for one of its own; absent: it does not. */
+  /** Set if this host treats the peer's address as a local one. */
   readonly taken?: Pick<Finding, "message" | "hint"> | undefined;
-  /** Whether any host has the address; undefined: nobody knows. */
+  /** Whether any host has the address; undefined if unknown. */
   readonly isThere?: boolean | undefined;
 }
 
-/** What else is known of the cluster. */
+/** Cluster facts needed to interpret a link test. */
 export interface CheckSurroundings {
   readonly self: string;
   readonly maxDatagram: number;
@@ -23,7 +23,7 @@ export interface CheckSurroundings {
   readonly mute: readonly string[];
 }
 
-/** One thing that is wrong, and how to mend it. */
+/** A problem and its remedy. */
 export interface Finding {
   readonly code: string;
   readonly message: string;
@@ -32,13 +32,13 @@ export interface Finding {
   readonly severity?: "info";
 }
 
-/** Clocks that are kept differ by far less. */
+/** Synchronised clocks differ by far less than this. */
 const CLOCK_MS = 2_000;
 
-/** What is wrong on a link, the cause first; empty: all of it works both ways. */
+/** The problems of a link, root cause first. Empty if the link works in both directions. */
 export function findingsOf(checked: CheckedLink, around: CheckSurroundings): readonly Finding[] {
   const { trial, taken } = checked;
-  // Whoever answers then is this host.
+  // Any reply came from this host itself.
   if (taken !== undefined) return [{ code: "TAKEN_FOR_OWN", ...taken }];
   const { heard, isBack, isUnreadable } = trial.small;
   if (heard === undefined) {

@@ -24,12 +24,15 @@ export interface NodeCheckOptions {
   readonly wait?: Millis;
 }
 
-/** Before the cluster runs, the same command has to be called on the other hosts: that takes a while. */
+/**
+ * Before the cluster runs, the operator needs this time to start the same command on the other
+ * hosts.
+ */
 const MEETING_MS: Millis = 60_000;
-/** Others that still try get their answers until nobody has for so long. */
+/** Keep answering until no peer has sent a test for this long. */
 const QUIET_MS: Millis = 3_000;
 
-/** Where this host stands: in a running cluster, or before its start. */
+/** This host's definition and node name, and its status if the cluster runs. */
 interface Here {
   readonly definition: Definition;
   readonly self: string;
@@ -37,7 +40,7 @@ interface Here {
   readonly report?: StatusReport;
 }
 
-/** This node, as the one that tries the others. */
+/** The local end of the link tests. */
 interface TrialSide {
   readonly here: Here;
   readonly config: MessagingConfig;
@@ -48,7 +51,7 @@ interface Result extends CheckedLink {
   readonly findings: readonly Finding[];
 }
 
-/** `paceline node check`: tries each link to the other nodes, both ways. */
+/** `paceline node check`: tests each link to the other nodes in both directions. */
 export async function checkNodes(
   context: CliContext,
   name: string | undefined,
@@ -103,7 +106,7 @@ async function whereAmI(context: CliContext, options: NodeCheckOptions): Promise
   return { definition, self, ...(running && { report: running.report }) };
 }
 
-/** Undefined: no daemon runs here. Before a cluster has met for the first time there is no text. */
+/** Returns undefined if no daemon runs here. `text` is absent until the cluster has formed once. */
 async function fromDaemon(
   context: CliContext,
 ): Promise<{ readonly report: StatusReport; readonly text?: string } | undefined> {
@@ -127,7 +130,9 @@ function configOf({ cluster, messaging, nodes }: Definition, self: string): Mess
   return { cluster, self, ...rest, stuckAfterMs: 0 };
 }
 
-/** As a daemon does, so that hosts can try each other before any has been started. */
+/**
+ * Answers link tests as a daemon does, so that hosts can test each other before any daemon runs.
+ */
 function answerOthers(config: MessagingConfig, keys: readonly ClusterKey[]) {
   const answerer = new TrialAnswerer({
     config,
@@ -137,7 +142,7 @@ function answerOthers(config: MessagingConfig, keys: readonly ClusterKey[]) {
   const transport = new UdpTransport({
     config,
     onDatagram: (link, from, bytes) => void answerer.take(link, from, bytes),
-    // What it is about is found by the trial itself.
+    // The link test detects transport errors itself.
     onNote: () => undefined,
   });
   return {
@@ -209,7 +214,7 @@ async function tryOne(
   return { ...checked, findings: findingsOf(checked, { self, maxDatagram, keyFile, mute }) };
 }
 
-/** A member that has told what it can do, and this is not among it. */
+/** Whether a member has announced its features and lacks the network check. */
 function isOlder({ incarnation, features }: StatusReport["nodes"][number]): boolean {
   return incarnation !== null && features !== undefined && !features.includes("network-check");
 }

@@ -103,7 +103,7 @@ async function takeBack(
   return await withClient(context, async (client) => {
     const report = await currentStatus(client);
     const wanted = name ?? report.node;
-    // What was set for a node outlives it in the definition.
+    // An override remains after its node is removed from the definition.
     const found = report.overrides.filter((each) => each.kind === kind && each.target === wanted);
     if (found.length > 0) return await removeOverrides(context, client, found, options);
     return nothingToDo(context, notSet(report, knownNode(report, name), kind));

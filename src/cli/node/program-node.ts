@@ -12,7 +12,7 @@ import type { NodeCheckOptions } from "./node-check.ts";
 
 const load = () => import("./node-command.ts");
 
-/** `paceline node …`: verbs as in crmsh. Without a name the node of the daemon asked is meant. */
+/** `paceline node …`, with the verbs of crmsh. The node defaults to the local one. */
 export function addNodeCommands(program: Command, maker: CommandMaker): void {
   const node = commandGroup(
     program,

@@ -10,7 +10,7 @@ import { isStarted } from "../common/resource-verdicts.ts";
 import { settle } from "../common/settle.ts";
 import type { PlaceOptions } from "./resource-command.ts";
 
-/** `paceline resource fail RESOURCE`: something that runs well is recovered as if it had failed. */
+/** `paceline resource fail RESOURCE`: recovers a healthy resource as if it had failed. */
 export async function failResource(
   context: CliContext,
   target: string,
@@ -32,7 +32,7 @@ export async function failResource(
     }
     const timeoutMs = waitMs(options);
     if (timeoutMs !== undefined) {
-      // Not for long after, as where something failed by itself: this failure is known not to last.
+      // An injected failure does not recur, so there is no need to wait for stability.
       const verdict = isStarted(resource)(await settle(client, timeoutMs));
       if (verdict instanceof CliError) throw verdict;
       if (!context.json) context.out(`${context.paint("green", "settled")}: ${verdict}\n`);
@@ -42,7 +42,7 @@ export async function failResource(
   });
 }
 
-/** The one running instance that is meant, if the cluster would recover it. */
+/** Selects the one running instance to fail. Throws if the cluster would not recover it. */
 function theInstance(
   status: StatusReport,
   target: string,

@@ -12,7 +12,7 @@ const load = () => import("./resource-command.ts");
 
 const ROLE = ["--role <role>", "Promoted: move only the promoted instance of a clone"] as const;
 
-/** `paceline resource …`: verbs as in crmsh. Each sets or takes back an override. */
+/** `paceline resource …`, with the verbs of crmsh. Most set or remove an override. */
 export function addResourceCommands(program: Command, maker: CommandMaker): void {
   const resource = commandGroup(program, "resource", "move, stop, start and repair resources");
   const add = (
@@ -85,7 +85,7 @@ type Add = (
   options?: readonly OptionSpec[],
 ) => Command;
 
-/** For those who write or debug agents. */
+/** Adds the commands for developing and debugging agents. */
 function addAgentVerbs(add: Add): void {
   add(
     "trace <resource> <on|off>",

@@ -24,7 +24,10 @@ export interface PlaceOptions extends OverrideOptions {
 
 type Id = string | undefined;
 
-/** Moves to a node; without one away from where it is, which is a ban (crm_resource --move). */
+/**
+ * Moves a resource to a node. Without a node, bans it from its current one, like `crm_resource
+ * --move`.
+ */
 export async function migrate(
   context: CliContext,
   id: Id,
@@ -61,7 +64,7 @@ export async function ban(
   });
 }
 
-/** Takes migrate and ban back. */
+/** Removes migrate and ban overrides. */
 export async function clear(context: CliContext, id: Id, options: PlaceOptions): Promise<ExitCode> {
   return await withReport(context, async (client, report) => {
     const found = report.overrides.filter(
@@ -101,7 +104,9 @@ export async function stop(
   });
 }
 
-/** Takes a stop back; where the definition keeps it stopped, starts it against the definition. */
+/**
+ * Removes a stop override, or sets a start override if the definition keeps the resource stopped.
+ */
 export async function start(
   context: CliContext,
   id: Id,
@@ -133,7 +138,7 @@ export async function start(
   });
 }
 
-/** A stop that ends by itself even if this command is killed halfway. */
+/** Stops and starts a resource. The stop override expires in case this command is killed. */
 export async function restart(
   context: CliContext,
   id: Id,
@@ -155,7 +160,7 @@ export async function restart(
     try {
       await setOverride(quiet, client, wish, stopOptions, isStopped(target));
     } catch (error) {
-      // A restart means that it should run: what does not stop now must not be stopped later.
+      // The resource is meant to run, so a stop that failed now must not take effect later.
       await client.request({ method: "override-remove", ids: [stopId] }).catch(() => {
         const until = `it ends by itself in ${timeoutMs / 500} s`;
         context.err(`${target} may stay stopped (${until}): paceline resource start ${target}\n`);
@@ -188,7 +193,7 @@ export async function maintain(
   return await setFor(context, "maintenance", id, options);
 }
 
-/** Takes unmanage and maintenance back. */
+/** Removes unmanage and maintenance overrides. */
 export async function manage(
   context: CliContext,
   id: Id,
@@ -254,7 +259,7 @@ async function setFor(
   });
 }
 
-/** What was set for a resource outlives it, and is taken back all the same. */
+/** An override remains after its resource is deleted, and must still be removable. */
 function isDefined(report: StatusReport, target: string): boolean {
   return rowsOf(report, target).some((row) => !row.orphan);
 }
@@ -266,7 +271,9 @@ async function withReport(
   return await withClient(context, async (client) => use(client, await currentStatus(client)));
 }
 
-/** A ban beats a move to the same node: the newer wish is the one that counts. */
+/**
+ * A ban and a move for the same node conflict. Removes the older one so that the newer one wins.
+ */
 async function dropContradiction(
   context: CliContext,
   client: ControlClient,
@@ -288,7 +295,7 @@ function roleOf(options: PlaceOptions): { readonly role?: string } {
   return role === "Started" ? {} : { role };
 }
 
-/** Pacemaker's old words are understood. */
+/** Includes Pacemaker's legacy role names. */
 const ROLES: Readonly<Record<string, string>> = {
   promoted: "Promoted",
   master: "Promoted",
@@ -297,7 +304,7 @@ const ROLES: Readonly<Record<string, string>> = {
   started: "Started",
 };
 
-/** The one node where it is now; anything else needs a word from the operator. */
+/** The only node on which the resource is active. Throws if there are none or several. */
 function theNode(target: string, nodes: readonly string[]): string {
   const [only, second] = nodes;
   if (only === undefined) {

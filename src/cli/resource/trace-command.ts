@@ -22,10 +22,10 @@ export interface TraceOptions extends OverrideOptions {
   readonly operation?: string;
 }
 
-/** Long enough to catch what goes wrong at night. */
+/** Long enough to catch a failure that occurs at night. */
 const EXPIRES_MS = 24 * 3_600_000;
 
-/** What agents are called with, as far as it concerns a resource that runs. */
+/** The operations that can be traced. */
 const OPERATIONS: readonly string[] = [
   ...["start", "stop", "monitor", "promote", "demote", "notify"],
   ...["migrate_to", "migrate_from", "reload", "reload-agent"],
@@ -79,7 +79,10 @@ export async function traceResource(
   });
 }
 
-/** What the name means; a trace outlives its resource, and is taken back all the same. */
+/**
+ * Resolves a name to resources. A trace remains after its resource is deleted, and must still be
+ * removable.
+ */
 function namesOf(status: StatusReport, target: string): string[] {
   const names = [...new Set(rowsOf(status, target).map(({ resource }) => resource))].sort();
   if (names.length > 0) return names;
@@ -87,7 +90,9 @@ function namesOf(status: StatusReport, target: string): string[] {
   throw unknownResource(status, target);
 }
 
-/** Both the daemon here and the coordinator must know what a trace is, or nobody would be reminded. */
+/**
+ * Both the local daemon and the DC must support traces, or status would not list the active trace.
+ */
 function directoryOf({ node, dc, nodes, traceDirectory }: StatusReport): string {
   const coordinator = nodes.find(({ name }) => name === dc);
   const isKnown = coordinator === undefined || !isOlder(coordinator);

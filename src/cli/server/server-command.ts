@@ -60,7 +60,7 @@ export async function takeOutServer(
   });
 }
 
-/** Who takes out the last one should know at once. */
+/** Warns if taking this server out leaves the service with too few. */
 function tellShortage(
   { out, paint }: CliContext,
   { name, working, quorum, servers }: ServiceReport,
@@ -78,7 +78,7 @@ export async function enableServer(context: CliContext, name: string): Promise<E
     const report = await currentStatus(client);
     const taken = report.overrides.filter(({ kind }) => isServerOverride(kind));
     const found = serversOf(report, name).map(({ target }) => target);
-    // What was set for a server outlives it in the definition.
+    // An override remains after its server is removed from the definition.
     const meant = taken.filter(({ target }) => {
       return target === name || target.endsWith(`/${name}`) || found.includes(target);
     });
@@ -101,8 +101,8 @@ interface KnownServer {
 }
 
 /**
- * `web1` means the server in every service that has it, `web/web1` that of one, and an address all that are there: a
- * host that is to be rebooted may serve several ports.
+ * `web1` selects that server in every service, and `web/web1` in one. An address selects all
+ * servers at that address, since a host that is to be rebooted may serve several ports.
  */
 function serversOf({ services = [] }: StatusReport, name: string): KnownServer[] {
   return services

@@ -26,7 +26,10 @@ function namesOf(report: StatusReport, kind: string): readonly string[] {
   return [...new Set(servers.map(({ name }) => name))];
 }
 
-/** One name per line. Without a daemon there are none, and no error either: pressing Tab must not print one. */
+/**
+ * Prints one name per line. Prints nothing without a daemon, because pressing Tab must not show an
+ * error.
+ */
 export async function completeNames(context: CliContext, kind: string): Promise<ExitCode> {
   try {
     const report = await withClient(context, (client) =>

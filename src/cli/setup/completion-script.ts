@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import { helpTopics } from "../common/help-topics.ts";
 
-/** What comes at the place of an argument, by the argument's name in the program. */
+/** The source of completions for each argument name. */
 const SOURCES: Readonly<Record<string, "nodes" | "resources" | "servers" | "files" | "classes">> = {
   node: "nodes",
   resource: "resources",
@@ -40,7 +40,7 @@ function entries(command: Command, path: readonly string[]): Entry[] {
   return [[path.join(" "), words, args], ...below];
 }
 
-/** Options after which a value stands, which is no argument. */
+/** The options that take a value, which must not be counted as an argument. */
 function valuedOptions(command: Command): string[] {
   const own = command.options.filter((option) => option.required);
   const names = own.flatMap(({ long, short }) => [long, short]).filter((name) => name != null);

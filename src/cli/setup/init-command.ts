@@ -21,7 +21,9 @@ export interface InitOptions {
   readonly directory?: string;
 }
 
-/** `paceline init`: writes a first definition; asks a person for what the options don't say. */
+/**
+ * `paceline init`: writes a first definition, and prompts for values that the options do not give.
+ */
 export async function initCommand(context: CliContext, options: InitOptions): Promise<ExitCode> {
   const { directory = "/etc/paceline" } = options;
   if (options.join !== undefined) {
@@ -63,7 +65,7 @@ async function readNodes(context: CliContext, options: InitOptions): Promise<Nam
   while (given.length < least) {
     given.push(await askFor(context, "--node", `Node ${given.length + 1} as name=address`));
   }
-  // A person who named none beforehand is asked for all of them.
+  // Without any --node option, prompt for all nodes.
   while (context.interactive && options.twoNode !== true && options.node === undefined) {
     const question = `Node ${given.length + 1} as name=address (empty: these are all)`;
     const answer = await askOptional(context, question);
@@ -95,7 +97,10 @@ const TIE_BREAKER_QUESTION = {
   ping: "Addresses to ping, separated by commas (the gateway's)",
 } as const;
 
-/** What a choice needs beside itself. Where nobody can be asked, the template says where to fill in. */
+/**
+ * Reads the witness or tie-breaker that the choice needs. Without a terminal, the template marks
+ * the value to fill in.
+ */
 async function readDecider(
   context: CliContext,
   options: InitOptions,
@@ -136,12 +141,14 @@ async function askOptional(context: CliContext, question: string): Promise<strin
   return context.interactive ? (await context.ask(`${question}: `)).trim() : undefined;
 }
 
-/** Until there is an answer: without it the definition would not load. */
+/**
+ * Repeats the prompt until it is answered, because the definition would not load without the value.
+ */
 async function askIfPossible(context: CliContext, question: string): Promise<string | undefined> {
   return context.interactive ? await askFor(context, "", question) : undefined;
 }
 
-/** Writes a definition that was made for somebody; an existing one is somebody's work. */
+/** Writes a generated definition. Never overwrites an existing file. */
 async function writeNewFile(context: CliContext, file: string, text: string): Promise<void> {
   try {
     await writeFile(file, text, { flag: "wx", mode: hasSecrets(text) ? 0o600 : 0o644 });

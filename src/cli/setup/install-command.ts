@@ -21,8 +21,8 @@ export interface InstallOptions extends YesOptions {
 }
 
 /**
- * `paceline install`: puts agents, service, example definition, completion and a new key in place.
- * May be repeated: what is right is left alone, a key is never replaced, a definition never touched.
+ * `paceline install`: installs agents, units, examples, completion and a new key. It is idempotent,
+ * never replaces a key, and never changes a definition.
  */
 export async function installCommand(
   context: CliContext,
@@ -47,7 +47,7 @@ export async function installCommand(
   return results.some((each) => each.warning !== undefined) ? EXIT.failed : EXIT.ok;
 }
 
-/** Who installs on a machine that has served alone has its services enabled, as a rule. */
+/** On a machine that ran standalone, the services are usually still enabled at boot. */
 async function showBootServices(context: CliContext, root: string): Promise<void> {
   const file = join(root, DEFAULT_DEFINITION);
   if (!existsSync(file)) return;
@@ -78,7 +78,7 @@ function showResults(context: CliContext, results: readonly StepResult[]): void 
   }
 }
 
-/** Hundreds of files of the program itself are one line; the others are what an operator looks for. */
+/** Collapses the program's hundreds of files into one line. */
 function withoutModules(results: readonly StepResult[]): StepResult[] {
   const inside = results.filter((each) => PROGRAM_FILE.test(each.path));
   const rest = results.filter((each) => !PROGRAM_FILE.test(each.path));
@@ -108,7 +108,10 @@ Next:
 `,
 };
 
-/** Of a distribution's package, which has put all in place and takes it away. */
+/**
+ * Throws if this copy came from a distribution package, whose files only the package manager may
+ * change.
+ */
 export function refuseForPackage(next: string): void {
   if (!packageRoot().startsWith("/usr/lib/paceline/")) return;
   const message =
@@ -122,7 +125,7 @@ const AFTER_PACKAGE: Readonly<Record<InstallRole, string>> = {
     "copy the cluster's key to /etc/paceline/arbiter.key, and: systemctl enable --now paceline-arbiter",
 };
 
-/** Does what only root may do; other users get an error. */
+/** Runs `work`, and adds a hint to use sudo if it fails for lack of permission. */
 export function asRoot<Result>(command: string, work: () => Result): Result {
   try {
     return work();

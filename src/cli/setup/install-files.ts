@@ -12,7 +12,7 @@ import { dirname, join } from "node:path";
 import { replaceFile } from "../../io/storage/atomic-file.ts";
 import { isLauncher } from "./launch-command.ts";
 
-/** One thing that an installation puts in place. Paths are those on the installed machine. */
+/** One item to install. Paths are those on the target machine. */
 export type InstallStep =
   | { readonly kind: "directory"; readonly path: string; readonly mode: number }
   | {
@@ -23,7 +23,7 @@ export type InstallStep =
       readonly note?: string;
     }
   | { readonly kind: "link"; readonly path: string; readonly target: string }
-  /** A script by which people call a program; earlier releases put a link there. */
+  /** A wrapper script for a program. Earlier releases installed a symbolic link instead. */
   | { readonly kind: "launcher"; readonly path: string; readonly text: string }
   /** Made once, never replaced: `create` gets the path. */
   | {
@@ -37,11 +37,11 @@ export interface StepResult {
   readonly path: string;
   readonly outcome: "created" | "updated" | "unchanged";
   readonly note?: string;
-  /** Something that a person must mend. */
+  /** A problem that the operator must fix. */
   readonly warning?: string;
 }
 
-/** Does one step below `root`, or only says what it would do. */
+/** Applies one step below `root`. A dry run only returns the outcome. */
 export function carryOutStep(step: InstallStep, root: string, dryRun: boolean): StepResult {
   const at = join(root, step.path);
   switch (step.kind) {
@@ -81,7 +81,7 @@ function fileStep(
   }
   if (!dryRun) {
     mkdirSync(dirname(at), { recursive: true });
-    // An agent that is being replaced may be running: it keeps the old file, the next run has the new.
+    // The replacement is atomic, so a running agent keeps reading the old file.
     replaceFile(at, step.content, { mode: step.mode });
   }
   return { path: step.path, outcome: stat === undefined ? "created" : "updated", ...note };

@@ -20,12 +20,12 @@ export const NODE_UNITS = [
 ] as const;
 const KEY_NOTE = "the same file belongs on every node";
 
-/** What a machine is to be: a node of a cluster, or an arbiter, which runs nothing. */
+/** The machine's role: a cluster node, or an arbiter, which runs no resources. */
 export type InstallRole = "node" | "arbiter";
 
 export type Step = InstallStep | TreeStep;
 
-/** All that an installation consists of, in order. */
+/** The steps of an installation, in order. */
 export function installSteps(
   cli: Command,
   prefix: string,
@@ -75,7 +75,7 @@ function createKey(path: string): void {
   if ("problem" in made) throw new CliError("KEY_FILE", made.problem.message, made.problem.hint);
 }
 
-/** The package that this file belongs to; both src/ and dist/ are three levels below it. */
+/** The root of this package, three levels above this file's directory in both src/ and dist/. */
 export function packageRoot(): string {
   return resolve(dirname(fileURLToPath(import.meta.url)), "../../..");
 }
@@ -96,14 +96,14 @@ function programStep(source: string, home: string): TreeStep {
   return { kind: "tree", path: home, files: programFiles(source, home) };
 }
 
-/** All that runs, with the Node.js that a package brings along. */
+/** The files needed at run time, including a bundled Node.js. */
 export function programFiles(source: string, home: string): FileStep[] {
   const files = ["bin", "dist", "agents", "etc", "systemd"].flatMap((folder) =>
     treeSteps(join(source, folder), `${home}/${folder}`),
   );
   const modules = runtimeModules(source).flatMap((name) => {
     const steps = treeSteps(join(source, "node_modules", name), `${home}/node_modules/${name}`);
-    // Commands of theirs, which nobody calls here.
+    // The dependencies' executables and man pages are not needed.
     return steps.filter(({ path }) => !/\/node_modules\/[^/]+\/(bin|man)\//.test(path));
   });
   const shipped = files.filter(({ path }) => !path.startsWith(`${home}/dist/tools/`));
@@ -113,7 +113,7 @@ export function programFiles(source: string, home: string): FileStep[] {
   return [...shipped, ...modules, ...metadata];
 }
 
-/** The packages that run time needs: dependencies, theirs, and so on. npm keeps them flat. */
+/** The transitive runtime dependencies. npm installs them in a flat directory. */
 function runtimeModules(source: string): string[] {
   const found = new Set<string>();
   const visit = (directory: string): void => {
@@ -134,16 +134,17 @@ function runtimeModules(source: string): string[] {
 export function agentSteps(source: string): FileStep[] {
   const helpers = `${AGENT_DIR}/helpers/`;
   const steps = treeSteps(join(source, "agents"), AGENT_DIR);
-  // The helpers are no agents: they stay with the program, which they run.
+  // The helpers are not agents. They stay with the program, which they run.
   return steps
     .filter((step) => !step.path.startsWith(helpers))
     .map((step) =>
-      // Agents are programs whatever the file modes in a copied tree are; their library is not.
+      // Agents must be executable even if a copy lost the file modes. Their library is left as it
+      // is.
       !step.path.startsWith(`${AGENT_DIR}/lib/`) ? { ...step, mode: 0o755 } : step,
     );
 }
 
-/** npm has made links for its own packages, and wants to find them when it removes those. */
+/** An npm installation keeps its symbolic links, because npm expects them when it uninstalls. */
 function commandStep(
   path: string,
   program: ProgramName,
@@ -178,7 +179,7 @@ export function completionStep(cli: Command, prefix: string): FileStep {
   };
 }
 
-/** As examples beside it: the definition itself is the operator's. */
+/** Only examples are installed. The definition belongs to the operator. */
 function exampleSteps(source: string): InstallStep[] {
   return treeSteps(join(source, "etc"), `${CONFIG_DIR}/examples`);
 }
@@ -204,7 +205,7 @@ export function treeSteps(from: string, to: string): FileStep[] {
     });
 }
 
-/** Programs whatever the file modes in a copied tree are. */
+/** Files that must be executable even if a copy lost the file modes. */
 const PROGRAM = /\/dist\/(cli|daemon)\/main\.js$|\/agents\/helpers\/[^/]+$/;
 
 function fileStep(source: string, path: string): FileStep {

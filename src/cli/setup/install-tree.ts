@@ -20,13 +20,16 @@ export interface TreeStep {
   readonly files: readonly FileStep[];
 }
 
-/** So many earlier releases stay: a daemon that was not restarted yet runs agents from its own. */
+/**
+ * The number of earlier releases to keep. A daemon that has not restarted yet still runs agents
+ * from its own release.
+ */
 const KEPT = 2;
 
 /**
- * Puts the files in place all at once: the path is a link to a directory of the release, and
- * moves on when that is complete. Node loads a program's modules by its real path, so nothing that runs, or
- * begins to run, meanwhile gets files of two releases.
+ * Installs the files atomically: the path is a symbolic link that switches to the new release's
+ * directory once that is complete. Node.js loads modules by their real path, so no process mixes
+ * files of two releases.
  */
 export function carryOutTree(
   { path: home, files }: TreeStep,
@@ -68,7 +71,7 @@ function pointTo(link: string, name: string): void {
   const temporary = `${link}.new`;
   rmSync(temporary, { force: true });
   symlinkSync(name, temporary);
-  // A link cannot take the place of a directory, which earlier releases of paceline made.
+  // Earlier releases installed a directory here, and rename(2) cannot replace it with a link.
   if (found?.isDirectory() === true) {
     rmSync(`${link}-earlier`, { recursive: true, force: true });
     renameSync(link, `${link}-earlier`);

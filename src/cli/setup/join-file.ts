@@ -9,7 +9,7 @@ import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { asRoot } from "./install-command.ts";
 
-/** What a further node of a new cluster needs: one file to carry, which holds the secret. */
+/** Everything that another node needs to join a new cluster, including the secret key. */
 interface JoinFile {
   readonly "paceline-join": typeof JOIN_FORMAT;
   readonly cluster: string;
@@ -50,14 +50,14 @@ Next:
 `);
 }
 
-/** On a further node: puts in place what the first one wrote. May be repeated. */
+/** Installs the definition and key from a join file. It is idempotent. */
 export function joinCluster(context: CliContext, file: string, directory: string): void {
   const { cluster, key, definition } = readJoinFile(file);
   asRoot("init --join", () => {
     mkdirSync(directory, { recursive: true, mode: 0o755 });
     const file = join(directory, "cluster.yaml");
     const keyFile = join(directory, "key");
-    // Without a definition the key there is one that `paceline install` made, and nobody has used.
+    // Without a definition, any existing key is an unused one from `paceline install`.
     if (existsSync(file)) putNew(keyFile, key, 0o600);
     else replaceFile(keyFile, key, { mode: 0o600, lasting: true });
     putNew(file, definition);
@@ -87,7 +87,7 @@ function readJoinFile(file: string): JoinFile {
   throw new CliError("JOIN_FILE", `${file} is damaged: ${problem}`, "copy it again");
 }
 
-/** Empty for what is not an object. */
+/** Returns an empty object unless the text is a JSON object. */
 function parseJson(bytes: Uint8Array): Readonly<Record<string, unknown>> {
   try {
     const found: unknown = JSON.parse(decodeWritten(bytes) ?? "");
@@ -103,7 +103,7 @@ function problemOf(definition: string): string | undefined {
   return diagnostics.find(({ severity }) => severity === "error")?.message;
 }
 
-/** Never in the place of something else: that may be another cluster's. */
+/** Never overwrites a different file, which may belong to another cluster. */
 function putNew(path: string, text: string, mode = hasSecrets(text) ? 0o600 : 0o644): void {
   if (!existsSync(path)) replaceFile(path, text, { mode, lasting: true });
   else if (readFileSync(path, "utf8") !== text) {

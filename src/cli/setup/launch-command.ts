@@ -5,8 +5,8 @@ import { join } from "node:path";
 export type ProgramName = "cli" | "daemon";
 
 /**
- * How a program of `home` is started: the interpreter that runs now, its flags and the first file. A
- * service has another PATH than a person, and finds another Node.js there, or none (nvm).
+ * The command line that starts a program in `home`: interpreter, flags and entry file. It names the
+ * current interpreter, because a service's PATH may lead to a different Node.js or to none (nvm).
  */
 export function startOf(
   program: ProgramName,
@@ -27,7 +27,7 @@ function interpreterOf(source: string, home: string): string {
 
 const MARK = "# Written by `paceline install`.";
 
-/** For people, who call a program by its name. */
+/** The wrapper script that is installed on the PATH. */
 export function launcherText(start: string): string {
   return `#!/bin/sh\n${MARK}\nexec ${start} "$@"\n`;
 }
@@ -36,7 +36,7 @@ export function isLauncher(text: string): boolean {
   return text.includes(MARK);
 }
 
-/** A unit as it lies in this package, for the place where the program is. */
+/** Rewrites the paths in a shipped unit file for the installation directory. */
 export function unitText(
   text: string,
   source: string,

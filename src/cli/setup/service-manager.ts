@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 
-/** A stop moves all resources away first: as long as the unit's own TimeoutStopSec=. */
+/** Matches the unit's TimeoutStopSec=, since a stop first moves all resources away. */
 const STOP_MAX_MS = 30 * 60_000;
 
 /** Whether this machine runs under systemd (sd_booted(3)). */

@@ -27,10 +27,10 @@ export interface UninstallOptions extends YesOptions {
 
 const UNITS = [...NODE_UNITS, "paceline-arbiter.service"] as const;
 
-/** What belongs to the cluster and its operator: it stays, unless all is to go. */
+/** Configuration and state, which only --purge removes. */
 const PRECIOUS = [CONFIG_DIR, "/var/lib/paceline", "/var/lib/paceline-arbiter"];
 
-/** `paceline uninstall`: stops the service and takes away what `paceline install` has put in place. */
+/** `paceline uninstall`: stops the service and removes the files of `paceline install`. */
 export async function uninstallCommand(
   context: CliContext,
   options: UninstallOptions,
@@ -68,7 +68,7 @@ function showRemoved(
   else if (kept.length > 0) context.out("paceline uninstall --purge removes these too\n");
 }
 
-/** Without its daemon a node can keep nothing: what runs here goes to the others, or stops. */
+/** Stopping the daemon moves or stops this node's resources, so this asks first. */
 async function stopServices(context: CliContext, yes: boolean): Promise<boolean> {
   const active: string[] = [];
   for (const unit of UNITS) if (await systemctl("is-active", "--quiet", unit)) active.push(unit);
@@ -89,7 +89,7 @@ async function stopServices(context: CliContext, yes: boolean): Promise<boolean>
   return true;
 }
 
-/** Paths of all that an installation may have left, in any release. */
+/** The paths that any release may have installed. */
 function installedPaths(root: string, prefix: string): string[] {
   const commands = ["paceline", "pacelined"].map((name) => `${prefix}/bin/${name}`);
   const lib = `${prefix}/lib`;
@@ -112,7 +112,7 @@ function installedPaths(root: string, prefix: string): string[] {
   ];
 }
 
-/** A launcher, or the link of an earlier release. What npm has linked, npm removes. */
+/** Whether the path is a launcher or an earlier release's link. npm removes its own links. */
 function isOurs(path: string): boolean {
   const stat = lstatSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return false;
@@ -121,7 +121,7 @@ function isOurs(path: string): boolean {
     : isLauncher(readFileSync(path, "utf8"));
 }
 
-/** Directories that the installation made on the way, as far as nothing else is in them. */
+/** Removes the empty parent directories that the installation created. */
 function removeEmptyParents(root: string, prefix: string, path: string): void {
   const stays = ["/", "/etc", "/run", "/usr/lib", "/var/lib", "/etc/systemd/system"];
   const ofPrefix = ["bin", "lib", "share"].map((name) => `${prefix}/${name}`);

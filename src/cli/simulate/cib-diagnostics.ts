@@ -1,7 +1,7 @@
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
 import type { CliContext } from "../common/cli-context.ts";
 
-/** Tells what is doubtful in a file, one line each, as compilers do. */
+/** Prints one line per diagnostic, in compiler format. */
 export function reportDiagnostics(
   context: CliContext,
   file: string,

@@ -8,12 +8,12 @@ import { decodeWritten } from "../../core/written-text.ts";
 import { type DecodedXml, decodeXml } from "../../core/xml/xml-encoding.ts";
 import { CliError } from "../common/cli-error.ts";
 
-/** Of a cluster with thousands of resources; a small file must not become gigabytes. */
+/** Enough for thousands of resources, but stops a small archive from expanding to gigabytes. */
 const TEXT_MAX = 512 * 1024 * 1024;
 
 /**
- * Reads a CIB file as it comes: in any encoding that it names, and packed, as Pacemaker keeps what its
- * scheduler was given (pe-input-*.bz2).
+ * Reads a CIB file in its declared encoding. It may be compressed, like Pacemaker's scheduler
+ * inputs (pe-input-*.bz2).
  */
 export function readCibText(path: string): DecodedXml {
   const hint = "cibadmin --query > cib.xml makes one";
@@ -21,7 +21,7 @@ export function readCibText(path: string): DecodedXml {
   return { ...decoded, text: withoutPrompts(decoded.text) };
 }
 
-/** Copied from a terminal there are a command before it and a prompt after it; lines keep their numbers. */
+/** Strips the command and prompt around a CIB copied from a terminal, preserving line numbers. */
 function withoutPrompts(text: string): string {
   const [, before = "", cib = "", after = ""] =
     /^([^<>]*)(<.*<\/cib>\s*)([^<>]*)$/s.exec(text) ?? [];
@@ -30,13 +30,14 @@ function withoutPrompts(text: string): string {
 }
 
 /**
- * Reads another manager's text, packed or not, as people and Windows save it. `err` is told where letters are
- * only guessed.
+ * Reads another manager's file, which may be compressed or in a Windows encoding. Warns through
+ * `err` if the encoding is guessed.
  */
 export function readForeignText(path: string, err: (text: string) => void): string {
   const bytes = unpack(path, readBytes(path));
   const text = decodeWritten(bytes) ?? guessed(path, bytes, err);
-  // What terminals, web pages and exports add: colours, blanks that do not break, NUL after a text.
+  // Clean up text from terminals, web pages and exports: colour codes, non-breaking spaces and
+  // trailing NULs.
   return stripVTControlCharacters(text)
     .replace(/\r\n?/g, "\n")
     .replace(/[^\P{Cc}\t\n]/gu, "")
@@ -53,7 +54,7 @@ function guessed(path: string, bytes: Uint8Array, err: (text: string) => void): 
   return text;
 }
 
-/** Another manager's file is named, with what reads it. */
+/** Throws if the file is in another format, and names the command that reads it. */
 export function refuseOtherKind(path: string, text: string, importer: string): void {
   if (isOwnDefinition(text)) {
     const hint = `paceline config check ${path}`;

@@ -4,16 +4,18 @@ import type { AgentName, PolicyDefinition } from "../../model/definition/policy-
 import type { NodeReport } from "../../policy/outcome/report.ts";
 import { reportOf } from "../../policy/outcome/simulation.ts";
 
-/** What a simulated cluster has, by the names that the flags of a simulation may use. */
+/** The names that the what-if flags may refer to. */
 export interface KnownNames {
   readonly nodes: ReadonlyMap<string, NodeReport["kind"]>;
-  /** Primitives and instances, also those that only a history tells of, each with its agent. */
+  /**
+   * The agent of each primitive and instance, including those found only in the operation history.
+   */
   readonly resources: ReadonlyMap<string, AgentName>;
   /** Tickets that a constraint needs, or whose state is known. */
   readonly tickets: readonly string[];
 }
 
-/** Collects the names; the time decides by the rules of the definition what there is. */
+/** Collects the names. `nowSeconds` is used to evaluate the definition's rules. */
 export function knownNames(
   definition: PolicyDefinition,
   status: ClusterStatus,
@@ -42,7 +44,7 @@ export function knownNames(
   };
 }
 
-/** Takes `class:provider:type` or `class:type` apart, as reports have it. */
+/** Parses `class:provider:type` or `class:type`. */
 function agentNameOf(text: string): AgentName {
   const [agentClass = "", ...rest] = text.split(":");
   const [provider, type] = rest.length > 1 ? rest : [undefined, rest[0]];

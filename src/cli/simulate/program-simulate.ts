@@ -3,7 +3,7 @@ import type { CommandMaker, OptionSpec } from "../common/command-maker.ts";
 import { collect } from "../common/program-options.ts";
 import type { SimulateOptions } from "./simulate.ts";
 
-/** Which CIB to simulate, and what is to be otherwise in it. */
+/** The options that select a CIB and apply what-if changes to it. */
 export const SIMULATED: readonly OptionSpec[] = [
   ["--cib <file>", "a Pacemaker CIB, status section included"],
   ["--at <time>", "plan for this time (ISO 8601; default: the time in the CIB, or now)"],
@@ -30,7 +30,7 @@ const OPTIONS: readonly OptionSpec[] = [
   ["--batch", "read lines of JSON ({cib, at}) and answer each with a line of JSON"],
 ];
 
-/** What shows without doing: simulate. */
+/** `paceline simulate`. */
 export function addSimulateCommands(program: Command, maker: CommandMaker): void {
   maker.add<SimulateOptions>(
     program,

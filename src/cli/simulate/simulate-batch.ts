@@ -6,7 +6,10 @@ import type { CliContext } from "../common/cli-context.ts";
 import { readSimulationInput } from "./simulate-input.ts";
 import { simulationJson } from "./simulate-json.ts";
 
-/** A line `{"cib": path, "at": time or null}` in, a line of JSON out, until the input ends. */
+/**
+ * Reads lines of the form `{"cib": path, "at": time or null}`, and writes one line of JSON for
+ * each.
+ */
 export async function simulateBatch(
   context: CliContext,
   input: NodeJS.ReadableStream,
@@ -16,7 +19,7 @@ export async function simulateBatch(
   }
 }
 
-/** Whatever goes wrong with one line is its answer: the next one is still served. */
+/** An error becomes that line's result, so that the batch continues. */
 function answer(line: string, now: number): unknown {
   try {
     const { cib, at } = JSON.parse(line) as { cib?: unknown; at?: unknown };

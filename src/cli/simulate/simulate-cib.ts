@@ -11,13 +11,13 @@ import { knownNames } from "./known-names.ts";
 import { readSimulationInput } from "./simulate-input.ts";
 import { parseWhatIfs, requireNode, type WhatIfOptions } from "./what-if-options.ts";
 
-/** Which CIB, as of when, and with what changed. */
+/** The CIB file, the simulated time and the what-if changes. */
 export interface CibOptions extends WhatIfOptions {
   readonly cib: string;
   readonly at?: string;
 }
 
-/** Reads a CIB, tells what is doubtful in it, makes the changes and simulates. */
+/** Reads a CIB, prints its diagnostics, applies the what-if changes and simulates. */
 export function simulateCib(
   context: CliContext,
   options: CibOptions,
@@ -31,7 +31,7 @@ export function simulateCib(
   return simulate(plan, definition, applyWhatIfs(status, changes, seconds), now, explain);
 }
 
-/** Tells why a simulated plan has a resource where it has it, or why not on a node. */
+/** Explains a resource's placement in a simulated plan, optionally for one node. */
 export function printExplanation(
   context: CliContext,
   simulation: Simulation,

@@ -8,7 +8,6 @@ import { parseDateTime } from "../../policy/rules/date-time.ts";
 import { CliError } from "../common/cli-error.ts";
 import { readCibText, refuseOtherKind } from "./cib-text.ts";
 
-/** What a simulation starts from. */
 export interface SimulationInput {
   readonly definition: PolicyDefinition;
   readonly status: ClusterStatus;
@@ -16,7 +15,7 @@ export interface SimulationInput {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** A CIB that can be used, or an error that says why not. */
+/** Reads a CIB, and throws if it is unusable. */
 export function readUsableCib(path: string): UsableCib {
   const { text, problem } = readCibText(path);
   const cib = readCib(text);
@@ -42,7 +41,7 @@ function unreadable(problem: string): Diagnostic {
 
 type UsableCib = CibResult & Required<Pick<CibResult, "definition" | "status">>;
 
-/** Reads a CIB. The time is what was asked for, else what the CIB says, else now. */
+/** Reads a CIB. The simulated time is `at`, else the CIB's execution date, else now. */
 export function readSimulationInput(
   path: string,
   at: string | undefined,

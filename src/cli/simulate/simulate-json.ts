@@ -2,7 +2,7 @@ import type { PlanAction } from "../../model/reports/plan.ts";
 import type { ClusterReport } from "../../policy/outcome/report.ts";
 import type { Simulation } from "../../policy/outcome/simulation.ts";
 
-/** A simulation as programs read it: the contract of DESIGN 10 and 11. */
+/** The output of `simulate --json`, a stable format. */
 export function simulationJson({ before, plan, after }: Simulation): unknown {
   return {
     summary: plan.summary,

@@ -17,7 +17,7 @@ export interface SimulateOptions extends WhatIfOptions {
   readonly explain?: string;
 }
 
-/** `paceline simulate`: what the engine would do with a Pacemaker CIB, and what comes of it. */
+/** `paceline simulate`: shows the plan for a Pacemaker CIB and its outcome. */
 export async function simulateCommand(
   context: CliContext,
   options: SimulateOptions,

@@ -14,14 +14,14 @@ export interface WhatIfOptions {
   readonly quorum?: string;
 }
 
-/** Whether anything is to be otherwise than it is. */
+/** Whether any what-if flag was given. */
 export function givenWhatIfs(options: WhatIfOptions): boolean {
   const { nodeFail, nodeUp, standby, opFail, ticket, utilization, quorum } = options;
   const given = [nodeFail, nodeUp, standby, opFail, ticket, utilization, quorum];
   return given.some((each) => each !== undefined);
 }
 
-/** Reads the flags. What the cluster does not have is an error: it would change nothing. */
+/** Parses the flags. An unknown name is an error, since the flag would silently have no effect. */
 export function parseWhatIfs(options: WhatIfOptions, names: () => KnownNames): WhatIf[] {
   if (!givenWhatIfs(options)) return [];
   const known = names();
@@ -51,7 +51,7 @@ function checkNode(change: WhatIf, { nodes }: KnownNames): void {
   }
 }
 
-/** A node that is asked about must be known: nothing could be said of another. */
+/** Throws for an unknown node, with a suggestion. */
 export function requireNode(name: string, known: readonly string[]): void {
   if (known.includes(name)) return;
   throw new CliError("UNKNOWN_NODE", `there is no node ${name}`, didYouMean(name, known));

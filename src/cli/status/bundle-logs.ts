@@ -9,15 +9,17 @@ import { incidentsOf } from "../../monitoring/incidents.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { shownError } from "../common/cli-error.ts";
 
-/** Before and after an incident. */
+/** The period of logs to collect before and after an incident. */
 const MARGIN_MS: Millis = 10 * 60_000;
-/** Where there was no incident. */
+/** The period of logs to collect if there was no incident. */
 const RECENT_MS: Millis = 60 * 60_000;
 
-/** Logs of a megabyte each are not to crowd the links of the cluster. */
+/**
+ * Limits concurrent requests, so that logs of a megabyte each do not congest the cluster's links.
+ */
 const AT_ONCE = 3;
 
-/** More than a node waits for another one. */
+/** Longer than the daemon's own timeout for a peer's reply. */
 const PATIENCE_MS: Millis = 30_000;
 
 export interface LogSpan {
@@ -26,9 +28,9 @@ export interface LogSpan {
 }
 
 export interface ClusterLog {
-  /** Of all nodes, in the order of their clocks. */
+  /** The logs of all nodes, merged by timestamp. */
   readonly text: string;
-  /** Nodes whose log is not in it, and why. */
+  /** The nodes whose logs are missing. `problems` gives the reasons. */
   readonly missing: readonly string[];
   readonly problems: readonly string[];
 }
@@ -43,13 +45,13 @@ export function logSpan(timeline: readonly TimelineEntry[] = [], now: WallTime):
   return { from: Math.floor(from), to: Math.ceil(to) };
 }
 
-/** Only what this host has: its daemon does not answer. */
+/** Reads only this host's log, for when the daemon does not answer. */
 export async function ownLog({ runDir }: CliContext, span: LogSpan): Promise<ClusterLog> {
   const text = await readLog(runDir, span.from, span.to);
   return { text, missing: [], problems: [] };
 }
 
-/** What the daemons of all nodes logged, each asked through the one of this host. */
+/** Collects the logs of all nodes through the local daemon. */
 export async function clusterLog(
   context: CliContext,
   client: ControlClient,
@@ -60,12 +62,12 @@ export async function clusterLog(
   const stateOf = new Map((status?.nodes ?? []).map(({ name, state }) => [name, state]));
   const others = [...stateOf.keys()].filter((name) => name !== self);
   const answer = await client.request({ method: "log", ...span }).catch(() => undefined);
-  // An older daemon does not know the question.
+  // An older daemon does not support this request.
   const own = answer?.text ?? (await ownLog(context, span)).text;
   const texts = new Map([[self ?? "this node", own]]);
   const problems = new Map<string, string>();
   const ask = async (node: string): Promise<void> => {
-    // Of who is away nobody knows what it can do.
+    // The features of an absent node are unknown.
     const isAway = ["offline", "unclean"].includes(stateOf.get(node) ?? "");
     const missing = status && !isAway ? missingFeature(status, node, "log") : undefined;
     if (missing !== undefined) {
@@ -92,7 +94,7 @@ export async function clusterLog(
   };
 }
 
-/** One log by time; what a log says of itself stands before it. */
+/** Merges the logs by time, with their prefaces first. */
 function merged(texts: ReadonlyMap<string, string>): string {
   const logs = [...texts].map(([node, text]) => ({ node, ...takeApart(text) }));
   const prefaces = logs.flatMap(({ node, preface }) =>

@@ -12,7 +12,7 @@ export interface ExplainOptions extends WhatIfOptions {
   readonly at?: string;
 }
 
-/** `paceline explain RESOURCE [NODE]`: of the live cluster, or of what a CIB makes of itself. */
+/** `paceline explain RESOURCE [NODE]`, for the live cluster or a simulated CIB. */
 export async function explainCommand(
   context: CliContext,
   resource: string,

@@ -6,7 +6,7 @@ import type { ExplainOptions } from "./explain-command.ts";
 import type { ReportOptions } from "./report-command.ts";
 import type { StatusOptions } from "./status-command.ts";
 
-/** What shows: status, explain, history. */
+/** Adds the read-only commands: status, explain, history, report and wait. */
 export function addStatusCommands(program: Command, maker: CommandMaker): void {
   maker.add<StatusOptions>(
     program,

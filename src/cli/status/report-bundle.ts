@@ -22,7 +22,7 @@ import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { DEFAULT_DEFINITION } from "../common/definition-source.ts";
 import { type ClusterLog, clusterLog, logSpan, ownLog } from "./bundle-logs.ts";
 
-/** What was asked of the cluster; undefined: it did not answer that. */
+/** The data collected from the cluster. A field is undefined if its request failed. */
 interface Answers {
   readonly definition?: string | undefined;
   readonly status?: StatusReport | undefined;
@@ -34,7 +34,7 @@ interface Answers {
 
 const EXPLAINED_MAX = 20;
 
-/** `paceline report --bundle FILE`: also where the daemon does not answer, for then it is needed most. */
+/** `paceline report --bundle FILE`. It also works without a daemon, when it is needed most. */
 export async function bundleCommand(
   context: CliContext,
   file: string,
@@ -95,7 +95,7 @@ async function askAll(context: CliContext): Promise<Answers> {
   return { ...answers, definition, logs, problems };
 }
 
-/** Why it is as it is, and what its agent printed last, of everything that is not as it should be. */
+/** Collects the explanation and latest agent output of each resource that has a problem. */
 async function explainTroubled(
   client: ControlClient,
   status: StatusReport | undefined,

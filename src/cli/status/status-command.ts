@@ -31,13 +31,13 @@ export async function statusCommand(
   return options.check === true && wrong ? EXIT.failed : EXIT.ok;
 }
 
-/** Redrawn at least so often, because ages grow though nothing happens. */
+/** The longest time between redraws, which keeps the displayed ages current. */
 const REFRESH_MS = 2_000;
-/** Redrawn at most so often, because a failover makes a hundred events. */
+/** The shortest time between redraws, since a failover produces a burst of events. */
 const PAUSE_MS = 100;
 const RECONNECT_MS = 1_000;
 
-/** Stays until interrupted, and through restarts of the daemon. */
+/** Runs until interrupted, and reconnects when the daemon restarts. */
 async function watchStatus(context: CliContext): Promise<ExitCode> {
   for (;;) {
     try {
@@ -60,7 +60,7 @@ async function watchOne(context: CliContext, client: ControlClient): Promise<voi
   });
   await client.subscribe(() => changed());
   while (!ended) {
-    // Listening starts before the question, so that no change falls between two of them.
+    // Listen before requesting the status, so that no change is missed.
     const nextChange = new Promise<void>((resolve) => {
       changed = resolve;
     });
@@ -71,12 +71,12 @@ async function watchOne(context: CliContext, client: ControlClient): Promise<voi
 }
 
 function show(context: CliContext, report: StatusReport): void {
-  // One line each: a program reads them as they come.
+  // One report per line, so that a program can stream them.
   if (context.json) context.out(`${JSON.stringify(report)}\n`);
   else draw(context, statusView(report, context.paint));
 }
 
-/** From the top left, each line cleared to its end, then all below: no flicker. */
+/** Overwrites the screen line by line instead of clearing it, to avoid flicker. */
 function draw(context: CliContext, text: string): void {
   if (context.json) return;
   context.out(`\u001b[H${text.replaceAll("\n", "\u001b[K\n")}\u001b[J`);

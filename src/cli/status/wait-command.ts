@@ -7,7 +7,7 @@ import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { isWell } from "../common/health-verdict.ts";
 import { settle, settleCalmly } from "../common/settle.ts";
 
-/** `paceline wait [timeout]`; `check`: fails also if the cluster settles without what should run. */
+/** `paceline wait [timeout]`. With `check`, it also fails if a wanted resource is not running. */
 export async function waitCommand(
   context: CliContext,
   timeout = "60s",

@@ -29,7 +29,10 @@ export async function listTickets(context: CliContext): Promise<ExitCode> {
   return EXIT.ok;
 }
 
-/** `paceline ticket grant|revoke|standby|activate TICKET`: shows what comes of it, asks, does it. */
+/**
+ * `paceline ticket grant|revoke|standby|activate TICKET`: shows the consequences and asks for
+ * confirmation first.
+ */
 export async function changeTicket(
   context: CliContext,
   action: TicketAction,
@@ -43,7 +46,8 @@ export async function changeTicket(
       context.err("nothing was changed\n");
       return EXIT.failed;
     }
-    // That it is so already is asked as well: an answer to a change is the word of a quorum.
+    // Send the request even if nothing would change, because only its reply is confirmed by a
+    // quorum.
     const report = await client.request(request);
     if (!context.json) say(context, report);
     const timeoutMs = waitMs(options);

@@ -2,7 +2,7 @@ import type { SummaryRow } from "../../model/reports/plan.ts";
 import { columns } from "../format/columns.ts";
 import { type Paint, plain, type Style } from "../format/paint.ts";
 
-/** What would change, or changes: one line per resource or node. */
+/** Renders planned changes, one line per resource or node. */
 export function changesView(changes: readonly SummaryRow[], paint: Paint): string[] {
   const rows = changes.map((row) => {
     const [action, what, place, reason] = changeCells(row);
@@ -11,7 +11,7 @@ export function changesView(changes: readonly SummaryRow[], paint: Paint): strin
   return columns(rows, "  ");
 }
 
-/** The action, what it is done to, where, and why. */
+/** The action, its target, its location and its reason. */
 export function changeCells(row: SummaryRow): [string, string, string, string] {
   const reason = [row.blocked === true ? "BLOCKED" : "", row.reason ?? ""].join(" ").trim();
   return [row.action, plain(row.resource ?? row.node ?? ""), plain(placeText(row)), plain(reason)];
@@ -34,7 +34,7 @@ function placeText(row: SummaryRow): string {
   const { from, to, fromRole, toRole } = row;
   if (from !== undefined && to !== undefined && from !== to) return `${from} → ${to}`;
   const place = to ?? from ?? row.node;
-  // A start or stop says itself what role it leads to.
+  // The role after a start or stop is obvious.
   const roles =
     row.action !== "start" &&
     row.action !== "stop" &&

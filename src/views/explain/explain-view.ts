@@ -25,11 +25,11 @@ export interface Explained {
   readonly report: ExplainReport;
   readonly status: StatusReport;
   readonly rows: readonly ResourceReport[];
-  /** Only this node is asked about. */
+  /** Limits the explanation to this node. */
   readonly node?: string | undefined;
 }
 
-/** Why here, why not there, why not at all: in words first, then score by score. */
+/** Explains a resource's state and placement, first in sentences and then with scores. */
 export function explainView(explained: Explained, paint: Paint): string {
   const { report, status, rows } = explained;
   const lines: string[] = [];
@@ -55,7 +55,7 @@ export function explainView(explained: Explained, paint: Paint): string {
   return `${lines.join("\n")}\n`;
 }
 
-/** What waits for a fencing waits forever if that is held back or fails. */
+/** Shows held or failed fencing, which blocks the actions that wait for it. */
 function fencingLines({ report, status }: Explained, paint: Paint): string[] {
   const awaited = report.actions.flatMap(({ awaits = [] }) => awaits);
   if (!awaited.some(({ kind }) => kind === "fencing")) return [];
@@ -103,7 +103,7 @@ function graceLines({ grace }: ResourceReport, { transition }: StatusReport): st
       ];
 }
 
-/** The failure for which nothing more is done with a resource; undefined: it is another reason. */
+/** The failure that blocks the resource, if any. */
 function blockingFailure(
   { blocked, failed, nodes }: ResourceReport,
   failures: readonly FailureReport[],
@@ -145,7 +145,7 @@ function overrideLines({ status, rows }: Explained, paint: Paint): string[] {
     );
 }
 
-/** Of a node that is missing with the reason, as status has it. */
+/** A node's state, with the reason if it is offline or unclean. */
 export function stateWords(node: NodeReport | undefined): string | undefined {
   if (node?.state !== "offline" && node?.state !== "unclean") return node?.state;
   const detail = nodeDetail(node);

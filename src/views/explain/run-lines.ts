@@ -5,8 +5,7 @@ import { type Paint, plain } from "../format/paint.ts";
 import { agoText, clockText } from "../format/time-text.ts";
 
 /**
- * How the operations of a resource ended last, and what its agent printed. `briefly`: only of those that
- * failed or printed something.
+ * Renders a resource's latest operation results and agent output. `briefly` omits silent successes.
  */
 export function runLines(
   runs: readonly RunReport[],

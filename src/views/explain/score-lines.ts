@@ -6,7 +6,7 @@ import { type Paint, plain } from "../format/paint.ts";
 
 type Part = NodeScore["parts"][number];
 
-/** Infinity twice is as much as once: a failure may be on record under two names. */
+/** A failure may be recorded under two names, and a repeated INFINITY adds nothing. */
 function isRepeated({ score, source, detail }: Part, before: readonly Part[]): boolean {
   if (Math.abs(score) < INFINITY_SCORE) return false;
   return before.some((each) => {
@@ -14,7 +14,7 @@ function isRepeated({ score, source, detail }: Part, before: readonly Part[]): b
   });
 }
 
-/** The score of a node, and what it is made of: the most decisive first, what gives nothing not at all. */
+/** Renders a node's score and its nonzero parts, largest first. */
 export function scoreLines(
   score: NodeScore,
   { current, next }: Placement,

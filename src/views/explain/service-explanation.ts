@@ -9,7 +9,7 @@ import type { StatusReport } from "../../model/reports/status-report.ts";
 import { type Paint, plain } from "../format/paint.ts";
 import { listenText, serverWords } from "../status/service-view.ts";
 
-/** The service that a name means, or that has a server of that name. */
+/** Finds a service by its name or by the name of one of its servers. */
 export function serviceCalled(
   { services = [] }: StatusReport,
   name: string,
@@ -27,7 +27,7 @@ function has({ servers }: ServiceReport, name: string): boolean {
   return servers.some((each) => each.name === name);
 }
 
-/** Who forwards a service, and what each server gets of it and why. */
+/** Explains which node forwards a service, and each server's share of the connections. */
 export function serviceExplanation(
   service: ServiceReport,
   { at }: Pick<StatusReport, "at">,
@@ -62,7 +62,7 @@ function serverSentence(server: ServerReport, sum: number, at: number, isSorry =
   return plain(`${name} gets no new connections: ${been}`);
 }
 
-/** During a slow start weights are no whole numbers. */
+/** Weights are fractional during a slow start. */
 function shareText(weight: number, sum: number): string {
   const isWhole = Number.isInteger(weight) && Number.isInteger(sum);
   return isWhole ? `${weight} of ${sum}` : `${Math.round((100 * weight) / sum)} % of the`;

@@ -10,8 +10,8 @@ import { nodeState } from "./simulate-view.ts";
 import { waitLines } from "./wait-lines.ts";
 
 /**
- * Why the plan has resources where it has them (or, with a node, what speaks for and against that
- * node): first in words, then score by score, the most decisive first.
+ * Explains the placements of a simulated plan, optionally for one node, first in sentences and then
+ * with scores.
  */
 export function explainText(
   { plan, before }: Simulation,

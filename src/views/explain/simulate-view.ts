@@ -6,7 +6,7 @@ import type { Simulation } from "../../policy/outcome/simulation.ts";
 import { columns } from "../format/columns.ts";
 import { type Paint, plain } from "../format/paint.ts";
 
-/** A simulation for people: how it stands, what would be done and why, what comes of it. */
+/** Renders a simulation: the current state, the plan with its reasons, and the outcome. */
 export function simulationText(simulation: Simulation, paint: Paint): string {
   const { before, plan, after } = simulation;
   const parts = [
@@ -26,7 +26,7 @@ function section(paint: Paint, title: string, lines: readonly string[]): string 
   return [paint("bold", title), ...lines].join("\n");
 }
 
-/** The state of a node in one word, two where it is down besides. */
+/** A node's state, such as `standby` or `offline (standby)`. */
 export function nodeState(node: NodeReport): string {
   if (node.unclean) return node.online ? "unclean (online)" : "unclean";
   if (node.pending) return "pending";
@@ -105,7 +105,7 @@ function place(row: SummaryRow): string {
   return changes && roles.trim() !== "→" ? `${node}  ${roles}` : node;
 }
 
-/** Only what is otherwise than before; all is there in --json. */
+/** Shows only the differences; --json has the full state. */
 function outcomeLines(before: ClusterReport, after: ClusterReport, paint: Paint): string[] {
   const rows: string[][] = [];
   for (const node of after.nodes) {
@@ -122,7 +122,7 @@ function outcomeLines(before: ClusterReport, after: ClusterReport, paint: Paint)
   return rows.length === 0 ? ["  as it is now"] : columns(rows, "  ");
 }
 
-/** Where each resource is; instances that are all alike are taken together. */
+/** The placement of each resource. Instances of an anonymous clone are combined. */
 function placesByName(report: ClusterReport): Map<string, string> {
   const places = new Map<string, string[]>();
   for (const { id, clone, unique, role, nodes } of report.resources) {
@@ -160,14 +160,14 @@ export function planDot(plan: Plan): string {
   return `digraph plan {\n${[...nodes, ...edges].join("\n")}\n}\n`;
 }
 
-/** What is done, and below it where. */
+/** The action on the first line and its node on the second. */
 function dotLabel({ resource, operation, intervalMs, node }: PlanAction): string {
   const interval = intervalMs > 0 ? `${intervalMs}ms` : undefined;
   const what = [resource, operation, interval].filter((part) => part !== undefined).join(" ");
   return [what, ...(node === undefined ? [] : [node])].map(quoted).join("\\n");
 }
 
-/** Within quotes Graphviz knows these two characters only. */
+/** Escapes the only two characters that are special in a Graphviz string. */
 function quoted(text: string): string {
   return plain(text).replaceAll("\\", "\\\\").replaceAll('"', '\\"');
 }

@@ -15,7 +15,7 @@ export function waitLines(actions: readonly ActionWait[]): string[] {
     });
 }
 
-/** Probes by the dozen are one thing to wait for. */
+/** More than two probes are summarised as a count. */
 function waitWords({ waitsFor, awaits }: ActionWait): string {
   if (awaits === undefined) return listed(waitsFor);
   const probes = awaits.filter(({ kind }) => kind === "probe").map(awaitedWords);

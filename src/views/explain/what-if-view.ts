@@ -2,10 +2,10 @@ import { spanText } from "../../core/span-text.ts";
 import type { WhatIfReport } from "../../model/reports/control.ts";
 import { plain } from "../format/paint.ts";
 
-/** Of operations that were never measured so many are named. */
+/** The maximum number of unmeasured operations to list. */
 const NAMED_MAX = 5;
 
-/** What a what-if answer tells beside its changes: quorum, and how long it would take. */
+/** Renders the quorum and the predicted duration of a what-if report. */
 export function whatIfLines({ changes, quorate, phases, unmeasured }: WhatIfReport): string[] {
   const lines = changes.length === 0 ? ["nothing would move, start or stop"] : [];
   if (!quorate) lines.push("the nodes left would have no quorum: no-quorum-policy decides");

@@ -1,8 +1,8 @@
 import { stripVTControlCharacters } from "node:util";
 
 /**
- * Rows as aligned columns, two blanks between them, nothing at the ends of lines. A row of one cell
- * is a heading: it takes no part in the widths. A column that is empty throughout is left out.
+ * Aligns rows in columns separated by two spaces. A row with one cell is a heading, and does not
+ * affect the widths. Empty columns are omitted.
  */
 export function columns(rows: readonly (readonly string[])[], indent = ""): string[] {
   const widths: number[] = [];

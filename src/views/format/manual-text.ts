@@ -35,7 +35,7 @@ function itemLines(item: Tokens.ListItem): string[] {
   return wrapped(text, WIDTH - 4).map((line, i) => `${i === 0 ? "  - " : "    "}${line}`);
 }
 
-/** Two columns stand side by side; of more, each row is a small block of its own. */
+/** Two columns are shown side by side. With more columns, each row becomes a block. */
 function tableLines({ header, rows }: Tokens.Table): string[] {
   const heads = header.map((cell) => inlineText(cell));
   const cells = rows.map((row) => row.map((cell) => inlineText(cell)));
@@ -58,7 +58,7 @@ function indented(text: string, indent: number): string[] {
   return wrapped(text, WIDTH - indent).map((line) => " ".repeat(indent) + line);
 }
 
-/** What a reader sees of it: no marks, and of a link to another page the command that shows the page. */
+/** Strips inline markup. A link to another page becomes the command that shows that page. */
 function inlineText(token: Token | Tokens.TableCell): string {
   if ("tokens" in token && token.tokens !== undefined) {
     const text = token.tokens.map((part) => inlineText(part)).join("");

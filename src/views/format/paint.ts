@@ -2,14 +2,14 @@ import { stripVTControlCharacters, styleText } from "node:util";
 
 export type Style = "red" | "green" | "yellow" | "cyan" | "bold" | "dim";
 
-/** Colours a text, or leaves it as it is where the output is no terminal. */
+/** Colours text, or returns it unchanged if colour is disabled. */
 export type Paint = (style: Style, text: string) => string;
 
 export function createPaint(enabled: boolean): Paint {
   return enabled ? (style, text) => styleText(style, text) : (_style, text) => text;
 }
 
-/** NO_COLOR (no-color.org) and FORCE_COLOR as people expect, else whether it is a terminal. */
+/** Honours NO_COLOR (no-color.org) and FORCE_COLOR, and otherwise uses colour on a terminal. */
 export function wantsColor(
   env: Readonly<Record<string, string | undefined>>,
   isTerminal: boolean,
@@ -20,8 +20,8 @@ export function wantsColor(
 }
 
 /**
- * Names come from files and other nodes: escape sequences in them must not reach the terminal
- * (they could rewrite what the operator believes to see).
+ * Strips escape sequences and control characters. Names come from files and other nodes, and must
+ * not be able to alter the operator's screen.
  */
 export function plain(text: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is to be removed.

@@ -21,7 +21,10 @@ export function agoText(at: WallTime, now: WallTime): string {
   return now - at < SECOND ? "just now" : `${spanText(now - at)} ago`;
 }
 
-/** `48 min`, rounded up: what was set for 2 h a moment ago ends in 2 h. */
+/**
+ * The time left, such as `48 min`. It is rounded up, so that a limit of 2 h that was just set shows
+ * as 2 h.
+ */
 export function remainingText(at: WallTime, now: WallTime): string {
   return spanText(Math.ceil((at - now) / SECOND) * SECOND);
 }

@@ -1,4 +1,4 @@
-/** The words of a text in lines of at most so many characters; a longer word has a line of its own. */
+/** Wraps text at `width` characters. A longer word gets its own line. */
 export function wrapped(text: string, width: number): string[] {
   const lines: string[] = [];
   for (const word of text.split(/\s+/)) {

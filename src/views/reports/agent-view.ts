@@ -3,7 +3,7 @@ import { columns } from "../format/columns.ts";
 import { type Paint, plain } from "../format/paint.ts";
 import { wrapped } from "../format/word-wrap.ts";
 
-/** What an agent says of itself, and how it is written in a definition. */
+/** Renders an agent's meta-data and a sample resource definition. */
 export function agentView(
   name: string,
   path: string,
@@ -37,7 +37,7 @@ export function agentView(
   return `${lines.join("\n")}\n`;
 }
 
-/** Those that must be given come first. */
+/** Required parameters come first. */
 function sortedParameters(parameters: readonly AgentParameter[]): AgentParameter[] {
   return [...parameters].sort((a, b) => Number(b.required) - Number(a.required));
 }
@@ -67,7 +67,7 @@ function exampleLines(name: string, { parameters, name: type }: AgentMetaData): 
 
 const WIDTH = 96;
 
-/** Text filled to the width of a terminal; empty lines part paragraphs. */
+/** Wraps and indents text. Blank lines separate paragraphs. */
 function paragraph(text: string, indent: string): string[] {
   return text
     .trim()

@@ -3,16 +3,16 @@ import type { AvailabilityReport } from "../../monitoring/availability.ts";
 import { clockText } from "../format/time-text.ts";
 import { coverage, sectionsOf } from "./availability-view.ts";
 
-/** Black on white, one column, and no table is cut where a page of paper ends. */
+/** A printable style: one column, and no page break inside a table row. */
 const STYLE = `body { font: 11pt/1.5 system-ui, sans-serif; max-width: 60rem; margin: 2rem auto; padding: 0 1rem; }
 h1 { font-size: 1.5rem; } h2 { font-size: 1.1rem; margin-top: 2rem; }
 table { border-collapse: collapse; width: 100%; }
 td { border-bottom: 1px solid #bbb; padding: .3rem .8rem .3rem 0; vertical-align: top; }
 tr { break-inside: avoid; } h2 { break-after: avoid; }`;
 
-/** The report as a page of its own: it loads nothing, and can be printed. */
+/** Renders the report as a self-contained, printable HTML page. */
 export function availabilityPage(report: AvailabilityReport): string {
-  // The year matters on paper: it is printed where it isn't the present one.
+  // A printout needs the year, and passing 0 as the current time forces it.
   const at = clockText(report.at, 0);
   const title = `Availability of ${report.cluster}`;
   const sections = sectionsOf(report).map(({ title: heading, rows }) => {

@@ -16,7 +16,7 @@ export interface ReportSection {
   readonly rows: readonly (readonly string[])[];
 }
 
-/** `paceline report`: how available everything was, and what the failovers took. */
+/** Renders `paceline report` for the terminal. */
 export function availabilityView(report: AvailabilityReport, paint: Paint): string {
   const lines = [
     `${paint("bold", plain(report.cluster))}: ${coverage(report)}`,
@@ -29,7 +29,7 @@ export function availabilityView(report: AvailabilityReport, paint: Paint): stri
   return `${lines.join("\n")}\n`;
 }
 
-/** From when on the figures are, and why not from earlier. */
+/** Describes the period that the report covers. */
 export function coverage({ at, from, recordedFrom, isWhole }: AvailabilityReport): string {
   if (from === null) return "nothing has been recorded yet";
   const span = `the last ${spanText(at - from)}, since ${clockText(from, at)}`;
@@ -39,7 +39,7 @@ export function coverage({ at, from, recordedFrom, isWhole }: AvailabilityReport
 
 export function sectionsOf(report: AvailabilityReport): ReportSection[] {
   const { resources, incidents, fencingDevices, at, from } = report;
-  // Where nobody makes drills, nobody misses them.
+  // Mention missing drills only if the cluster uses drills.
   const missing = resources.some(({ lastDrill }) => lastDrill !== null) ? "never drilled" : "";
   const sections = [
     {
@@ -62,7 +62,7 @@ export function sectionsOf(report: AvailabilityReport): ReportSection[] {
   return sections.filter(({ rows }) => rows.length > 0);
 }
 
-/** What a cluster takes until everything has been started for the first time. */
+/** The time allowed for a new cluster to start all its resources. */
 const BEGINNING_MS: Millis = 60_000;
 
 function resourceRow(
@@ -85,12 +85,15 @@ function resourceRow(
   ];
 }
 
-/** With as many nines as it has, and one digit more; only what was never down has 100 %. */
+/**
+ * Formats a percentage with all its leading nines and the digits after them. Only zero downtime
+ * shows as 100 %.
+ */
 export function shareText(share: number): string {
   const missing = (1 - share) * 100;
   if (missing <= 0) return "100 %";
   const digits = Math.min(7, Math.max(1, 1 - Math.floor(Math.log10(missing) + 1e-9)));
-  // Rounded up, but not for what binary fractions add.
+  // Round the downtime up, ignoring floating-point error.
   const units = Math.ceil(missing * 10 ** digits - 1e-6);
   return `${(100 - units / 10 ** digits).toFixed(digits)} %`;
 }

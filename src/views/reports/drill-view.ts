@@ -13,7 +13,7 @@ export interface DrillLeg {
   readonly settledMs: Millis;
   readonly probes: readonly ProbedOutage[];
   readonly operations: readonly DrillOperation[];
-  /** Of the incident that it was for the cluster; absent: it was none. */
+  /** The phases of the incident, if the move caused one. */
   readonly phases?: IncidentSummary["phases"];
 }
 
@@ -28,15 +28,15 @@ export interface ProbedOutage {
 export interface DrillOperation {
   readonly resource: string;
   readonly node: string;
-  /** When it had ended, counted from the cluster's decision. */
+  /** The time from the cluster's decision to the end of the operation. */
   readonly afterMs: Millis;
   readonly message: string;
 }
 
-/** More operations than these say less. */
+/** The maximum number of operations to list. */
 const OPERATIONS_MAX = 20;
 
-/** What a move cost, in lines. */
+/** Renders the measurements of one move. */
 export function legView(title: string, leg: DrillLeg, paint: Paint): string[] {
   const operations = leg.operations.slice(0, OPERATIONS_MAX);
   const more = leg.operations.length - operations.length;
@@ -54,7 +54,7 @@ export function legView(title: string, leg: DrillLeg, paint: Paint): string[] {
   ];
 }
 
-/** What a hard drill does, beside what it moves. */
+/** The warning shown before a hard drill. */
 export function cutOffText(
   { node, forMs }: Extract<DrillRequest, { action: "cut-off" }>,
   { fencing }: StatusReport,
@@ -65,13 +65,13 @@ export function cutOffText(
     : `${cut}; without fencing, what stops slowly may run on two nodes meanwhile`;
 }
 
-/** The same in half a sentence. */
+/** A short summary of a move, for the timeline. */
 export function legText({ probes, settledMs }: DrillLeg): string {
   if (probes.length === 0) return `settled after ${spanText(settledMs)}`;
   return probes.map((each) => `${each.probe}: ${outageText(each)}`).join("; ");
 }
 
-/** The probes come every 50 ms, so it is never less. */
+/** Probes run every 50 ms, so the gap is never shorter than that. */
 function outageText({ longestGapMs }: ProbedOutage): string {
   return `at most ${spanText(longestGapMs)} without an answer`;
 }

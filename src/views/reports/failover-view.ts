@@ -31,10 +31,10 @@ function timeText({ ms, largest, parts }: FailoverTime): string {
   return `${spanText(ms)} (${largest} ${spanText(most)})`;
 }
 
-/** More than a screen of them helps nobody who checks a file. */
+/** Keeps the list within one screen. */
 const TOLD_MAX = 12;
 
-/** By the timeouts of a definition: the resource that may be down for longest, then each one. */
+/** Lists worst-case outages computed from the definition's timeouts, longest first. */
 export function longestFailovers(times: ReadonlyMap<string, FailoverTimes>): string[] {
   const longest = [...times]
     .map(([id, { nodeLost, failed }]) => {

@@ -22,7 +22,7 @@ export function timelineView(
   for (const block of groupByIncident(entries)) {
     const [first] = block;
     if (first === undefined) continue;
-    // One entry for each incident that is over by then.
+    // Incidents that end together have one entry each; show only the first.
     if (first.ends !== undefined) {
       if (first.at === solvedAt) continue;
       solvedAt = first.at;
@@ -78,7 +78,7 @@ function groupByIncident(entries: readonly TimelineEntry[]): TimelineEntry[][] {
 
 interface IncidentSpan {
   readonly first: TimelineEntry;
-  /** When all was well again, where the incident itself did not end so. */
+  /** The time of full recovery, if it came after the incident's last entry. */
   readonly endedAt: WallTime | undefined;
 }
 
@@ -100,7 +100,7 @@ function incidentLines(
 }
 
 function endText(last: TimelineEntry, { first, endedAt }: IncidentSpan, paint: Paint): string {
-  // How it began may be more entries ago than are shown.
+  // The incident's first entry may be older than the entries shown.
   const after = (at: WallTime) =>
     first.phase === "fault"
       ? ` after ${spanText(at - onsetOf(first))}`

@@ -10,7 +10,7 @@ import { overrideWords } from "../../model/text/override-words.ts";
 import { type Paint, plain } from "../format/paint.ts";
 import { agoText, clockText, untilText } from "../format/time-text.ts";
 
-/** What operators set by hand: what, who, when, why, until when, and how to take it back. */
+/** One row per override: effect, author, reason, expiry, and the command that removes it. */
 export function overrideRows(report: StatusReport, paint: Paint): string[][] {
   return report.overrides.map((override) => [
     overrideText(override),
@@ -23,7 +23,7 @@ export function overrideRows(report: StatusReport, paint: Paint): string[][] {
   ]);
 }
 
-/** Agents whose every step is written down, in the same columns. */
+/** One row per agent trace, in the columns of `overrideRows`. */
 export function traceRows({ traces = [], at }: StatusReport, paint: Paint): string[][] {
   return traces.map((trace) => [
     plain(traceWords(trace)),
@@ -39,7 +39,7 @@ export function overrideText(override: Override): string {
   return plain(overrideWords(override));
 }
 
-/** The command that takes an override back. */
+/** The command that removes an override. */
 export function overrideRemoval(override: Override, report?: StatusReport): string {
   const target = plain(override.target);
   const isNode = report?.nodes.some((node) => node.name === override.target) ?? false;
@@ -63,7 +63,7 @@ export function overrideRemoval(override: Override, report?: StatusReport): stri
   }
 }
 
-/** A move is a wish: is it fulfilled? */
+/** Says whether an override is stale, or whether a requested move has completed. */
 function overrideProgress(override: ListedOverride, report: StatusReport): string {
   if (override.isStale) return "has no effect: the definition does not have it";
   if (override.kind !== "migrate") return "";
@@ -80,13 +80,13 @@ function expiryText(override: Override, now: WallTime): string {
   return override.expires === undefined ? "" : untilText(override.expires, now);
 }
 
-/** A monitor that answers "ok" is a failure where the resource should not have been active. */
+/** A successful monitor is a failure if the resource should not have been active. */
 export function failureResult(failure: FailureReport): string {
   const { rc, operation, result } = failure;
   return rc === 0 && operation === "monitor" ? "was active where it should not be" : result;
 }
 
-/** Recent failures with what the agent said, and when they will be forgotten. */
+/** One row per recent failure, with its exit reason and expiry. */
 export function failureRows(report: StatusReport, paint: Paint): string[][] {
   return report.failures.map((failure) => [
     clockText(failure.at, report.at),

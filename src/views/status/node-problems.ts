@@ -4,7 +4,7 @@ import { contactAdvice } from "../../model/text/contact-words.ts";
 import { nodeWords } from "../../model/text/status-words.ts";
 import { type Problem, problem } from "./problem.ts";
 
-/** Nodes that are away because somebody wanted it: not worth an alarm. */
+/** Reasons for a deliberate absence, which needs no warning. */
 const ON_PURPOSE: ReadonlySet<NodeReason["code"]> = new Set(["LEFT"]);
 
 export function nodeProblems(node: NodeReport, report: StatusReport): Problem[] {
@@ -39,7 +39,7 @@ function contactOf({ why }: NodeReport): Contact | undefined {
   return why !== undefined && "contact" in why ? why.contact : undefined;
 }
 
-/** To confirm that it is off would be wrong. */
+/** Whether the node shows signs of life, in which case `fence confirm` must not be suggested. */
 function isAlive(node: NodeReport): boolean {
   const code = contactOf(node)?.code;
   return code !== undefined && !["NEVER", "SILENT", "CRASHED"].includes(code);
@@ -51,7 +51,7 @@ function adviceFor(node: NodeReport): string | undefined {
   return contactAdvice(node.name, contact);
 }
 
-/** Why a node is in its state; null: that is plain. */
+/** The reason for a node's state; null if it needs none. */
 export function nodeDetail({ why, detail }: NodeReport): string | null {
   return (why === undefined ? undefined : nodeWords(why)) ?? detail;
 }

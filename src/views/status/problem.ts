@@ -2,16 +2,16 @@ import type { Millis } from "../../core/units.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { overrideRemoval } from "./failures-and-overrides.ts";
 
-/** One thing that is wrong or worth knowing, with the command or the advice that would help. */
+/** An error, warning or notice in the status, with its remedy. */
 export interface Problem {
   readonly severity: "error" | "warn" | "info";
   readonly text: string;
   readonly help?: string;
   /** The cluster is working on it, or the definition asks for it. `--wait` does not fail for it. */
   readonly isExpected?: boolean;
-  /** The resources that it is about. */
+  /** The affected resources. */
   readonly rows?: readonly ResourceReport[];
-  /** What does not run, and why: told once where it is the same for several. */
+  /** The stopped resource and the reason. Problems with the same reason are merged. */
   readonly stopped?: { readonly row: ResourceReport; readonly reason: string };
 }
 
@@ -23,7 +23,7 @@ export function problem(
   return help === undefined || help === null ? { severity, text } : { severity, text, help };
 }
 
-/** The command by which the cluster manages a resource again that somebody told it to leave alone. */
+/** The command that removes the unmanage or maintenance override affecting a resource. */
 export function managedAgain(row: ResourceReport, report: StatusReport): string | undefined {
   const names = [row.id, row.resource, row.group, row.clone, ...row.nodes];
   const found = report.overrides.find(
@@ -32,24 +32,27 @@ export function managedAgain(row: ResourceReport, report: StatusReport): string 
   return found === undefined ? undefined : overrideRemoval(found, report);
 }
 
-/** Left over from earlier and not active: nobody need know. */
+/** Whether the resource is an inactive orphan, which is not shown. */
 export function isGone(resource: ResourceReport): boolean {
   const { orphan, nodes, failed, blocked, pending } = resource;
   return orphan && nodes.length === 0 && !failed && blocked === null && pending === null;
 }
 
-/** Work that takes longer than this is no passing state any more. */
+/** A state that lasts longer than this no longer counts as transient. */
 export const PATIENCE_MS: Millis = 30_000;
 
-/** Whether the cluster is about to mend it: it is at work, and has not been for long. */
+/** Whether a transition is running and began recently, so that it may still resolve a problem. */
 export function isYoung({ transition, at }: StatusReport): boolean {
   if (transition.state !== "running") return false;
-  // What an earlier plan has begun continues in this one.
+  // Actions started by an earlier transition continue in this one.
   const began = [transition.startedAt ?? at, ...transition.running.map((each) => each.since)];
   return at - Math.min(...began) < PATIENCE_MS;
 }
 
-/** Where nobody decides, that is the problem, not each resource that therefore does not run. */
+/**
+ * Whether this partition manages resources. If not, status reports that instead of each stopped
+ * resource.
+ */
 export function decides(report: StatusReport): boolean {
   return report.dc !== null || (report.acting !== null && report.quorum.policy === "ignore");
 }

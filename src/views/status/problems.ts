@@ -12,10 +12,10 @@ import { type Problem, problem } from "./problem.ts";
 import { resourceProblems } from "./resource-problems.ts";
 import { serviceProblems } from "./service-problems.ts";
 
-/** Data this old means that the coordinator is not heard, whatever the data says. */
+/** Data older than this means that the DC is not responding. */
 const STALE_MS = 10_000;
 
-/** What is wrong with the cluster, worst first: the answer to "why was I woken up". */
+/** Lists the cluster's problems, most severe first. */
 export function findProblems(report: StatusReport): readonly Problem[] {
   const found = [
     ...clusterProblems(report),
@@ -67,12 +67,12 @@ function clusterProblems(report: StatusReport): Problem[] {
   return found;
 }
 
-/** That it hears nobody is its own fault. */
+/** Whether one of the reporting node's own links is unusable. */
 function isCutOffItself({ node, warnings }: StatusReport): boolean {
   return warnings.some((each) => each.code === "LINK_UNUSABLE" && each.node === node);
 }
 
-/** What the DC waits for before it plans; null: for nothing. */
+/** The condition that the DC waits for before it plans; null if there is none. */
 export function transitionWait({ waitsFor, waitingFor }: StatusReport["transition"]) {
   return (waitsFor === undefined ? undefined : transitionWaitWords(waitsFor)) ?? waitingFor;
 }
@@ -158,7 +158,7 @@ function otherProblems(report: StatusReport): Problem[] {
       ),
     );
   }
-  // Said above, with the numbers.
+  // Skip warnings that are already reported in more detail.
   const said = new Set(report.resources.flatMap((row) => (row.blocked === null ? [] : [row.id])));
   const isSaid = ({ code, resource }: StatusWarning) =>
     code === "NO_DC" || (code === "blocked" && said.has(resource ?? ""));

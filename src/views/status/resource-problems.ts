@@ -23,8 +23,8 @@ import { banCauses, missingTicket, oncePerReason, stoppedText } from "./stopped-
 import { troubleProblem } from "./trouble-view.ts";
 
 /**
- * What is not well with the resources. `status` shows it, `status --check` fails for its errors, and so
- * do commands that wait for the result of a change: one answer for all of them.
+ * Lists the resources' problems. `status`, `status --check` and `--wait` all use this list, so they
+ * agree.
  */
 export function resourceProblems(report: StatusReport): Problem[] {
   const found = report.resources
@@ -62,7 +62,7 @@ function problemsOf(resource: ResourceReport, report: StatusReport): Problem[] {
   return [...found, ...countProblems(resource, found.length > 0, report)];
 }
 
-/** Why it is not as it should be: the first that applies. */
+/** The first problem that applies to the resource's state. */
 function stateProblem(
   resource: ResourceReport,
   report: StatusReport,
@@ -135,7 +135,7 @@ function stoppedProblem(
   const help = barred
     ? cleanupHelp(resource, report)
     : (ticketHelp ?? `paceline explain ${resource.resource}`);
-  // During a transition, most of what is stopped only waits for its turn.
+  // During a transition, most stopped resources are only waiting to be started.
   const waits = isYoung(report) && !barred;
   const reason = `${stopped}${barred && cause !== "" ? `; ${cause}` : ""}`;
   const text = `${resource.id} does not run: ${reason}`;
@@ -146,12 +146,12 @@ function stoppedProblem(
   };
 }
 
-/** That a resource is blocked, and why; null: it is not. */
+/** Describes why a resource is blocked; null if it is not. */
 export function blockedText({ id, blocked }: ResourceReport): string | null {
   if (blocked === null) return null;
   const words = blocked.why === undefined ? undefined : blockedWords(blocked.why);
   if (words !== undefined) return `${id} is blocked: ${words}`;
-  // A DC without reasons repeats what the policy engine says, which names the resource.
+  // A DC without reason codes sends the policy engine's message, which already names the resource.
   return blocked.code === "blocked" ? blocked.reason : `${id} is blocked: ${blocked.reason}`;
 }
 
@@ -203,7 +203,7 @@ function isPrimary(row: ResourceReport): boolean {
   return row.role === "Promoted" && !isChanging && isServing(row);
 }
 
-/** Its last failure in words, or nothing. */
+/** Describes the resource's last failure; empty if there is none. */
 function causeOf({ id, resource, nodes }: ResourceReport, report: StatusReport): string {
   const failure = report.failures.find(
     (each) =>
@@ -219,7 +219,10 @@ function isBarred(count: FailcountReport): boolean {
   return count.count >= Math.min(count.threshold ?? INFINITY_SCORE, INFINITY_SCORE);
 }
 
-/** Nodes that a resource is kept off. A failure that was recovered needs nobody: it is listed. */
+/**
+ * Reports the nodes that failcounts ban a resource from. A recovered failure needs no action, and
+ * is only listed.
+ */
 function countProblems(resource: ResourceReport, said: boolean, report: StatusReport): Problem[] {
   const barred = resource.failcounts.filter(isBarred);
   const [first] = barred;
@@ -227,7 +230,7 @@ function countProblems(resource: ResourceReport, said: boolean, report: StatusRe
   const nodes = barred.map((count) => count.node).join(", ");
   const ends = barred.map((count) => count.clearsAt).filter((at) => at !== null);
   const isForGood = ends.length < barred.length;
-  // What helps was just said.
+  // The preceding problem already gives the remedy.
   if (said && isForGood) return [];
   const until = isForGood
     ? "until you say otherwise"

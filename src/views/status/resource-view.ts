@@ -8,7 +8,7 @@ import { type Paint, plain, type Style } from "../format/paint.ts";
 import { remainingText } from "../format/time-text.ts";
 import { isGone } from "./problem.ts";
 
-/** The resources as a tree: a clone or group, then what is in it. */
+/** Renders the resources as a tree of clones, groups and their members. */
 export function resourceLines(report: StatusReport, paint: Paint): string[] {
   const lines: Line[] = [];
   const done = new Set<ResourceReport>();
@@ -62,7 +62,7 @@ function groupLines(
   return [head, ...rows];
 }
 
-/** Instances of a clone; those that are stopped on purpose are one line together. */
+/** Renders a clone's instances. Deliberately stopped instances share one line. */
 function cloneLines(
   family: readonly ResourceReport[],
   first: ResourceReport,
@@ -89,14 +89,13 @@ function cloneLines(
   return lines;
 }
 
-/** Stopped, and nobody wants it otherwise. */
 export function isQuiet(resource: ResourceReport): boolean {
   const { role, failed, blocked, stoppedReason, pending, missingOn } = resource;
   if (missingOn !== undefined) return false;
   return role === "Stopped" && !failed && !blocked && stoppedReason === null && pending === null;
 }
 
-/** It may run already, so whatever must be careful counts it as running; it is not usable yet. */
+/** A starting resource counts as active for safety, but cannot serve clients yet. */
 function isStarting({ role, pending }: ResourceReport): boolean {
   return role !== "Stopped" && pending?.operation === "start";
 }
@@ -112,7 +111,7 @@ export function isUnconfirmed(resource: ResourceReport): boolean {
   return isUnknown(resource) || resource.mayRunOn !== undefined;
 }
 
-/** Its role for people: a report says `Stopped` also where nothing is known. */
+/** The role to display. A report also says `Stopped` when the state is unknown. */
 export function shownRole(resource: ResourceReport): string {
   return isUnconfirmed(resource) ? "Unknown" : resource.role;
 }

@@ -23,7 +23,10 @@ export function serviceProblems({ services = [], at, node }: StatusReport): Prob
   ];
 }
 
-/** Nodes that don't reach what the node in charge reaches. It is mostly one cause, and so one problem. */
+/**
+ * Reports nodes that cannot reach servers that the forwarding node reaches. The servers usually
+ * share one cause, so they form one problem.
+ */
 function blindProblems(services: readonly ServiceReport[]): Problem[] {
   const groups = new Map<string, { readonly found: string[]; readonly of: Set<string> }>();
   for (const { name: service, node, servers } of services) {

@@ -16,7 +16,9 @@ const STYLES: Readonly<Record<ServerState, Style>> = {
   maintenance: "yellow",
 };
 
-/** A line for each service, and one for each of its servers that does not simply work; `all`: for every one. */
+/**
+ * One row per service, and one per server that is not up on every node. `all` lists every server.
+ */
 export function serviceRows(
   { services = [], at }: Pick<StatusReport, "services" | "at">,
   paint: Paint,
@@ -40,7 +42,7 @@ function headRow(service: ServiceReport, paint: Paint): string[] {
   ];
 }
 
-/** `10.0.0.100:80`, and what else is not tcp. */
+/** `10.0.0.100:80`, followed by the protocol unless it is TCP. */
 export function listenText({ address, port, protocol }: ServiceReport): string {
   return `${placeText(address, port)}${protocol === "tcp" ? "" : `/${protocol}`}`;
 }
@@ -65,7 +67,7 @@ function serverRow(server: ServerReport, at: number, paint: Paint): string[] {
   ];
 }
 
-/** Its state; taken out by hand, how. */
+/** A server's state, or `drained` or `disabled` if an operator took it out. */
 export function serverWords({ state, takenOut }: ServerReport): string {
   if (takenOut === undefined) return state === "unknown" ? "not checked yet" : state;
   return takenOut === "drain" ? "drained" : "disabled";

@@ -13,8 +13,8 @@ import { serviceRows } from "./service-view.ts";
 import { ticketRows } from "./ticket-rows.ts";
 
 /**
- * The status for people, written for the one who was woken at 3 a.m.: first what is wrong and the
- * command that helps, then the nodes, the resources, and what was set by hand.
+ * Renders the status for an operator on call: problems and their remedies first, then nodes,
+ * resources and overrides.
  */
 export function statusView(report: StatusReport, paint: Paint): string {
   const problems = findProblems(report);
@@ -41,7 +41,7 @@ function section(title: string, lines: readonly string[], paint: Paint): string[
   return lines.length === 0 ? [] : ["", paint("bold", title), ...lines];
 }
 
-/** One line that says whether there is anything to do at all. */
+/** A one-line summary of the cluster's health. */
 export function summaryLine(report: StatusReport, problems: readonly Problem[]): string {
   const errors = problems.filter((each) => each.severity === "error").length;
   const warnings = problems.filter((each) => each.severity === "warn").length;
@@ -84,7 +84,7 @@ function headline(report: StatusReport, problems: readonly Problem[], paint: Pai
   ];
 }
 
-/** Who decides, with how many votes, and by which definition. */
+/** The DC, the quorum and the definition version. */
 export function clusterFacts(report: StatusReport): string[] {
   const { quorum, definition } = report;
   return [
@@ -95,7 +95,7 @@ export function clusterFacts(report: StatusReport): string[] {
   ];
 }
 
-/** Without quorum nobody is the DC: somebody only sees to it that this side follows no-quorum-policy. */
+/** A partition without quorum has no DC, only an acting node that enforces no-quorum-policy. */
 function decider({ dc, acting, term }: StatusReport): string {
   if (dc !== null) return `DC ${dc} (term ${term})`;
   return acting === null ? "no DC" : `no DC, ${acting} acts for this side`;
@@ -134,7 +134,7 @@ const MARKS = {
 function transitionLines(report: StatusReport, paint: Paint): string[] {
   const { transition, at } = report;
   if (transition.state !== "running") return [];
-  // What an earlier plan has begun continues in this one.
+  // Actions started by an earlier transition continue in this one.
   const began = [transition.startedAt ?? at, ...transition.running.map((each) => each.since)];
   const since = transition.startedAt === null ? "" : `, for ${spanText(at - Math.min(...began))}`;
   const head = `Under way: ${transition.done} of ${transition.total} actions done${since}`;
@@ -172,7 +172,7 @@ function nodeRows(report: StatusReport, paint: Paint): string[][] {
   ]);
 }
 
-/** Who did it and until when is said below, with the command that takes it back. */
+/** Whether an override causes the node's state. The list of overrides then gives the details. */
 function isSetByHand(node: NodeReport, report: StatusReport): boolean {
   return report.overrides.some((each) => each.kind === node.state && each.target === node.name);
 }

@@ -9,14 +9,14 @@ export function stoppedText({ whyStopped, stoppedReason }: ResourceReport): stri
   return (whyStopped === undefined ? undefined : stoppedWords(whyStopped)) ?? stoppedReason;
 }
 
-/** What bans a resource from nodes, where that has a command of its own. */
+/** The causes of a resource's bans, for those that have a specific remedy. */
 export function banCauses({ whyStopped }: ResourceReport): readonly ScoreCause[] {
   if (whyStopped === undefined || !("obstacles" in whyStopped)) return [];
   const bans = whyStopped.obstacles.flatMap((each) => each.bans ?? []);
   return bans.flatMap(({ cause }) => cause ?? []);
 }
 
-/** What would help where a ticket is what is wanted. */
+/** The remedy for a resource that waits for a ticket. */
 export function missingTicket(resource: ResourceReport, report: StatusReport): string | undefined {
   const wanted = banCauses(resource).flatMap((cause) =>
     cause.code === "TICKET" ? [cause.ticket] : [],
@@ -30,7 +30,10 @@ export function missingTicket(resource: ResourceReport, report: StatusReport): s
     : `once no other site has it: paceline ticket grant ${ticket.id}`;
 }
 
-/** What does not run for one and the same reason is one problem, where it was found first. */
+/**
+ * Merges resources that are stopped for the same reason into one problem, at the position of the
+ * first.
+ */
 export function oncePerReason(found: readonly Problem[], report: StatusReport): Problem[] {
   const keyOf = ({ severity, isExpected, stopped }: Problem) =>
     `${severity} ${isExpected} ${stopped?.reason}`;
@@ -58,7 +61,7 @@ function theyDoNotRun(rows: readonly ResourceReport[], reason: string, report: S
   return `${listed(names.map(String))} ${verb} not run: ${reason}`;
 }
 
-/** Whether all instances of its clone are among them: then the clone is meant. */
+/** Whether `rows` includes every instance of the clone, so that the clone can be named instead. */
 function isWhole({ clone }: ResourceReport, rows: readonly ResourceReport[], report: StatusReport) {
   if (clone === null) return false;
   const all = report.resources.filter((each) => each.clone === clone && !isGone(each));

@@ -10,7 +10,7 @@ type Told<T> = (
   report: StatusReport,
 ) => { readonly text: string; readonly help: string; readonly severity?: "warn" };
 
-/** The sentence for each trouble of a resource, and the command that helps. */
+/** The message and remedy for each trouble code. */
 const TROUBLES: {
   readonly [C in ResourceTrouble["code"]]: Told<Extract<ResourceTrouble, { readonly code: C }>>;
 } = {
@@ -23,7 +23,7 @@ const TROUBLES: {
     help: `remove the address from that host; if it is an ARP proxy, set duplicate_check: off on ${id}`,
   }),
   FORMER_DEFINITION: (_, row, report) => ({
-    // Somebody said that it is to be left alone.
+    // Only a warning, because the resource is unmanaged on purpose.
     severity: "warn",
     text: `${row.id} still runs on ${row.nodes.join(", ")} as it was defined before: it is unmanaged`,
     help: `to have it restarted: ${managedAgain(row, report) ?? "let the definition manage it"}`,
@@ -55,7 +55,7 @@ export function troubleProblem(
   if (trouble === undefined) return undefined;
   const known: Readonly<Record<string, Told<never> | undefined>> = TROUBLES;
   const told = known[trouble.code]?.(trouble as never, resource, report);
-  // A newer DC knows more kinds: that something is wrong is not kept back.
+  // A newer DC may send an unknown code, which must still be reported.
   const {
     text,
     help,
