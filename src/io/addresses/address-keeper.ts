@@ -10,7 +10,7 @@ export interface PlacedAddress {
   readonly address: string;
 }
 
-/** The kernel does one such change at a time, and others may have many under way. */
+/** The kernel serializes address changes, and other programs may have queued many. */
 const ANSWER_MS = 2_000;
 
 /** Pause before the helper is started again; longer if it never worked, as without Perl. */
@@ -37,8 +37,8 @@ export class AddressKeeper {
   #isClosed = false;
 
   /**
-   * `before`: a command that runs the program given after it elsewhere, as `ip netns exec NAME`. `onHolder` is called
-   * once for every `askNeighbours`, and `onClaim` when another host claims a watched address.
+   * `before` is a command prefix such as `ip netns exec NAME`. `onHolder` is called once for every
+   * `askNeighbours`, and `onClaim` when another host claims a watched address.
    */
   constructor(
     before: readonly string[],
@@ -55,7 +55,10 @@ export class AddressKeeper {
     return this.#child !== undefined;
   }
 
-  /** Its answer; undefined: none came, and what was done is unknown. Never rejects. */
+  /**
+   * Resolves with the helper's answer, or with undefined if there was none and the effect is
+   * unknown. Never rejects.
+   */
   ask(question: string): Promise<string | undefined> {
     return new Promise((resolve) => {
       if (!this.isReady) {
@@ -121,7 +124,7 @@ export class AddressKeeper {
     );
   }
 
-  /** Timers run before pipes are read: an answer that waits there, since the daemon was late, still counts. */
+  /** Timers run before pipes are read. An answer that arrived while the daemon was busy must still count. */
   #awaitAnswer(): NodeJS.Timeout {
     const killIfSilent = (): void => {
       if (this.#patience === timer) this.#child?.kill("SIGKILL");

@@ -1,11 +1,11 @@
 import type { AddressKeeper, PlacedAddress } from "./address-keeper.ts";
 
-/** Seconds after the first announcement; as the agent has them. */
+/** Seconds after the first announcement. The vip agent uses the same schedule. */
 const REPEATED_AFTER = [0.1, 0.5, 1, 2, 4, 8, 16, 24] as const;
 
 /**
- * Repeats announcements of addresses after growing pauses, as long as the address is here. The first packets after a
- * takeover are the likeliest to be lost: ports that have just come up, switches that learn.
+ * Repeats address announcements at growing intervals. The first packets after a takeover are the
+ * most likely to be lost, because ports have just come up and switches are still learning.
  */
 export class Announcements {
   readonly #keeper: AddressKeeper;
@@ -15,7 +15,7 @@ export class Announcements {
     this.#keeper = keeper;
   }
 
-  /** Of `count` announcements the first has been made. `id`: by which they are ended. */
+  /** Schedules all but the first of `count` announcements. `end(id)` cancels them. */
   repeat(id: string, place: PlacedAddress, count: number): void {
     this.end(id);
     const timers = new Set<NodeJS.Timeout>();

@@ -3,11 +3,10 @@ import type { AddressClaim } from "../../model/network/announcement.ts";
 import { OWN_AGENT_DIR } from "../agents/agent-lookup.ts";
 import { QuickVip, ROUTES_ONLY } from "./quick-vip.ts";
 
-/** Runs of the agent vip that need no process; see QuickVip. */
+/** Runs of the vip agent that need no process; see QuickVip. */
 export class QuickRuns {
   /** Created for the first address: a node without addresses needs no helper. */
   #vip: QuickVip | undefined;
-  /** Whether each was cancelled meanwhile. */
   readonly #running = new Map<number, { isCancelled: boolean }>();
   readonly #onClaim: ((claim: AddressClaim) => void) | undefined;
 
@@ -26,7 +25,8 @@ export class QuickRuns {
   }
 
   /**
-   * False: it is not one of these. `onDone` gets its outcome, or what the agent itself has to do after all.
+   * Returns false if the command is not eligible. Otherwise `onDone` receives either the outcome or
+   * a command that the agent must still run.
    */
   begin(
     command: AgentCommand,
@@ -54,7 +54,7 @@ export class QuickRuns {
     return true;
   }
 
-  /** The run itself ends in a moment; after that, nothing more is done for it. */
+  /** The current request completes, but the agent is not run after it. */
   cancel(runId: number): void {
     const run = this.#running.get(runId);
     if (run !== undefined) run.isCancelled = true;

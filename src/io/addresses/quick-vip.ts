@@ -15,14 +15,15 @@ import {
 
 type Place = VipTarget & KnownPlace;
 
-/** In the environment of the agent: its addresses are as they should be. */
+/** Tells the agent that the addresses are done and only routes and rules remain. */
 export const ROUTES_ONLY = { PACELINE_ADDRESSES: "done" } as const;
 
 /**
- * Does what the agent vip does, without starting a process while a client waits: its start, stop, monitor and
- * announce, if they succeed. The agent does the rest: checks before an address is taken over,
- * other parameters, errors. The agent can run after any failure here, since each of its actions may be
- * repeated, and finds the same state file. So both have the same results.
+ * Performs the start, stop, monitor and announce actions of the vip agent without starting a
+ * process.
+ *
+ * The agent handles everything else: checks before a takeover, other parameters, and errors. It can
+ * run after any failure here, because its actions are idempotent and it uses the same state file.
  */
 export class QuickVip {
   readonly #keeper: AddressKeeper;
@@ -30,7 +31,7 @@ export class QuickVip {
   /** The addresses for which the helper reports other holders. */
   readonly #watched = new Map<string, VipTarget>();
 
-  /** `before`: a command that runs the program given after it elsewhere. */
+  /** `before` is a command prefix for the helper, such as `ip netns exec NAME`. */
   constructor(before: readonly string[] = [], onClaim?: (claim: AddressClaim) => void) {
     this.#keeper = new AddressKeeper(
       before,
@@ -50,8 +51,8 @@ export class QuickVip {
   }
 
   /**
-   * The agent's exit code; `routes`: all is done but what concerns routes and rules, for which the agent has to run with
-   * ROUTES_ONLY; undefined: the agent has to do it all. Never rejects.
+   * Resolves with the exit code, with "routes" if the agent must still run with ROUTES_ONLY, or
+   * with undefined if the agent must perform the whole action. Never rejects.
    */
   async run(
     action: string,
@@ -91,7 +92,7 @@ export class QuickVip {
     this.#keeper.flush();
     for (const place of places) writePlace(place, place);
     const results = await Promise.all(answers);
-    // What was up before has been announced.
+    // An address that was already up has been announced.
     for (const [index, place] of places.entries()) {
       if (results[index] === "added") this.#follow(place, params);
     }
@@ -120,7 +121,8 @@ export class QuickVip {
     // The address may have been started by the agent, or before this helper.
     if (looksForDuplicates) for (const place of found) this.#watch(place);
     if (found.length === targets.length) return OCF.success;
-    // If some are missing, or where they were put up before, the agent reports which.
+    // If only some addresses are missing, or the interface has changed, the agent reports the
+    // details.
     const isMoved = targets.some((target) => homesOf(target).length > 1);
     return found.length === 0 && !isMoved ? OCF.notRunning : undefined;
   }
@@ -144,7 +146,7 @@ export class QuickVip {
     return OCF.success;
   }
 
-  /** After the first announcement. */
+  /** Follows the first announcement with repetitions and a duplicate check. */
   #follow(place: Place, params: VipParams): void {
     this.#announcements.repeat(place.stateFile, place, params.announceCount);
     this.#probe(place, params);
@@ -167,7 +169,10 @@ export class QuickVip {
     if (target !== undefined && readPlace(target) !== undefined) noteDuplicate(target, isTaken);
   }
 
-  /** On its interface, where it is already, where it was before, or where it would be reached. */
+  /**
+   * Chooses the interface: the configured one, the current one, the previous one, or that of the
+   * route to the address.
+   */
   async #placeFor(target: VipTarget): Promise<Place | undefined> {
     if (target.nic !== undefined) return { ...target, nic: target.nic };
     const answer = await this.#keeper.ask(`find ${target.address}`);
@@ -177,7 +182,7 @@ export class QuickVip {
     return nic === undefined ? undefined : { ...target, nic };
   }
 
-  /** Where each address is; undefined: unknown. */
+  /** Finds each address. Returns undefined if the helper cannot tell. */
   async #look(targets: readonly VipTarget[]): Promise<(Place | "absent")[] | undefined> {
     const answers = await Promise.all(
       targets.map(({ address }) => this.#keeper.ask(`find ${address}`)),
@@ -199,11 +204,11 @@ function keyOf({ nic, address }: PlacedAddress): string {
 }
 
 interface FoundPlace extends KnownPlace {
-  /** No other host reaches what is there. */
+  /** Other hosts cannot reach an address on this interface. */
   readonly isLocal: boolean;
 }
 
-/** `up eth0/24 lo/32/local` */
+/** Parses an answer such as `up eth0/24 lo/32/local`. */
 function placesIn(answer: string | undefined): FoundPlace[] {
   if (answer?.startsWith("up ") !== true) return [];
   return answer
@@ -215,7 +220,10 @@ function placesIn(answer: string | undefined): FoundPlace[] {
     });
 }
 
-/** Where the address is this resource's, by the rules in agents/lib/vip-places. */
+/**
+ * Finds the interface on which the address belongs to this resource, by the rules in
+ * agents/lib/vip-places.
+ */
 function placeOf(target: VipTarget, answer: string | undefined): KnownPlace | undefined {
   const places = placesIn(answer);
   const home = target.nic ?? readPlace(target)?.nic;
@@ -225,8 +233,9 @@ function placeOf(target: VipTarget, answer: string | undefined): KnownPlace | un
 }
 
 /**
- * The interfaces that a stop takes the address off, as the helper reads them: the one that the definition names, and the
- * one where it was put up when that named another. Without a name it may have been moved since it was put up.
+ * The interfaces from which a stop removes the address, in the helper's syntax: the configured one
+ * and, if different, the one used at the start. Without a configured interface, the address may
+ * have been moved to any other.
  */
 function homesOf(target: VipTarget): readonly string[] {
   const known = readPlace(target)?.nic;
@@ -236,7 +245,7 @@ function homesOf(target: VipTarget): readonly string[] {
   return known === undefined || known === target.nic ? [target.nic] : [target.nic, known];
 }
 
-/** The agent has the kernel announce an IPv6 address, whatever the number. */
+/** With the agent, the kernel announces an IPv6 address once even if the count is 0. */
 function announcementsOf({ family }: VipTarget, { announceCount }: VipParams): number {
   return family === 6 ? Math.max(1, announceCount) : announceCount;
 }
@@ -244,7 +253,7 @@ function announcementsOf({ family }: VipTarget, { announceCount }: VipParams): n
 function additionOf(place: Place, params: VipParams): string {
   const { nic, address, prefix, family } = place;
   const name = `${nic}:${params.label}`;
-  // IFNAMSIZ of include/uapi/linux/if.h, with the byte that ends it, holds for labels too.
+  // Labels are also limited by IFNAMSIZ (include/uapi/linux/if.h), which includes the final NUL.
   const label = family === 4 && params.label !== "" && name.length <= 15 ? name : "-";
   return `add ${nic} ${address} ${prefix} ${label} ${announcementsOf(place, params)}`;
 }

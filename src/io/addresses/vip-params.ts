@@ -10,25 +10,25 @@ export interface VipTarget {
   readonly address: string;
   readonly family: 4 | 6;
   readonly prefix: number;
-  /** Undefined: the one by which it would be reached. */
+  /** If undefined, the route to the address determines the interface. */
   readonly nic: string | undefined;
-  /** Where the agent keeps what it knows of it. */
+  /** The agent's state file for this address. */
   readonly stateFile: string;
 }
 
 export interface VipParams {
   readonly targets: readonly VipTarget[];
-  /** Empty: none. */
+  /** Empty if there is no label. */
   readonly label: string;
   readonly looksForDuplicates: boolean;
   readonly announceCount: number;
-  /** Routes or rules belong to them, which are for the agent. */
+  /** The resource has routes or rules, which only the agent handles. */
   readonly hasRoutes: boolean;
 }
 
 /**
- * The parameters of the agent vip from its environment, where they ask for nothing but what can be done
- * without it. Undefined for all others, also wrong ones: the agent reports those.
+ * Reads the vip agent's parameters from its environment. Returns undefined if they need the agent
+ * itself, or are invalid, which the agent reports.
  */
 export function readVipParams(
   env: Readonly<Record<string, string>>,
@@ -72,7 +72,7 @@ function readTargets(env: Readonly<Record<string, string>>): VipTarget[] | undef
       resource,
       address: canonicalAddress(ip),
       family,
-      // There the kernel takes the whole network of an address for this host's own; see the agent.
+      // On lo, the kernel treats the whole network of an address as local; see the agent.
       prefix: nic === "lo" && family === 4 ? 32 : prefix,
       nic,
       stateFile: index === 0 ? file : `${file}+${ip}`,
@@ -82,7 +82,7 @@ function readTargets(env: Readonly<Record<string, string>>): VipTarget[] | undef
   return isWhole ? (targets as VipTarget[]) : undefined;
 }
 
-/** In the one spelling that ip(8) has for it, too: both print by inet_ntop(3). */
+/** Spells the address as ip(8) does: both use inet_ntop(3). */
 function canonicalAddress(text: string): string {
   return isIP(text) === 6 ? new SocketAddress({ address: text, family: "ipv6" }).address : text;
 }

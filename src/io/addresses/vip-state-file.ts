@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { removeFile } from "../storage/atomic-file.ts";
 import type { VipTarget } from "./vip-params.ts";
 
-/** Where an address was put up, by whichever way: as the agent vip writes it and reads it. */
+/** The interface and prefix with which an address was started. The vip agent uses the same file. */
 export interface KnownPlace {
   readonly nic: string;
   readonly prefix: number;
@@ -19,8 +19,8 @@ export function readPlace({ stateFile }: VipTarget): KnownPlace | undefined {
 }
 
 /**
- * The agent puts its own process after these two, and ends its announcements once another number stands
- * there. Where it can't be written, the address works all the same.
+ * The agent writes its pid as the third field, and stops announcing when that changes. The address
+ * works even if the file cannot be written.
  */
 export function writePlace({ stateFile }: VipTarget, { nic, prefix }: KnownPlace): void {
   const text = `${nic} ${prefix} 0\n`;
@@ -31,7 +31,7 @@ export function writePlace({ stateFile }: VipTarget, { nic, prefix }: KnownPlace
       mkdirSync(dirname(stateFile), { recursive: true });
       writeFileSync(stateFile, text);
     } catch {
-      // A stop looks at all interfaces then.
+      // Without the file, a stop searches all interfaces.
     }
   }
 }
@@ -40,7 +40,7 @@ export function forgetPlace({ stateFile }: VipTarget): void {
   for (const file of [stateFile, `${stateFile}.duplicate`]) removeFile(file);
 }
 
-/** Whether another host answered for the address when it was last looked for one. */
+/** Whether another host answered for the address in the last duplicate check. */
 export function hasDuplicate({ stateFile }: VipTarget): boolean {
   return (statSync(`${stateFile}.duplicate`, { throwIfNoEntry: false })?.size ?? 0) > 0;
 }

@@ -4,7 +4,7 @@ import { isActiveCode, OCF } from "../../model/agents/exit-code.ts";
 import type { AgentCommand, AgentOutcome } from "../../model/agents/operation.ts";
 import { type AgentPaths, lookUpAgent } from "./agent-lookup.ts";
 
-/** A look costs one stat for each resource that failed; where nothing failed there is none. */
+/** Each poll costs one stat call per failed resource. Without failures there is no polling. */
 const LOOK_MS: Millis = 2_000;
 
 interface Watched {
@@ -12,7 +12,7 @@ interface Watched {
   readonly stamp: string;
 }
 
-/** Tells when the agent of a resource that failed here was installed, mended or replaced. */
+/** Reports when the agent of a resource that failed on this node is installed or changed. */
 export class AgentFileWatch {
   readonly #paths: AgentPaths;
   readonly #onChange: () => void;
@@ -24,7 +24,7 @@ export class AgentFileWatch {
     this.#onChange = onChange;
   }
 
-  /** An agent has run. */
+  /** Records the outcome of a run. */
   ended(command: AgentCommand, { rc }: AgentOutcome): void {
     const { resource, action } = command;
     const isFine = rc === OCF.notRunning || (rc !== undefined && isActiveCode(rc));

@@ -3,17 +3,17 @@ import { fileURLToPath } from "node:url";
 import type { AgentName } from "../../model/definition/policy-definition.ts";
 import { PACKAGE_ROOT } from "../package-root.ts";
 
-/** Where agents are looked for. */
+/** The locations of agents. */
 export interface AgentPaths {
   /** Directories with the agents of the provider paceline; the first that has one wins. */
   readonly agentDirs: readonly string[];
   readonly ocfRoot: string;
   readonly initDir: string;
-  /** Exists where systemd runs (sd_booted). */
+  /** This path exists if systemd is running (sd_booted(3)). */
   readonly systemdMark: string;
 }
 
-/** The agents that come with the package: beside `src` in a checkout, beside `dist` installed. */
+/** The bundled agents: next to `src` in a checkout, and next to `dist` in an installation. */
 export const OWN_AGENT_DIR = fileURLToPath(new URL("agents", PACKAGE_ROOT));
 
 export const AGENT_PATHS: AgentPaths = {
@@ -35,7 +35,7 @@ export type AgentLookup =
 const NOT_INSTALLED = 5;
 const NOT_CONFIGURED = 6;
 
-/** Finds what is to be run for an action of an agent. */
+/** Finds the program and arguments for an action of an agent. */
 export function lookUpAgent(
   agent: AgentName,
   action: string,
@@ -130,7 +130,7 @@ function plainCommand(
 }
 
 function helper(name: string, args: readonly string[], paths: AgentPaths): AgentLookup {
-  // The installation puts them there as well.
+  // The installation also copies the helpers to this directory.
   const standard = `${paths.ocfRoot}/resource.d/paceline`;
   for (const dir of [...paths.agentDirs, OWN_AGENT_DIR, standard]) {
     const file = `${dir}/lib/${name}`;
@@ -143,7 +143,7 @@ function refused(rc: number, message: string): AgentLookup {
   return { found: false, rc, message };
 }
 
-/** A name that stays in its directory. */
+/** Rejects names that could escape their directory. */
 function isPlainName(name: string): boolean {
   return /^[A-Za-z0-9_][A-Za-z0-9_.+@-]*$/.test(name);
 }

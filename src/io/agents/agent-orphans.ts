@@ -10,7 +10,7 @@ export const AGENT_FILE_VARIABLE = "PACELINE_AGENT_FILE";
 /** Set by runner shells: `PID:START-TIME` of the agent's process. */
 export const AGENT_PROCESS_VARIABLE = "PACELINE_AGENT_PROCESS";
 
-/** An agent run that a daemon before this one began and did not see the end of. */
+/** An agent run that a previous daemon started and that is still in progress. */
 export interface OrphanedRun {
   readonly pid: number;
   /** The program and its arguments. */
@@ -21,14 +21,14 @@ export interface SettledOrphan extends OrphanedRun {
   readonly killed: boolean;
 }
 
-/** Monitors end by themselves in this time; what takes longer is known again after a probe. */
+/** Long enough for a monitor to finish. A probe finds the state after a longer operation is killed. */
 const WAIT_MS = 5000;
 const POLL_MS = 20;
 
 /**
- * Lets agent runs of an earlier daemon end, and kills those that do not, with their whole group. To be
- * called before the first probe: else a start that is still under way and a new one could overlap,
- * and a probe could see a resource half started.
+ * Waits for the agent runs of a previous daemon, and kills the process groups of those that do not
+ * finish. Call this before the first probe; otherwise two starts could overlap, or a probe could
+ * see a half-started resource.
  */
 export async function settleOrphans(
   runDir: string,
@@ -45,7 +45,7 @@ export async function settleOrphans(
   return orphans.map((each) => ({ ...each, killed: left.includes(each) }));
 }
 
-/** The agent runs under way that were begun by a daemon with this run directory. */
+/** Finds the running agents that were started by a daemon with this run directory. */
 export function findOrphans(runDir: string): OrphanedRun[] {
   const found: OrphanedRun[] = [];
   for (const name of readdirSync("/proc")) {

@@ -17,28 +17,27 @@ import type { AgentCommand, AgentOutcome } from "../../model/agents/operation.ts
 import { traceFolder } from "../../model/cluster/agent-trace.ts";
 import { isSecretName, maskSecrets } from "../../model/definition/secret-mask.ts";
 
-/** How many files are kept of each action of a resource: of those that went well, and of failures. */
+/** The number of traces kept per resource and action, counted separately for successes and failures. */
 const KEPT = 20;
-/** The end of what a shell did, in bytes: it is long, and the interesting part comes last. */
+/** The number of bytes kept from the end of a shell trace. */
 const STEPS_MAX = 256 * 1024;
-/** An agent that runs wild writes megabytes a second: so large its file gets, about. */
+/** The approximate size limit of the temporary file: a looping agent writes megabytes per second. */
 const RAW_MAX = 8 * 1024 * 1024;
 const RAW_CHECK_MS = 500;
-/** What a shell writes its steps to, until it has ended. */
+/** The prefix of the temporary files that receive shell traces. */
 const STEPS = ".steps-";
 
-/** The folder of a daemon's state directory in which they are. */
 export function traceDirectory(stateDir: string): string {
   return join(stateDir, "trace");
 }
 
-/** The outcome as it would be without a trace. */
+/** Finishes the trace, and returns the outcome that an untraced run would have had. */
 type Ended = (outcome: AgentOutcome) => AgentOutcome;
 
 /**
- * Writes down what traced agents do: a file for each run, with its variables, what it printed, how it
- * ended and, of agents with the shell library of resource-agents, every command that it ran. Secrets are
- * masked, and only root may read it.
+ * Writes one file per traced run: its environment, output and result and, for agents that use the
+ * shell library of resource-agents, every command. Secrets are masked, and only root can read the
+ * files.
  */
 export class AgentTraces {
   readonly #directory: string;
@@ -46,7 +45,7 @@ export class AgentTraces {
   constructor(directory: string) {
     this.#directory = directory;
     try {
-      // Of runs that a daemon before did not see the end of.
+      // Remove the temporary files that a previous daemon left behind.
       const left = readdirSync(directory).filter((name) => name.startsWith(STEPS));
       for (const name of left) rmSync(join(directory, name), { force: true });
     } catch {
@@ -54,7 +53,7 @@ export class AgentTraces {
     }
   }
 
-  /** The variables that make an agent tell its steps, and what to do with its outcome. */
+  /** Returns the environment that enables tracing, and a function to call with the outcome. */
   begin(
     command: AgentCommand,
     env: Readonly<Record<string, string>>,
@@ -82,7 +81,7 @@ export class AgentTraces {
     return { env: traced, ended };
   }
 
-  /** A disk that is full costs the trace, not the resource. */
+  /** A write error loses the trace but does not affect the resource. */
   #write(command: AgentCommand, outcome: AgentOutcome, more: Details): void {
     const directory = join(this.#directory, traceFolder(command.resource));
     const kind = `${command.action}${hasFailed(command, outcome) ? "-failed" : ""}.txt`;
@@ -94,7 +93,7 @@ export class AgentTraces {
       const same = readdirSync(directory).filter((name) => name.endsWith(`_${kind}`));
       for (const old of same.sort().slice(0, -KEPT)) rmSync(join(directory, old), { force: true });
     } catch {
-      // Nothing can be written there: the result of the operation is reported as usual.
+      // The result of the operation is still reported.
     }
   }
 }
@@ -135,8 +134,8 @@ function textOf(command: AgentCommand, outcome: AgentOutcome, details: Details):
 }
 
 /**
- * A shell other than bash can only write its steps where its errors go. So the reason that the agent gave
- * for a failure is among them, and the cluster is to know it all the same.
+ * Shells other than bash trace to stderr, so stderr is redirected to the trace file. This recovers
+ * the agent's exit reason from there.
  */
 function withReason(outcome: AgentOutcome, steps: string, { params }: AgentCommand): AgentOutcome {
   const reasons = steps.split("\n").filter((line) => line.startsWith(EXIT_REASON));
@@ -145,13 +144,16 @@ function withReason(outcome: AgentOutcome, steps: string, { params }: AgentComma
   return { ...outcome, stderr: maskSecrets(stderr, params) };
 }
 
-/** What was written is removed; the shell continues behind it, and leaves a hole that takes no space. */
+/**
+ * Truncates an oversized file. The shell continues at its offset, which leaves a hole that takes no
+ * space.
+ */
 function bound(raw: string): void {
   try {
     const { blocks } = statSync(raw);
     if (blocks * 512 > RAW_MAX) truncateSync(raw);
   } catch {
-    // It has ended meanwhile.
+    // The run has ended.
   }
 }
 

@@ -15,10 +15,10 @@ import { byLine } from "../process/process-output.ts";
 import { shellWord } from "../process/shell-word.ts";
 import { runBlocking } from "../process/start-process.ts";
 
-/** What agents/lib/helper-client asks. */
+/** A request from agents/lib/helper-client. */
 export interface HelperCall {
   readonly command: string;
-  /** The resource whose agent calls; empty if that is not known. */
+  /** The resource of the calling agent; empty if unknown. */
   readonly resource: string;
   readonly args: readonly string[];
 }
@@ -29,16 +29,16 @@ export interface HelperAnswer {
   readonly stderr: string;
 }
 
-/** The caller opens its pipe right after it has asked; after so long it was killed meanwhile. */
+/** A caller opens its reply pipe right after the request. After this time it is presumed dead. */
 const CALLER_MS = 5_000;
 const LOOK_EVERY_MS = 2;
 
-/** Pacemaker's CRM_EX_DISCONNECT: what a caller of the daemon before this one gets. */
+/** Pacemaker's CRM_EX_DISCONNECT, for callers whose daemon has exited. */
 const DISCONNECTED: HelperAnswer = { code: 102, stdout: "", stderr: "not connected\n" };
 
 /**
- * Answers the helper commands of agents through named pipes: a shell can use those by itself, and a
- * Unix socket only by a further program. agents/lib/helper-client has the other side, and the form.
+ * Answers the helper commands of agents through named pipes, because a shell would need another
+ * program to use a Unix socket. agents/lib/helper-client is the client and documents the protocol.
  */
 export class HelperPipe {
   readonly #directory: string;
@@ -57,7 +57,8 @@ export class HelperPipe {
     } catch (error) {
       throw new Error(`cannot create the named pipe ${path}: ${errorText(error)}`);
     }
-    // For writing too: so it does not end when the last caller has gone (fifo(7)).
+    // Opening for writing too prevents an end of file when the last caller closes the pipe
+    // (fifo(7)).
     const handle = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
     this.#socket = new Socket({ fd: handle, readable: true, writable: false });
     this.#socket.on(
@@ -87,7 +88,7 @@ export class HelperPipe {
   }
 }
 
-/** A caller that still waits for a daemon that is gone would do so forever. */
+/** Answers pending callers, which would otherwise wait forever. */
 function dismissCallers(directory: string): void {
   try {
     for (const name of readdirSync(directory)) {
@@ -109,7 +110,7 @@ async function reply(path: string, answer: HelperAnswer, waitMs = CALLER_MS): Pr
   try {
     unlinkSync(path);
   } catch {
-    // It went with the directory.
+    // The pipe was removed with its directory.
   }
   if (handle === undefined) return;
   const socket = new Socket({ fd: handle, readable: false, writable: true });
@@ -118,7 +119,7 @@ async function reply(path: string, answer: HelperAnswer, waitMs = CALLER_MS): Pr
   socket.end(scriptOf(answer));
 }
 
-/** Undefined while nobody reads from it: opening fails with ENXIO then (fifo(7)). */
+/** Returns undefined while the pipe has no reader: the open fails with ENXIO (fifo(7)). */
 function openPipe(path: string): number | undefined {
   try {
     return openSync(path, constants.O_WRONLY | constants.O_NONBLOCK);

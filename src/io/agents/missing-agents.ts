@@ -1,31 +1,33 @@
 import type { AgentCommand } from "../../model/agents/operation.ts";
 import type { AgentLookup } from "./agent-lookup.ts";
 
-/** So often a missing agent is looked for. */
 const LOOK_EVERY_MS = 250;
 
-/** An upgrade puts a package's files back within seconds; it never takes more than half of the run's time. */
+/**
+ * An upgrade restores a package's files within seconds. The wait is also limited to half of the
+ * run's timeout.
+ */
 const PATIENCE_MS = 30_000;
 
 export type Found = Extract<AgentLookup, { readonly found: true }>;
 
 /**
- * Waits for agents that were there and are missing. A package manager may take a package's old files away
- * before it has put the new ones in place, and "not installed" would keep the resource off the node until
- * somebody cleans up. What this node never had is missing at once.
+ * Waits for an agent that has disappeared. A package manager may remove old files before it
+ * installs new ones, and "not installed" would ban the resource from the node until a cleanup. An
+ * agent that was never seen is reported as missing immediately.
  */
 export class MissingAgents {
   readonly #seen = new Set<string>();
   readonly #waiting = new Map<number, NodeJS.Timeout>();
 
-  /** The runs that wait. */
+  /** The number of waiting runs. */
   get count(): number {
     return this.#waiting.size;
   }
 
   /**
-   * Calls `onFound` with the agent and the time that is left for its run, or `onMissing`; at once, if it is
-   * clear at once.
+   * Calls `onFound` with the agent and the remaining timeout, or `onMissing`. The call is
+   * synchronous unless the run has to wait.
    */
   find(
     command: AgentCommand,
@@ -50,7 +52,7 @@ export class MissingAgents {
     attempt(0);
   }
 
-  /** Ends the wait of a run; false if it does not wait. */
+  /** Cancels the wait of a run. Returns false if the run was not waiting. */
   giveUp(runId: number): boolean {
     clearTimeout(this.#waiting.get(runId));
     return this.#waiting.delete(runId);

@@ -5,13 +5,16 @@ import type { AgentName } from "../../model/definition/policy-definition.ts";
 
 const FROM_FILE = "-file";
 
-/** What can do without: a resource must be found and stopped although its secret is gone. */
+/**
+ * Only these actions fail without the file: a resource must be probed and stopped even if its
+ * secret is gone.
+ */
 const NEEDS_ALL: ReadonlySet<string> = new Set(["start", "promote", "migrate_from"]);
 
 /**
- * `password-file: /etc/paceline/db.pass` gives the agent its parameter `password`: the first line of that file on
- * this host. So a secret need not stand in the definition. No agent is a shell script with a hyphen in the name of
- * a parameter, for no variable may have one.
+ * `password-file: /etc/paceline/db.pass` sets the parameter `password` to the first line of that
+ * local file, which keeps the secret out of the definition. The suffix cannot clash with a shell
+ * agent's parameters, because shell variables cannot contain hyphens.
  */
 export function withParamFiles(command: AgentCommand): AgentCommand | { readonly problem: string } {
   const files = paramFiles(command.agent, command.params);
@@ -23,7 +26,7 @@ export function withParamFiles(command: AgentCommand): AgentCommand | { readonly
     const value = firstLine(path);
     if (typeof value === "string") {
       env[`OCF_RESKEY_${name}`] = value;
-      // Under a name by which it is hidden in all that the agent says.
+      // This suffix causes the value to be masked in the agent's output.
       params[`${name}_secret`] = value;
     } else if (NEEDS_ALL.has(command.action)) {
       return { problem: `${written}: ${path} cannot be read on this node (${value.code})` };

@@ -2,7 +2,7 @@ import type { Millis } from "../../core/units.ts";
 import { helperWatch } from "../process/helper-watch.ts";
 import { type HelperProcess, type Program, startHelper } from "../process/start-process.ts";
 
-/** The first replacement is immediate; further ones keep this distance. */
+/** The minimum time between replacements. The first one is immediate. */
 const REPLACE_EVERY_MS: Millis = 500;
 
 export interface SupervisedScriptOptions {
@@ -41,7 +41,7 @@ export class SupervisedScript {
     const child = this.#child;
     helperWatch.watch(this.#options.name, child);
     child.on("error", ({ code, message }: NodeJS.ErrnoException) => {
-      // A missing interpreter does not appear by trying again.
+      // Retrying does not help if the interpreter is missing.
       if (code === "ENOENT") this.#options.onLost?.(message);
       else this.#lost(message);
     });

@@ -28,7 +28,7 @@ const TIMEOUT_MS = 30_000;
 const PAUSE_FIRST_MS = 1_000;
 const PAUSE_MAX_MS = 30_000;
 
-/** What a receiver gets of an alert: a message for each recipient. */
+/** Builds one message for each recipient of an alert. */
 export function alertMessages(
   settings: AlertSettings,
   variables: AlertMessage,
@@ -87,7 +87,6 @@ export async function deliver(
   }
 }
 
-/** Runs the command with a shell; rejects unless it ends with 0 in time. */
 function runCommand(
   settings: AlertSettings,
   variables: AlertMessage,

@@ -51,7 +51,7 @@ export class AlertSender {
     }
   }
 
-  /** Sends one alert to everybody who wants to be told of such a thing. */
+  /** Sends an alert to every receiver that selects it. */
   send(settings: readonly AlertSettings[], alert: Alert): void {
     this.#sequence += 1;
     const at = (this.#options.wall ?? Date.now)();

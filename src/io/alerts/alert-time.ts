@@ -5,15 +5,15 @@ const MONTHS = [
 ];
 
 /**
- * A time as an alert's `timestamp-format` wants it: strftime's letters in local time, and Pacemaker's
- * `%06N`, `%03N`, `%N` for so many digits of the second's fraction (Pacemaker Explained, "Alerts").
- * Without a format the time of day with microseconds, as Pacemaker has it. What is unknown stays.
+ * Formats a time by an alert's `timestamp-format`: strftime conversions in local time, plus
+ * Pacemaker's `%06N`, `%03N` and `%N` for fractions of a second (Pacemaker Explained, "Alerts").
+ * The default is Pacemaker's. Unknown conversions are left unchanged.
  */
 export function alertTime(at: number, format = "%H:%M:%S.%06N"): string {
   const letters = lettersOf(new Date(at));
   return format.replace(/%(?:0?(\d?)N|([A-Za-z%]))/g, (whole, digits?: string, letter?: string) => {
     if (letter !== undefined) return letters[letter] ?? whole;
-    // A time in milliseconds is exact to the microsecond only.
+    // The timestamp has only microsecond precision.
     const microseconds = Math.min(999_999, Math.round((at % 1000) * 1000));
     return `${String(microseconds).padStart(6, "0")}000`.slice(
       0,
@@ -42,7 +42,7 @@ function lettersOf(date: Date): Readonly<Record<string, string>> {
   };
 }
 
-/** `+0100` */
+/** The UTC offset, such as `+0100`. */
 function offsetOf(date: Date): string {
   const east = -date.getTimezoneOffset();
   const [hours, minutes] = [Math.floor(Math.abs(east) / 60), Math.abs(east) % 60];

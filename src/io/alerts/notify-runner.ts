@@ -12,16 +12,16 @@ import { OrderedTasks } from "../process/ordered-tasks.ts";
 import { runShell } from "../process/shell-command.ts";
 import { replaceFile } from "../storage/atomic-file.ts";
 
-/** It lies in the run directory, which goes with a reboot, as the states do. */
+/** The file is in the run directory, so a reboot clears it. */
 const FILE = "notified.json";
 
 /** keepalived gives its scripts a second when it stops (vrrp_notify.c, `TIMER_HZ`). */
 const PATIENCE_MS: Millis = 5_000;
 
 /**
- * Runs notify scripts as keepalived does: first the one of the state, then `any` with the arguments that tell it. Those
- * of one resource run one at a time and in order, which keepalived leaves to chance. One that hangs is killed at
- * its timeout, one that fails is reported in the log, and neither is repeated.
+ * Runs notify scripts as keepalived does: first the script for the state, then `any` with the state
+ * in its arguments. Unlike in keepalived, the scripts of one resource run one at a time and in
+ * order. A script is killed at its timeout. Failures are logged and not retried.
  */
 export class NotifyRunner {
   readonly #path: string;
@@ -38,7 +38,7 @@ export class NotifyRunner {
     this.#told = readTold(this.#path);
   }
 
-  /** The states whose scripts ran last, by resource; also those of the daemon before. */
+  /** The last notified state of each resource, including those of the previous daemon. */
   get told(): ReadonlyMap<string, NotifyState> {
     return this.#told;
   }
@@ -47,7 +47,7 @@ export class NotifyRunner {
     const { resource, commands, timeoutMs } = settings;
     const own = commands.states.get(state);
     this.#tasks.add(`notify of ${resource}`, async () => {
-      // Before they run: a daemon that is restarted meanwhile does not run them once more.
+      // Record the state first, so that a restarted daemon does not run the scripts again.
       this.#remember(resource, state);
       if (own !== undefined) await this.#script(resource, own, [], timeoutMs);
       if (commands.any === undefined) return;
@@ -56,7 +56,7 @@ export class NotifyRunner {
     });
   }
 
-  /** Before the daemon ends: when all have run, or soon; what runs then goes on without it. */
+  /** Waits briefly for pending scripts before the daemon exits. Scripts that are still running continue. */
   async finish(): Promise<void> {
     await Promise.race([
       this.#tasks.idle(),

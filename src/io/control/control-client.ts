@@ -19,7 +19,7 @@ import {
 } from "../../wire/control-frame.ts";
 import { LineSplitter } from "../../wire/control-line.ts";
 
-/** A request that was not answered with success: by the daemon, or because there is none. */
+/** A request failed: the daemon returned an error or could not be reached. */
 export class ControlError extends Error {
   override readonly name = "ControlError";
   readonly code: string;
@@ -40,14 +40,14 @@ export interface ControlClient {
     request: Extract<ControlRequest, { method: Method }>,
     options?: { readonly timeoutMs?: number },
   ): Promise<ControlResults[Method]>;
-  /** Events until the connection ends. */
+  /** Delivers events until the connection ends. */
   subscribe(onEvent: (event: ControlEvent) => void): Promise<void>;
   /** Settles when the connection has ended; with the error if the daemon ended it. */
   readonly closed: Promise<ControlError | undefined>;
   close(): void;
 }
 
-/** A daemon answers a local question at once; one that forwards to the DC within an election. */
+/** Long enough for a request that is forwarded to the DC during an election. */
 const REQUEST_TIMEOUT_MS = 30_000;
 const CONNECT_TIMEOUT_MS = 5_000;
 
@@ -58,7 +58,7 @@ export async function connectControl(options: { readonly runDir: string }): Prom
     return new SocketClient(await connect(path, options.runDir));
   } catch (error) {
     if (!(error instanceof ControlError) || error.code !== "PERMISSION_DENIED") throw error;
-    // A user who may not change anything may still be allowed to look.
+    // The user may still have read-only access.
     const reading = connect(join(options.runDir, READ_SOCKET), options.runDir);
     return new SocketClient(await reading.catch(() => Promise.reject(error)));
   }
@@ -194,7 +194,6 @@ function connect(path: string, runDir: string): Promise<Socket> {
   });
 }
 
-/** Why there is no connection, and what to do about it. */
 function explainConnectFailure(
   error: NodeJS.ErrnoException,
   path: string,

@@ -10,27 +10,27 @@ import {
 } from "../../wire/control-frame.ts";
 import { LineSplitter } from "../../wire/control-line.ts";
 
-/** Bounds against clients that are broken, slow or hostile. One client never hurts another. */
+/** Limits that keep a broken, slow or hostile client from affecting others. */
 export interface ControlLimits {
   /**
-   * One more, and the one that has been quiet for longest has to go: an operator needs a handful, scrapers
-   * a few more, and scripts that hang must not shut them out.
+   * Beyond this number, the connection that has been idle longest is closed, so that hung scripts
+   * cannot lock out operators.
    */
   readonly clients: number;
-  /** Requests of one client that are being answered; more wait unread in the kernel. */
+  /** Concurrent requests per client. Further requests stay unread in the kernel. */
   readonly inFlight: number;
-  /** Bytes waiting for a client that does not read, after which it is thrown out. */
+  /** A client is disconnected when it has more unread bytes than this. */
   readonly unreadBytes: number;
-  /** A client that neither asks nor awaits anything for so long is closed. */
+  /** A client without pending requests or a subscription is disconnected after this time. */
   readonly idleMs: number;
 }
 
 type Handler = (request: ControlRequest) => Promise<ControlReply>;
 
-/** Events held back from a subscriber that has this much unread: it gets one event once it reads. */
+/** A subscriber with this many unread bytes misses events. It gets a single event when it catches up. */
 const EVENT_BACKLOG_BYTES = 256 * 1024;
 
-/** One client of the control server: reads its requests, bounds what it may cost. */
+/** Reads the requests of one control client and enforces its limits. */
 export class ControlConnection {
   readonly #socket: Socket;
   readonly #handler: Handler;
@@ -57,12 +57,15 @@ export class ControlConnection {
     socket.setTimeout(limits.idleMs, () => this.#onIdle());
     socket.on("data", (bytes: Buffer) => this.#onData(bytes));
     socket.on("drain", () => this.#onDrain());
-    // A client that goes away is not worth a line; "close" follows every error.
+    // Disconnects are not logged; "close" follows every error.
     socket.on("error", () => undefined);
     socket.on("close", onClose);
   }
 
-  /** Of those that await nothing first, then of watchers, then of the others, the one that last asked for something. */
+  /**
+   * The eviction order: idle clients, then subscribers, then clients with pending requests. Within
+   * each class, the least recently active comes first.
+   */
   isQuieterThan(other: ControlConnection): boolean {
     const [a, b] = [this.#importance, other.#importance];
     return a === b ? this.#askedAt < other.#askedAt : a < b;
@@ -72,7 +75,7 @@ export class ControlConnection {
     return this.#inFlight > 0 ? 2 : this.#subscribed ? 1 : 0;
   }
 
-  /** Closes it for the sake of a newer one, and says why. */
+  /** Closes this connection to admit a new one, and tells the client why. */
   makeRoom(clients: number): void {
     const hint = "look for scripts that call paceline and hang: ss -xp | grep control";
     const message = `the daemon has ${clients} control connections, and this one was quiet for longest`;
@@ -111,7 +114,7 @@ export class ControlConnection {
 
   #enqueue(frame: ClientFrame): void {
     this.#waiting.push(frame);
-    // The kernel's buffer is the queue: what is not read costs the daemon nothing.
+    // The kernel's buffer is the queue: unread requests cost the daemon nothing.
     if (this.#inFlight + this.#waiting.length >= this.#limits.inFlight) this.#socket.pause();
     this.#startNext();
   }
@@ -163,7 +166,7 @@ export class ControlConnection {
 
   #onIdle(): void {
     const awaitsNothing = this.#inFlight === 0 && !this.#subscribed;
-    // A begun line with no end, or answers that nobody reads, are not work that we wait for.
+    // An unfinished line or unread replies mean that the client is stuck.
     const stuck = this.#lines.hasPartialLine || this.#socket.writableLength > 0;
     if (awaitsNothing || stuck) this.#throwOut("IDLE", "closed: no request for a while");
   }

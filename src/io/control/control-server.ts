@@ -11,9 +11,9 @@ export interface ControlServerOptions {
   readonly runDir: string;
   /** May reject or throw: the client gets INTERNAL and the daemon continues. */
   readonly handler: (request: ControlRequest) => Promise<ControlReply>;
-  /** Its name; default: that of the one for all requests. */
+  /** The socket's file name. Default: CONTROL_SOCKET. */
   readonly socket?: string;
-  /** Something the log should have: a failing handler, a client that was thrown out. */
+  /** Reports a failed handler or a disconnected client, for the log. */
   readonly onTrouble?: (message: string) => void;
   /** For tests: smaller bounds. */
   readonly limits?: Partial<ControlLimits>;
@@ -30,7 +30,7 @@ export interface ControlServer {
   readonly path: string;
   /** Tells all subscribers. Cheap, never blocks; a slow subscriber gets fewer events. */
   publish(event: ControlEvent): void;
-  /** Whoever is connected now is closed after that time; new ones are not. */
+  /** Closes the current connections after `ms`. Later connections are not affected. */
   sendAwayAfter(ms: Millis): void;
   /** Closes all connections and removes the socket. */
   close(): Promise<void>;
@@ -41,10 +41,7 @@ export class ControlSocketInUse extends Error {
   override readonly name = "ControlSocketInUse";
 }
 
-/**
- * Listens on the control socket. A socket file that a killed daemon left behind is replaced, one
- * that a living daemon answers on is not.
- */
+/** Listens on the control socket. Replaces a stale socket file, but not one on which a daemon answers. */
 export async function startControlServer(options: ControlServerOptions): Promise<ControlServer> {
   const path = join(options.runDir, options.socket ?? CONTROL_SOCKET);
   const limits = { ...LIMITS, ...options.limits };
@@ -86,7 +83,7 @@ export async function startControlServer(options: ControlServerOptions): Promise
   };
 }
 
-/** The umask closes the moment between bind and chmod, in which anybody could connect. */
+/** The umask prevents connections between bind and chmod. */
 function listen(server: Server, path: string): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once("error", reject);

@@ -17,7 +17,7 @@ import {
 } from "./control-server.ts";
 import { groupId } from "./unix-group.ts";
 
-/** What looks at things and changes nothing. */
+/** The read-only methods. */
 const READING: ReadonlySet<ControlMethod> = new Set([
   "status",
   "explain",
@@ -36,24 +36,27 @@ const READ_ONLY: ControlReply = {
   hint: "run this as root (sudo paceline …), or as a member of the group that access: admin-group names",
 };
 
-/** Who is connected when his group loses its right may end what he has begun, such as that very change. */
+/**
+ * When a group loses access, its connected clients have this long to finish, for example the change
+ * that revoked it.
+ */
 const GRACE_MS: Millis = 60_000;
 
-/** A group that is missing may be made at any time. */
+/** A missing group may be created at any time. */
 const LOOK_AGAIN_MS: Millis = 5_000;
 
 export interface ControlDoorsOptions extends Pick<ControlServerOptions, "runDir" | "handler"> {
   /** Hides the secrets of a definition from the read group. */
   readonly mask: (text: string) => string;
   readonly onTrouble: (message: string) => void;
-  /** Groups that this host does not have. */
+  /** Reports the configured groups that do not exist on this host. */
   readonly onMissing: (groups: readonly string[]) => void;
 }
 
 /**
- * The sockets by which people and programs of this host talk to the daemon. Who may is a matter of the
- * file system: one socket for all that there is, for root and the group that the definition names, and one
- * that only answers questions, for another group. Neither takes room from the other.
+ * The daemon's two control sockets, protected by file permissions: one accepts all requests from
+ * root and the admin group, and the other accepts read-only requests from the read group. Each has
+ * its own connection limit.
  */
 export class ControlDoors {
   readonly #all: ControlServer;
@@ -85,7 +88,7 @@ export class ControlDoors {
     await Promise.all([this.#all.close(), this.#reading.close()]);
   }
 
-  /** Lets these groups in, and nobody else but root. */
+  /** Grants access to these groups and root only. */
   async allow(access: AccessSettings): Promise<void> {
     const wanted = JSON.stringify(access);
     if (wanted === this.#access) return;
@@ -113,14 +116,14 @@ export class ControlDoors {
     this.#again.unref();
   }
 
-  /** A file that somebody has removed or locked is no reason to end. */
+  /** A removed or immutable socket file is reported, but is not fatal. */
   #openTo(door: ControlServer, group: number | undefined): void {
     try {
       const before = statSync(door.path);
       const isOpen = (before.mode & 0o060) !== 0;
       if (isOpen && before.gid === group) return;
       if (isOpen) door.sendAwayAfter(GRACE_MS);
-      // Never open to the group before.
+      // Revoke the previous group's access first.
       chmodSync(door.path, 0o600);
       if (group === undefined) return;
       chownSync(door.path, -1, group);

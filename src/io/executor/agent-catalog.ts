@@ -4,7 +4,6 @@ import type { AgentName } from "../../model/definition/policy-definition.ts";
 import { AGENT_PATHS, type AgentPaths, lookUpAgent } from "../agents/agent-lookup.ts";
 import { AgentExecutor } from "./agent-executor.ts";
 
-/** An installed agent and where it is. */
 export interface InstalledAgent extends AgentName {
   readonly path: string;
 }
@@ -30,13 +29,13 @@ export function listAgents(given: Partial<AgentPaths> = {}): InstalledAgent[] {
   return [...agents.entries()].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, agent]) => agent);
 }
 
-/** Where an agent is, or why it can't be used here. */
+/** Returns the agent's path, or the reason why it cannot be used on this host. */
 export function findAgent(agent: AgentName, given: Partial<AgentPaths> = {}): string | Error {
   const found = lookUpAgent(agent, "monitor", {}, { ...AGENT_PATHS, ...given });
   return found.found ? found.file : new Error(found.message);
 }
 
-/** Asks an OCF agent for its meta-data: the XML as printed, or why there is none. */
+/** Runs the meta-data action of an OCF agent. */
 export async function readMetaData(
   agent: AgentName,
   given: Partial<AgentPaths> = {},

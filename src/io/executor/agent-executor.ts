@@ -18,14 +18,14 @@ export interface AgentExecutorOptions extends Partial<AgentPaths> {
   readonly onDone: (runId: number, outcome: AgentOutcome) => void;
   /** The directory of the helper commands; goes first on the agents' PATH. */
   readonly helperDir?: string;
-  /** How much of what an agent says is kept, in bytes per stream; the end of it counts. */
+  /** The number of bytes kept from the end of each output stream. */
   readonly outputMax?: number;
   /**
-   * Keep shells ready that run agents sooner and for less than the daemon itself could, with their
-   * files in this directory, and programs that move addresses without an agent. For daemons.
+   * Enables the daemon's fast paths: runner shells, whose pipes are in this directory, and the
+   * address helper.
    */
   readonly runnerDir?: string;
-  /** Where traced runs are written down. */
+  /** The directory for traces. */
   readonly traceDir?: string;
   /** Called when another host claims an address of this node. */
   readonly onClaim?: (claim: AddressClaim) => void;
@@ -33,18 +33,17 @@ export interface AgentExecutorOptions extends Partial<AgentPaths> {
 
 const OUTPUT_MAX = 16 * 1024;
 
-/** Agents describe themselves at length: the largest of resource-agents have some 40 KB. */
+/** The largest meta-data in resource-agents is about 40 KB. */
 const META_DATA_MAX = 512 * 1024;
-/** These come by themselves, often, and nobody waits for them. */
+/** No takeover waits for these actions. */
 const UNHURRIED: ReadonlySet<string> = new Set(["monitor", "meta-data", "validate-all"]);
 
 /**
- * Runs agents as processes, each in a process group of its own.
+ * Runs agents as processes, each in its own process group.
  *
- * - A run is over when its process has exited, not when its pipes are closed.
- * - At the deadline the whole group is killed. There is no SIGTERM before: the time until the
- *   deadline is the agent's, and after it the cluster must be able to count on the end.
- * - Every way to fail gives an outcome with a plain message; nothing is thrown.
+ * A run ends when its process exits, not when its pipes close. At the timeout the whole group gets
+ * SIGKILL without a prior SIGTERM, because the cluster must be able to rely on the run having
+ * ended. Every failure becomes an outcome with a message; nothing is thrown.
  */
 export class AgentExecutor {
   readonly #options: AgentExecutorOptions;
@@ -72,15 +71,15 @@ export class AgentExecutor {
     return this.#runs.size + quick + this.#missing.count + this.#turns.count;
   }
 
-  /** Shells that wait to run agents. */
+  /** The number of idle runner shells. */
   get runnerCount(): number {
     return this.#runners?.readyCount ?? 0;
   }
 
   /**
-   * Starts the helper processes, which is best done before the first heartbeat. A fork holds the locks of all malloc
-   * arenas (glibc, malloc/arena.c, __malloc_fork_lock_parent) and of the memory map: where the main thread loses its
-   * processor meanwhile, the messaging thread is silent until it has one again.
+   * Starts the helper processes, ideally before the first heartbeat. A fork holds the locks of all
+   * malloc arenas (glibc, malloc/arena.c, __malloc_fork_lock_parent) and of the memory map. If the
+   * main thread is preempted during a fork, the messaging thread stalls too.
    */
   prepare(hasAddresses: boolean): void {
     this.#runners?.prepare();
@@ -99,8 +98,8 @@ export class AgentExecutor {
   }
 
   /**
-   * Hundreds of monitors may be due at once. Those that need no process go together: then their results come
-   * together too, and reach the DC in one frame.
+   * Hundreds of monitors may be due at once. Those that need no process run together, so their
+   * results reach the DC in one frame.
    */
   #inTurn({ runId, action }: AgentCommand, launch: () => Weight): void {
     if (UNHURRIED.has(action)) this.#turns.add(runId, launch);
@@ -156,7 +155,7 @@ export class AgentExecutor {
     return "heavy";
   }
 
-  /** Takes the daemon's priority and memory protection from a process that it has just started. */
+  /** Removes the daemon's priority and memory protection from a new child. */
   #separate(pid: number): void {
     this.#calmer.calm(pid);
     moveToResourceCgroup(pid);
@@ -178,8 +177,8 @@ export class AgentExecutor {
 }
 
 /**
- * An address's clients wait for it, on a busy machine too, and its agent leaves no service behind that
- * would keep the daemon's priority.
+ * Address operations keep the daemon's priority: clients wait for them, and they start no service
+ * that would inherit it.
  */
 function isAwaited({ agent, action }: AgentCommand): boolean {
   return agent.provider === "paceline" && agent.type === "vip" && !UNHURRIED.has(action);
@@ -197,7 +196,7 @@ function notStarted(rc: number, message: string): AgentOutcome {
   return { rc, reason: "not-started", stdout: "", stderr: "", durationMs: 0, message };
 }
 
-/** The paths that were given; an undefined one must not hide a default. */
+/** An undefined path must not override a default. */
 function definedOnly(options: Partial<AgentPaths>): Partial<AgentPaths> {
   const { agentDirs, ocfRoot, initDir, systemdMark } = options;
   return {

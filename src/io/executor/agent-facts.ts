@@ -7,14 +7,14 @@ import { runTool } from "../process/run-tool.ts";
 import { findAgent, readMetaData } from "./agent-catalog.ts";
 
 const AT_ONCE = 4;
-/** For all of them: checking a file waits for it. */
+/** The time limit for all agents together, because validating a file waits for them. */
 const PATIENCE_MS = 10_000;
 const META_DATA_MAX = 512 * 1024;
 const PROGRAM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
 
 /**
- * What the agents that are installed here say of themselves, by name as in a definition. Nothing of
- * them is run but meta-data, each once; one that is missing, or does not answer well, is left out.
+ * Reads the meta-data of installed agents, keyed by their names in a definition. Runs each agent
+ * once, and no other action. Omits agents that are missing or give no valid answer.
  */
 export async function readAgentFacts(
   agents: readonly AgentName[],
@@ -50,7 +50,7 @@ async function ocfText(agent: AgentName, paths: Partial<AgentPaths>): Promise<st
   return "xml" in answer ? answer.xml : undefined;
 }
 
-/** Fence agents take what they are asked for as lines on standard input. */
+/** Fence agents read their action from standard input. */
 async function fenceText(
   { type }: AgentName,
   { path = PROGRAM_PATH }: { readonly path?: string },

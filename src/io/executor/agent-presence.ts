@@ -11,7 +11,7 @@ const UNIT_DIRS = ["etc", "run", "usr/local/lib", "usr/lib", "lib"].map(
 );
 const PROGRAM_DIRS = ["usr/sbin", "usr/bin", "sbin", "bin"];
 
-/** Whether this host has the agent, as far as that shows without running anything. */
+/** Whether the agent is installed, as far as can be determined without running anything. */
 export function isInstalled(
   agent: AgentName,
   given: Partial<AgentPaths> & { readonly root?: string } = {},

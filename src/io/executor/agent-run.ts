@@ -8,9 +8,7 @@ import { startDirectly } from "../process/run-program.ts";
 import type { Program } from "../process/start-process.ts";
 import type { RunnerPool } from "./runner-pool.ts";
 
-/** After an agent's exit: how long what it wrote may take to arrive. */
 const DRAIN_MS = 25;
-/** After SIGKILL: how long until the run is given up (a process in uninterruptible sleep). */
 const REAP_MS = 1000;
 
 /** These run again if their shell dies: a failure would restart a healthy resource, or fence the node. */
@@ -131,7 +129,7 @@ export class AgentRun {
   }
 }
 
-/** Why a program could not be started, as an OCF code and a sentence. */
+/** Maps a spawn error to an OCF exit code and a message. */
 function startProblem(error: NodeJS.ErrnoException, file: string): { rc: number; message: string } {
   const { code } = error;
   switch (code) {

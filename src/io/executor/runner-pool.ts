@@ -12,19 +12,19 @@ import {
 import { RunnerShell, type ShellRun } from "./runner-shell.ts";
 import { RunnerNursery } from "./runner-spawner.ts";
 
-/** So many wait always: a takeover starts an address and a service or two at once. */
+/** The minimum number of idle shells: a takeover starts an address and a service or two at once. */
 const READY_MIN = 2;
 
-/** Far more agents than this at once is not meant to be: further ones go the ordinary way. */
+/** Beyond this number of concurrent runs, the daemon starts agents directly. */
 const RUNNERS_MAX = 64;
 
-/** After one was taken, the next is made when what it was taken for is out of the way. */
+/** Delays the replacement of a busy shell, so that it does not compete with the run. */
 const REFILL_MS = 100;
 
-/** What is more than `READY_MIN` was wanted lately, and is let go after so long a calm. */
+/** Idle shells beyond `READY_MIN` are closed after this time without activity. */
 const CALM_MS = 60_000;
 
-/** Shells that wait to run agents, in a directory of their own for their named pipes. */
+/** A pool of shells that run agents. It owns the directory with their named pipes. */
 export class RunnerPool {
   readonly #directory: string;
   readonly #nursery: RunnerNursery;
@@ -34,7 +34,7 @@ export class RunnerPool {
   #calm: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  /** `onMade` is called with the process that starts all others, which has the daemon's own priority as yet. */
+  /** `onMade` receives the pid of the spawner, which still has the daemon's priority. */
   constructor(directory: string, onMade: (pid: number) => void = () => undefined) {
     this.#directory = directory;
     this.#nursery = new RunnerNursery(onMade);
@@ -43,20 +43,20 @@ export class RunnerPool {
     this.#refillSoon();
   }
 
-  /** Makes the first shell now. */
+  /** Starts the first shell now. */
   prepare(): void {
     if (this.#all.size === 0) this.#add();
   }
 
-  /** Those that can take a run now. */
+  /** The number of idle shells. */
   get readyCount(): number {
     return this.#ready().length;
   }
 
   /**
-   * Runs a program with these variables and no others, and no standard input. Undefined if it must be
-   * started in the ordinary way: a shell can't run it, or it looks as if it could not be
-   * started (the ordinary way then shows why). `onTaken` is called with the shell first.
+   * Runs a program with exactly the given environment and no standard input. `onTaken` first
+   * receives the shell's pid. Returns undefined if the caller must start the program directly:
+   * either no shell can run it, or it does not look executable and a direct start will report why.
    */
   run(run: ShellRun, onTaken: (shell: number) => void): RunnerShell | undefined {
     const script = RunnerShell.scriptFor(run.program, run.env);
@@ -67,7 +67,7 @@ export class RunnerPool {
     return shell;
   }
 
-  /** Lets those that wait go. */
+  /** Closes all shells. Runs in progress continue. */
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#refill);
@@ -75,7 +75,7 @@ export class RunnerPool {
     for (const shell of this.#all) shell.close();
     this.#all.clear();
     this.#nursery.close();
-    // A shell that has just begun may still be making its pipes there.
+    // The spawner may still be creating pipes there.
     rmSync(this.#directory, { recursive: true, force: true, maxRetries: 10, retryDelay: 5 });
   }
 
@@ -112,13 +112,13 @@ export class RunnerPool {
   }
 }
 
-/** Programs that were looked into, with the time of their last change: a monitor runs the same one forever. */
+/** The ctime of each program that passed the check, since monitors run the same programs repeatedly. */
 const PROGRAMS = new Map<string, number>();
 const PROGRAMS_MAX = 1_000;
 
 /** An executable file with an interpreter that exists, or a binary. */
 function isProgram(file: string): boolean {
-  // Of the inode: it grows with a change of the mode, too (inode(7)).
+  // Unlike mtime, ctime also reflects a change of mode (inode(7)).
   const changedAt = statSync(file, { throwIfNoEntry: false })?.ctimeMs;
   if (changedAt === undefined) return false;
   if (PROGRAMS.get(file) === changedAt) return true;

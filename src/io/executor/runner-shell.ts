@@ -8,7 +8,7 @@ import { byLine, type OutputTail } from "../process/process-output.ts";
 import { shellWord } from "../process/shell-word.ts";
 import { PIPES, type RunnerNursery } from "./runner-spawner.ts";
 
-/** What a run in a runner shell tells; `onEnd` or `onLost` comes once, as the last. */
+/** A run in a runner shell. The last callback is one of `onEnd`, `onRefused` and `onLost`. */
 export interface ShellRun {
   readonly program: readonly [string, ...string[]];
   readonly env: Readonly<Record<string, string>>;
@@ -17,19 +17,19 @@ export interface ShellRun {
   /** The process leads a session of its own. */
   readonly onStarted: (pid: number) => void;
   readonly onEnd: (code: number | null, signal: NodeJS.Signals | null) => void;
-  /** The shell could not begin it: it has to be started in another way. */
+  /** The shell did not start the program; the caller must start it directly. */
   readonly onRefused: () => void;
-  /** The shell itself died; what became of the program is unknown. */
+  /** The shell died, and the program's state is unknown. */
   readonly onLost: () => void;
 }
 
-/** More than this goes the ordinary way: it must fit into a pipe at once. */
+/** A script must fit into the pipe in one write. */
 const SCRIPT_MAX = 32 * 1024;
 
-/** A pipe holds 64 KB (pipe(7)): a program that prints more waits until it was emptied. */
+/** A pipe holds 64 KB (pipe(7)); a program that prints more blocks until the pipe is read. */
 const DRAIN_EVERY_MS = 20;
 
-/** After the program's exit: how long others that hold its output may still write. */
+/** How long to wait after the exit for other processes that hold the output pipes. */
 const LEFT_BEHIND_MS = 25;
 
 const NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;
@@ -40,13 +40,13 @@ const SETSID = "/usr/bin/setsid";
 const BEGIN = `read -r stat </proc/self/stat; set -- $stat; echo b $1 >&5 || exit; exec 5>&-; export ${AGENT_PROCESS_VARIABLE}=$1:\${22}`;
 
 /**
- * A shell that runs one program after another.
+ * A shell that runs one program at a time.
  *
- * It reads its commands from a named pipe: per run a subshell that sets the variables and becomes the
- * program, with output to two further ones. It answers `b PID` when that begins, and `e CODE` at the end;
- * anything else it says is the signal that killed the program (both dash and bash name it). Nobody
- * else has the pipes for output, so their end tells whether the program left a process behind that still
- * writes: then the shell is not used again.
+ * It reads commands from a named pipe. For each run, a subshell sets the environment and execs the
+ * program, with output to two more pipes. The shell answers `b PID` at the start and `e CODE` at
+ * the end. Any other line means that a signal killed the program (both dash and bash print one). If
+ * the output pipes stay open after the exit, the program has left a process behind, and the shell
+ * is not reused.
  */
 export class RunnerShell {
   readonly #path: string;
@@ -61,12 +61,12 @@ export class RunnerShell {
   #hasBegun = false;
   #unwatch: (() => void) | undefined;
   #run: ShellRun | undefined;
-  /** Begins the run that it was given before it was ready. */
+  /** Starts a run that was assigned before the shell was ready. */
   #waiting: (() => void) | undefined;
   #open: { readonly handle: number; readonly tail: OutputTail; isOpen: boolean }[] = [];
   #timer: NodeJS.Timeout | undefined;
 
-  /** `path`: where its named pipes are made. `onChange`: it is ready for a run, or gone. */
+  /** `path` is the prefix of the named pipes. `onChange` is called when the shell becomes idle or exits. */
   constructor(path: string, nursery: RunnerNursery, onChange: () => void) {
     this.#path = path;
     this.#onChange = onChange;
@@ -79,22 +79,21 @@ export class RunnerShell {
     });
   }
 
-  /** Its process, once it is ready. */
+  /** Undefined until the shell is ready. */
   get pid(): number | undefined {
     return this.#pid;
   }
 
-  /** Whether it can take a run now. */
   get isIdle(): boolean {
     return this.#pid !== undefined && this.#run === undefined && !this.#isEnded && !this.#isSpoilt;
   }
 
-  /** It takes no further run. */
+  /** The shell accepts no more runs. */
   get isGone(): boolean {
     return this.#isEnded || (this.#isSpoilt && this.#run === undefined);
   }
 
-  /** What turns a shell into such a program; undefined if nothing can. */
+  /** Returns the script that execs the program, or undefined if a shell cannot run it. */
   static scriptFor(
     program: readonly string[],
     env: Readonly<Record<string, string>>,
@@ -108,8 +107,8 @@ export class RunnerShell {
   }
 
   /**
-   * Runs a program, as soon as it can; `script` is what `scriptFor` gave for it. One at a time. `onTaken` is
-   * called just before, with the shell's process.
+   * Runs a script from `scriptFor` as soon as the shell is ready. `onTaken` receives the shell's
+   * pid just before.
    */
   run(script: string, run: ShellRun, onTaken: (shell: number) => void): void {
     this.#run = run;
@@ -131,17 +130,17 @@ export class RunnerShell {
       { handle: err, tail: run.stderr, isOpen: true },
     ];
     const [, , to, errorsTo] = PIPES.map((name) => shellWord(`${this.#path}.${name}`));
-    // Opened for reading too at first: else a daemon that just died would hold the shell up (fifo(7)).
+    // Open read-write first; otherwise the shell would block if the daemon has just died (fifo(7)).
     const output = `exec 3<>${to} 4<>${errorsTo} 5>&1 >${to} 2>${errorsTo} 3<&- 4<&-`;
     if (this.#say(`( ${output}\n${BEGIN}\n${script} )\necho e $?\n`)) return;
-    // Without its closing parenthesis nothing of the script was run.
+    // The shell runs none of the script until it has read the closing parenthesis.
     this.close();
     this.#finish(run.onRefused);
   }
 
   /**
-   * Whether all of it was taken: the pipe is empty while the shell waits, and larger than any script, unless the
-   * user has very many pipes (pipe(7), pipe-user-pages-soft).
+   * Returns false after a partial write. The pipe of an idle shell is empty and larger than any
+   * script, unless the user has very many pipes (pipe(7), pipe-user-pages-soft).
    */
   #say(text: string): boolean {
     try {
@@ -168,7 +167,7 @@ export class RunnerShell {
     } else this.abandon();
   }
 
-  /** Ends it when what it runs has ended. */
+  /** Lets the shell exit after its current run. */
   close(): void {
     this.#isSpoilt = true;
     if (this.#commands !== undefined) closeSync(this.#commands);
@@ -177,8 +176,8 @@ export class RunnerShell {
   }
 
   /**
-   * Before the shell opens its ends, so that neither waits for the other. A pipe that nobody has written to
-   * yet is not at its end for those who wait for input (pipe_poll in the kernel's fs/pipe.c).
+   * Opens our ends before the shell opens its own, so that neither blocks. Polling reports no end
+   * of file on a pipe that has not had a writer yet (pipe_poll in the kernel's fs/pipe.c).
    */
   #openPipes(): boolean {
     const [commands, answers, out, err] = PIPES.map((name) => `${this.#path}.${name}`) as [
@@ -246,7 +245,7 @@ export class RunnerShell {
     this.#open = [];
     this.#hasBegun = false;
     this.#run = undefined;
-    // A shell that waits must not keep the daemon from ending.
+    // An idle shell must not keep the daemon from exiting.
     this.#answers?.unref();
     tell();
     this.#onChange();
@@ -266,14 +265,14 @@ export class RunnerShell {
     this.#outputs = undefined;
   }
 
-  /** Reads what there is; true once nobody can write any more. */
+  /** Reads the available output. Returns true when no writer is left. */
   #drain(): boolean {
     for (const output of this.#open) if (output.isOpen) output.isOpen = readAll(output);
     return this.#open.every(({ isOpen }) => !isOpen);
   }
 }
 
-/** False at the end of the output: a read gives nothing once no writer is left (pipe(7)). */
+/** Returns false at the end of file, which means that no writer is left (pipe(7)). */
 function readAll({
   handle,
   tail,

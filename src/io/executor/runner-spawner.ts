@@ -4,29 +4,29 @@ import { byLine } from "../process/process-output.ts";
 import { shellWord } from "../process/shell-word.ts";
 import { type HelperProcess, startHelper } from "../process/start-process.ts";
 
-/** What becomes of a shell that was asked for: it is refused, or begins when its pipes are there. */
+/** The callbacks of a request for a new shell. */
 export interface ShellWanted {
-  /** Its named pipes are there. The shell opens them once `begin` was called. */
+  /** The named pipes exist. Calling `begin` starts the shell, which opens them. */
   readonly onPipes: (begin: () => void) => void;
   readonly onRefused: () => void;
 }
 
-/** Of the named pipes of a shell: its commands, its answers, the output and the errors of what it runs. */
+/** The suffixes of a shell's named pipes: commands, answers, and the program's stdout and stderr. */
 export const PIPES = ["in", "say", "out", "err"] as const;
 
 /**
- * A small shell that starts the shells in which agents run. To make a process, Node forks itself, which
- * takes a large daemon 20 to 40 ms in which it does nothing else; this one forks in less than a millisecond.
+ * A small shell that starts the runner shells. Forking a large daemon blocks it for 20 to 40 ms;
+ * this shell forks in less than a millisecond.
  *
- * `setsid -f` and not `&`: a shell lets what it starts in the background ignore SIGINT and SIGQUIT (POSIX,
- * XCU 2.11), and services would keep that for their life.
+ * It uses `setsid -f` instead of `&`, because background commands ignore SIGINT and SIGQUIT (POSIX,
+ * XCU 2.11), and services would inherit that.
  */
 export class RunnerNursery {
   readonly #onMade: (pid: number) => void;
   readonly #wanted = new Map<string, ShellWanted>();
   #shell: HelperProcess | undefined;
 
-  /** `onMade` is called with its process, before that has started any other. */
+  /** `onMade` receives the spawner's pid before it starts any shell. */
   constructor(onMade: (pid: number) => void) {
     this.#onMade = onMade;
   }
@@ -87,8 +87,8 @@ export class RunnerNursery {
 }
 
 /**
- * Opened for reading and writing at first: if the daemon has just died, nobody has the other ends, and
- * the shell would wait for them forever (fifo(7)).
+ * The pipes are opened read-write first; otherwise the shell would block forever if the daemon has
+ * just died (fifo(7)).
  */
 function startAt(path: string): string {
   const script = 'exec 3<>"$0.in" 4<>"$0.say" <"$0.in" >"$0.say" 2>&1 3<&- 4<&-; exec /bin/sh';

@@ -1,9 +1,9 @@
-/** `light`: it took next to no time, and the next one need not wait. */
+/** A light task takes almost no time, so the next one can run in the same turn. */
 export type Weight = "light" | "heavy";
 
 /**
- * Does things in order, at most one heavy one in each turn of the event loop: what else has to be done comes in
- * between, however many are asked for at once.
+ * Runs tasks in order, at most one heavy task per turn of the event loop, so that other work is not
+ * starved.
  */
 export class Turns {
   readonly #waiting = new Map<number, () => Weight>();
@@ -18,7 +18,7 @@ export class Turns {
     this.#turn ??= setImmediate(() => this.#next());
   }
 
-  /** True: it had not begun, and does not. */
+  /** Removes a task. Returns false if it was not waiting. */
   giveUp(id: number): boolean {
     return this.#waiting.delete(id);
   }

@@ -11,13 +11,13 @@ import type {
 import { parsePlugs } from "../../fencing/plug-list.ts";
 import { maskSecrets } from "../../model/definition/secret-mask.ts";
 
-/** One process to start for a fencing device, and how to read what comes of it. */
+/** The process to run for a fence device, and how to interpret its result. */
 export interface FenceCall {
   readonly file: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly stdin?: string;
-  /** What brings the program, where it is missing. */
+  /** The package to install if the program is missing. */
   readonly install: string;
   readonly read: (exit: CallExit) => DeviceOutcome;
 }
@@ -28,7 +28,7 @@ export interface CallExit {
   readonly stderr: string;
 }
 
-/** Something is missing that no retry brings. */
+/** A permanent error: retrying does not help. */
 export class CallProblem extends Error {
   override readonly name = "CallProblem";
 }
@@ -38,7 +38,7 @@ export class UnknownAction extends Error {
   override readonly name = "UnknownAction";
 }
 
-/** What an agent's metadata says it knows; empty sets: it says nothing. */
+/** Facts from an agent's metadata. The sets are empty if the agent provides none. */
 export interface AgentKnowledge extends FenceAgentFacts {
   readonly parameters: ReadonlySet<string>;
   readonly actions: ReadonlySet<string>;
@@ -62,12 +62,12 @@ export async function buildCall(command: DeviceCommand, ask: AskAgent): Promise<
 
 // --- ipmi
 
-/** Each request is sent so often, so many seconds apart, before ipmitool gives up. */
+/** The retransmission interval in seconds and the retry count of ipmitool. */
 const IPMI_PATIENCE = ["-N", "2", "-R", "2"];
-/** Only then does ipmitool say why a controller refuses a session. */
+/** Without this flag, ipmitool does not say why a controller refuses a session. */
 const IPMI_VERBOSE = "-v";
 
-/** Passwords go by file or by the environment: arguments are there for everybody to read. */
+/** Passwords are passed in a file or the environment, because all users can read arguments. */
 function ipmiCall(command: DeviceCommand): FenceCall {
   const { params, action } = command;
   if (action === "list")
@@ -87,7 +87,7 @@ function ipmiCall(command: DeviceCommand): FenceCall {
   const env: Record<string, string> = {};
   if (passwordFile !== undefined) {
     checkReadable(passwordFile);
-    // ipmitool takes a byte-order mark for a part of the password.
+    // ipmitool treats a byte-order mark as part of the password.
     const secret = startsWithMark(passwordFile) ? readSecret(passwordFile) : undefined;
     if (secret !== undefined) env["IPMI_PASSWORD"] = secret;
     args.push(...(secret === undefined ? ["-f", passwordFile] : ["-E"]));
@@ -113,7 +113,7 @@ function readIpmi(command: DeviceCommand, address: string, exit: CallExit): Devi
   return { ok: false, detail: ipmiProblem(text, address) };
 }
 
-/** ipmitool says the same of many troubles; what it says besides tells them apart. */
+/** ipmitool ends with the same error for many causes; its verbose output distinguishes them. */
 function ipmiProblem(text: string, address: string): string {
   const said = lastLine(text);
   if (/RAKP 2 HMAC is invalid|password invalid|Invalid (user|password)/i.test(text)) {
@@ -141,7 +141,10 @@ function ipmiProblem(text: string, address: string): string {
 
 // --- fence_* agents
 
-/** The protocol of the fence agents: parameters as lines on stdin, 0 on, 2 off, else trouble. */
+/**
+ * Fence agents read parameters as lines on stdin, and exit with 0 for on, 2 for off, and other
+ * codes for errors.
+ */
 async function agentCall(command: DeviceCommand, ask: AskAgent): Promise<FenceCall> {
   const { agent, params, action, target, plug } = command;
   if (!/^fence_[\w-]+$/.test(agent)) throw new CallProblem(`${agent} is not a fence agent`);
@@ -182,16 +185,17 @@ async function agentCall(command: DeviceCommand, ask: AskAgent): Promise<FenceCa
 }
 
 /**
- * What a node registers with shared disks: eight bytes (SPC-3, "PERSISTENT RESERVE OUT parameter list"),
- * the same on every node and never 0. Without a key fence_scsi asks corosync for the number of the node.
+ * The key that a node registers with shared disks: eight bytes (SPC-3, "PERSISTENT RESERVE OUT
+ * parameter list"), computed identically on every node and never 0. Without a key, fence_scsi asks
+ * corosync for the node id.
  */
 function registrationKey(node: string): string {
   return `1${createHash("sha256").update(node).digest("hex").slice(0, 15)}`;
 }
 
 /**
- * A few agents know no `status` (fence_kdump, fence_heuristics_ping): they say by `monitor` whether they
- * work. One that only knows how to reboot does that for `off`.
+ * Uses `monitor` for agents without `status` (fence_kdump, fence_heuristics_ping), and `reboot` for
+ * agents without `off`.
  */
 function agentAction(action: DeviceAction, { actions }: AgentKnowledge): string {
   if (action === "status" && actions.size > 0 && !actions.has("status")) return "monitor";
@@ -207,16 +211,16 @@ function withoutState({ ok, detail }: DeviceOutcome): DeviceOutcome {
   };
 }
 
-/** Agents that know a parameter `plug` are given it; older ones call it `port`. */
+/** The parameter that names the target: `plug`, or `port` in older agents. */
 function plugArgument(names: ReadonlySet<string>): string | undefined {
-  // What an agent that says nothing is called by has been `port` from the beginning.
+  // Without metadata, assume the original name.
   if (names.size === 0) return "port";
   return names.has("plug") ? "plug" : names.has("port") ? "port" : undefined;
 }
 
 // --- exec
 
-/** Commands of the site: one per action, or one for all that is given action and node. */
+/** Site-specific commands: one per action, or a single one that receives the action and the node. */
 function execCall(command: DeviceCommand): FenceCall {
   const { params, action, target, plug } = command;
   const own = action === "list" ? undefined : params[action];
@@ -234,7 +238,10 @@ function execCall(command: DeviceCommand): FenceCall {
   return { file: "sh", args: ["-c", text, "sh", action, target], env, install: "sh", read };
 }
 
-/** As fence agents answer: 0 is on (or done), 2 is off; a plain word `off` counts as well. */
+/**
+ * Follows the fence agents' convention: 0 means on or done, and 2 means off. The output `off` also
+ * means off.
+ */
 function readByCode(
   command: DeviceCommand,
   exit: CallExit,
@@ -269,11 +276,11 @@ function isAmbiguous({ agent }: DeviceCommand, { code, stdout, stderr }: CallExi
 
 // --- ssh
 
-/** After the connection is closed, so that the order's success can still be reported. */
+/** Acts after the connection has closed, so that ssh can still report success. */
 const sysrq = (letter: string) =>
   `nohup sh -c 'sleep 1; echo ${letter} > /proc/sysrq-trigger' > /dev/null 2>&1 &`;
 
-/** For labs: a node that hangs cannot be fenced by it. */
+/** For test setups only: ssh cannot fence a node that hangs. */
 function sshCall(command: DeviceCommand): FenceCall {
   const { params, action, target } = command;
   if (action === "list") throw new UnknownAction("ssh reaches one node: it has no list");
@@ -309,7 +316,7 @@ function checkReadable(path: string): void {
   }
 }
 
-/** A secret that others can read works all the same; a test of the device warns of it. */
+/** Appends warnings about the password file, which a device test shows. */
 function told(outcome: DeviceOutcome, passwordFile: string | undefined): DeviceOutcome {
   if (passwordFile === undefined) return outcome;
   const oddity = outcome.ok ? undefined : oddityOf(passwordFile);
@@ -324,7 +331,7 @@ function isOpenToOthers(path: string): boolean {
   return stats?.isFile() === true && (stats.mode & 0o077) !== 0;
 }
 
-/** What nobody sees in a password, and hardly means: told where the device refuses it. */
+/** Finds invisible and probably unintended characters in a password, to explain a failure. */
 function oddityOf(path: string): string | undefined {
   const secret = decodeWritten(readBytes(path))?.split(/\r\n?|\n/)[0];
   if (secret === undefined) return `its password file ${path} is not UTF-8`;
@@ -359,7 +366,7 @@ function codeOf(error: unknown): string {
   return (error as NodeJS.ErrnoException).code ?? String(error);
 }
 
-/** What was said last, without the time that Python's logging puts before it; bounded. */
+/** The last non-empty line, truncated and without the prefix of Python's logging. */
 function lastLine(text: string): string {
   const lines = text.split("\n").map((line) => line.trim());
   const last = lines.filter((line) => line !== "").at(-1) ?? "";

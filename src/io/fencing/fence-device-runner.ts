@@ -14,12 +14,11 @@ import {
 } from "./fence-calls.ts";
 
 export interface FenceDeviceRunnerOptions {
-  /** Where programs are looked for. */
+  /** The PATH in which programs are found. */
   readonly path?: string;
 }
 
 const OUTPUT_MAX = 16 * 1024;
-/** After the exit: how long what was written may take to arrive. */
 const DRAIN_MS = 50;
 const METADATA_TIMEOUT_MS = 10_000;
 
@@ -29,8 +28,8 @@ interface CallResult extends ProcessResult {
 }
 
 /**
- * Runs fencing devices as processes, each in a process group of its own that is killed at the
- * deadline. Never rejects: every way to fail is an outcome with a plain sentence.
+ * Runs the programs of fence devices, each in its own process group, which is killed at the
+ * timeout. Never rejects: every failure becomes an outcome with a message.
  */
 export class FenceDeviceRunner {
   readonly #path: string;
@@ -68,7 +67,7 @@ export class FenceDeviceRunner {
     this.#running.get(runId)?.abort();
   }
 
-  /** What the metadata of agents says; of those that are installed here. */
+  /** Reads the metadata of those agents that are installed. */
   async facts(agents: readonly string[]): Promise<ReadonlyMap<string, FenceAgentFacts>> {
     const found = new Map<string, FenceAgentFacts>();
     for (const agent of agents) {
@@ -116,7 +115,7 @@ export class FenceDeviceRunner {
     return { ...result, stdout: stdout.text(), stderr: stderr.text() };
   }
 
-  /** What an agent knows, from its metadata; asked for once. */
+  /** Reads an agent's metadata, and caches a successful result. */
   #ask(agent: string): Promise<AgentKnowledge> {
     const known = this.#agents.get(agent);
     if (known !== undefined) return known;
@@ -130,14 +129,14 @@ export class FenceDeviceRunner {
   }
 }
 
-/** What the metadata of a fence agent says, as far as it concerns us. */
+/** Extracts the facts that we need from a fence agent's metadata. */
 export function readMetadata(metadata: string): AgentKnowledge {
   const on = /<action\s[^>]*\bname="on"[^>]*>/.exec(metadata)?.[0] ?? "";
   const powerTimeout = defaultOf(metadata, "power_timeout");
   return {
     parameters: namesIn(metadata, "parameter"),
     actions: namesIn(metadata, "action"),
-    // `required` is what `automatic` was called before.
+    // `required` is the former name of `automatic`.
     unfences: /\b(automatic|required)="1"/.test(on),
     onTarget: /\bon_target="1"/.test(on),
     ...(powerTimeout === undefined ? {} : { powerTimeout }),

@@ -20,12 +20,13 @@ import { runBlocking } from "../process/start-process.ts";
 
 export interface WatchdogOptions {
   /**
-   * `auto`: the hardware's, and a software one where there is none; `software`: kills the daemon and
-   * has the guardian stop all; `software-reboot`: resets the machine besides; `none`; or a device.
+   * A device path, `none`, `software` (kills the daemon, so that the guardian stops all resources),
+   * `software-reboot` (also resets the machine), or `auto` (hardware if present, otherwise
+   * software).
    */
   readonly use: string;
   readonly runDir: string;
-  /** Where a letter resets the machine (software-reboot). */
+  /** The sysrq trigger that `software-reboot` writes to. */
   readonly sysrqFile?: string;
   readonly onState: (state: WatchdogState) => void;
 }
@@ -33,18 +34,18 @@ export interface WatchdogOptions {
 const HARDWARE = "/dev/watchdog";
 const SYSRQ = "/proc/sysrq-trigger";
 
-/** From the decision to the reset, where a process decides. */
+/** The time that the software watchdog needs to reset the machine after it expires. */
 const RESET_MS: Millis = 300;
 
 interface Dog {
   feed(): void;
-  /** The daemon is replaced within that time, and the others wait for it. */
+  /** Allows `ms` for a daemon restart that the other nodes wait for. */
   restart?(ms: Millis): void;
-  /** Ends it without a reset. */
+  /** Disarms the watchdog. */
   release(): void;
 }
 
-/** This node's watchdog, hardware or not. Opens nothing before it is armed. */
+/** This node's hardware or software watchdog. Nothing is opened until it is armed. */
 export class WatchdogDevice {
   readonly #options: WatchdogOptions;
   #dog: Dog | undefined;
@@ -63,7 +64,7 @@ export class WatchdogDevice {
     }
   }
 
-  /** This process ends and another one follows within that time; hardware cannot be informed of that. */
+  /** Announces that a new daemon will replace this one within `ms`. Has no effect on hardware. */
   expectRestart(ms: Millis): void {
     this.#dog?.restart?.(ms);
   }
@@ -96,7 +97,7 @@ export class WatchdogDevice {
     this.#dog = {
       feed: () => writeSync(handle, "\n"),
       release: () => {
-        // The magic close: anything else leaves it running.
+        // Without this "magic close", the watchdog keeps running.
         writeSync(handle, "V");
         closeSync(handle);
       },
@@ -148,9 +149,10 @@ export class WatchdogDevice {
 }
 
 /**
- * Asks the hardware for that time; answers what it has set. Throws where that is not to be known. A driver
- * outside of the kernel's watchdog core has nothing in sysfs (ipmi_watchdog.c registers a plain misc device),
- * but wdctl asks the device itself then (util-linux, wdctl.c, read_watchdog_from_device).
+ * Requests a timeout and returns the one that the hardware has set. Throws if that cannot be
+ * determined. A driver outside the kernel's watchdog core has no sysfs entry (ipmi_watchdog.c
+ * registers a plain misc device), but wdctl then queries the device (util-linux, wdctl.c,
+ * read_watchdog_from_device).
  */
 function setTimeoutOf(path: string, fireMs: Millis): Millis {
   wdctl("--settimeout", String(Math.floor(fireMs / 1_000)), path);
@@ -160,7 +162,7 @@ function setTimeoutOf(path: string, fireMs: Millis): Millis {
   return Number(readFileSync(`/sys/class/watchdog/${name}/timeout`, "utf8")) * 1_000;
 }
 
-/** What it prints; nothing where it is not installed, or the device does not do that. */
+/** Returns an empty string if wdctl is missing or fails. */
 function wdctl(...args: readonly string[]): string {
   try {
     const env = { ...process.env, LC_ALL: "C" };

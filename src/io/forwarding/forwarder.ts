@@ -26,13 +26,13 @@ import { deleteStrayFlows } from "./tracked-flows.ts";
 
 export interface ForwarderOptions {
   readonly runDir: string;
-  /** This node, which is looked for in what `configure` gets. */
+  /** The name of this node in the definition. */
   readonly node: string;
-  /** What forwards each service now, and what is not as asked for. */
+  /** Reports how each service is forwarded, and any deviation from the definition. */
   readonly onForwarding?: (services: readonly ServiceForwarding[]) => void;
-  /** Somebody else took our rules away, and the like. */
+  /** Reports problems such as rules that another program deleted. */
   readonly warn?: (message: string) => void;
-  /** Where nft, ipvsadm and the like are, if not where a system has them. */
+  /** Overrides the PATH for nft, ipvsadm and other tools. */
   readonly path?: string;
 }
 
@@ -41,16 +41,16 @@ const NOTHING: ForwardingTable = { services: [] };
 /** The pause between two comparisons with the kernel. A large ruleset makes it longer, to limit the load. */
 const AUDIT_MS = { min: 3_000, max: 30_000, perMsSpent: 20 };
 
-/** Whether the kernel takes up connections in their midst: those that another node has forwarded. */
+/** Whether conntrack picks up established connections, such as those that another node has forwarded. */
 const TAKE_UP = "net/netfilter/nf_conntrack_tcp_loose";
 
 /**
- * Has the kernel forward what a table says. What takes all of that back stands, line by line for a shell, in
- * RUN-DIR/forwarding.undo before anything is changed: the guardian runs it where the daemon is gone for good, and a
- * daemon that follows goes on from there. Without services nothing is ever run or changed.
+ * Configures the kernel to forward the services of a table. Before any change, it writes the shell
+ * commands that undo it to RUN-DIR/forwarding.undo. The guardian runs that file if the daemon does
+ * not return, and the next daemon resumes from it. Without services, nothing is run or changed.
  *
- * Every cause leads to the same pass, which writes whatever differs: a new table, a change of the host's network, a
- * deleted nftables table, and a periodic audit.
+ * A new table, a change of the host's network, a deleted nftables table and the periodic audit all
+ * trigger the same pass, which writes the differences.
  */
 export class Forwarder {
   readonly #options: ForwarderOptions;
@@ -82,7 +82,7 @@ export class Forwarder {
   /** Problems that persist are logged once. */
   readonly #warned = new Set<string>();
   #nodeAddresses: readonly string[] = [];
-  /** Where this node is in its cluster; undefined: it is alone. */
+  /** This node's cluster and address; undefined in a single-node cluster. */
   #place: Omit<SyncPlace, "interface"> | undefined;
 
   constructor(options: ForwarderOptions) {
@@ -93,7 +93,7 @@ export class Forwarder {
     this.#undoFile = `${options.runDir}/forwarding.undo`;
   }
 
-  /** IPVS shares its connections with the other nodes, by the first address of this one. */
+  /** IPVS synchronizes connections with the other nodes over this node's first address. */
   configure({ cluster, nodes }: Pick<Definition, "cluster" | "nodes">): void {
     const address = nodes.find(({ name }) => name === this.#options.node)?.addresses[0];
     this.#place = address === undefined || nodes.length < 2 ? undefined : { cluster, address };
@@ -101,7 +101,7 @@ export class Forwarder {
     this.refresh();
   }
 
-  /** Puts a table in force; of several in a row, the last. Resolves when that is done. */
+  /** Applies a table, and resolves when that is done. A newer table supersedes one that is still waiting. */
   async apply(table: ForwardingTable): Promise<void> {
     // The rules of the previous daemon stay until this one has checked all servers.
     const isEarly = this.#wanted === undefined && table.services.some(({ isPaused }) => isPaused);
@@ -116,12 +116,12 @@ export class Forwarder {
     if (this.#wanted?.services.length) void this.#pass();
   }
 
-  /** Takes everything back. */
+  /** Undoes all changes. */
   async release(): Promise<void> {
     await this.apply(NOTHING);
   }
 
-  /** The daemon ends and another one follows: all stays as it is. */
+  /** Stops watching, and leaves the rules in place for the next daemon. */
   close(): void {
     this.#isClosed = true;
     this.#stopWatching();
@@ -253,7 +253,7 @@ export class Forwarder {
     return syncSteps(wanted, running.stdout, undone);
   }
 
-  /** Services work without it, until their address moves. */
+  /** A failure is not fatal: it only affects connections when the service's address moves. */
   async #sync(calls: readonly string[]): Promise<void> {
     for (const call of calls) {
       const { ok, errors } = await this.#run("ipvsadm", call.split(" "));
@@ -264,7 +264,7 @@ export class Forwarder {
     }
   }
 
-  /** Says how all will be taken back, then sets the kernel up for what is to come. */
+  /** Writes the undo file, then sets the required sysctls. */
   #prepare(
     parts: DividedTable,
     [undone, further]: readonly [undone: readonly string[], further: readonly string[]],
@@ -310,7 +310,7 @@ export class Forwarder {
   }
 }
 
-/** ipvsadm goes on after a line that is refused, and its exit code is that of the last one. */
+/** ipvsadm continues after a rejected line, and its exit code reflects only the last line. */
 function refusal({ ok, errors }: ToolResult): ForwardingRemark[] {
   return ok && errors === "" ? [] : [{ code: "REFUSED", detail: errors.split("\n", 1)[0]! }];
 }

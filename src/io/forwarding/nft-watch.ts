@@ -3,14 +3,14 @@ import { byLine } from "../process/process-output.ts";
 import { type HelperProcess, startHelper } from "../process/start-process.ts";
 
 /**
- * `nft monitor` sleeps until a table is deleted, and doesn't notice that nobody reads it any more: so a
- * shell waits with it for the end of its standard input, which comes with that of the daemon.
+ * `nft monitor` does not notice that its reader is gone. A shell therefore kills it when standard
+ * input closes, which happens when the daemon exits.
  */
 const WATCH = "nft monitor destroy tables & exec >&- 2>&-; read -r _; kill $!";
 
 const NAME = "nftables monitor";
 
-/** A program that flushes all rules mostly loads its own next, in the same transaction or a moment later. */
+/** A program that flushes all rules usually loads its own in the same transaction or a moment later. */
 const SETTLED_MS = 50;
 
 /** The pause before a monitor that has ended is started again. */

@@ -3,18 +3,15 @@ import type { HostInterfaces, KernelSetting } from "../../forwarding/kernel-sett
 
 const ROOT = "/proc/sys/";
 
-/**
- * Settings of the kernel that are changed for a time. What was as needed before is somebody else's, and
- * is left alone.
- */
+/** Temporary sysctl changes. A setting that already had the needed value is left alone. */
 export class BorrowedSettings {
-  /** What stood in a file before, in the order of the changes. */
+  /** The original value of each file, in the order of the changes. */
   readonly #before: Map<string, string>;
 
   /** The files that had the needed value after the last `set`. */
   #inForce = new Set<string>();
 
-  /** `undo`: lines of an earlier one, which may not have been put back. */
+  /** `undo` contains the undo commands of a previous instance, which may not have been run. */
   constructor(undo: readonly string[]) {
     const lines = undo.map((line) =>
       /^echo (\S+) >\/proc\/sys\/(\S+)$/.exec(line.replace(/\\(.)/g, "$1")),
@@ -23,7 +20,7 @@ export class BorrowedSettings {
     this.#before = new Map(found.map(([, value, file]) => [file!, value!]));
   }
 
-  /** The lines of shell that put back what was there before `needed` was set. */
+  /** Returns the shell commands that restore the original values after `needed` is set. */
   undoFor(needed: readonly KernelSetting[]): string[] {
     for (const { file, value, follows = "" } of needed) {
       if (this.#before.has(follows)) continue;
@@ -57,7 +54,7 @@ export class BorrowedSettings {
     return { refused, restored };
   }
 
-  /** Puts back what is no longer needed. */
+  /** Restores the settings that are no longer needed. */
   returnAllBut(needed: readonly KernelSetting[]): void {
     const files = needed.map(({ file }) => file);
     for (const [file, value] of [...this.#before].reverse()) {
@@ -68,7 +65,7 @@ export class BorrowedSettings {
   }
 }
 
-/** What a file below /proc/sys says; undefined where this kernel doesn't have it. */
+/** Reads a file below /proc/sys. Returns undefined if this kernel does not have it. */
 export function readSetting(file: string): string | undefined {
   try {
     return readFileSync(ROOT + file, "utf8").trim();
@@ -85,7 +82,7 @@ export function readInterfaces(): HostInterfaces {
   };
 }
 
-/** Interfaces, and `default` for those to come; not `all`. */
+/** Lists the interfaces and `default`, which applies to future interfaces. */
 function foldersBelow(path: string): string[] {
   try {
     return readdirSync(ROOT + path).filter((name) => name !== "all");

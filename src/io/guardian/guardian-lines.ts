@@ -16,7 +16,7 @@ export function guardWords(
   const { resource, agent, addresses, order, demote } = entry;
   const line = (action: string, call: GuardCall, instructions: readonly string[]) => {
     const found = lookUpAgent(agent, action, call.params, paths);
-    // An address goes even without its agent.
+    // The guardian can remove an address even without its agent.
     if (!found.found && addresses.length === 0) return undefined;
     const env = found.found ? processEnvironment(call.env, found, helperDir) : call.env;
     const seconds = String(Math.max(1, Math.ceil(call.timeoutMs / 1000)));
@@ -58,7 +58,7 @@ export function quoted(word: string): string {
   return `'${inner}'`;
 }
 
-/** The words of a line that `quoted` made. */
+/** Splits a line of words that `quoted` produced. */
 export function unquoted(line: string): string[] {
   const words = line.match(/(?:'[^']*'|\\'|"\$nl")+/g) ?? [];
   return words.map((word) =>
@@ -68,7 +68,7 @@ export function unquoted(line: string): string[] {
   );
 }
 
-/** The list as an earlier daemon left it; anything else counts as no list. */
+/** Parses the list that a previous daemon left. Invalid text gives an empty list. */
 export function parseGuardList(text: string): Map<string, string> {
   try {
     const parsed: unknown = JSON.parse(text);
@@ -84,7 +84,7 @@ export function parseGuardList(text: string): Map<string, string> {
   }
 }
 
-/** The list of an earlier release has the addresses, its third word, as the definition spells them. */
+/** Normalizes the addresses in the third word, which earlier releases spelled as in the definition. */
 function withListedAddresses(words: string): string {
   return words.replace(
     /^('\d+' '[^']*' ')([^']+)/,

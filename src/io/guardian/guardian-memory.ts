@@ -8,12 +8,12 @@ const PARAMETER = "OCF_RESKEY_";
 const COMMAND = "OCF_RESKEY_command";
 const META = "CRM_meta_";
 
-/** What was started, as far as it can be read from the stops that a guardian was given. */
+/** Reconstructs the started resources from the guardian's list of stop commands. */
 export function startedByGuardList(text: string): StartedResource[] {
   const stops = [...parseGuardList(text)].reverse();
   return stops.flatMap(([resource, words], index) => {
     const request = requestOf(resource, unquoted(words));
-    // The list begins with what stops first, which started last.
+    // The list is in stop order, the reverse of the start order.
     return request === undefined ? [] : [{ request, order: index + 1, promoted: false }];
   });
 }
@@ -30,7 +30,7 @@ function requestOf(resource: string, words: readonly string[]): OperationRequest
   );
   const agent = agentOf(env, words.slice(end + 1));
   if (agent === undefined) return undefined;
-  // What the class makes a parameter of (plainCommand in agent-lookup.ts).
+  // This parameter was derived from the agent type (plainCommand in agent-lookup.ts).
   if (agent.class === "exec" && env.get(COMMAND) === agent.type) env.delete(COMMAND);
   const given = [...env].filter(([name]) => name.startsWith(PARAMETER));
   const named = given.map(([name, value]) => [name.slice(PARAMETER.length), value] as const);
@@ -53,7 +53,7 @@ function requestOf(resource: string, words: readonly string[]): OperationRequest
   };
 }
 
-/** The counterpart of lookUpAgent: the command tells the class. */
+/** The inverse of lookUpAgent: derives the agent class from the command. */
 function agentOf(
   env: ReadonlyMap<string, string>,
   [file = "", , target = ""]: readonly string[],

@@ -1,21 +1,24 @@
 /**
- * What the guardian knows, and what it needs for a new list. It holds each line under a
- * number, puts what is new to it first by itself, and gets the whole order only where that is wrong: a node
- * that starts hundreds of services hands in a list with each of them.
+ * Tracks the guardian's copy of the list and computes incremental updates, because a node that
+ * starts hundreds of services changes the list for each. The guardian stores lines in numbered
+ * slots and puts new ones first. The full order is sent only if that would be wrong.
  */
 export class GuardianTold {
   readonly #slots = new Map<string, number>();
   readonly #words = new Map<number, string>();
-  /** As the guardian has it; what was dropped may be in there still. */
+  /** The guardian's order, which may still contain dropped slots. */
   #order: readonly number[] = [];
 
-  /** Another guardian takes its place, which knows nothing. */
+  /** Resets the state for a new guardian. */
   forget(): void {
     this.#words.clear();
     this.#order = [];
   }
 
-  /** The lines that make it know just this list: the words of each resource, in the order of their stops. */
+  /**
+   * Returns the lines that update the guardian to this list, which maps resources to their words in
+   * stop order.
+   */
   update(list: ReadonlyMap<string, string>): string[] {
     const lines: string[] = [];
     const known = new Set(this.#order);

@@ -16,22 +16,21 @@ import { GuardianTold } from "./guardian-sync.ts";
 export interface GuardianOptions {
   readonly runDir: string;
   /**
-   * How long the guardian waits for a new daemon once this one is gone. To have the addresses down
-   * within the detection time it must be some 20 ms less than that.
+   * How long the guardian waits for a new daemon. To remove addresses in time, this must be about
+   * 20 ms less than the detection time.
    */
   readonly graceMs: Millis;
   readonly paths?: Partial<AgentPaths>;
   readonly helperDir?: string;
-  /** Things the operator should know. */
   readonly warn?: (message: string) => void;
 }
 
-/** How long a new daemon waits for a guardian which is stopping things. */
+/** How long a new daemon waits for a guardian that is stopping resources. */
 const BUSY_WAIT_MS = 60_000;
 const BUSY_POLL_MS = 20;
 /** An operation waits for a missing agent, and runs if it appears. */
 const LOOK_UP_AGAIN_MS = 200;
-/** The list as a whole is written no more often: a node that starts hundreds of services changes it each time. */
+/** Limits how often the list is saved: a node that starts hundreds of services changes it for each. */
 const SAVE_EVERY_MS = 100;
 
 /** Operations that may launch a service. */
@@ -45,10 +44,10 @@ const LAUNCHING: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The daemon's hold on its guardian: a shell (agents/lib/guardian) that outlives the daemon and, when
- * the daemon dies and no other follows within the grace time, takes down the addresses and stops
- * the rest. The list lies in `guardian.list` too, so that a daemon which follows takes over with it
- * what it has not yet probed.
+ * The daemon's handle to its guardian, a shell script (agents/lib/guardian) that outlives it. If
+ * the daemon dies and none starts within the grace time, the guardian removes the addresses and
+ * stops the other resources. The list is also saved in `guardian.list`, so that the next daemon
+ * guards resources that it has not probed yet.
  */
 export class Guardian {
   readonly #options: GuardianOptions;
@@ -62,11 +61,11 @@ export class Guardian {
   #graceMs: Millis;
   #hold = NO_HOLD;
   #patienceMs: Millis | undefined;
-  /** Resource to the words of its line, in the order in which it is to stop. */
+  /** The words of each resource's line, in stop order. */
   #list = new Map<string, string>();
   /** Left by an earlier daemon, and not yet known to be active or stopped. */
   #inherited = new Map<string, string>();
-  /** The words of entries that were handed in before: hundreds come again with every change. */
+  /** A cache, because every update repeats hundreds of unchanged entries. */
   readonly #words = new WeakMap<GuardEntry, string>();
   readonly #told = new GuardianTold();
   readonly #unfinished = new Set<string>();
@@ -95,12 +94,12 @@ export class Guardian {
     });
   }
 
-  /** What the guardian of an earlier daemon had to do, line by line; empty if nothing. */
+  /** The actions that the previous daemon's guardian took, one per line. */
   get report(): readonly string[] {
     return this.#report;
   }
 
-  /** Names this daemon's guardian, and so this daemon. */
+  /** Identifies this daemon and its guardian. */
   get token(): string {
     return this.#token;
   }
@@ -110,8 +109,8 @@ export class Guardian {
   }
 
   /**
-   * Takes over from the guardian of an earlier daemon, and starts one of our own. If the earlier one
-   * is at work already, waits for its end: what it stops must not be probed meanwhile.
+   * Replaces the previous daemon's guardian. If that one is already stopping resources, waits for
+   * it, because they must not be probed meanwhile.
    */
   async start(): Promise<void> {
     if (this.pid !== undefined || this.#released) return;
@@ -129,7 +128,7 @@ export class Guardian {
   update(entries: readonly GuardEntry[], inactive: readonly string[] = []): void {
     this.#list = new Map();
     for (const entry of entries) {
-      // While a package replaces the agent, the earlier words remain the best there are.
+      // Keep the previous words while a package upgrade replaces the agent.
       const words = this.#wordsOf(entry) ?? this.#wanted.get(entry.resource);
       if (words !== undefined) this.#list.set(entry.resource, words);
       this.#inherited.delete(entry.resource);
@@ -149,7 +148,7 @@ export class Guardian {
     return words;
   }
 
-  /** To be called before an agent runs, and with `end` after it. */
+  /** Call with "begin" before an agent runs, and with "end" after it. */
   follow(verb: "begin" | "end", { action, resource }: AgentCommand): void {
     if (!LAUNCHING.has(action)) return;
     if (verb === "begin") this.#unfinished.add(resource);
@@ -157,7 +156,7 @@ export class Guardian {
     this.#script.send([`${verb} ${resource}`]);
   }
 
-  /** The detection time has changed. */
+  /** Call when the detection time changes. */
   setGrace(graceMs: Millis): void {
     this.#graceMs = graceMs;
     this.#sendTimes();
@@ -187,7 +186,7 @@ export class Guardian {
     this.#patienceMs = patienceMs;
   }
 
-  /** The daemon leaves cleanly: nothing is to be done when it is gone. */
+  /** Ends the guardian without letting it act, for a clean exit. */
   release(): void {
     this.#released = true;
     clearTimeout(this.#saving);
@@ -206,19 +205,19 @@ export class Guardian {
   }
 
   #sendChanges(): void {
-    // What was inherited is of unknown order: it goes last.
+    // Inherited entries go last, because their order is unknown.
     this.#wanted = new Map([...this.#list, ...this.#inherited]);
     const lines = this.#told.update(this.#wanted);
     if (lines.length === 0) return;
     this.#script.send(lines);
-    // After a stop clients may wait for the start elsewhere, and a line too many does no harm.
+    // Delay the write after a stop: clients may be waiting for the start elsewhere, and a stale
+    // line is harmless.
     this.#save(lines.some((line) => line.startsWith("set ")) ? 0 : SAVE_EVERY_MS);
   }
 
   /**
-   * The file is for a daemon that follows, and what waits for this call is mostly a takeover: it is
-   * written as soon as that is on its way. The guardian itself knows already, and a daemon that follows is
-   * told of every start by the memory of the node, too.
+   * Defers the write so that it does not delay a takeover. Only the next daemon reads the file, and
+   * it also learns of every start from StartedResourcesFile.
    */
   #save(afterMs: Millis): void {
     const wait = Math.max(afterMs, this.#savedAt + SAVE_EVERY_MS - performance.now());
@@ -253,7 +252,7 @@ function seconds(ms: Millis): string {
   return (Math.max(0, ms) / 1000).toFixed(3);
 }
 
-/** What a guardian reported, in words; nothing if it had nothing to stop. */
+/** Turns a guardian's report into log messages. */
 export function describeGuardianReport(report: readonly string[]): string[] {
   return report.flatMap((line) => {
     const [seconds, action, ...words] = line.split(" ");

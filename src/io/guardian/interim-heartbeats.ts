@@ -3,24 +3,25 @@ import type { InterimFrames } from "../../messaging/peers/interim-frames.ts";
 import { replaceFile } from "../storage/atomic-file.ts";
 
 /**
- * Between the death of a daemon and the first word of the next. Theory of operation:
+ * Stand-in heartbeats cover the time between a daemon's crash and its successor's first frame.
  *
- * 1. A running daemon leaves frames in its run directory, sealed beforehand (`interimFrames`).
- * 2. When it dies without a word, its guardian has them sent (agents/lib/bash/interim-speaker), round by
- *    round, for as long as it leaves alone what ran here. So nobody takes over before the addresses
- *    are down here: the guardian removes them, falls silent, and then the peers miss the node.
- * 3. A daemon that starts announces it before it does anything else. The guardian waits for it, while that
- *    process is there and frames are left, some seconds. So the peers go on counting on this node, and
- *    find its resources running when the new daemon speaks for itself.
+ * A running daemon stores pre-sealed frames in its run directory (`interimFrames`). If it crashes,
+ * the guardian sends them in rounds (agents/lib/bash/interim-speaker) for as long as it leaves the
+ * resources running. It stops sending only after it has removed the addresses, so no peer takes
+ * over earlier.
  *
- * `interim` is what was left; `interim.used` is there while somebody speaks.
+ * A new daemon announces its start before it does anything else. The guardian then waits while that
+ * process exists and frames remain, which is a few seconds. The peers keep the node as a member,
+ * and its resources keep running.
+ *
+ * The file `interim` holds the frames; `interim.used` exists while they are being sent.
  */
 const FILE = "interim";
 
 /**
- * What a daemon leaves, from the first word of a peer on. Nobody misses a node that has heard nobody;
- * and one that was started under the name of another node, on a host that has not got its address, would
- * be the later incarnation of that name to the peers, once its guardian spoke for it.
+ * Stores the frames only after a peer has been heard. Until then no peer would miss this node.
+ * Also, if a daemon was started under another node's name, the peers would treat its stand-in
+ * heartbeats as a newer incarnation of that node.
  */
 export class Interim {
   readonly #runDir: string;
@@ -44,7 +45,7 @@ export class Interim {
   }
 }
 
-/** Leaves frames for the guardian. Without them this node is missed when it crashes, and no more. */
+/** Stores frames for the guardian. If that fails, the peers simply detect a crash as usual. */
 export function leaveInterim(runDir: string, { everyMs, rounds }: InterimFrames): void {
   // Many peers may get the same frame.
   const frames = new Set(rounds.flat().map(({ bytes }) => bytes));
@@ -66,21 +67,21 @@ export function removeInterim(runDir: string): void {
   rmSync(`${runDir}/${FILE}`, { force: true });
 }
 
-/** From now on this node speaks for itself. */
+/** Stops the stand-in heartbeats, because this daemon now sends its own. */
 export function endInterim(runDir: string): void {
   rmSync(`${runDir}/${FILE}.used`, { force: true });
 }
 
-/** Tells the guardian of the daemon before this one that this one is on its way. */
+/** Tells the previous daemon's guardian that a new daemon is starting. */
 export function announceStart(runDir: string): void {
   try {
     writeFileSync(`${runDir}/guardian.coming`, `${process.pid}\n`, { mode: 0o600 });
   } catch {
-    // A first start: no other node knows this one.
+    // On a first start the run directory does not exist yet.
   }
 }
 
-/** As printf of a shell reads it. */
+/** Escapes bytes for the shell's printf. */
 function escaped(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString("hex").replace(/../g, "\\x$&");
 }

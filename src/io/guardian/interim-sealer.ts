@@ -1,22 +1,22 @@
 import type { InterimFrames } from "../../messaging/peers/interim-frames.ts";
 
-/** So many frames are sealed at once: all of a cluster of five nodes. Two thousand would silence the thread. */
+/** Enough for a five-node cluster. Sealing two thousand frames at once would delay heartbeats. */
 const FRAMES_AT_ONCE = 256;
 
-/** Between the further rounds. */
+/** The pause between the remaining rounds. */
 const PAUSE_MS = 500;
 
-/** Has the frames for the guardian sealed: the first rounds at once, the others one by one. */
+/** Seals the guardian's frames: the first rounds immediately, and the others one at a time. */
 export class InterimSealer {
   readonly #tell: (frames: InterimFrames) => void;
   #timer: NodeJS.Timeout | undefined;
 
-  /** `tell` gets the first rounds, and then all. */
+  /** `tell` is called with the first rounds, and again when all are sealed. */
   constructor(tell: (frames: InterimFrames) => void) {
     this.#tell = tell;
   }
 
-  /** What was being sealed before is given up. */
+  /** Abandons any sealing that is in progress. */
   seal(work: Generator<InterimFrames, void>): void {
     this.close();
     let count = 0;

@@ -3,12 +3,12 @@ import { join } from "node:path";
 import type { Instant } from "../../core/units.ts";
 import { replaceFile } from "../storage/atomic-file.ts";
 
-/** No restart is awaited longer than this: what the file says of later was written by nobody. */
+/** Peers never wait longer for a restart, so a later deadline is invalid. */
 const AWAITED_MAX_MS = 60_000;
 
 /**
- * What a daemon that is restarted leaves for the next one: how long the others wait for it at least. By
- * the monotonic clock, which continues between the two; the run directory does not outlive a boot.
+ * Tells the next daemon until when the peers will wait for a restart. The time is on the monotonic
+ * clock, which both daemons share: the run directory does not survive a reboot.
  */
 export class ReturnPromise {
   readonly #path: string;
@@ -21,11 +21,11 @@ export class ReturnPromise {
     try {
       replaceFile(this.#path, `${until}\n`);
     } catch {
-      // The next daemon listens as after any other start.
+      // The next daemon then behaves as after any other start.
     }
   }
 
-  /** Of the daemon before this one; it holds once. */
+  /** Reads and removes the deadline that the previous daemon saved. */
   taken(now: Instant): { readonly awaitedUntil?: Instant } {
     try {
       const until = Number(readFileSync(this.#path, "utf8"));

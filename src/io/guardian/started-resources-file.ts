@@ -6,18 +6,19 @@ import { removeFile } from "../storage/atomic-file.ts";
 import { RunFiles } from "../storage/run-files.ts";
 import { startedByGuardList } from "./guardian-memory.ts";
 
-/** One file per resource: a start costs one small write, however much runs here. */
+/** With one file per resource, a start costs one small write regardless of the number of resources. */
 const FOLDER = "started";
 
-/** Which daemon the folder is of, by the token of its guardian. */
+/** Holds the guardian token of the daemon that owns the folder. */
 const OWNER = "started.by";
 
 /**
- * What was started on this host and is not known to be stopped, with the agent and the parameters of its
- * start, secrets among them. It lies in the run directory, which goes with a reboot, as the resources do.
+ * Records the resources that were started on this host and are not known to be stopped, with their
+ * agents and parameters, including secrets. The files are in the run directory, so a reboot clears
+ * them.
  *
- * An older release keeps no such folder. Where one ran last, there is what it left for its guardian,
- * which is enough to stop by.
+ * If the previous daemon was of a release without these files, its guardian's list is used, which
+ * is sufficient to stop the resources.
  */
 export class StartedMemory {
   readonly #files: RunFiles;
@@ -29,7 +30,7 @@ export class StartedMemory {
     this.#warn = warn;
   }
 
-  /** What earlier daemons left. To be called before this daemon's guardian starts. */
+  /** Reads the records of previous daemons. Call this before the new guardian starts. */
   load(): StartedResource[] {
     const last = this.#files.read("guardian.token").trim();
     if (last !== "" && this.#files.read(OWNER).trim() !== last) {
@@ -42,14 +43,14 @@ export class StartedMemory {
     return started.sort((a, b) => a.order - b.order);
   }
 
-  /** From now on the folder is that of the daemon whose guardian has this token. */
+  /** Rewrites the folder for the daemon with this guardian token. */
   own(token: string, started: readonly StartedResource[]): void {
     rmSync(this.#files.path(FOLDER), { recursive: true, force: true });
     for (const each of started) this.remember(each.request.resource, each);
     this.#files.write(OWNER, `${token}\n`);
   }
 
-  /** Without `started`: nothing of the resource is active here. */
+  /** Pass undefined when the resource is no longer active on this node. */
   remember(resource: string, started: StartedResource | undefined): void {
     const name = `${FOLDER}/${fileName(resource)}`;
     if (started === undefined) removeFile(this.#files.path(name));
@@ -61,7 +62,7 @@ export class StartedMemory {
       const parsed: unknown = JSON.parse(this.#files.read(name));
       if (isStarted(parsed)) return [parsed];
     } catch {
-      // Said below.
+      // Reported below.
     }
     this.#warn(`${this.#files.path(name)} cannot be read: only a probe can find what it describes`);
     return [];

@@ -3,13 +3,13 @@ import { basename, join } from "node:path";
 import type { BootServices } from "../../model/agents/boot-services.ts";
 
 /*
- * Which services start at boot depends on links, which `systemctl enable` makes (systemd.unit(5),
- * "[Install] section options": WantedBy, RequiredBy, UpheldBy, Alias) and `update-rc.d`. Reading them
- * takes a few directories and no process.
+ * Services start at boot through links made by `systemctl enable` (systemd.unit(5), "[Install]
+ * section options": WantedBy, RequiredBy, UpheldBy, Alias) and `update-rc.d`. Reading them needs no
+ * process.
  */
 
 const OWN = "etc/systemd/system";
-/** Where links of administrators are, and those that generators make of init scripts and the like. */
+/** The directories with links made by administrators and by generators. */
 const LINKED = [OWN, "run/systemd/generator", "run/systemd/generator.late"];
 const UNITS = [OWN, "usr/lib/systemd/system", "lib/systemd/system"];
 const WANTS = /\.(?:wants|requires|upholds)$/;
@@ -17,7 +17,7 @@ const WANTS = /\.(?:wants|requires|upholds)$/;
 /** Targets that are reached when a machine goes down or sleeps, not when it boots. */
 const NOT_AT_BOOT = /^(?:sleep|suspend|hibernate|hybrid|shutdown|reboot|poweroff|halt|kexec|exit)/;
 
-/** In these runlevels a server works (Debian: 2 to 5; others: 3 and 5). */
+/** The multi-user runlevels (Debian: 2 to 5; others: 3 and 5). */
 const RUNLEVELS = ["2", "3", "4", "5"];
 
 type Owners = Map<string, readonly string[]>;
@@ -31,7 +31,7 @@ export function readBootServices(root = "/"): BootServices {
   for (const directory of LINKED) addWanted(join(root, directory), wantedBy);
   for (const name of scripts) {
     const unit = `${name}.service`;
-    // Of a script and a unit of the same name systemd takes the unit: systemd-sysv-generator(8).
+    // systemd prefers a unit to an init script of the same name (systemd-sysv-generator(8)).
     const hasUnit = UNITS.some((directory) => existsSync(join(root, directory, unit)));
     if (!hasUnit) wantedBy.set(unit, ["multi-user.target"]);
   }
@@ -44,7 +44,7 @@ export function readBootServices(root = "/"): BootServices {
   return found;
 }
 
-/** The directories in which a change may change the answer. */
+/** The directories to watch for changes to the boot services. */
 export function bootServiceDirectories(root = "/"): string[] {
   const wants = listed(join(root, OWN)).filter((name) => WANTS.test(name));
   const levels = RUNLEVELS.map((level) => `etc/rc${level}.d`);
@@ -67,7 +67,7 @@ function addWanted(directory: string, wantedBy: Owners): void {
   }
 }
 
-/** What to disable: the unit itself, or the one that wants it and is started itself. */
+/** Returns the unit to disable: this unit, or the enabled unit that pulls it in. */
 function startedBy(
   unit: string,
   wantedBy: Owners,
@@ -83,7 +83,10 @@ function startedBy(
   return undefined;
 }
 
-/** `mysql.service` is a link to `mariadb.service`; a unit that is one to /dev/null never starts. */
+/**
+ * Handles aliases, such as `mysql.service` for `mariadb.service`, and masked units, which link to
+ * /dev/null.
+ */
 function addAliases(directory: string, found: Map<string, string>): void {
   for (const name of listed(directory)) {
     const target = basename(linkTarget(join(directory, name)));
@@ -93,7 +96,7 @@ function addAliases(directory: string, found: Map<string, string>): void {
   }
 }
 
-/** Where a link leads; nothing for what is no link. */
+/** Returns an empty string if the path is not a symbolic link. */
 function linkTarget(path: string): string {
   try {
     return readlinkSync(path);

@@ -2,21 +2,21 @@ import { readFileSync } from "node:fs";
 import { cpus, loadavg } from "node:os";
 import type { Instant, Millis } from "../../core/units.ts";
 
-/** Agents that start together are felt within seconds; a single moment says little. */
+/** The smoothing time: short enough to show a burst of agents, but less noisy than one sample. */
 const SMOOTH_MS: Millis = 5_000;
 const SAMPLE_MS: Millis = 1_000;
-/** After a longer pause the kernel's average of the last minute is the better beginning. */
+/** After a longer pause, smoothing restarts from the kernel's one-minute average. */
 const PAUSE_MS: Millis = 15_000;
 
 /**
- * How busy the cores of this host are, read while agents run: a daemon that has nothing to start needs
- * no load. The kernel's average of a minute comes too late for two hundred services that start at once,
- * so the processes that want to run at this moment are counted (proc_loadavg(5), the fourth field).
+ * Measures the load per core, but only while agents run. The kernel's one-minute average reacts too
+ * slowly when two hundred services start at once, so this samples the number of runnable processes
+ * (the fourth field of proc_loadavg(5)).
  */
 export class HostLoad {
   readonly #tell: (perCore: number) => void;
   readonly #running: () => number | undefined;
-  /** Of the whole host, as the load is. */
+  /** Counts all cores, because the load is that of the whole host. */
   readonly #cores = Math.max(1, cpus().length);
   #value = 0;
   #at: Instant = Number.NEGATIVE_INFINITY;
@@ -43,7 +43,7 @@ export class HostLoad {
 function processesRunning(): number | undefined {
   try {
     const found = /^\S+ \S+ \S+ (\d+)\//.exec(readFileSync("/proc/loadavg", "utf8"));
-    // This thread is one of them.
+    // Do not count this thread.
     return found === null ? undefined : Math.max(0, Number(found[1]) - 1);
   } catch {
     return undefined;

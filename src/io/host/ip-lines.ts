@@ -1,6 +1,6 @@
 import type { InterfaceState } from "../../model/network/network-state.ts";
 
-/** What one line of `ip -o link`, `ip -o address` or `ip -o monitor link address` says. */
+/** A parsed line of `ip -o link`, `ip -o address` or `ip -o monitor link address`. */
 export type IpLine =
   | { readonly kind: "link"; readonly index: number; readonly link: LinkLine }
   | { readonly kind: "link-gone"; readonly index: number }
@@ -54,7 +54,7 @@ export class InterfaceTable {
   #links = new Map<number, LinkLine>();
   #addresses = new Map<number, Set<string>>();
 
-  /** Takes over a full reading: forgets what it doesn't name. */
+  /** Replaces the table with a complete listing. */
   replace(lines: readonly IpLine[]): void {
     this.#links = new Map();
     this.#addresses = new Map();

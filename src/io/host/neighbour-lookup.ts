@@ -1,9 +1,9 @@
 import { runTool } from "../process/run-tool.ts";
 
 /**
- * Whether a host has that address, for one that was just sent something: in the same network the kernel
- * knows (ip-neighbour(8): it has a link-layer address, or resolving it has failed), behind a router a
- * ping may tell. Undefined: nobody knows.
+ * Whether a host has this address. Call it just after sending to the address: on the local network,
+ * the neighbour table then has the answer (ip-neighbour(8)). Otherwise a ping is tried. Returns
+ * undefined if that is inconclusive.
  */
 export async function isThere(address: string): Promise<boolean | undefined> {
   const known = await output("ip", ["neigh", "show", "to", address.split("%")[0] ?? ""]);
@@ -13,7 +13,7 @@ export async function isThere(address: string): Promise<boolean | undefined> {
   return answer === undefined ? undefined : true;
 }
 
-/** Undefined: it failed, or there is no such program. */
+/** Returns undefined if the program fails or is missing. */
 async function output(program: string, args: readonly string[]): Promise<string | undefined> {
   const { ok, stdout } = await runTool([program, ...args], { cwd: "/", timeoutMs: 3_000 });
   return ok ? stdout : undefined;

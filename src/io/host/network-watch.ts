@@ -8,9 +8,9 @@ import { InterfaceTable, type IpLine, readIpLine } from "./ip-lines.ts";
 import { readRoutes } from "./route-files.ts";
 
 /**
- * `ip monitor` notices that nobody reads it any more only at the next change. So a shell waits with it
- * for the end of its standard input, which comes with the end of the daemon, however that ends.
- * The shell itself lets go of the output: the end of that is the end of `ip monitor`.
+ * `ip monitor` notices that its reader is gone only at the next change. A shell therefore kills it
+ * when standard input closes, which happens however the daemon exits. The shell closes its own
+ * output, so an end of file means that `ip monitor` has exited.
  */
 const WATCH = "ip -o monitor link address & exec >&- 2>&-; read -r _; kill $!";
 
@@ -25,33 +25,33 @@ const READ_ALL = "ip -o link show && ip -o address show";
 const INTERRUPTED = "Dump was interrupted";
 
 /**
- * After a start all is read twice, now and so much later: the watch may have begun after the first
- * reading. So it is once changes were missed.
+ * The delay before a second full listing, since the monitor may have started after the first one.
+ * Also used after missed changes.
  */
 const AGAIN_MS = 1_000;
 
-/** Real servers, which have the address of a service on lo, are set to answer for it to nobody. */
+/** Real servers have the service address on lo, and use this setting to ignore ARP requests for it. */
 const ARP_IGNORE = "/proc/sys/net/ipv4/conf/all/arp_ignore";
 
-/** Changes that come together (an interface with its addresses) are handed over together. */
+/** Changes within this time, such as an interface and its addresses, are reported together. */
 const TOGETHER_MS = 5;
 
-/** Where `ip monitor` ended, or isn't to be had (busybox). The last pause is repeated. */
+/** The delays before restarting `ip monitor`, which busybox lacks. The last one repeats. */
 const RETRY_MS = [1_000, 10_000, 60_000, 600_000] as const;
 
 /** A monitor that has run this long did not end for lack of support. */
 const WORKED_MS = 500;
 
 /**
- * Watches interfaces, addresses and routes of this host. Costs nothing while nothing changes: one `ip
- * monitor` and the shell that ends it sleep. Hands over the whole state at the start and after every
- * change; never anything where `ip` (iproute2) is not installed.
+ * Watches the interfaces, addresses and routes of this host with `ip monitor`, without polling.
+ * Reports the whole state at the start and after every change. Reports nothing if `ip` (iproute2)
+ * is not installed.
  */
 export class NetworkWatch {
   readonly #onState: (state: NetworkState) => void;
   readonly #table = new InterfaceTable();
   #monitor: HelperProcess | undefined;
-  /** Changes that came while everything was being read: newer than that, or in it already. */
+  /** Changes that arrived during a full listing. They are applied after it. */
   #held: IpLine[] | undefined;
   #told = "";
   #failures = 0;
@@ -64,7 +64,7 @@ export class NetworkWatch {
     this.#watch();
   }
 
-  /** Looks for routes anew: unlike addresses and links, they change unnoticed. */
+  /** Reads the routes again: the monitor reports only addresses and links. */
   readRoutes(): void {
     if (this.#told !== "") this.#tell();
   }
@@ -87,7 +87,7 @@ export class NetworkWatch {
       byLine((line) => this.#changed(line)),
     );
     monitor.stdout?.on("close", () => this.#ended(monitor));
-    // "netlink receive error No buffer space available": it continues, and has missed something
+    // After "netlink receive error No buffer space available", ip continues but has missed changes
     // (rtnl_listen in iproute2's lib/libnetlink.c).
     monitor.stderr?.on("data", () => this.#after("again", AGAIN_MS, () => this.#readAll()));
     this.#readAll();
@@ -131,7 +131,7 @@ export class NetworkWatch {
     });
   }
 
-  /** An interrupted list proves what is there, but not what is gone. */
+  /** An interrupted listing may be incomplete, so it only adds entries. */
   #takeAll(output: string, isWhole: boolean): void {
     const lines = ipLines(output.split("\n"));
     if (isWhole) this.#table.replace(lines);

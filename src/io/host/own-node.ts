@@ -3,7 +3,6 @@ import { canonical } from "../../messaging/identity/origin-watch.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import type { InterfaceState } from "../../model/network/network-state.ts";
 
-/** What a host knows of itself. */
 export interface Host {
   readonly name: string;
   readonly addresses: readonly string[];
@@ -18,8 +17,8 @@ export function thisHost(): Host {
 }
 
 /**
- * Interfaces that are up, with their addresses. getifaddrs(3) gives an IPv4 address by its label, as `lo:1`:
- * before the colon is the interface.
+ * The interfaces that are up, with their addresses. getifaddrs(3) lists an IPv4 address under its
+ * label, such as `lo:1`, which starts with the interface name.
  */
 export function ownInterfaces(): Pick<InterfaceState, "name" | "addresses">[] {
   return Object.entries(networkInterfaces()).map(([label, addresses = []]) => ({
@@ -29,8 +28,8 @@ export function ownInterfaces(): Pick<InterfaceState, "name" | "addresses">[] {
 }
 
 /**
- * Which node of a definition a host is: that of its name, as written, in other letters or with or
- * without its domain; else that with an address of this host. Undefined where none is, or several are.
+ * Finds this host's node in a definition: by exact name, then ignoring case, then ignoring the
+ * domain, then by address. Returns undefined if there is no match or it is ambiguous.
  */
 export function ownNode({ nodes }: Definition, { name, addresses }: Host): string | undefined {
   const own = new Set(addresses.map(canonical));

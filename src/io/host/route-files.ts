@@ -9,9 +9,8 @@ const GATEWAY = 0x2;
 const REJECT = 0x200;
 
 /**
- * The routes by which this process reaches others: /proc/net/route and /proc/net/ipv6_route, whose
- * columns are those of fib_route_seq_show (net/ipv4/fib_trie.c) and ipv6_route_native_seq_show
- * (net/ipv6/ip6_fib.c). They cost no process, and show the own network namespace.
+ * Reads the routes of this network namespace without starting a process. The columns are defined by
+ * fib_route_seq_show (net/ipv4/fib_trie.c) and ipv6_route_native_seq_show (net/ipv6/ip6_fib.c).
  */
 export function readRoutes(): RouteState[] {
   return [
@@ -52,7 +51,7 @@ function bytesOf(hex: string): number[] {
   return hex.match(/../g)!.map((byte) => Number.parseInt(byte, 16));
 }
 
-/** The beginning of a file, without a last line that is cut off; empty where it can't be read. */
+/** Reads the complete lines at the start of a file. Returns an empty string on error. */
 function head(file: string): string {
   const bytes = Buffer.alloc(BYTES_MAX);
   let length = 0;

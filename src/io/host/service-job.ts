@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { runTool } from "../process/run-tool.ts";
 
-/** How long systemd may take to answer: it reads all units again right before an upgrade's restart. */
+/** systemd may be slow to answer: it reloads all units just before the restart in an upgrade. */
 const ANSWER_MAX_MS = 5000;
 
 /**
@@ -16,7 +16,7 @@ export async function isServiceRestart(): Promise<boolean> {
   return hasRestart(jobs, unit);
 }
 
-/** Whether systemd still waits to hear that this service is ready. */
+/** Whether systemd is still waiting for this service's readiness notification. */
 export async function isServiceStarting(): Promise<boolean> {
   const unit = ownUnit();
   return unit !== undefined && (await systemctl("is-active", unit)).trim() === "activating";
@@ -36,7 +36,7 @@ export function hasRestart(jobs: string, unit: string): boolean {
   });
 }
 
-/** systemd puts each service into a control group of its name. */
+/** systemd names a service's control group after its unit. */
 function ownUnit(): string | undefined {
   if (process.env["INVOCATION_ID"] === undefined) return undefined;
   try {
@@ -46,7 +46,7 @@ function ownUnit(): string | undefined {
   }
 }
 
-/** `cgroup`: lines as proc(5) has them, `ID:CONTROLLERS:PATH`. */
+/** `cgroup` consists of `ID:CONTROLLERS:PATH` lines (proc(5)). */
 export function unitIn(cgroup: string): string | undefined {
   return /\/([^/\n]+\.service)(?:\/[^\n]*)?$/m.exec(cgroup)?.[1];
 }

@@ -2,13 +2,13 @@ import { setTimeout } from "node:timers/promises";
 import { runProgram } from "../process/run-program.ts";
 import { isServiceStarting } from "./service-job.ts";
 
-/** What systemd accepts (sd_notify(3)). */
+/** A notification for systemd (sd_notify(3)). */
 export interface ServiceState {
   readonly ready?: boolean;
   readonly stopping?: boolean;
   /** One line for `systemctl status`. */
   readonly status?: string;
-  /** Feeds the service watchdog (WATCHDOG=1). Costs a process: call it sparsely. */
+  /** Feeds the service watchdog (WATCHDOG=1). Use it sparingly: each call starts a process. */
   readonly watchdog?: boolean;
 }
 
@@ -21,17 +21,17 @@ export interface ServiceNotifier {
 
 const NOTIFY_TIMEOUT_MS = 5_000;
 
-/** For half a minute: the start itself is given up after a minute and a half. */
+/** Retries for 30 seconds; the unit's start times out after 90. */
 const READY_TRIES_MAX = 60;
 const READY_PAUSE_MS = 500;
 
 /**
- * Tells systemd how the service is. Node has no unix datagram sockets, so `systemd-notify` sends
- * the message as our child, which the unit allows by NotifyAccess=all. Messages keep their order.
+ * Sends notifications to systemd, in order. Node.js has no Unix datagram sockets, so a
+ * `systemd-notify` child sends them, which the unit allows with NotifyAccess=all.
  *
- * Before systemd 246 a message could be lost whose sender had ended when it was read, unless that was
- * allowed to speak for its parent (https://github.com/systemd/systemd/issues/2737). Of `ready` that would
- * end the start, so it is repeated until systemd has got it.
+ * Before systemd 246, a message could be lost if its sender had already exited and was not allowed
+ * to send on behalf of its parent (https://github.com/systemd/systemd/issues/2737). Losing `ready`
+ * would fail the start, so it is repeated until systemd has received it.
  */
 export function createServiceNotifier(
   environment: Readonly<Record<string, string | undefined>>,

@@ -11,9 +11,9 @@ import { systemctl } from "./service-job.ts";
 const INVOCATIONS = "/run/systemd/units";
 
 const TICK_MS: Millis = 200;
-/** While a unit starts or stops, or systemd does not answer. */
+/** The polling interval while a unit starts or stops, or systemd does not answer. */
 const CHANGING_MS: Millis = 1_000;
-/** For units without processes, such as targets. */
+/** The fallback polling interval, for units without processes, such as targets. */
 const STEADY_MS: Millis = 30_000;
 
 const STATES: Readonly<Record<string, UnitReport["state"]>> = {

@@ -1,9 +1,9 @@
 import type { ServerResponse } from "node:http";
 
-/** Open pages; scrapers must find room beside them. */
+/** Limits the open pages, to leave connections for scrapers. */
 const STREAMS_MAX = 16;
 
-/** A page that does not read is closed; it comes back by itself. */
+/** A page that does not read its events is disconnected; it reconnects automatically. */
 const UNREAD_BYTES_MAX = 1024 * 1024;
 
 /** Pages that get changes as server-sent events (HTML Standard, 9.2). */
@@ -14,14 +14,14 @@ export class EventStreams {
     return this.#open.size;
   }
 
-  /** False: there are too many already. */
+  /** Returns false if there are too many streams. */
   add(response: ServerResponse): boolean {
     if (this.#open.size >= STREAMS_MAX) return false;
     response.writeHead(200, { "Content-Type": "text/event-stream", "Cache-Control": "no-store" });
     response.flushHeaders();
     this.#open.add(response);
     response.on("close", () => this.#open.delete(response));
-    // A client that goes in the middle of a message causes `close`.
+    // "close" follows every error.
     response.on("error", () => undefined);
     return true;
   }

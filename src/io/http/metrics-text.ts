@@ -8,7 +8,7 @@ export interface WrittenMetrics {
 
 export type MetricsFormat = "openmetrics" | "prometheus";
 
-/** OpenMetrics for who names it in `Accept`, else Prometheus's own text. */
+/** Chooses the format from the `Accept` header. */
 export function formatFor(accept: string): MetricsFormat {
   return accept.includes("application/openmetrics-text") ? "openmetrics" : "prometheus";
 }
@@ -29,8 +29,8 @@ export async function writeMetrics(
 }
 
 /**
- * The values are collected already: of a metric the registry needs name, type and `get` (prom-client
- * 15.1.3, lib/registry.js). For OpenMetrics it takes `_total` off the name of a counter.
+ * Wraps collected values. The registry needs only a metric's name, type and `get` (prom-client
+ * 15.1.3, lib/registry.js). For OpenMetrics it removes `_total` from a counter's name.
  */
 function readyMade({ name, help, type, samples }: Metric): PromMetric {
   const values = samples.map(({ labels, value, suffix }) => ({

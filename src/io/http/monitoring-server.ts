@@ -11,14 +11,14 @@ import {
 } from "../../monitoring/allowed-host.ts";
 import { ControlSocketInUse, removeStaleSocket } from "../control/control-server.ts";
 
-/** What is served at one path: to GET and HEAD, and changes nothing; or to POST. */
+/** Handles one path: either read-only GET and HEAD requests, or POST requests. */
 export type MonitoringRoute = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
 
 export interface MonitoringServerOptions {
   readonly routes: ReadonlyMap<string, MonitoringRoute>;
-  /** Those that may change something see for themselves who asks. */
+  /** POST handlers must authenticate the client themselves. */
   readonly posts?: ReadonlyMap<string, MonitoringRoute>;
-  /** Why nothing is served; undefined: all is well. Told once for each cause. */
+  /** Called once for each reason why the server cannot listen, and with undefined on recovery. */
   readonly onTrouble: (problem: MonitoringProblem | undefined) => void;
   /** For tests: smaller bounds. */
   readonly retryMs?: Millis;
@@ -30,15 +30,15 @@ export interface MonitoringProblem {
   readonly hint: string;
 }
 
-/** A few scrapers and some open pages; the kernel refuses what comes on top. */
+/** Enough for a few scrapers and open pages. Further connections are dropped. */
 const CONNECTIONS_MAX = 64;
 const HEADER_BYTES_MAX = 8 * 1024;
 
-/** Who has not sent its request by then, or does not read the answer, goes. */
+/** A client must send its request within this time. */
 const PATIENCE_MS: Millis = 5_000;
 const SILENCE_MS: Millis = 30_000;
 
-/** A port that another program has may become free at any time. */
+/** A port that is in use may become free at any time. */
 const RETRY_MS: Millis = 5_000;
 
 const HINTS: Readonly<Record<string, string>> = {
@@ -49,8 +49,8 @@ const HINTS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Serves metrics and the page where the definition says. Nothing that happens here ends the daemon: a
- * port in use is told of and tried again, a slow client is closed.
+ * Serves the metrics and the status page. No error here is fatal: a port in use is reported and
+ * retried, and a slow client is disconnected.
  */
 export class MonitoringServer {
   readonly #options: MonitoringServerOptions;
@@ -64,7 +64,7 @@ export class MonitoringServer {
     this.#options = options;
   }
 
-  /** `names`: by which this host may be asked for, beside those of the settings. */
+  /** `names` are accepted in the Host header, in addition to those in the settings. */
   configure(settings: MonitoringSettings | undefined, names: readonly string[]): void {
     this.#names = [...names.map((name) => name.toLowerCase()), ...(settings?.hosts ?? [])];
     const isSame = settings?.listen === this.#settings?.listen;
@@ -115,7 +115,7 @@ export class MonitoringServer {
     }
     if (this.#server !== server) return;
     server.listen(placeOf(listen), () => {
-      // As with a port of this host, who may reach it may ask.
+      // Like a local TCP port, the socket is open to all users.
       if (listen.startsWith("/")) chmodSync(listen, 0o666);
       this.#tell(undefined);
     });
@@ -162,7 +162,7 @@ export class MonitoringServer {
   }
 }
 
-/** Answers with a whole text. */
+/** Sends a complete response. */
 export function send(response: ServerResponse, status: number, type: string, text: string): void {
   if (response.headersSent || response.destroyed) return;
   response.writeHead(status, {

@@ -3,14 +3,14 @@ import { closeSync, constants, fstatSync, openSync, readFileSync, type Stats } f
 import { decodeWritten } from "../../core/written-text.ts";
 import type { MonitoringProblem } from "./monitoring-server.ts";
 
-/** With fewer characters it could be guessed, however slowly one may try. */
+/** A shorter token could be guessed despite the rate limit. */
 const LENGTH_MIN = 16;
 const FILE_BYTES_MAX = 4_096;
 
-/** What a browser can send as a token (RFC 6750, 2.1). */
+/** The syntax of a bearer token (RFC 6750, 2.1). */
 const TOKEN = /^[\w.~+/-]+=*$/;
 
-/** Nobody but its owner may read or change it. */
+/** Only the owner may read or change the file. */
 const FORBIDDEN_MODE = 0o177;
 
 export type PageToken = { readonly token: string } | { readonly problem: MonitoringProblem };
@@ -18,7 +18,7 @@ export type PageToken = { readonly token: string } | { readonly problem: Monitor
 /** Reads the token that lets a person control the cluster from the page. */
 export function readPageToken(path: string): PageToken {
   try {
-    // One that is a pipe must not keep the daemon waiting.
+    // O_NONBLOCK keeps a named pipe from blocking the daemon.
     const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     try {
       return checkStats(path, fstatSync(file)) ?? tokenIn(path, readFileSync(file));
@@ -49,7 +49,7 @@ function checkStats(path: string, stats: Stats): PageToken | undefined {
   return problem(`the token file ${path} has mode ${octal}, not 0600`, `chmod 0600 ${path}`);
 }
 
-/** However an editor has saved it: String.trim takes off a byte order mark, too. */
+/** Tolerates editors' encodings. String.trim also removes a byte-order mark. */
 function tokenIn(path: string, bytes: Uint8Array): PageToken {
   const token = decodeWritten(bytes)?.trim() ?? "";
   if (token.length >= LENGTH_MIN && TOKEN.test(token)) return { token };
@@ -65,12 +65,12 @@ function problem(why: string, hint: string): PageToken {
   return { problem: { message: `no control on the status page: ${why}`, hint } };
 }
 
-/** Compares in a time that tells nothing of the token. */
+/** Compares in constant time. */
 export function isToken(given: string, token: string): boolean {
   return timingSafeEqual(digest(given), digest(token));
 }
 
-/** Texts of one length: others can't be compared in a constant time. */
+/** A constant-time comparison needs inputs of equal length. */
 function digest(text: string): Buffer {
   return createHash("sha256").update(text).digest();
 }

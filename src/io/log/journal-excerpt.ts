@@ -2,10 +2,13 @@ import type { Millis, WallTime } from "../../core/units.ts";
 import { runTool } from "../process/run-tool.ts";
 
 const LINES_MAX = 10_000;
-/** A journal of gigabytes on a slow disk. */
+/** Allows for a journal of gigabytes on a slow disk. */
 const TIMEOUT_MS: Millis = 15_000;
 
-/** What the daemons of this host wrote to systemd's journal between two times, or why that can't be had. */
+/**
+ * Reads the daemon's messages between two times from systemd's journal. A failure is described in
+ * the text.
+ */
 export async function journalExcerpt(from: WallTime, to: WallTime): Promise<string> {
   // Seconds since the epoch: systemd.time(7), "Parsing timestamps".
   const seconds = (at: WallTime): string => `@${Math.floor(at / 1_000)}`;

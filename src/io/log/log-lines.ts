@@ -1,21 +1,21 @@
 import type { WallTime } from "../../core/units.ts";
 
-/** One message: a line with its time, and those that follow without one. */
+/** A line with a timestamp, and its continuation lines. */
 export interface LoggedMessage {
   readonly at: WallTime;
   readonly text: string;
 }
 
-/** As the daemon writes it and `journalctl --output=short-iso-precise`. */
+/** The timestamps of the daemon and of `journalctl --output=short-iso-precise`. */
 const TIME = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d[.\d]*(?:Z|[+-]\d\d:?\d\d)) /;
 
-/** When the first line was written; undefined: it does not say. */
+/** The timestamp of the first line, if it has one. */
 export function timeOfLine(text: string): WallTime | undefined {
   const [, time] = TIME.exec(text) ?? [];
   return time === undefined ? undefined : Date.parse(time);
 }
 
-/** The messages of a log, and what stands before the first one. */
+/** Splits a log into its messages and the text before the first one. */
 export function takeApart(log: string): { preface: string; messages: LoggedMessage[] } {
   const messages: { at: WallTime; text: string }[] = [];
   let preface = "";

@@ -1,16 +1,16 @@
 import { fstatSync, writeSync } from "node:fs";
 import { Socket } from "node:net";
 
-/** What may wait for a reader that has fallen behind; what comes after is lost, and counted. */
+/** The number of bytes buffered for a slow reader. Further lines are dropped and counted. */
 const WAITING_MAX = 1024 * 1024;
 
-/** Called once lines can be written again, with what was lost before. */
+/** Called with the number of lost lines when writing works again. */
 export type LossListener = (lines: number, cause: string) => void;
 
 /**
- * Where the log goes: a descriptor that may be a file, a terminal, a pipe or the journal's socket. A line
- * is handed over at once wherever that is possible, so that the last one before a crash is there. A reader
- * that doesn't read and a full disk cost lines, never the daemon: a blocking write would stop it.
+ * Writes the log to a file, terminal, pipe or the journal's socket. Lines are written immediately
+ * if possible, so that the last one before a crash is kept. A stalled reader or a full disk loses
+ * lines but never blocks the daemon.
  */
 export class LogOutput {
   readonly #fd: number;
@@ -40,7 +40,7 @@ export class LogOutput {
     }
   }
 
-  /** Why it could not be written, if so. */
+  /** Returns the reason for a failure. */
   #write(text: string): string | undefined {
     if (this.#stream !== undefined) {
       if (this.#stream.writableLength > WAITING_MAX) return "nobody read it";
@@ -57,7 +57,7 @@ export class LogOutput {
   }
 }
 
-/** Node makes the descriptor of a pipe or socket non-blocking, tries at once and keeps what is left. */
+/** A Socket makes the descriptor non-blocking, writes immediately and buffers the remainder. */
 function openStream(fd: number): Socket | undefined {
   try {
     const kind = fstatSync(fd);

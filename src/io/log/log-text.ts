@@ -1,17 +1,17 @@
 import { fstatSync } from "node:fs";
 
-/** One line of pino's, taken apart. */
+/** A parsed line from pino. */
 export interface LogEntry {
   readonly level: string;
   readonly time: string;
-  /** The node whose daemon says it. */
+  /** The node whose daemon wrote the entry. */
   readonly daemon: string;
   readonly event?: string;
   readonly message?: string;
   readonly [field: string]: unknown;
 }
 
-/** What a line begins with in systemd's journal: `journalctl -p warning` goes by it. sd-daemon(3). */
+/** The priority prefixes for systemd's journal (sd-daemon(3)), which `journalctl -p` filters by. */
 const PRIORITY: Readonly<Record<string, string>> = {
   error: "<3>",
   warn: "<4>",
@@ -19,16 +19,15 @@ const PRIORITY: Readonly<Record<string, string>> = {
   debug: "<7>",
 };
 
-/** What moves a terminal's cursor, ends a line for some readers, or turns the direction of writing. */
+/** Characters that move a terminal's cursor, may end a line, or change the text direction. */
 const UNSEEN = /[^\P{Cc}\n\t]|[\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu;
 
 const PLAIN = /^[\w.:/@%+-]+$/;
 
 /**
- * A log entry as a person reads it: the sentence, then the event's code and its fields in brackets.
- * The journal keeps time, priority and host by itself; elsewhere the line begins with time, level
- * and whose it is. A sentence of several lines stays that, each with its priority; all but the first are indented, so
- * that none passes for an entry of its own, whatever is quoted.
+ * Formats an entry for people: the message, then the event and its fields in brackets. Outside the
+ * journal, which records them itself, the line starts with time, level and node. Continuation lines
+ * are indented, so that quoted text cannot pass for a separate entry.
  */
 export function logText(entry: LogEntry, toJournal: boolean): string {
   const { level, time, daemon, event, message = "", ...fields } = entry;
@@ -47,7 +46,7 @@ function escaped(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
 
-/** Says nothing to a person; what collects logs has every field of an event. */
+/** The text format omits such fields; the JSON format keeps them. */
 function isEmpty(value: unknown): boolean {
   return value === "" || value === false || (Array.isArray(value) && value.length === 0);
 }
@@ -57,7 +56,7 @@ function fieldText(value: unknown): string {
   return JSON.stringify(value);
 }
 
-/** Whether standard output is the journal's, as systemd says it: `JOURNAL_STREAM`, systemd.exec(5). */
+/** Whether standard output goes to the journal (`JOURNAL_STREAM` in systemd.exec(5)). */
 export function writesToJournal(environment: NodeJS.ProcessEnv): boolean {
   const { JOURNAL_STREAM: stream } = environment;
   if (stream === undefined) return false;

@@ -14,8 +14,8 @@ export interface LogOptions {
 }
 
 /**
- * The daemon's log: one line per note on standard output. systemd's journal keeps it. `keep` gets each as
- * text, whatever the format is. `mask` is applied to each line of JSON first.
+ * Creates the daemon's log, which writes one line per note to standard output. `keep` receives each
+ * entry as text, regardless of the format. `mask` is applied to each JSON line first.
  */
 export function createLog(
   { level, format }: LogOptions,
@@ -30,7 +30,7 @@ export function createLog(
   const log = pino(
     {
       level,
-      // Not `node`: many notes have one, that of which they speak.
+      // Many notes use `node` for the node that they are about.
       base: { daemon: node },
       messageKey: "message",
       timestamp: pino.stdTimeFunctions.isoTime,
@@ -55,7 +55,7 @@ function writer(
   };
 }
 
-/** Writes a note of the core as one line, whatever people or agents have put into it. */
+/** Writes a note as one line, even if it quotes text with line breaks. */
 export function logNote(log: Logger, entry: Note): void {
   const message = entry.message.trimEnd().replaceAll("\n", "\\n");
   log[entry.level]({ event: entry.event, ...entry.fields }, message);

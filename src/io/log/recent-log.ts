@@ -5,15 +5,15 @@ import type { WallTime } from "../../core/units.ts";
 import { journalExcerpt } from "./journal-excerpt.ts";
 import { logBetween, timeOfLine } from "./log-lines.ts";
 
-/** Two files take turns: between one and two of them are there to read. */
+/** The file is rotated at this size, and one previous file is kept. */
 const FILE_BYTES_MAX = 512 * 1024;
 
-/** All that a node answers: an excerpt of the journal may be longer than the files. */
+/** Limits a node's answer, since a journal excerpt may be longer than the files. */
 const ANSWER_BYTES_MAX = 2 * FILE_BYTES_MAX;
 
 /**
- * A copy of the last lines that the daemons of this node logged, wherever their log goes. It is in the run
- * directory, so that it outlives a daemon that crashes; after a boot there is only the journal.
+ * Keeps a copy of the latest log lines in the run directory, where it survives a daemon crash.
+ * After a reboot, only the journal has earlier lines.
  */
 export class RecentLog {
   readonly #path: string;
@@ -30,7 +30,7 @@ export class RecentLog {
       this.#file ??= this.#open();
       this.#size += writeSync(this.#file, text);
     } catch {
-      // The log itself has the line.
+      // The main log still has the line.
     }
   }
 
@@ -48,7 +48,7 @@ export class RecentLog {
   }
 }
 
-/** What the daemons of this host logged between two times; from before its boot what the journal has. */
+/** Reads this host's log between two times. Messages older than the copy come from the journal. */
 export async function readLog(runDir: string, from: WallTime, to: WallTime): Promise<string> {
   const path = pathIn(runDir);
   const files = [`${path}.1`, path].map((each) => readFile(each, "utf8").catch(() => ""));

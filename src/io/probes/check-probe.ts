@@ -5,8 +5,8 @@ import { runProgram } from "../process/run-program.ts";
 import { failureOf } from "./probe-failure.ts";
 
 /**
- * Runs one probe of a check; resolves with the targets that answered in time. Never rejects. `isShown`: what a
- * command prints goes to stderr.
+ * Runs one probe of a check, and resolves with the targets that answered in time. Never rejects.
+ * With `isShown`, a command's output goes to stderr.
  */
 export async function probe(check: CheckSettings, isShown = false): Promise<string[]> {
   return [...(await probeWithReasons(check, isShown)).passed];
@@ -36,13 +36,13 @@ export async function probeWithReasons(
   return { passed: check.targets.filter((_, index) => results[index]), reasons };
 }
 
-/** One echo request is answered within the time. */
+/** Whether the target answers one echo request in time. */
 export async function answersPing(target: string, timeout: number): Promise<boolean> {
   const seconds = String(Math.max(1, Math.ceil(timeout / 1000)));
   return await succeeds("ping", ["-n", "-q", "-c", "1", "-W", seconds, target], timeout);
 }
 
-/** Exit code 0 within the time. A child that is late is killed with all that it started. */
+/** Whether the command exits with 0 in time. At the timeout, its process group is killed. */
 export async function succeeds(
   command: string,
   args: readonly string[],
@@ -59,7 +59,7 @@ export async function succeeds(
   return code === 0;
 }
 
-/** A TCP connection to ADDRESS:PORT or [ADDRESS]:PORT is accepted within the time. */
+/** Whether ADDRESS:PORT or [ADDRESS]:PORT accepts a TCP connection in time. */
 async function connects(target: string, timeout: number): Promise<boolean> {
   const at = target.lastIndexOf(":");
   const host = target.slice(0, at).replace(/^\[|\]$/g, "");

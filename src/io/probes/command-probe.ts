@@ -4,18 +4,17 @@ import { maskSecrets } from "../../model/definition/secret-mask.ts";
 import { OutputTail } from "../process/process-output.ts";
 import { runProgram } from "../process/run-program.ts";
 
-/** Of what a command prints, so much of the end is looked at. */
+/** The number of bytes kept from the end of the output. */
 const OUTPUT_MAX = 1_000;
 
-/** Longer lines are cut: they stand in a table. */
+/** The line is truncated to fit in a table. */
 const LINE_MAX = 100;
 
-/** What a command printed last may come so much later than its end. */
 const DRAIN_MS = 100;
 
 /**
- * Runs a check's command; resolves with why it failed, or undefined if it passed. What it has started is killed with it
- * when the time is over, and not waited for otherwise. Never rejects.
+ * Runs a check's command. Resolves with the reason for a failure, or undefined if it passed.
+ * Background processes are killed at a timeout, and otherwise left running. Never rejects.
  */
 export async function complaintOf(
   command: string,

@@ -3,7 +3,7 @@ import { request as httpsRequest } from "node:https";
 import { connect, type Socket } from "node:net";
 import type { Millis } from "../../core/units.ts";
 
-/** What a client would ask. */
+/** A service as its clients address it. */
 export type ProbeTarget =
   | { readonly kind: "http"; readonly url: URL }
   | { readonly kind: "tcp"; readonly host: string; readonly port: number };
@@ -19,8 +19,8 @@ const INTERVAL_MS: Millis = 50;
 const ANSWER_MS: Millis = 2_000;
 
 /**
- * Asks a service every 50 ms as a new client each time, whatever became of the requests before: one that
- * was lost at a takeover is sent again by TCP only a second later, and would hide how short it was.
+ * Opens a new connection to a service every 50 ms, without waiting for earlier ones. TCP
+ * retransmits a lost request only after a second, which would make a short outage look longer.
  */
 export class OutageProbe {
   readonly #target: ProbeTarget;
@@ -36,7 +36,7 @@ export class OutageProbe {
     this.#timer = setInterval(() => this.#ask(), INTERVAL_MS);
   }
 
-  /** What was measured since the last `reset`. */
+  /** The measurements since the last `reset`. */
   get outage(): Outage {
     const gapMs = performance.now() - this.#since;
     return { longestGapMs: Math.max(this.#longestGapMs, gapMs), lost: this.#lost };
@@ -82,7 +82,7 @@ export class OutageProbe {
   }
 }
 
-/** Asks once; `done` is called once, and never before this returns. The result gives the request up. */
+/** Sends one request, and returns a function that aborts it. `done` is called once, asynchronously. */
 function ask(target: ProbeTarget, done: (isAnswer: boolean) => void): () => void {
   let isOver = false;
   const end = (isAnswer: boolean): void => {
@@ -105,7 +105,7 @@ function connectTo(
   return connect({ host, port }, () => end(true));
 }
 
-/** As with `checks`, 200 to 399 is an answer. */
+/** As in `checks`, a status from 200 to 399 is a success. */
 function getFrom(url: URL, end: (isAnswer: boolean) => void): ClientRequest {
   const send = url.protocol === "https:" ? httpsRequest : httpRequest;
   const request = send(url, { agent: false }, ({ statusCode = 0 }) => {

@@ -69,7 +69,7 @@ async function runCommand(command: string, target: Target, name: string): Promis
 }
 
 interface Exchange {
-  /** What the last line of the server's answer begins with. */
+  /** The expected prefix of the last line of the server's answer. */
   readonly expected: string;
   readonly say: string;
 }
@@ -106,7 +106,7 @@ async function converse(
   }
 }
 
-/** The server must have a record of the type, whatever is in it. */
+/** Passes if the server returns any record of the type. */
 async function askDns(
   { name, type }: Extract<ServerCheck, { kind: "dns" }>,
   { address, port, timeoutMs }: Target,

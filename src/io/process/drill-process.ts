@@ -6,8 +6,8 @@ import { startHelper } from "./start-process.ts";
 const PROGRAM = fileURLToPath(new URL("dist/cli/main.js", PACKAGE_ROOT));
 
 /**
- * Runs `paceline drill` for the schedule. It goes on if this daemon ends: it puts back what it has moved, and
- * tells the cluster what came of it.
+ * Starts a scheduled `paceline drill`. The process outlives the daemon, so it can always move
+ * resources back and report its result.
  */
 export function beginDrill(
   runDir: string,

@@ -1,6 +1,6 @@
 import { errorText } from "../../core/error-text.ts";
 
-/** More than that waiting for one receiver are no news but a log. */
+/** The queue limit per receiver. Beyond it, the oldest task is dropped. */
 const WAITING_MAX = 100;
 
 interface Task {
@@ -8,10 +8,7 @@ interface Task {
   readonly onDropped: (() => void) | undefined;
 }
 
-/**
- * Tasks for several receivers: those for one run one at a time and in order, and nobody waits for them. One that
- * fails is reported, no more.
- */
+/** Runs background tasks one at a time and in order for each receiver. A failure is only logged. */
 export class OrderedTasks {
   readonly #warn: (message: string) => void;
   readonly #waiting = new Map<string, Task[]>();
@@ -21,7 +18,7 @@ export class OrderedTasks {
     this.#warn = warn;
   }
 
-  /** `receiver`: as messages call it. */
+  /** `receiver` names the queue in messages. */
   add(receiver: string, run: Task["run"], onDropped?: () => void): void {
     const waiting = this.#waiting.get(receiver) ?? [];
     this.#waiting.set(receiver, waiting);
@@ -33,7 +30,7 @@ export class OrderedTasks {
     if (!this.#working.has(receiver)) this.#working.set(receiver, this.#work(receiver, waiting));
   }
 
-  /** When nothing runs or waits any more. */
+  /** Resolves when no task is running or waiting. */
   async idle(): Promise<void> {
     while (this.#working.size > 0) await Promise.all(this.#working.values());
   }

@@ -4,8 +4,8 @@ import { readProc } from "./proc-files.ts";
 import { type Program, runBlocking } from "./start-process.ts";
 
 /**
- * Takes from agents and scripts what only the daemon is to have: real-time scheduling, a negative nice value,
- * protection from the OOM killer. A service that one of them starts would keep them for its life.
+ * Keeps agents and scripts from inheriting the daemon's real-time scheduling, negative nice value
+ * and OOM protection. A service that they start would otherwise keep these permanently.
  */
 export class ProcessCalmer {
   readonly #inheritsRealTime: boolean;
@@ -18,28 +18,28 @@ export class ProcessCalmer {
     this.#isProtected = oomAdjustment() < 0;
   }
 
-  /** What is to be run so that the program has ordinary scheduling. */
+  /** Wraps a command, if necessary, so that it runs with the normal scheduling policy. */
   program(file: string, args: readonly string[]): Program {
     if (!this.#inheritsRealTime) return [file, ...args];
     return ["/usr/bin/chrt", "--other", "0", file, ...args];
   }
 
-  /** Gives a process that was calmed the daemon's own nice value again. */
+  /** Gives a process the daemon's nice value again. */
   hurry(pid: number): void {
     try {
       if (this.#isNiced) setPriority(pid, getPriority());
     } catch {
-      // It has ended already.
+      // The process has exited.
     }
   }
 
-  /** Called with a process that has just been started. */
+  /** Resets the nice value and OOM adjustment of a process. */
   calm(pid: number): void {
     try {
       if (this.#isNiced) setPriority(pid, 0);
       if (this.#isProtected) writeFileSync(`/proc/${pid}/oom_score_adj`, "0");
     } catch {
-      // It has ended already.
+      // The process has exited.
     }
   }
 }
@@ -48,8 +48,8 @@ export class ProcessCalmer {
 const POLICY_FIELD = 41;
 
 /**
- * Whether a child would have a real-time policy. Asked by trying, since the flag that resets it on
- * fork (CPUSchedulingResetOnFork=) can't be read from /proc.
+ * Whether a child would have a real-time policy. This starts one, because /proc does not show the
+ * reset-on-fork flag (CPUSchedulingResetOnFork=).
  */
 function inheritsRealTime(): boolean {
   if (!isRealTime(readProc("self", "stat"))) return false;

@@ -5,19 +5,19 @@ import { joinResourceCgroup } from "./resource-cgroup.ts";
 import { runProgram } from "./run-program.ts";
 
 export interface ShellOptions {
-  /** Beside PATH and LANG. */
+  /** Variables in addition to PATH and LANG. */
   readonly env?: Readonly<Record<string, string>>;
-  /** What the command finds as `$1` and so on. */
+  /** The positional parameters, starting with `$1`. */
   readonly args?: readonly string[];
   readonly timeoutMs: Millis;
-  /** What it prints goes to stderr, and nowhere otherwise. */
+  /** Sends the command's output to stderr instead of discarding it. */
   readonly isShown?: boolean;
 }
 
-/** The shell waits here until it has been calmed: what it had started by then would not be. */
+/** The shell waits here until its priority is reset, so that its children inherit the new one. */
 const GATE = "read -r _; exec </dev/null; ";
 
-/** Runs a command that people wrote, with a shell and as an ordinary process; rejects unless it ends with 0 in time. */
+/** Runs a user's shell command with normal priority. Rejects unless it exits with 0 in time. */
 export async function runShell(
   command: string,
   { env = {}, args = [], timeoutMs, isShown = false }: ShellOptions,

@@ -26,9 +26,8 @@ interface ReplaceOptions {
 }
 
 /**
- * Puts a file in place as a whole: readers find the old content or the new one, also where
- * the disk is full. Throws if it can't be written; what stood there is then as it was.
- * `lasting`: it outlives a loss of power from the moment on when this returns.
+ * Replaces a file atomically: readers see the old or the new content, even if the disk is full.
+ * Throws on failure, and leaves the old file. With `lasting`, the new content is durable on return.
  */
 export function replaceFile(
   path: string,
@@ -42,7 +41,7 @@ export function replaceFile(
       // Before the content: a leftover temporary file keeps its old mode.
       if (owner !== undefined) giveTo(file, owner);
       fchmodSync(file, mode);
-      // Unlike writeSync, which may write a part and say how much, it continues until all is written.
+      // Unlike writeSync, writeFileSync continues after a partial write.
       writeFileSync(file, content);
       if (lasting) fsyncSync(file);
     } finally {
@@ -57,7 +56,8 @@ export function replaceFile(
 }
 
 /**
- * The same for a file that people have set up: it stays where a symbolic link leads, and keeps its owner and group.
+ * Like `replaceFile`, for a file that users maintain: follows symbolic links, and keeps the owner
+ * and group.
  */
 export function rewriteFile(path: string, content: string, mode: number): void {
   const before = statSync(path, { throwIfNoEntry: false });
@@ -70,7 +70,7 @@ export function rewriteFile(path: string, content: string, mode: number): void {
   replaceFile(realpathSync(path), content, { mode, owner, lasting: true });
 }
 
-/** As `rmSync` with `force`, for when clients wait: a missing file costs no exception. */
+/** Like `rmSync` with `force`, but avoids the cost of an exception for a missing file. */
 export function removeFile(path: string): void {
   if (!existsSync(path)) return;
   try {
@@ -80,7 +80,7 @@ export function removeFile(path: string): void {
   }
 }
 
-/** Only root may give files away. */
+/** Only root may change a file's owner. */
 function giveTo(file: number, { uid, gid }: Owner): void {
   try {
     fchownSync(file, uid, gid);
@@ -89,7 +89,7 @@ function giveTo(file: number, { uid, gid }: Owner): void {
   }
 }
 
-/** A new name in a directory outlives a loss of power only once that is written too. */
+/** A new directory entry is durable only after the directory is synced. */
 function syncFolder(path: string): void {
   const folder = openSync(path, "r");
   try {

@@ -18,27 +18,25 @@ import { lockDirectory } from "./state-lock.ts";
 import { fromSystemError, takesNothing } from "./state-problem.ts";
 
 /**
- * The node's durable state: keys and bytes in one journal file (`state`), and the file before it
- * (`state.prev`).
+ * The node's durable state: keys and values in one journal file (`state`).
  *
- * 1. Batches become durable in the order given, each as a whole. Batches that wait while the disk is
- *    busy share one write (O_DSYNC: it returns when the bytes are durable, one wait instead of two).
- * 2. Nothing is given up: a write that fails (disk full, read-only) is tried again until it
- *    succeeds; its promise is simply late. `onTrouble` tells, so that the node makes no new promises
- *    meanwhile.
- * 3. At start, and whenever it has grown to several times its contents, the journal is written
- *    anew: temporary file, fsync, rename, fsync of the directory. The file before stays as
+ * 1. Batches become durable atomically and in order. Batches that queue up while the disk is busy
+ *    share one write, which O_DSYNC makes durable without a separate sync.
+ * 2. A failed write (disk full, read-only) is retried until it succeeds. `onTrouble` reports it, so
+ *    that the node makes no new commitments meanwhile.
+ * 3. The journal is rewritten at start and when it has grown to several times its contents:
+ *    temporary file, fsync, rename, fsync of the directory. The previous file is kept as
  *    `state.prev`.
- * 4. A damaged journal is not used and not overwritten: it is moved aside with its predecessor. The
- *    node then starts like one that lost its disk and gets everything from the others; an old
- *    version in its place could make it break promises that it does not remember.
- * 5. `LAST_CHANGE_KEY` has a file of its own, which is written after the rest of its batch.
- * 6. A journal that is deleted, replaced or truncated while in use is written again from memory.
+ * 4. A damaged journal is moved aside with its predecessor. The node then starts as if it had lost
+ *    its disk and gets the state from its peers. Using an older version could make it break
+ *    commitments that it has forgotten.
+ * 5. `LAST_CHANGE_KEY` has its own file, which is written after the rest of its batch.
+ * 6. A journal that is deleted, replaced or truncated while in use is rewritten from memory.
  */
 export interface FileStorageOptions {
-  /** A damaged journal's readable part is used: right only where no other node has the state. */
+  /** Uses the readable part of a damaged journal. This is safe only if no other node has the state. */
   readonly salvage?: boolean;
-  /** Between attempts of a write that failed. */
+  /** The pause before a failed write is retried. */
   readonly retryMs?: number;
 }
 
@@ -51,7 +49,7 @@ export type OpenResult =
     }
   | { readonly ok: false; readonly diagnostic: Diagnostic };
 
-/** Told with a problem when writing begins to fail, with undefined when it succeeds again. */
+/** Called with a problem when writes begin to fail, and with undefined when they succeed again. */
 export type TroubleListener = (problem: Diagnostic | undefined) => void;
 
 interface Batch {
@@ -59,7 +57,7 @@ interface Batch {
   readonly resolve: () => void;
 }
 
-/** Rewritten when it is longer than this plus several times its contents. */
+/** The journal is rewritten when it exceeds this size plus REWRITE_FACTOR times its contents. */
 const REWRITE_SLACK = 1024 * 1024;
 const REWRITE_FACTOR = 4;
 const RETRY_MS = 500;
@@ -95,8 +93,8 @@ export class FileStorage {
   }
 
   /**
-   * Locks the directory, reads what is there and proves that it can be written. Where the disk takes
-   * nothing, what is there counts all the same, and what is persisted waits (`problem`).
+   * Locks the directory, loads the state and checks that it can be written. A full or read-only
+   * disk is not fatal: `problem` is set, and writes wait.
    */
   static async open(directory: string, options: FileStorageOptions = {}): Promise<OpenResult> {
     try {
@@ -134,8 +132,8 @@ export class FileStorage {
   }
 
   /**
-   * Resolves once the writes are durable, all together, and after those of every earlier call. Never
-   * rejects; it stays pending while the disk does not take it.
+   * Resolves when these writes and all earlier ones are durable. Never rejects; it stays pending
+   * while writes fail.
    */
   persist(writes: readonly StateWrite[]): Promise<void> {
     if (this.#closed) return new Promise(() => undefined);
@@ -149,19 +147,19 @@ export class FileStorage {
     this.#listeners.push(listener);
   }
 
-  /** What is wrong at present, if anything. */
+  /** The current write problem, if any. */
   get problem(): Diagnostic | undefined {
     return this.#problem;
   }
 
-  /** Finishes what was given if the disk takes it, then lets go of the directory. */
+  /** Finishes pending writes if possible, then unlocks the directory. */
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
     await this.#writing;
     await this.#file?.close();
     this.#file = undefined;
-    // A lock that a read-only disk keeps is stale once this process has ended.
+    // A lock file left on a read-only disk becomes stale when this process exits.
     await this.#release().catch(() => undefined);
   }
 
@@ -179,7 +177,7 @@ export class FileStorage {
   async #writeUntilDone(writes: readonly StateWrite[]): Promise<boolean> {
     for (let again = this.#file === undefined; ; again = true) {
       try {
-        // After a failure nothing is known of the file: begin a new one.
+        // After a failure the file's state is unknown, so start a new one.
         if (again) await this.#startAnew();
         await this.#append(writes.filter(({ key }) => key !== LAST_CHANGE_KEY));
         const lastChange = writes.findLast(({ key }) => key === LAST_CHANGE_KEY);
@@ -206,7 +204,7 @@ export class FileStorage {
   }
 
   async #startAnew(): Promise<void> {
-    // On a full disk the predecessor is the first thing to do without.
+    // Free some space in case the disk is full.
     await removeIfThere(join(this.#directory, `${JOURNAL}.prev`));
     await this.#rewrite();
   }
@@ -239,7 +237,7 @@ export class FileStorage {
     return this.#end > REWRITE_SLACK + REWRITE_FACTOR * live;
   }
 
-  /** Grows the file by zeros, really allocated, so that later appends find their space. */
+  /** Extends the file with written zeros, so that later appends need no allocation. */
   async #allocate(bytes: number): Promise<void> {
     const wanted = allocatedFor(bytes);
     if (wanted <= this.#allocated) return;
@@ -249,7 +247,7 @@ export class FileStorage {
     this.#allocated = wanted;
   }
 
-  /** Puts a new journal with the present contents in place of the old one. */
+  /** Replaces the journal with one that holds only the current values. */
   async #rewrite(): Promise<void> {
     const path = join(this.#directory, JOURNAL);
     const temporary = `${path}.new`;

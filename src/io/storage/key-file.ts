@@ -12,7 +12,7 @@ import { decodeWritten } from "../../core/written-text.ts";
 import { type ClusterKey, MAX_KEY_ID, MIN_SECRET_BYTES } from "../../wire/cluster-key.ts";
 import { generateSecret } from "../../wire/seal.ts";
 
-/** What is wrong with a key file, and what to do. Never shows a secret. */
+/** An error in a key file. It never contains a secret. */
 export interface KeyFileProblem {
   readonly message: string;
   readonly hint: string;
@@ -22,10 +22,10 @@ export type KeyFileResult =
   | { readonly keys: readonly ClusterKey[] }
   | { readonly problem: KeyFileProblem };
 
-/** More keys than a rotation needs would only slow down the refusal of false frames. */
+/** More keys than a rotation needs would only slow down the rejection of forged frames. */
 const MAX_KEYS = 8;
 
-/** Group and others must have no right at all, and nobody needs to execute a key. */
+/** Only the owner may read or change the file. */
 const FORBIDDEN_MODE = 0o177;
 
 const HEADER = `# The secret of this paceline cluster: the same file on every node, mode 0600.
@@ -45,11 +45,11 @@ export function readKeyFile(path: string): KeyFileResult {
   try {
     const file = openSync(path, "r");
     try {
-      // Checked on the open file: another one may stand at the path a moment later.
+      // Check the open file, because the path could be replaced meanwhile.
       const problem = checkStats(path, fstatSync(file));
       if (problem !== undefined) return { problem };
       const bytes = readFileSync(file);
-      // The keys are ASCII, whatever the comments are written in.
+      // The keys are ASCII, but the comments may be in any encoding.
       text = decodeWritten(bytes) ?? new TextDecoder("windows-1252").decode(bytes);
     } finally {
       closeSync(file);
@@ -146,7 +146,7 @@ export function parseKeys(path: string, text: string): KeyFileResult {
 
 const FORM_HINT = `Write one key per line as id:secret, id from 1 to ${MAX_KEY_ID}, secret of at least ${MIN_SECRET_BYTES} bytes in hexadecimal or base64.`;
 
-/** The key, or what is wrong with the line, in words that do not repeat it. */
+/** Returns the key, or an error message that does not quote the line. */
 function parseKey(entry: string): ClusterKey | string {
   const strange = firstLookAlike(entry);
   if (strange !== undefined) return `character ${strange.place} is ${strange.name}`;
@@ -164,12 +164,12 @@ function parseKey(entry: string): ClusterKey | string {
   return { id, secret };
 }
 
-/** What is typed or read in place of a digit. */
+/** Characters that are easily mistaken for digits. */
 const MISREAD = /[OoQlIi|SsZz]/g;
 
 /**
- * An O for a 0 makes base64 of a hexadecimal secret, and so another key than on the other nodes. In a
- * secret that is base64 one character of three is a hexadecimal digit, not nine of ten.
+ * Typing O for 0 turns a hexadecimal secret into valid base64, and so into a different key. In real
+ * base64, about one character in three is a hexadecimal digit, not nine in ten.
  */
 function misprintIn(text: string): string | undefined {
   const others = [...text.matchAll(/[^0-9a-f]/gi)];

@@ -4,18 +4,18 @@ import { isFields } from "../../core/json-fields.ts";
 import { isRegisterState, type RegisterState } from "../../model/cluster/vote-register.ts";
 import { replaceFile } from "./atomic-file.ts";
 
-/** What an arbiter must not forget: the register of each cluster, in one small file. */
+/** The arbiter's durable state: the registers of all clusters, in one small file. */
 export interface RegisterFile {
   readonly registers: ReadonlyMap<string, RegisterState>;
-  /** Where a file that could not be read was put aside. */
+  /** The path to which a damaged file was moved. */
   readonly damaged: string | undefined;
   /** Durable when it returns; throws if it cannot be written. */
   save(registers: ReadonlyMap<string, RegisterState>): void;
 }
 
 /**
- * Opens the file in a directory, which is made. A damaged file is put aside: an arbiter that has
- * forgotten a cluster decides nothing for it until all its voters were there.
+ * Opens the file, creating the directory if needed. A damaged file is moved aside; the arbiter then
+ * decides nothing for a cluster until it has heard from all its voters.
  */
 export function openRegisterFile(directory: string): RegisterFile {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
@@ -40,7 +40,7 @@ export function openRegisterFile(directory: string): RegisterFile {
   };
 }
 
-/** The format of the file; a later one says which it is. */
+/** The current format. Only files of later formats have a `format` field. */
 export const REGISTER_FORMAT = 1;
 
 function refuseNewer(path: string, text: string): void {

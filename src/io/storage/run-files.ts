@@ -3,13 +3,13 @@ import { dirname } from "node:path";
 import { errorText } from "../../core/error-text.ts";
 import { replaceFile } from "./atomic-file.ts";
 
-/** Small files in the run directory. One that is gone or full must not stop what needs them. */
+/** Small files in the run directory. A missing directory or a full disk is not fatal. */
 export class RunFiles {
   readonly #runDir: string;
   readonly #warn: (message: string) => void;
   readonly #mode: number;
 
-  /** `mode`: of directories that have to be made. */
+  /** `mode` applies to directories that are created. */
   constructor(runDir: string, warn: (message: string) => void, mode = 0o777) {
     this.#runDir = runDir;
     this.#warn = warn;
@@ -20,7 +20,7 @@ export class RunFiles {
     return `${this.#runDir}/${name}`;
   }
 
-  /** Empty where there is none. */
+  /** Returns an empty string if the file cannot be read. */
   read(name: string): string {
     try {
       return readFileSync(this.path(name), "utf8");
@@ -29,7 +29,7 @@ export class RunFiles {
     }
   }
 
-  /** Whole or not at all. */
+  /** Replaces the file atomically. */
   write(name: string, text: string): void {
     const path = this.path(name);
     const former = holdOpen(path);
@@ -45,8 +45,8 @@ export class RunFiles {
 }
 
 /**
- * A file that is replaced gives its space back when it is closed for the last time (unlink(2)). On a disk mounted with
- * `discard` that may wait for the device (ext4(5)), and it must not be the main loop that waits.
+ * A replaced file's space is freed at its last close (unlink(2)), which can block on a disk mounted
+ * with `discard` (ext4(5)). Holding the file open lets that happen outside the main loop.
  */
 function holdOpen(path: string): number | undefined {
   try {

@@ -2,7 +2,7 @@ import { constants } from "node:fs";
 import { type FileHandle, open, realpath, rm, statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 
-/** Written and read as a whole by every disk there is. */
+/** A multiple of every disk's sector size. */
 export const SLOT_BYTES = 4_096;
 
 export const SLOT_COUNT = 256;
@@ -12,17 +12,17 @@ const AREA_BYTES = SLOT_BYTES * SLOT_COUNT;
 /** The first bytes of a disk that `sbd create` has initialized (`sbd_magic` in its source). */
 const SBD_MAGIC = Buffer.from("SBD_SBD_");
 
-/** Buffers of Node are aligned to 16 bytes; direct access wants 512 or more. */
+/** Node.js aligns buffers to 16 bytes; direct I/O needs 512 or more. */
 const ALIGNMENT_STEP = 16;
 
 /**
- * The first megabyte of a block device, or a file on a shared file system, as slots. The page cache
- * is passed by where the file system allows it: two hosts must see each other's writes at once.
+ * Divides the first megabyte of a block device or shared file into slots. Bypasses the page cache
+ * if the file system allows it, because hosts must see each other's writes immediately.
  */
 export class SharedSlots {
   readonly #path: string;
   readonly #file: FileHandle;
-  /** Aligned as the device wants it; used by one operation at a time. */
+  /** A buffer that is aligned for the device; used by one operation at a time. */
   readonly #area: Buffer;
   readonly isDirect: boolean;
 
@@ -34,8 +34,8 @@ export class SharedSlots {
   }
 
   /**
-   * Opens it; a regular file is filled up where needed, and made on a shared file system. Rejects if
-   * that is impossible.
+   * Opens the device or file, or rejects. A short file is extended, and a missing one is created if
+   * the file system is shared.
    */
   static async open(path: string): Promise<SharedSlots> {
     await prepare(path);
@@ -125,7 +125,7 @@ async function prepare(path: string): Promise<void> {
         throw new Error(`${path} is a plain file, but should be a device: remove it`);
       }
       if (await hasSbdHeader(path)) throw sbdRefusal(path);
-      // Never shorter: another node may be at it.
+      // Never shrink the file: another node may be using it.
       if (stats.size < AREA_BYTES) await file.truncate(AREA_BYTES);
     } else if (!stats.isBlockDevice())
       throw new Error(`${path} is neither a file nor a block device`);
@@ -134,7 +134,7 @@ async function prepare(path: string): Promise<void> {
   }
 }
 
-/** What is a file there was made by mistake, while the device was missing: each node has one of its own. */
+/** A regular file here was created by mistake while the device was missing, and is not shared. */
 const DEVICES = /^\/dev\/(?!shm\/)/;
 
 /**
@@ -153,8 +153,8 @@ const LOCAL_FILE_SYSTEMS: ReadonlySet<number> = new Set([
 ]);
 
 /**
- * A device that is missing, or a shared file system that is not mounted, leaves a path on the disk of
- * this node. A file made there would be one for each node, and each side of a split would win by its own.
+ * If the device is missing or the shared file system is not mounted, the path is on a local disk.
+ * Creating the file there would let each side of a split win with its own copy.
  */
 async function openOrCreate(path: string): Promise<FileHandle> {
   try {
@@ -185,7 +185,10 @@ async function openDirect(
   return undefined;
 }
 
-/** Reading a hole checks no alignment, and the file may be all holes: tried on one that has none. */
+/**
+ * Tests the alignment on a scratch file, because the real file may be sparse and reading a hole
+ * does not check alignment.
+ */
 async function alignmentBeside(path: string, memory: Buffer): Promise<number | undefined> {
   const scratch = `${path}.${process.pid}-${process.hrtime.bigint()}`;
   try {
@@ -204,7 +207,7 @@ async function alignmentBeside(path: string, memory: Buffer): Promise<number | u
   }
 }
 
-/** Where a buffer lies cannot be asked, but it does not move: the place that works is found by trying. */
+/** Finds an aligned offset by trial. A buffer's address cannot be queried, but it does not change. */
 async function alignmentFor(file: FileHandle, memory: Buffer): Promise<number | undefined> {
   for (let offset = 0; offset < SLOT_BYTES; offset += ALIGNMENT_STEP) {
     try {

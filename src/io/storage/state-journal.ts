@@ -13,10 +13,10 @@
  */
 export const CHUNK_BYTES = 256 * 1024;
 export const HEADER_BYTES = 64;
-/** At least so many zeros end the file, so that a cut at the end of a record is seen. */
+/** The file ends with at least this many zeros, which reveals a truncation at a record boundary. */
 export const TAIL_BYTES = 16;
 
-/** The format of the state directory: of this file, and of what its keys hold. */
+/** The format version of the journal and of the values in it. */
 export const STATE_FORMAT = 1;
 const TITLE = `PACELINE STATE ${STATE_FORMAT}\n`;
 const RECORD_MAGIC = 0x31434552;
@@ -39,7 +39,7 @@ export type JournalContents =
   | {
       readonly ok: false;
       readonly message: string;
-      /** What could be read before the damage. */
+      /** The values that precede the damage. */
       readonly salvaged: Map<string, Uint8Array>;
     };
 
@@ -70,7 +70,7 @@ export function encodeRecord(writes: readonly StateWrite[]): Buffer {
   return record;
 }
 
-/** The format of a journal that a later release wrote, whose readers may not touch it. */
+/** Returns the format version if a later release wrote the journal, which must then be left untouched. */
 export function newerFormat(file: Buffer): number | undefined {
   const format = Number(/^PACELINE STATE (\d{1,9})\n/.exec(file.toString("latin1", 0, 40))?.[1]);
   return format > STATE_FORMAT ? format : undefined;
@@ -116,7 +116,7 @@ function readRecord(
   return crc32(payload) === file.readUInt32LE(at + 8) ? { payload, end } : undefined;
 }
 
-/** The next whole record from there on, wherever it begins. */
+/** Finds the next valid record at any offset after `from`. */
 function findRecord(file: Buffer, from: number): number | undefined {
   const magic = Buffer.alloc(4);
   magic.writeUInt32LE(RECORD_MAGIC, 0);
@@ -145,7 +145,7 @@ function applyPayload(payload: Buffer, values: Map<string, Uint8Array>): boolean
   return true;
 }
 
-/** Bytes that a file with these values takes, tail included, in whole chunks. */
+/** The file size for this many bytes plus the tail, rounded up to whole chunks. */
 export function allocatedFor(bytes: number): number {
   return Math.ceil((bytes + TAIL_BYTES) / CHUNK_BYTES) * CHUNK_BYTES;
 }

@@ -56,7 +56,7 @@ export function readLastChange(directory: string): Promise<Uint8Array | undefine
   return readIfThere(join(directory, LAST_CHANGE_KEY));
 }
 
-/** Keeps what is damaged for a person to look at, and begins anew. */
+/** Moves the damaged files aside for inspection, and starts a new generation. */
 async function setAside(
   directory: string,
   reason: string,
@@ -89,7 +89,7 @@ async function setAside(
   return { values, generation: 0, diagnostics: [...diagnostics, problem] };
 }
 
-/** The CIB may hold secrets, and who can write it can vote for this node. */
+/** The CIB may hold secrets, and anyone who can write it can vote on behalf of this node. */
 async function checkMode(path: string): Promise<readonly Diagnostic[]> {
   try {
     const { mode } = await stat(path);
@@ -102,7 +102,7 @@ async function checkMode(path: string): Promise<readonly Diagnostic[]> {
   }
 }
 
-/** The journal in place stays reachable as `.prev`, while its own name is never missing. */
+/** Uses a hard link, so that the journal's own name always exists. */
 export async function keepPrevious(path: string): Promise<void> {
   await removeIfThere(`${path}.prev`);
   try {

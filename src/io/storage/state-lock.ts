@@ -4,9 +4,9 @@ import type { Diagnostic } from "../../model/definition/diagnostic.ts";
 import { fromSystemError, stateProblem, takesNothing } from "./state-problem.ts";
 
 /**
- * One daemon per state directory. The lock is a file that says who holds it: process id and start
- * time (a process id alone may have been given to another process since). It appears by `link`, whole
- * or not at all; a lock whose holder is gone is taken away and the attempt repeated.
+ * Allows one daemon per state directory. The lock file holds the pid and, because pids are reused,
+ * the start time of its owner. It is created atomically with `link`. A stale lock is removed, and
+ * the attempt is repeated.
  */
 const LOCK_FILE = "lock";
 const MAX_ATTEMPTS = 5;
@@ -35,7 +35,8 @@ export async function lockDirectory(directory: string): Promise<LockResult> {
     const other = (await readOrEmpty(path)).trim();
     if (other !== "" && (await isRunning(other)))
       return { ok: false, diagnostic: held(directory, other) };
-    // Nobody is there, and no disk that would take the lock: better without than not at all.
+    // No daemon holds the lock and the disk is not writable: running without a lock is better than
+    // not running.
     return { ok: true, release: async () => undefined };
   } finally {
     await rm(mine, { force: true }).catch(() => undefined);

@@ -1,7 +1,6 @@
 import { errorText } from "../../core/error-text.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
 
-/** What can be wrong with the state directory, for the operator. */
 export type StateProblemCode =
   | "STATE_LOCKED"
   | "STATE_NO_SPACE"
@@ -35,7 +34,7 @@ const BY_ERRNO: Readonly<Record<string, readonly [StateProblemCode, string, stri
   ENOTDIR: ["STATE_IO", "it is not a directory", "give a directory with --state-dir"],
 };
 
-/** The disk takes nothing at present, which a daemon can live with for a while. */
+/** The disk is full or read-only, which the daemon tolerates for a while. */
 export function takesNothing({ code }: Diagnostic): boolean {
   return code === "STATE_NO_SPACE" || code === "STATE_READ_ONLY";
 }

@@ -33,7 +33,7 @@ function header(path: string, size: number, at: WallTime): Buffer {
   octal(0, 116, 8);
   octal(size, 124, 12);
   octal(Math.floor(at / 1_000), 136, 12);
-  // The sum is made as if its own field held blanks.
+  // The checksum is computed with its own field set to spaces.
   block.fill(" ", 148, 156);
   block.write("0", 156);
   block.write("ustar\u000000", 257, "latin1");

@@ -10,30 +10,30 @@ import { isEntry } from "../../model/reports/timeline-reader.ts";
 /** Raised when an older release could not read the lines any more. */
 const FORMAT = 1;
 
-/** A full file becomes the one before, so the disk has twice this at most: some ten thousand entries. */
+/** The file is rotated at this size. Both files together hold about ten thousand entries. */
 const BYTES_MAX = 2 * 1024 * 1024;
 
-/** What may wait for a disk that hangs; what comes after is lost. */
+/** The number of writes that may wait for a hung disk. Further ones are dropped. */
 const WAITING_MAX = 1_000;
 
-/** How exactly is known when a machine went down. */
+/** Determines how precisely the time of a crash is known. */
 const ALIVE_EVERY_MS = 10_000;
 
-/** What the daemons before this one have left. */
+/** The timeline that previous daemons stored. */
 export interface KeptTimeline {
   readonly entries: readonly TimelineEntry[];
-  /** The last of them was alive until then; absent: there was none, or it kept nothing. */
+  /** The last time at which the previous daemon was known to be alive, if any. */
   readonly aliveUntil?: WallTime;
-  /** It ended in good order. */
+  /** The previous daemon exited cleanly. */
   readonly hasEnded: boolean;
 }
 
 /**
- * The timeline in the state directory: `timeline`, and `timeline.prev` from before. A line of JSON for each
- * entry, after one with the format. Each daemon says when it starts, and when it ends in good order. A line
- * that is cut short or damaged is left out. The time of the file tells when the daemon was alive.
+ * Stores the timeline in `timeline` and `timeline.prev` in the state directory: a line with the
+ * format, then one JSON line per entry, daemon start and clean exit. Damaged lines are skipped. The
+ * modification time shows when the daemon was last alive.
  *
- * Nothing waits for it, and nothing depends on it: a disk that takes nothing costs entries.
+ * Nothing waits for these writes or depends on them; a write error only loses entries.
  */
 export class TimelineFile {
   readonly #path: string;
@@ -41,9 +41,9 @@ export class TimelineFile {
   readonly #timer: NodeJS.Timeout;
   #written: Promise<void> = Promise.resolve();
   #waiting = 0;
-  /** A later release wrote it: it stays as it is. */
+  /** A later release wrote the file, so it must not be changed. */
   #isLater = false;
-  /** The last line may have no end. */
+  /** The last line may lack its newline. */
   #isTorn = true;
   #isFailing = false;
 
@@ -53,7 +53,7 @@ export class TimelineFile {
     this.#timer = setInterval(() => this.#touch(), ALIVE_EVERY_MS).unref();
   }
 
-  /** To be called once, before anything is kept. */
+  /** Call once, before `keep`. */
   load(now: WallTime): KeptTimeline {
     const last = this.#read(this.#path);
     const lines = [...this.#read(`${this.#path}.prev`).lines, ...last.lines];
@@ -76,7 +76,7 @@ export class TimelineFile {
     this.#append(entries);
   }
 
-  /** `endedAt`: the daemon ends in good order. */
+  /** Pass `endedAt` for a clean exit. */
   async close(endedAt?: WallTime): Promise<void> {
     clearInterval(this.#timer);
     if (endedAt !== undefined) this.#append([{ ended: endedAt }]);
@@ -132,7 +132,7 @@ export class TimelineFile {
   }
 }
 
-/** Nothing for an empty line, or one that is damaged. */
+/** Skips empty and damaged lines. */
 function parsed(line: string): unknown[] {
   try {
     return line === "" ? [] : [JSON.parse(line)];

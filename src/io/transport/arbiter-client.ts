@@ -15,14 +15,14 @@ export interface ArbiterClientOptions {
   readonly node: string;
   /** ADDRESS:PORT or [ADDRESS]:PORT. */
   readonly place: string;
-  /** The first seals, any opens. */
+  /** The first key seals requests; all are accepted in replies. */
   readonly keys: readonly ClusterKey[];
 }
 
-/** After so long nothing is expected any more; the machine has asked again meanwhile. */
+/** The request timeout. By then the state machine has already retried. */
 const GIVE_UP_MS = 2_000;
 
-/** Asks an arbiter, one datagram each way; who asks sees to asking again. */
+/** Queries an arbiter with one datagram each way. The caller is responsible for retries. */
 export class ArbiterClient {
   readonly #options: ArbiterClientOptions;
   readonly #sealer = new ArbiterSealer(randomSeed());
@@ -67,7 +67,7 @@ export class ArbiterClient {
     this.#socket = socket;
     socket.on("message", (bytes) => this.#onReply(bytes));
     socket.on("error", () => {
-      // A new one is opened with the next question.
+      // The next request opens a new socket.
       socket.close();
       if (this.#socket === socket) this.#socket = undefined;
     });
@@ -85,7 +85,7 @@ export class ArbiterClient {
   }
 }
 
-/** `ADDRESS:PORT` or `[ADDRESS]:PORT` in its parts. */
+/** Splits `ADDRESS:PORT` or `[ADDRESS]:PORT`. */
 export function splitPlace(place: string): { readonly host: string; readonly port: number } {
   const at = place.lastIndexOf(":");
   return { host: place.slice(0, at).replace(/^\[|\]$/g, ""), port: Number(place.slice(at + 1)) };

@@ -5,7 +5,7 @@ import type { HostProbe } from "../../messaging/peers/messaging-context.ts";
 import type { HostAnswer } from "../../messaging/peers/remote-peer.ts";
 import { familyOf } from "./udp-link.ts";
 
-/** Where traceroute(8) begins, because nothing listens there; firewalls that let it through know the port. */
+/** The base port of traceroute(8): nothing listens on it, and firewalls that allow traceroute pass it. */
 const UNUSED_PORT = 33434;
 
 /** An answer that takes longer is of no use at any usual interval. */
@@ -14,9 +14,10 @@ const ANSWER_WITHIN_MS: Millis = 1_000;
 const NOTHING = new Uint8Array(0);
 
 /**
- * Asks the kernel of another host whether it runs (`host-probes.ts`). It answers a datagram for a closed port
- * with ICMP "port unreachable" (RFC 1122 §4.1.3.1), which only a connected socket is told, as ECONNREFUSED (Linux,
- * net/ipv4/udp.c, __udp4_lib_err). Nothing here throws: a host probe that fails is one without an answer.
+ * Checks whether another host's kernel is running (`host-probes.ts`). A kernel answers a datagram
+ * to a closed port with ICMP "port unreachable" (RFC 1122 §4.1.3.1), which only a connected socket
+ * receives, as ECONNREFUSED (Linux, net/ipv4/udp.c, __udp4_lib_err). Nothing here throws: a failed
+ * probe counts as unanswered.
  */
 export class HostProber {
   readonly #onAnswer: (answered: HostProbeAnswered) => void;
@@ -26,7 +27,7 @@ export class HostProber {
     this.#onAnswer = onAnswer;
   }
 
-  /** The daemon's port comes first: if the host may send only one more answer, that is the one. */
+  /** Probes the daemon's port first, in case the host's ICMP rate limit allows only one answer. */
   probeHost(from: string, { node, to, bytes, asksHost }: HostProbe): void {
     const tell = (answer: HostAnswer) => () =>
       this.#onAnswer({ kind: "host-probe-answered", node, answer });
@@ -35,7 +36,7 @@ export class HostProber {
       this.#ask(from, { address: to.address, port: UNUSED_PORT }, NOTHING, tell("runs"));
   }
 
-  /** This host does not answer host probes for so long, as if its cable were out. */
+  /** Stops this host from answering host probes for `forMs`, as if its cable were unplugged. */
   hide(addresses: readonly string[], forMs: Millis): void {
     for (const address of addresses) {
       const socket = this.#socket(address, forMs);
@@ -53,7 +54,8 @@ export class HostProber {
     socket.on("error", ({ code }: NodeJS.ErrnoException) => {
       if (this.#close(socket) && code === "ECONNREFUSED") onRefused();
     });
-    // A firewall of this host that rejects it fails the call, and then answers in the name of the other.
+    // A local firewall that rejects the datagram fails the send, then forges an answer that must be
+    // ignored.
     const onSent = (error: Error | null): void => {
       if (error !== null) this.#close(socket);
     };
@@ -78,7 +80,7 @@ export class HostProber {
     return socket;
   }
 
-  /** False: it was closed before. */
+  /** Returns false if the socket was already closed. */
   #close(socket: Socket): boolean {
     clearTimeout(this.#open.get(socket));
     if (!this.#open.delete(socket)) return false;

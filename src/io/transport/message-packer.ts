@@ -3,8 +3,8 @@ import type { MessagingCommand, PeerEvent } from "../../model/cluster/peer.ts";
 import { FEW_BYTES, packed, unpacked } from "./message-packs.ts";
 
 /**
- * Stands between the node and its messaging thread, in the main thread: compression must not delay a heartbeat.
- * The first message of a turn for a peer leaves at once, those that follow it in one pack at the end of that turn.
+ * Packs messages on the main thread, so that compression cannot delay a heartbeat. The first
+ * message of a turn to a peer is sent immediately, and the rest in one pack at the end of the turn.
  */
 export class MessagePacker {
   readonly #post: (command: MessagingCommand) => void;
@@ -48,7 +48,8 @@ export class MessagePacker {
 
   #send(command: Extract<MessagingCommand, { kind: "send" }>): void {
     const { to, payload } = command;
-    // A tick that a microtask asks for runs after all microtasks: the results of agents come as a row of them.
+    // A tick scheduled from a microtask runs after all microtasks, which is how agent results
+    // arrive.
     if (this.#held.size === 0) queueMicrotask(() => process.nextTick(() => this.flush()));
     const held = this.#held.get(to);
     if (held !== undefined) held.push(payload);

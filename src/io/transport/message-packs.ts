@@ -11,14 +11,14 @@ import { constants, deflateRawSync, inflateRawSync } from "node:zlib";
 const MARK = 0;
 const LENGTH_BYTES = 4;
 
-/** Of a pack before compression. Larger messages travel as they are. */
+/** The maximum uncompressed size of a pack. Larger batches are sent unpacked. */
 export const MAX_PACK_BYTES = 16 * 1024 * 1024;
 
-/** Up to so many frames, packing saves less than it costs. */
+/** Up to these limits, packing costs more than it saves. */
 const FEW_MESSAGES = 2;
 export const FEW_BYTES = 4_000;
 
-/** What to send instead of these messages, in this order. */
+/** Returns the payloads that carry these messages, in order. */
 export function packed(messages: readonly Uint8Array[]): readonly Uint8Array[] {
   const bytes = messages.reduce((sum, { length }) => sum + LENGTH_BYTES + length, 0);
   const isFew = messages.length <= FEW_MESSAGES && bytes <= FEW_BYTES;
@@ -34,7 +34,7 @@ export function packed(messages: readonly Uint8Array[]): readonly Uint8Array[] {
   return [Buffer.concat([Buffer.of(MARK), deflated])];
 }
 
-/** The messages in what has arrived; none if it is a damaged pack. */
+/** Returns the messages in a payload, or none if it is a damaged pack. */
 export function unpacked(payload: Uint8Array): readonly Uint8Array[] {
   if (payload[0] !== MARK) return [payload];
   try {

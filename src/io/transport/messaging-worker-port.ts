@@ -4,12 +4,12 @@ import type { InterimFrames } from "../../messaging/peers/interim-frames.ts";
 import type { MessagingConfig, PeerEvent, PeerQuality } from "../../model/cluster/peer.ts";
 import type { ClusterKey } from "../../wire/cluster-key.ts";
 
-/** What the messaging thread is started with. */
+/** The start parameters of the messaging thread. */
 export interface ThreadStart {
   readonly config: MessagingConfig;
   readonly incarnation: number;
   readonly keys: readonly ClusterKey[];
-  /** What the main thread says comes here; see `thread-stream.ts`. */
+  /** Carries the main thread's commands; see `thread-stream.ts`. */
   readonly memory: SharedArrayBuffer;
   /** The process was started with COLLECT_ALONE; see `thread-priority.ts`. */
   readonly collectsAlone: boolean;
@@ -22,14 +22,14 @@ export type ToThread = CutInput | { readonly kind: "close" } | { readonly kind: 
 export type FromThread =
   | { readonly kind: "events"; readonly events: readonly (PeerEvent | Note)[] }
   | { readonly kind: "started" }
-  /** The port of its doorbell. Until then it is woken by an empty message. */
+  /** The port of the thread's doorbell. Until it is known, an empty message wakes the thread. */
   | { readonly kind: "doorbell"; readonly port: number }
   | { readonly kind: "quality"; readonly peers: readonly PeerQuality[] }
   | { readonly kind: "interim"; readonly frames: InterimFrames };
 
 /**
- * Bytes in a buffer of their own, to be handed over without a copy. A view on a larger buffer would
- * take all of it along.
+ * Copies bytes into a buffer that can be transferred. Transferring a view would move its whole
+ * underlying buffer.
  */
 export function detached(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
   return new Uint8Array(bytes);

@@ -7,33 +7,33 @@ import { LEAST_TRIAL_BYTES, openTrial, sealTrial, type TrialWay } from "../../wi
 import { TrialSocket } from "./trial-socket.ts";
 import { groupOn } from "./udp-link.ts";
 
-/** A frame now and then is lost: so many are sent before a way counts as closed, so far apart. */
+/** Single frames can be lost, so this many are sent before a path counts as blocked. */
 const TIMES = 10;
 const EVERY_MS: Millis = 150;
-/** After the last one. */
+/** How long to wait after the last frame. */
 const LATE_MS: Millis = 500;
 
-/** The largest datagram is found to within so many bytes. */
+/** The precision of the search for the largest datagram. */
 const GRAIN_BYTES = 32;
 
-/** What came of frames of one kind. */
+/** The result of sending frames of one kind. */
 export interface Attempt {
-  /** Who answered, its clock beside ours, and whether it knows this node. */
+  /** The node that answered, its clock offset, and whether its definition contains this node. */
   readonly heard?: { readonly node: string; readonly offsetMs: Millis; readonly knows: boolean };
-  /** What it sent of its own accord arrived here too. */
+  /** A trial in the reverse direction also arrived. */
   readonly isBack: boolean;
-  /** It answered, but one of us cannot read the other. */
+  /** The peer answered, but one side cannot read the other's frames. */
   readonly isUnreadable: boolean;
-  /** What the kernel said: ECONNREFUSED, EHOSTUNREACH, EPERM … */
+  /** The socket error, such as ECONNREFUSED, EHOSTUNREACH or EPERM. */
   readonly error?: string;
 }
 
-/** What was found on one link to one node. */
+/** The results for one link to one node. */
 export interface LinkTrial {
   readonly small: Attempt;
-  /** Bytes of the largest datagram that passes both ways, where the wanted ones don't. */
+  /** The largest datagram size that passes both ways. Set only if the configured size does not. */
   readonly largest?: number;
-  /** Absent: not tried, as there is no answer at all or no multicast is used. */
+  /** Absent if the peer does not answer or multicast is not used. */
   readonly group?: Attempt;
 }
 
@@ -44,7 +44,7 @@ export interface TrialOptions {
   readonly link: number;
 }
 
-/** Tries one link to one node, both ways: an answer at all, then large datagrams, then the group. */
+/** Tests one link to one node in both directions: with small datagrams, large datagrams and multicast. */
 export async function tryLink(options: TrialOptions): Promise<LinkTrial> {
   const { maxDatagram, transport } = options.config;
   const attempt = (way: TrialWay, bytes: number) => new Exchange(options, way, bytes).result();
@@ -68,7 +68,7 @@ export async function tryLink(options: TrialOptions): Promise<LinkTrial> {
 
 let ids = randomSeed() % 2 ** 32;
 
-/** Frames of one kind to one node, until all that is hoped for has come or time is up. */
+/** Sends frames of one kind to one node until all expected answers arrive or the time is up. */
 class Exchange {
   readonly #options: TrialOptions;
   readonly #id = ids++;
@@ -134,7 +134,8 @@ class Exchange {
 
   #heard({ node, wall, knows }: { node: string; wall: number; knows: boolean }): void {
     const now = Date.now();
-    // The answer is to one of the last frames: at worst the offset is wrong by the time between them.
+    // The answer may be to an earlier frame, which makes the offset wrong by at most the time
+    // between the frames.
     const offsetMs = wall - (now + (this.#sentAt.at(-1) ?? now)) / 2;
     this.#update({ heard: { node, offsetMs, knows } });
   }

@@ -8,9 +8,9 @@ import { LEAST_TRIAL_BYTES, openTrial, sealTrial, type TrialWord } from "../../w
 import { TrialSocket } from "./trial-socket.ts";
 import { groupOn } from "./udp-link.ts";
 
-/** The answer to the way back comes within that, or the next one is waited for. */
+/** How long to wait for the answer to a reverse trial. */
 const BACK_MS: Millis = 1_000;
-/** Ways back that are tried at once: one for every node and link that asks. */
+/** The limit of concurrent reverse trials. */
 const BACKS_MAX = 32;
 /** A sender whose frames can't be read gets a reply no more often than this. */
 const UNREADABLE_EVERY_MS: Millis = 50;
@@ -18,13 +18,13 @@ const UNREADABLE_EVERY_MS: Millis = 50;
 export interface TrialAnswererOptions {
   readonly config: MessagingConfig;
   readonly keys: readonly ClusterKey[];
-  /** From the cluster's own port. */
+  /** Sends from the cluster's port. */
   readonly send: (link: number, to: Endpoint, bytes: Uint8Array) => void;
 }
 
 type Try = Extract<TrialWord, { word: "try" }>;
 
-/** Answers nodes that try the network, see `TrialWord`; beside the messaging machine, which knows nothing of it. */
+/** Answers network trials (see `TrialWord`), independently of the messaging machine. */
 export class TrialAnswerer {
   readonly #send: TrialAnswererOptions["send"];
   readonly #sealer = new ArbiterSealer(randomSeed());
@@ -32,7 +32,7 @@ export class TrialAnswerer {
   #config: MessagingConfig;
   #keys: readonly ClusterKey[];
   #unreadableAt = Number.NEGATIVE_INFINITY;
-  /** When somebody last tried. */
+  /** The time of the last trial received. */
   triedAt = Number.NEGATIVE_INFINITY;
 
   constructor({ config, keys, send }: TrialAnswererOptions) {
@@ -49,7 +49,7 @@ export class TrialAnswerer {
     this.#keys = keys;
   }
 
-  /** False: it is something else. */
+  /** Handles a trial frame; returns false for other frames. */
   take(link: number, from: Endpoint, bytes: Uint8Array): boolean {
     const word = openTrial(bytes, this.#config.cluster, this.#keys);
     if (word === undefined) return false;
@@ -100,7 +100,7 @@ export class TrialAnswerer {
         const heard = openTrial(answer, cluster, this.#keys);
         if (heard?.word === "heard" && heard.id === word.id) onHeard(heard.node);
       },
-      // The asking side sees that no way back is reported.
+      // The requesting node notices that no confirmation arrives.
       onError: () => undefined,
     });
     this.#backs.add(socket);

@@ -6,14 +6,17 @@ import { interfaceOf } from "./udp-link.ts";
 export interface TrialSocketOptions {
   /** This node's address on the link. */
   readonly address: string;
-  /** The only one that is sent to; absent: the multicast group, or the node that asked. */
+  /** The endpoint to connect to. Absent for multicast and for reverse trials. */
   readonly peer?: Endpoint;
   readonly onBytes: (bytes: Uint8Array) => void;
-  /** By its code. What a peer or a firewall refuses is only reported to a socket with a `peer` (udp(7)). */
+  /**
+   * Receives the error code. Only a socket with a `peer` learns of rejections by a host or firewall
+   * (udp(7)).
+   */
   readonly onError: (code: string) => void;
 }
 
-/** A socket with a port of its own, for a trial or its way back. */
+/** A socket on an ephemeral port, for a trial in either direction. */
 export class TrialSocket {
   readonly #options: TrialSocketOptions;
   readonly #socket: Socket;
@@ -37,7 +40,7 @@ export class TrialSocket {
     });
   }
 
-  /** To the peer, or where it says. */
+  /** Sends to `to`, or by default to the peer. */
   send(bytes: Uint8Array, to?: Endpoint): void {
     void this.#ready.then(() => {
       if (this.#isClosed) return;

@@ -7,7 +7,7 @@ import type { Endpoint } from "../../messaging/peers/messaging-context.ts";
 /** A link whose sockets cannot be opened, or do not work any more, is tried again this often. */
 const RETRY_MS = 500;
 
-/** So long after the last refusal its firewall counts as passing what this node sends. */
+/** The local firewall counts as open again this long after its last rejection. */
 const REFUSED_MS = 5_000;
 
 /** Room for the bursts of several peers; the kernel grants what net.core.rmem_max allows. */
@@ -19,7 +19,7 @@ const SENDERS_MAX = 8;
 /** Used on IPv6 links if the definition names an IPv4 group, and the other way round. */
 const DEFAULT_GROUP = { 4: "239.255.77.1", 6: "ff02::7061:6365" } as const;
 
-/** Send errors that say that address or interface is gone: the sockets must be made anew. */
+/** These send errors mean that the address or interface is gone, so the sockets must be reopened. */
 const BROKEN = new Set([
   "EADDRNOTAVAIL",
   "ENODEV",
@@ -30,7 +30,7 @@ const BROKEN = new Set([
   "EBADF",
 ]);
 
-/** `isByGroup`: it came by the multicast group. */
+/** `isByGroup` is true if the datagram arrived by multicast. */
 export type OnDatagram = (
   link: number,
   from: Endpoint,
@@ -49,11 +49,11 @@ export interface UdpLinkOptions {
   /** The peers' addresses on this link. */
   readonly peers: readonly string[];
   readonly onDatagram: OnDatagram;
-  /** Told when the link's sockets fail, with the reason, and when they work (again), without one. */
+  /** Called with a problem when the link's sockets fail, and with undefined when they work. */
   readonly onState: (link: number, problem: LinkProblem | undefined) => void;
 }
 
-/** Why a link does not work. `code`: the system's, such as EADDRINUSE. */
+/** The reason why a link does not work. `code` is a system error such as EADDRINUSE. */
 export interface LinkProblem {
   readonly code: string;
   readonly port: number;
@@ -72,7 +72,7 @@ export class UdpLink {
   #sockets: Socket[] = [];
   /** The first has our port; the others send while it is full. */
   #senders: Socket[] = [];
-  /** Hears the group. */
+  /** The socket that receives multicast. */
   #joined: Socket | undefined;
   #retry: NodeJS.Timeout | undefined;
   /** Null: not known yet. */
@@ -100,10 +100,10 @@ export class UdpLink {
   }
 
   /**
-   * What goes to an address that does not resolve is held for three seconds (RFC 4861 §7.2.2, ARP likewise), and fills
-   * the buffer of its socket (socket(7), SO_SNDBUF). Node.js then queues all that follows (libuv, uv_udp_try_send): pings
-   * for many lost nodes would keep heartbeats from the living ones. A larger buffer is granted only up to
-   * net.core.wmem_max, and peers do not mind from which port a frame comes.
+   * The kernel holds datagrams to an unresolved address for three seconds (RFC 4861 §7.2.2, ARP
+   * likewise), and they fill the socket's buffer (socket(7), SO_SNDBUF). Node.js then queues all
+   * later sends (libuv, uv_udp_try_send), so pings to many lost nodes would block heartbeats to
+   * live ones. net.core.wmem_max limits the buffer, but peers accept frames from any port.
    */
   #freeSender(): Socket | undefined {
     const free = this.#senders.find((socket) => socket.getSendQueueCount() === 0);
@@ -112,7 +112,7 @@ export class UdpLink {
     return this.#senders.at(-1);
   }
 
-  /** The link works without it, so its failure is not reported. */
+  /** The link works without a spare socket, so a failure is not reported. */
   #openSpare(): void {
     const forget = (): void => {
       this.#senders = this.#senders.filter((socket) => socket !== spare);
@@ -130,7 +130,7 @@ export class UdpLink {
     });
   }
 
-  /** Leaving and joining makes the kernel report the membership, which it does else when asked only. */
+  /** Rejoining makes the kernel send a membership report without waiting for a query. */
   joinAnew(): void {
     const joined = this.#joined;
     if (joined === undefined || this.#group === undefined) return;
@@ -220,14 +220,15 @@ export class UdpLink {
   #sendFailed(error: Error): void {
     const { code = "" } = error as NodeJS.ErrnoException;
     if (code === "EPERM" && this.#retry === undefined) {
-      // The sender gets an error for what a filter of its own host drops (Linux, net/netfilter/core.c, nf_hook_slow).
+      // A send fails if a local filter drops the datagram (Linux, net/netfilter/core.c,
+      // nf_hook_slow).
       this.#refusedAt = performance.now();
       const { port } = this.#options;
       const message = `EPERM: a firewall of this host refuses what it sends on UDP port ${port}`;
       this.#report({ code, port, message });
     }
-    // Full queues and unreachable hosts pass by themselves; the detector judges the effect.
-    // No route leads to one node, and the others are reached all the same.
+    // Full queues and unreachable hosts are transient; the detector judges their effect. A missing
+    // route to one node does not affect the others.
     if (code === "ENETUNREACH" && isOfThisHost(this.#options.address)) return;
     if (BROKEN.has(code)) this.#broken(error);
   }
@@ -256,16 +257,16 @@ export class UdpLink {
 
 function discard(socket: Socket): void {
   socket.removeAllListeners();
-  // A late error of a socket that is given up must not end the process.
+  // A late error on a discarded socket must not end the process.
   socket.on("error", () => {});
   try {
     socket.close();
   } catch {
-    // It never came to be bound.
+    // The socket was never bound.
   }
 }
 
-/** The group as the link of that address uses it. */
+/** The multicast group for the link with this address, in the link's family and scope. */
 export function groupOn(address: string, group: string): string {
   const family = familyOf(address);
   return scoped(address, family === familyOf(group) ? group : DEFAULT_GROUP[family]);
@@ -304,7 +305,7 @@ function bare(address: string): string {
   return address.split("%")[0]!;
 }
 
-/** … and its interface is up: others are not listed. */
+/** Whether the address is on a local interface that is up. */
 function isOfThisHost(address: string): boolean {
   return interfaceName(bare(address)) !== undefined;
 }

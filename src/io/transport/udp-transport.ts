@@ -11,7 +11,7 @@ export interface UdpTransportOptions {
   readonly onDatagram: OnDatagram;
   readonly onNote: (note: Note) => void;
   readonly onHostProbeAnswered?: (answered: HostProbeAnswered) => void;
-  /** Told as soon as a link can send, or none; and whenever that changes. */
+  /** Reports whether no link can send: as soon as that is known, and on every change. */
   readonly onMute?: (isMute: boolean) => void;
 }
 
@@ -22,7 +22,7 @@ export class UdpTransport {
   #links: UdpLink[] = [];
   #addresses: readonly string[] = [];
   #layout = "";
-  /** What keeps each link from working, as far as known. */
+  /** The problem of each link whose state is known; undefined if it works. */
   #problems = new Map<number, LinkProblem | undefined>();
   #isMute: boolean | undefined;
 
@@ -31,7 +31,7 @@ export class UdpTransport {
     this.configure(options.config);
   }
 
-  /** Opens the sockets anew if addresses, group or port changed. */
+  /** Reopens the sockets if the addresses, group or port changed. */
   configure(config: MessagingConfig): void {
     const { transport, group, port, nodes, self } = config;
     const layout = JSON.stringify({ transport, group, port, nodes, self });
@@ -78,7 +78,7 @@ export class UdpTransport {
     if (from !== undefined) this.#prober.probeHost(from, probe);
   }
 
-  /** This host answers no host probes for so long. */
+  /** Stops answering host probes for `forMs`. */
   hide(forMs: Millis): void {
     this.#prober.hide(this.#addresses, forMs);
   }
