@@ -10,12 +10,12 @@ import { AGENT_PATHS } from "../../src/io/agents/agent-lookup.ts";
 import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
 import { Guardian } from "../../src/io/guardian/guardian.ts";
 import { guardWords, parseGuardList, quoted } from "../../src/io/guardian/guardian-lines.ts";
-import { GuardianTold } from "../../src/io/guardian/guardian-sync.ts";
+import { GuardianSync } from "../../src/io/guardian/guardian-sync.ts";
 import {
   announceStart,
   endInterim,
-  leaveInterim,
   removeInterim,
+  saveInterim,
 } from "../../src/io/guardian/interim-heartbeats.ts";
 import { readProc } from "../../src/io/process/proc-files.ts";
 import { STANDARD_PATH } from "../../src/io/process/start-process.ts";
@@ -140,7 +140,7 @@ describe("the guardian", () => {
 
   test("knows the list of today, whatever it was told before", async () => {
     const lists = ["a", "ba", "cba", "ca", "dca", "bdca", "xbdca", "bdcax", "bx", "cbx", "acbxd"];
-    const told = new GuardianTold();
+    const told = new GuardianSync();
     const child = startScript("0");
     for (const list of lists) {
       const words = [...list].map((name) => [name, guardWords(entry(name), paths())!] as const);
@@ -153,7 +153,7 @@ describe("the guardian", () => {
   });
 
   test("is told one line for one more service, however many there are", () => {
-    const told = new GuardianTold();
+    const told = new GuardianSync();
     const list = new Map(["b", "a"].map((name) => [name, name]));
     expect(told.update(list)).toEqual(["set 1 b", "set 2 a", "order 1 2"]);
     expect(told.update(new Map([["c", "c"], ...list]))).toEqual(["set 3 c"]);
@@ -303,7 +303,7 @@ describe("the time between two daemons", () => {
 
   function leave(port: number, rounds: number, bytes: Uint8Array): void {
     const round = [{ address: "127.0.0.1", port, bytes }];
-    leaveInterim(dir, { everyMs: 10, rounds: Array.from({ length: rounds }, () => round) });
+    saveInterim(dir, { everyMs: 10, rounds: Array.from({ length: rounds }, () => round) });
   }
 
   test("it has signs of life sent, byte by byte as they were left, until it acts", async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Turns, type Weight } from "../../src/io/executor/turn-queue.ts";
+import { TurnQueue, type Weight } from "../../src/io/executor/turn-queue.ts";
 
 function noting<Mark>(begun: Mark[], mark: Mark, weight: Weight = "heavy"): () => Weight {
   return () => {
@@ -9,7 +9,7 @@ function noting<Mark>(begun: Mark[], mark: Mark, weight: Weight = "heavy"): () =
 }
 
 test("one in each turn of the loop, in order, but for what was given up", async () => {
-  const turns = new Turns();
+  const turns = new TurnQueue();
   const begun: string[] = [];
   const loop = async (): Promise<void> => {
     for (let i = 0; i < 6; i++) {
@@ -30,7 +30,7 @@ test("one in each turn of the loop, in order, but for what was given up", async 
 });
 
 test("all given up: the next one begins all the same", async () => {
-  const turns = new Turns();
+  const turns = new TurnQueue();
   const begun: number[] = [];
   turns.add(1, noting(begun, 1));
   turns.giveUp(1);
@@ -40,7 +40,7 @@ test("all given up: the next one begins all the same", async () => {
 });
 
 test("what is light does not end the turn", async () => {
-  const turns = new Turns();
+  const turns = new TurnQueue();
   const begun: number[] = [];
   for (const id of [1, 2, 3, 4]) turns.add(id, noting(begun, id, id < 3 ? "light" : "heavy"));
   await new Promise((done) => setImmediate(done));

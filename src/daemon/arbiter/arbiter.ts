@@ -6,7 +6,7 @@ import { createServiceNotifier } from "../../io/host/service-notify.ts";
 import { createLog, type LogOptions } from "../../io/log/log.ts";
 import { readKeyFile } from "../../io/storage/key-file.ts";
 import { openRegisterFile } from "../../io/storage/register-file.ts";
-import { splitPlace } from "../../io/transport/arbiter-client.ts";
+import { splitHostPort } from "../../io/transport/arbiter-client.ts";
 import { ArbiterSealer } from "../../wire/arbiter-frame.ts";
 import type { ClusterKey } from "../../wire/cluster-key.ts";
 import { randomSeed } from "../../wire/seal.ts";
@@ -48,7 +48,7 @@ export async function runArbiter(options: ArbiterOptions): Promise<void> {
     save: (registers) => file.save(registers),
     log: (level, message) => log[level]({ event: "arbiter" }, message),
   });
-  const { host, port } = splitPlace(options.listen);
+  const { host, port } = splitHostPort(options.listen);
   const socket = createSocket(isIPv6(host) ? "udp6" : "udp4");
   socket.on("message", (bytes, from) => {
     const reply = server.answer(bytes, from.address);

@@ -38,7 +38,7 @@ export class AddressKeeper {
 
   /**
    * `before` is a command prefix such as `ip netns exec NAME`. `onHolder` is called once for every
-   * `askNeighbours`, and `onClaim` when another host claims a watched address.
+   * `probeDuplicate`, and `onClaim` when another host claims a watched address.
    */
   constructor(
     before: readonly string[],
@@ -72,11 +72,11 @@ export class AddressKeeper {
     });
   }
 
-  tellNeighbours({ nic, address }: PlacedAddress): void {
+  announce({ nic, address }: PlacedAddress): void {
     this.#say(`tell ${nic} ${address}`);
   }
 
-  askNeighbours({ nic, address }: PlacedAddress): void {
+  probeDuplicate({ nic, address }: PlacedAddress): void {
     this.#say(`ask ${nic} ${address}`);
   }
 

@@ -22,7 +22,7 @@ export class Announcements {
     for (const seconds of REPEATED_AFTER.slice(0, Math.max(0, count - 1))) {
       const timer = setTimeout(() => {
         timers.delete(timer);
-        this.#keeper.tellNeighbours(place);
+        this.#keeper.announce(place);
       }, seconds * 1_000);
       timer.unref();
       timers.add(timer);

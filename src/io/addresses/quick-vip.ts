@@ -138,8 +138,7 @@ export class QuickVip {
       // This also ends the repetitions of an agent that started the address.
       if (mode === undefined || mode === "cancel") writePlace(place, place);
       if (mode === "cancel") continue;
-      if (mode !== "probe" && announcementsOf(place, params) > 0)
-        this.#keeper.tellNeighbours(place);
+      if (mode !== "probe" && announcementsOf(place, params) > 0) this.#keeper.announce(place);
       if (mode === undefined) this.#follow(place, params);
       else this.#probe(place, params);
     }
@@ -155,7 +154,7 @@ export class QuickVip {
   #probe(place: Place, params: VipParams): void {
     if (!params.looksForDuplicates) return;
     this.#watch(place);
-    this.#keeper.askNeighbours(place);
+    this.#keeper.probeDuplicate(place);
   }
 
   #watch(place: Place): void {

@@ -115,15 +115,15 @@ function textOf(command: AgentCommand, outcome: AgentOutcome, details: Details):
   const { rc, reason, durationMs, message, stdout, stderr } = outcome;
   const name = [agent.class, agent.provider, agent.type].filter(Boolean).join(":");
   const code = rc === undefined ? reason : `exit code ${rc} (${describeExitCode(rc)})`;
-  const wanted = rc === expectedRc ? "" : `, expected was ${expectedRc}`;
+  const wanted = rc === expectedRc ? "" : `, expected ${expectedRc}`;
   const variables = Object.entries(details.env)
     .map(([key, value]) => `${key}=${isSecretName(key) ? "******" : value}`)
     .sort();
   const parts: readonly (readonly [string, string])[] = [
-    ["what it was given", variables.join("\n")],
+    ["environment", variables.join("\n")],
     ["standard output", stdout],
     ["standard error", stderr],
-    ["what it did, step by step", details.steps],
+    ["shell trace", details.steps],
   ];
   return [
     `${action} of ${resource} (${name}), begun at ${details.startedAt.toISOString()}`,

@@ -170,7 +170,7 @@ function noAnswer(timeoutMs: number): ControlFailure {
     ok: false,
     code: "NO_ANSWER",
     message: `the daemon did not answer within ${timeoutMs / 1000} s`,
-    hint: "it may be overloaded or hang: see journalctl -u paceline",
+    hint: "it may be overloaded or hung: see journalctl -u paceline",
   };
 }
 
@@ -224,7 +224,7 @@ function explainConnectFailure(
       return {
         code: "PERMISSION_DENIED",
         message: `not allowed to talk to the daemon (${path})`,
-        hint: "run this as root: sudo paceline …; or let a group in: access: in cluster.yaml",
+        hint: "run this as root: sudo paceline …; or grant a group access under access: in cluster.yaml",
       };
     default:
       return {

@@ -78,7 +78,7 @@ export class ControlConnection {
   /** Closes this connection to admit a new one, and tells the client why. */
   makeRoom(clients: number): void {
     const hint = "look for scripts that call paceline and hang: ss -xp | grep control";
-    const message = `the daemon has ${clients} control connections, and this one was quiet for longest`;
+    const message = `the daemon has ${clients} control connections, and this one has been idle the longest`;
     this.#throwOut("TOO_MANY_CLIENTS", message, hint);
   }
 

@@ -31,7 +31,7 @@ export interface ControlServer {
   /** Tells all subscribers. Cheap, never blocks; a slow subscriber gets fewer events. */
   publish(event: ControlEvent): void;
   /** Closes the current connections after `ms`. Later connections are not affected. */
-  sendAwayAfter(ms: Millis): void;
+  disconnectAfter(ms: Millis): void;
   /** Closes all connections and removes the socket. */
   close(): Promise<void>;
 }
@@ -70,7 +70,7 @@ export async function startControlServer(options: ControlServerOptions): Promise
     publish(event) {
       for (const connection of connections) connection.publish(event);
     },
-    sendAwayAfter(ms) {
+    disconnectAfter(ms) {
       const present = [...connections];
       setTimeout(() => {
         for (const connection of present) connection.destroy();

@@ -94,42 +94,42 @@ export class ControlDoors {
     if (wanted === this.#access) return;
     this.#access = wanted;
     clearTimeout(this.#again);
-    await this.#letIn(access, wanted);
+    await this.#grant(access, wanted);
   }
 
-  async #letIn(access: AccessSettings, wanted: string): Promise<void> {
-    const doors = [
+  async #grant(access: AccessSettings, wanted: string): Promise<void> {
+    const servers = [
       [this.#all, access.adminGroup],
       [this.#reading, access.readGroup],
     ] as const;
     const missing: string[] = [];
-    for (const [door, group] of doors) {
+    for (const [server, group] of servers) {
       const id = group === undefined ? undefined : await groupId(group);
       // The definition has changed again meanwhile.
       if (this.#access !== wanted) return;
       if (group !== undefined && id === undefined) missing.push(group);
-      this.#openTo(door, id);
+      this.#openTo(server, id);
     }
     this.#options.onMissing(missing);
     if (missing.length === 0) return;
-    this.#again = setTimeout(() => void this.#letIn(access, wanted), LOOK_AGAIN_MS);
+    this.#again = setTimeout(() => void this.#grant(access, wanted), LOOK_AGAIN_MS);
     this.#again.unref();
   }
 
   /** A removed or immutable socket file is reported, but is not fatal. */
-  #openTo(door: ControlServer, group: number | undefined): void {
+  #openTo(server: ControlServer, group: number | undefined): void {
     try {
-      const before = statSync(door.path);
+      const before = statSync(server.path);
       const isOpen = (before.mode & 0o060) !== 0;
       if (isOpen && before.gid === group) return;
-      if (isOpen) door.sendAwayAfter(GRACE_MS);
+      if (isOpen) server.disconnectAfter(GRACE_MS);
       // Revoke the previous group's access first.
-      chmodSync(door.path, 0o600);
+      chmodSync(server.path, 0o600);
       if (group === undefined) return;
-      chownSync(door.path, -1, group);
-      chmodSync(door.path, 0o660);
+      chownSync(server.path, -1, group);
+      chmodSync(server.path, 0o660);
     } catch (error) {
-      this.#options.onTrouble(`${door.path}: ${errorText(error)}`);
+      this.#options.onTrouble(`${server.path}: ${errorText(error)}`);
     }
   }
 }

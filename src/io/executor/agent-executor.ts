@@ -7,11 +7,11 @@ import { AgentTraces } from "../agents/agent-traces.ts";
 import { type Found, MissingAgents } from "../agents/missing-agents.ts";
 import { withParamFiles } from "../agents/param-files.ts";
 import { processEnvironment } from "../agents/process-environment.ts";
-import { ProcessCalmer } from "../process/priority-reset.ts";
+import { PriorityReset } from "../process/priority-reset.ts";
 import { moveToResourceCgroup } from "../process/resource-cgroup.ts";
 import { AgentRun } from "./agent-run.ts";
 import { RunnerPool } from "./runner-pool.ts";
-import { Turns, type Weight } from "./turn-queue.ts";
+import { TurnQueue, type Weight } from "./turn-queue.ts";
 
 export interface AgentExecutorOptions extends Partial<AgentPaths> {
   /** Called exactly once for every run, never from within `run` itself. */
@@ -49,11 +49,11 @@ export class AgentExecutor {
   readonly #options: AgentExecutorOptions;
   readonly #paths: AgentPaths;
   readonly #runs = new Map<number, AgentRun>();
-  readonly #calmer = new ProcessCalmer();
+  readonly #priority = new PriorityReset();
   readonly #runners: RunnerPool | undefined;
   readonly #quick: QuickRuns | undefined;
   readonly #missing = new MissingAgents();
-  readonly #turns = new Turns();
+  readonly #turns = new TurnQueue();
   readonly #traces: AgentTraces | undefined;
 
   constructor(options: AgentExecutorOptions) {
@@ -126,7 +126,7 @@ export class AgentExecutor {
 
   #launchProcess(command: AgentCommand, found: Found): Weight {
     const { runId } = command;
-    const program = this.#calmer.program(found.file, found.args);
+    const program = this.#priority.program(found.file, found.args);
     const env = processEnvironment(command.env, found, this.#options.helperDir);
     const outputMax =
       this.#options.outputMax ?? (command.action === "meta-data" ? META_DATA_MAX : OUTPUT_MAX);
@@ -142,11 +142,11 @@ export class AgentExecutor {
       },
       onShell: (pid) => {
         runner = pid;
-        if (isUrgent) this.#calmer.hurry(pid);
+        if (isUrgent) this.#priority.raise(pid);
       },
       onDone: (outcome) => {
         this.#runs.delete(runId);
-        if (isUrgent && runner !== undefined) this.#calmer.calm(runner);
+        if (isUrgent && runner !== undefined) this.#priority.reset(runner);
         this.#options.onDone(runId, trace?.ended(outcome) ?? outcome);
       },
     });
@@ -157,7 +157,7 @@ export class AgentExecutor {
 
   /** Removes the daemon's priority and memory protection from a new child. */
   #separate(pid: number): void {
-    this.#calmer.calm(pid);
+    this.#priority.reset(pid);
     moveToResourceCgroup(pid);
   }
 

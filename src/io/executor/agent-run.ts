@@ -135,8 +135,8 @@ function startProblem(error: NodeJS.ErrnoException, file: string): { rc: number;
   switch (code) {
     case "ENOENT":
       return existsSync(file)
-        ? { rc: 5, message: `the interpreter that ${file} names is not installed` }
-        : { rc: 5, message: `${file} is not there any more` };
+        ? { rc: 5, message: `the interpreter of ${file} is not installed` }
+        : { rc: 5, message: `${file} no longer exists` };
     case "EACCES":
       return { rc: 5, message: `${file} is not executable` };
     case "ENOEXEC":
@@ -145,7 +145,10 @@ function startProblem(error: NodeJS.ErrnoException, file: string): { rc: number;
       return { rc: 6, message: `the parameters are too large for ${file}` };
     case "EAGAIN":
     case "ENOMEM":
-      return { rc: 1, message: `${file}: no process could be made (${code}): is a limit reached?` };
+      return {
+        rc: 1,
+        message: `${file}: cannot create a process (${code}); check the process and memory limits`,
+      };
     default:
       return { rc: 1, message: `${file} could not be started: ${error.message}` };
   }

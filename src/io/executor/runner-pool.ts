@@ -10,7 +10,7 @@ import {
   statSync,
 } from "node:fs";
 import { RunnerShell, type ShellRun } from "./runner-shell.ts";
-import { RunnerNursery } from "./runner-spawner.ts";
+import { RunnerSpawner } from "./runner-spawner.ts";
 
 /** The minimum number of idle shells: a takeover starts an address and a service or two at once. */
 const READY_MIN = 2;
@@ -27,17 +27,17 @@ const CALM_MS = 60_000;
 /** A pool of shells that run agents. It owns the directory with their named pipes. */
 export class RunnerPool {
   readonly #directory: string;
-  readonly #nursery: RunnerNursery;
+  readonly #spawner: RunnerSpawner;
   readonly #all = new Set<RunnerShell>();
   #made = 0;
   #refill: NodeJS.Timeout | undefined;
   #calm: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  /** `onMade` receives the pid of the spawner, which still has the daemon's priority. */
-  constructor(directory: string, onMade: (pid: number) => void = () => undefined) {
+  /** `onSpawn` receives the pid of the spawner, which still has the daemon's priority. */
+  constructor(directory: string, onSpawn: (pid: number) => void = () => undefined) {
     this.#directory = directory;
-    this.#nursery = new RunnerNursery(onMade);
+    this.#spawner = new RunnerSpawner(onSpawn);
     rmSync(directory, { recursive: true, force: true });
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     this.#refillSoon();
@@ -74,7 +74,7 @@ export class RunnerPool {
     clearTimeout(this.#calm);
     for (const shell of this.#all) shell.close();
     this.#all.clear();
-    this.#nursery.close();
+    this.#spawner.close();
     // The spawner may still be creating pipes there.
     rmSync(this.#directory, { recursive: true, force: true, maxRetries: 10, retryDelay: 5 });
   }
@@ -106,7 +106,7 @@ export class RunnerPool {
   #add(): RunnerShell {
     this.#made += 1;
     const path = `${this.#directory}/${this.#made}`;
-    const shell = new RunnerShell(path, this.#nursery, () => this.#changed());
+    const shell = new RunnerShell(path, this.#spawner, () => this.#changed());
     this.#all.add(shell);
     return shell;
   }

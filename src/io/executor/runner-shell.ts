@@ -6,7 +6,7 @@ import { helperWatch } from "../process/helper-watch.ts";
 import { killGroup } from "../process/process-group.ts";
 import { byLine, type OutputTail } from "../process/process-output.ts";
 import { shellWord } from "../process/shell-word.ts";
-import { PIPES, type RunnerNursery } from "./runner-spawner.ts";
+import { PIPES, type RunnerSpawner } from "./runner-spawner.ts";
 
 /** A run in a runner shell. The last callback is one of `onEnd`, `onRefused` and `onLost`. */
 export interface ShellRun {
@@ -56,7 +56,7 @@ export class RunnerShell {
   #answers: Socket | undefined;
   #outputs: readonly [number, number] | undefined;
   #isEnded = false;
-  #isSpoilt = false;
+  #isClosed = false;
   #signalled = false;
   #hasBegun = false;
   #unwatch: (() => void) | undefined;
@@ -67,12 +67,12 @@ export class RunnerShell {
   #timer: NodeJS.Timeout | undefined;
 
   /** `path` is the prefix of the named pipes. `onChange` is called when the shell becomes idle or exits. */
-  constructor(path: string, nursery: RunnerNursery, onChange: () => void) {
+  constructor(path: string, spawner: RunnerSpawner, onChange: () => void) {
     this.#path = path;
     this.#onChange = onChange;
-    nursery.make(path, {
+    spawner.make(path, {
       onPipes: (begin) => {
-        if (this.#isSpoilt || !this.#openPipes()) this.#ended();
+        if (this.#isClosed || !this.#openPipes()) this.#ended();
         else begin();
       },
       onRefused: () => this.#ended(),
@@ -85,12 +85,12 @@ export class RunnerShell {
   }
 
   get isIdle(): boolean {
-    return this.#pid !== undefined && this.#run === undefined && !this.#isEnded && !this.#isSpoilt;
+    return this.#pid !== undefined && this.#run === undefined && !this.#isEnded && !this.#isClosed;
   }
 
   /** The shell accepts no more runs. */
   get isGone(): boolean {
-    return this.#isEnded || (this.#isSpoilt && this.#run === undefined);
+    return this.#isEnded || (this.#isClosed && this.#run === undefined);
   }
 
   /** Returns the script that execs the program, or undefined if a shell cannot run it. */
@@ -169,7 +169,7 @@ export class RunnerShell {
 
   /** Lets the shell exit after its current run. */
   close(): void {
-    this.#isSpoilt = true;
+    this.#isClosed = true;
     if (this.#commands !== undefined) closeSync(this.#commands);
     this.#commands = undefined;
     for (const name of PIPES) rmSync(`${this.#path}.${name}`, { force: true });
@@ -231,7 +231,7 @@ export class RunnerShell {
       if (signal === undefined) run.onEnd(status, null);
       else run.onEnd(null, signal);
     };
-    if (this.#drain() || this.#isSpoilt) {
+    if (this.#drain() || this.#isClosed) {
       this.#finish(end);
       return;
     }

@@ -5,7 +5,7 @@ import { shellWord } from "../process/shell-word.ts";
 import { type HelperProcess, startHelper } from "../process/start-process.ts";
 
 /** The callbacks of a request for a new shell. */
-export interface ShellWanted {
+export interface ShellRequest {
   /** The named pipes exist. Calling `begin` starts the shell, which opens them. */
   readonly onPipes: (begin: () => void) => void;
   readonly onRefused: () => void;
@@ -21,18 +21,18 @@ export const PIPES = ["in", "say", "out", "err"] as const;
  * It uses `setsid -f` instead of `&`, because background commands ignore SIGINT and SIGQUIT (POSIX,
  * XCU 2.11), and services would inherit that.
  */
-export class RunnerNursery {
-  readonly #onMade: (pid: number) => void;
-  readonly #wanted = new Map<string, ShellWanted>();
+export class RunnerSpawner {
+  readonly #onSpawn: (pid: number) => void;
+  readonly #wanted = new Map<string, ShellRequest>();
   #shell: HelperProcess | undefined;
 
-  /** `onMade` receives the spawner's pid before it starts any shell. */
-  constructor(onMade: (pid: number) => void) {
-    this.#onMade = onMade;
+  /** `onSpawn` receives the spawner's pid before it starts any shell. */
+  constructor(onSpawn: (pid: number) => void) {
+    this.#onSpawn = onSpawn;
   }
 
   /** Starts a shell with its named pipes at `path`. */
-  make(path: string, wanted: ShellWanted): void {
+  make(path: string, wanted: ShellRequest): void {
     this.#wanted.set(path, wanted);
     const pipes = PIPES.map((name) => shellWord(`${path}.${name}`)).join(" ");
     this.#say(`mkfifo -m 600 ${pipes} && ${told("made", path)} || ${told("failed", path)}\n`);
@@ -52,7 +52,7 @@ export class RunnerNursery {
     const shell = startHelper(["/bin/sh"], { env: {}, pipes: ["stdin", "stdout"], unref: true });
     const { pid } = shell;
     if (pid !== undefined) {
-      this.#onMade(pid);
+      this.#onSpawn(pid);
       shell.on(
         "exit",
         helperWatch.whenStopped("runner nursery", pid, () => killGroup(pid)),

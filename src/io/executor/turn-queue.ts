@@ -5,7 +5,7 @@ export type Weight = "light" | "heavy";
  * Runs tasks in order, at most one heavy task per turn of the event loop, so that other work is not
  * starved.
  */
-export class Turns {
+export class TurnQueue {
   readonly #waiting = new Map<number, () => Weight>();
   #turn: NodeJS.Immediate | undefined;
 

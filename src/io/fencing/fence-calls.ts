@@ -130,7 +130,7 @@ function ipmiProblem(text: string, address: string): string {
       text,
     )
   ) {
-    return `the controller at ${address} does not take the cipher suite: set cipher-suite (${said})`;
+    return `the controller at ${address} does not accept the cipher suite: set cipher-suite (${said})`;
   }
   if (/Address lookup|Name or service/i.test(text)) return `${address} is not an address (${said})`;
   if (/Unable to establish/i.test(text)) {
@@ -151,7 +151,7 @@ async function agentCall(command: DeviceCommand, ask: AskAgent): Promise<FenceCa
   const known = await ask(agent);
   const named = command.actionName ?? agentAction(action, known);
   if (named === "list" && known.actions.size > 0 && !known.actions.has("list")) {
-    throw new UnknownAction(`${agent} has no list of what it can switch`);
+    throw new UnknownAction(`${agent} does not support the list action`);
   }
   const lines = new Map<string, string>([["action", named]]);
   for (const [name, value] of Object.entries(params)) {
@@ -169,7 +169,7 @@ async function agentCall(command: DeviceCommand, ask: AskAgent): Promise<FenceCa
     lines.set("key", registrationKey(target));
   }
   for (const [name, value] of lines) {
-    if (/[\r\n]/.test(name + value)) throw new CallProblem(`${name} has a line break in it`);
+    if (/[\r\n]/.test(name + value)) throw new CallProblem(`${name} contains a line break`);
   }
   const stdin = [...lines].map(([name, value]) => `${name}=${value}\n`).join("");
   const isBlind = action === "status" && lines.get("action") === "monitor";
@@ -284,7 +284,7 @@ const sysrq = (letter: string) =>
 function sshCall(command: DeviceCommand): FenceCall {
   const { params, action, target } = command;
   if (action === "list") throw new UnknownAction("ssh reaches one node: it has no list");
-  if (action === "on") throw new CallProblem("ssh cannot give power back: fence with action: off");
+  if (action === "on") throw new CallProblem("ssh cannot power a node on: fence with action: off");
   const remote = {
     off: params["off-command"] ?? sysrq("o"),
     reboot: params["reboot-command"] ?? sysrq("b"),

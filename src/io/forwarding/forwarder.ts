@@ -21,7 +21,7 @@ import { replaceFile } from "../storage/atomic-file.ts";
 import { HostLinks } from "./host-links.ts";
 import { NftForwarding } from "./nft-forwarding.ts";
 import { NftWatch } from "./nft-watch.ts";
-import { BorrowedSettings, readInterfaces, readSetting } from "./sysctl-overrides.ts";
+import { readInterfaces, readSetting, SysctlOverrides } from "./sysctl-overrides.ts";
 import { deleteStrayFlows } from "./tracked-flows.ts";
 
 export interface ForwarderOptions {
@@ -73,7 +73,7 @@ export class Forwarder {
   #sweeping: Promise<void> | undefined;
   #mayHaveStrays = false;
   #hasConntrack = true;
-  #settings: BorrowedSettings | undefined;
+  #settings: SysctlOverrides | undefined;
   #auditTimer: NodeJS.Timeout | undefined;
   /** The wanted and the listed table of IPVS after the last write. */
   #ipvsState: string | undefined;
@@ -259,7 +259,7 @@ export class Forwarder {
       const { ok, errors } = await this.#run("ipvsadm", call.split(" "));
       if (ok) continue;
       this.#warnOnce(
-        `connections by IPVS end when the address of their service moves: ipvsadm ${call}: ${errors}`,
+        `IPVS connections will break when their service's address moves: ipvsadm ${call}: ${errors}`,
       );
     }
   }
@@ -269,9 +269,9 @@ export class Forwarder {
     parts: DividedTable,
     [undone, further]: readonly [undone: readonly string[], further: readonly string[]],
   ): ForwardingRemark[] {
-    this.#settings ??= new BorrowedSettings(undone);
+    this.#settings ??= new SysctlOverrides(undone);
     const needed = neededSettings(parts, readInterfaces(), (each) => this.#links.pathsOf(each));
-    this.#settings.returnAllBut(needed);
+    this.#settings.restoreAllBut(needed);
     const undo = [
       `nft delete table ${NAT_TABLE}`,
       `nft delete table ${DIRECT_TABLE}`,

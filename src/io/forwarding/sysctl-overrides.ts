@@ -4,7 +4,7 @@ import type { HostInterfaces, KernelSetting } from "../../forwarding/kernel-sett
 const ROOT = "/proc/sys/";
 
 /** Temporary sysctl changes. A setting that already had the needed value is left alone. */
-export class BorrowedSettings {
+export class SysctlOverrides {
   /** The original value of each file, in the order of the changes. */
   readonly #before: Map<string, string>;
 
@@ -55,7 +55,7 @@ export class BorrowedSettings {
   }
 
   /** Restores the settings that are no longer needed. */
-  returnAllBut(needed: readonly KernelSetting[]): void {
+  restoreAllBut(needed: readonly KernelSetting[]): void {
     const files = needed.map(({ file }) => file);
     for (const [file, value] of [...this.#before].reverse()) {
       if (files.includes(file)) continue;

@@ -3,7 +3,7 @@
  * starts hundreds of services changes the list for each. The guardian stores lines in numbered
  * slots and puts new ones first. The full order is sent only if that would be wrong.
  */
-export class GuardianTold {
+export class GuardianSync {
   readonly #slots = new Map<string, number>();
   readonly #words = new Map<number, string>();
   /** The guardian's order, which may still contain dropped slots. */

@@ -11,7 +11,7 @@ import { killGroup } from "../process/process-group.ts";
 import { removeFile } from "../storage/atomic-file.ts";
 import { RunFiles } from "../storage/run-files.ts";
 import { guardWords, parseGuardList } from "./guardian-lines.ts";
-import { GuardianTold } from "./guardian-sync.ts";
+import { GuardianSync } from "./guardian-sync.ts";
 
 export interface GuardianOptions {
   readonly runDir: string;
@@ -67,7 +67,7 @@ export class Guardian {
   #inherited = new Map<string, string>();
   /** A cache, because every update repeats hundreds of unchanged entries. */
   readonly #words = new WeakMap<GuardEntry, string>();
-  readonly #told = new GuardianTold();
+  readonly #sync = new GuardianSync();
   readonly #unfinished = new Set<string>();
   #saving: NodeJS.Timeout | undefined;
   #savedAt = Number.NEGATIVE_INFINITY;
@@ -197,7 +197,7 @@ export class Guardian {
   }
 
   #sendAll(): void {
-    this.#told.forget();
+    this.#sync.forget();
     this.#sendChanges();
     this.#sendTimes();
     this.#script.send([...this.#unfinished].map((resource) => `begin ${resource}`));
@@ -207,7 +207,7 @@ export class Guardian {
   #sendChanges(): void {
     // Inherited entries go last, because their order is unknown.
     this.#wanted = new Map([...this.#list, ...this.#inherited]);
-    const lines = this.#told.update(this.#wanted);
+    const lines = this.#sync.update(this.#wanted);
     if (lines.length === 0) return;
     this.#script.send(lines);
     // Delay the write after a stop: clients may be waiting for the start elsewhere, and a stale
@@ -263,7 +263,7 @@ export function describeGuardianReport(report: readonly string[]): string[] {
       return [`${before} took down the addresses ${words.join(", ")}`];
     if (action === "daemon-hung")
       return [
-        `the daemon before this one was stopped (SIGSTOP) and did not continue: it was killed${when}`,
+        `the previous daemon was stopped (SIGSTOP) and did not continue: it was killed${when}`,
       ];
     if (action === "interrupted") return [`${before} interrupted the ${words[1]} of ${words[0]}`];
     if (action !== "stopped" && action !== "demoted") return [];

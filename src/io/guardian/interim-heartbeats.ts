@@ -34,19 +34,19 @@ export class Interim {
 
   sealed(frames: InterimFrames): void {
     this.#frames = frames;
-    if (this.#isHeard) leaveInterim(this.#runDir, frames);
+    if (this.#isHeard) saveInterim(this.#runDir, frames);
   }
 
   /** A peer was heard. */
   heard(): void {
     if (this.#isHeard) return;
     this.#isHeard = true;
-    if (this.#frames !== undefined) leaveInterim(this.#runDir, this.#frames);
+    if (this.#frames !== undefined) saveInterim(this.#runDir, this.#frames);
   }
 }
 
 /** Stores frames for the guardian. If that fails, the peers simply detect a crash as usual. */
-export function leaveInterim(runDir: string, { everyMs, rounds }: InterimFrames): void {
+export function saveInterim(runDir: string, { everyMs, rounds }: InterimFrames): void {
   // Many peers may get the same frame.
   const frames = new Set(rounds.flat().map(({ bytes }) => bytes));
   const texts = new Map([...frames].map((bytes) => [bytes, escaped(bytes)]));

@@ -43,7 +43,7 @@ const RETRY_MS: Millis = 5_000;
 
 const HINTS: Readonly<Record<string, string>> = {
   EADDRINUSE:
-    "another program has that port: see `ss -ltnp`; or write another under monitoring: listen",
+    "another program uses that port: see `ss -ltnp`, or set another port under monitoring: listen",
   EADDRNOTAVAIL: "every node listens there, so use 127.0.0.1, or 0.0.0.0 with open: true",
   EACCES: "the daemon may not open that port: choose one above 1023",
 };
@@ -125,7 +125,7 @@ export class MonitoringServer {
     const { host, origin } = request.headers;
     if (!isAllowedHost(host, this.#names)) {
       const name = nameOf(host);
-      const hint = `if ${name} is this host, say so in the definition: monitoring: { hosts: [${name}] }`;
+      const hint = `if ${name} is this host, add it to the definition: monitoring: { hosts: [${name}] }`;
       refuse(response, 403, `nothing is served under this name; ${hint}`);
       return;
     }
@@ -187,7 +187,7 @@ function placeOf(listen: string): { path: string } | { host: string; port: numbe
 
 function describe(listen: string, error: unknown): MonitoringProblem {
   if (error instanceof ControlSocketInUse) {
-    const hint = "stop it, or write another path under monitoring: listen";
+    const hint = "stop it, or set another path under monitoring: listen";
     return { message: `no metrics at ${listen}: another program answers there`, hint };
   }
   const { code = "", message } = error as NodeJS.ErrnoException;

@@ -58,7 +58,7 @@ function tokenIn(path: string, bytes: Uint8Array): PageToken {
 }
 
 function making(path: string): string {
-  return `make it, and copy it to every node: (umask 077; head -c 24 /dev/urandom | base64 > ${path})`;
+  return `create it, and copy it to every node: (umask 077; head -c 24 /dev/urandom | base64 > ${path})`;
 }
 
 function problem(why: string, hint: string): PageToken {

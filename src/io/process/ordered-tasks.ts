@@ -23,7 +23,9 @@ export class OrderedTasks {
     const waiting = this.#waiting.get(receiver) ?? [];
     this.#waiting.set(receiver, waiting);
     if (waiting.length >= WAITING_MAX) {
-      this.#warn(`${receiver} is too slow: the oldest of ${WAITING_MAX} waiting is dropped`);
+      this.#warn(
+        `${receiver} is too slow: the oldest of ${WAITING_MAX} waiting notifications is dropped`,
+      );
       waiting.shift()?.onDropped?.();
     }
     waiting.push({ run, onDropped });

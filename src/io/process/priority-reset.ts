@@ -7,7 +7,7 @@ import { type Program, runBlocking } from "./start-process.ts";
  * Keeps agents and scripts from inheriting the daemon's real-time scheduling, negative nice value
  * and OOM protection. A service that they start would otherwise keep these permanently.
  */
-export class ProcessCalmer {
+export class PriorityReset {
   readonly #inheritsRealTime: boolean;
   readonly #isNiced: boolean;
   readonly #isProtected: boolean;
@@ -25,7 +25,7 @@ export class ProcessCalmer {
   }
 
   /** Gives a process the daemon's nice value again. */
-  hurry(pid: number): void {
+  raise(pid: number): void {
     try {
       if (this.#isNiced) setPriority(pid, getPriority());
     } catch {
@@ -34,7 +34,7 @@ export class ProcessCalmer {
   }
 
   /** Resets the nice value and OOM adjustment of a process. */
-  calm(pid: number): void {
+  reset(pid: number): void {
     try {
       if (this.#isNiced) setPriority(pid, 0);
       if (this.#isProtected) writeFileSync(`/proc/${pid}/oom_score_adj`, "0");

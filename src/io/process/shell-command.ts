@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/units.ts";
 import { maskValue } from "../../model/definition/secret-mask.ts";
-import { ProcessCalmer } from "./priority-reset.ts";
+import { PriorityReset } from "./priority-reset.ts";
 import { joinResourceCgroup } from "./resource-cgroup.ts";
 import { runProgram } from "./run-program.ts";
 
@@ -22,7 +22,7 @@ export async function runShell(
   command: string,
   { env = {}, args = [], timeoutMs, isShown = false }: ShellOptions,
 ): Promise<void> {
-  const priority = new ProcessCalmer();
+  const priority = new PriorityReset();
   const script = joinResourceCgroup() + GATE + command;
   const program = priority.program("/bin/sh", ["-c", script, "sh", ...args]);
   const output = isShown ? 2 : "ignore";
@@ -36,7 +36,7 @@ export async function runShell(
     stderr: output,
     timeoutMs,
     reapMs: 0,
-    onSpawn: (pid) => priority.calm(pid),
+    onSpawn: (pid) => priority.reset(pid),
   });
   if (startError !== undefined) throw startError;
   const shown = maskValue("", command, true);

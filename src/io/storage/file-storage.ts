@@ -15,7 +15,7 @@ import {
   syncDirectory,
 } from "./state-loading.ts";
 import { lockDirectory } from "./state-lock.ts";
-import { fromSystemError, takesNothing } from "./state-problem.ts";
+import { fromSystemError, isDiskUnwritable } from "./state-problem.ts";
 
 /**
  * The node's durable state: keys and values in one journal file (`state`).
@@ -125,7 +125,7 @@ export class FileStorage {
       await this.#rewrite();
     } catch (error) {
       const problem = fromSystemError(`write to ${this.#directory}`, error);
-      if (!takesNothing(problem)) throw error;
+      if (!isDiskUnwritable(problem)) throw error;
       this.#problem = problem;
       void this.persist([]);
     }
@@ -178,7 +178,7 @@ export class FileStorage {
     for (let again = this.#file === undefined; ; again = true) {
       try {
         // After a failure the file's state is unknown, so start a new one.
-        if (again) await this.#startAnew();
+        if (again) await this.#startNewJournal();
         await this.#append(writes.filter(({ key }) => key !== LAST_CHANGE_KEY));
         const lastChange = writes.findLast(({ key }) => key === LAST_CHANGE_KEY);
         if (lastChange !== undefined) await this.#writeLastChange(lastChange.bytes);
@@ -203,7 +203,7 @@ export class FileStorage {
     return found?.ino === this.#inode && found.size === this.#allocated;
   }
 
-  async #startAnew(): Promise<void> {
+  async #startNewJournal(): Promise<void> {
     // Free some space in case the disk is full.
     await removeIfThere(join(this.#directory, `${JOURNAL}.prev`));
     await this.#rewrite();

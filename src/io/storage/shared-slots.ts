@@ -162,7 +162,9 @@ async function openOrCreate(path: string): Promise<FileHandle> {
     return await open(path, constants.O_RDWR | (isLocal ? 0 : constants.O_CREAT), 0o600);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-    throw new Error(`${path} is missing: its device is not there, or its file system not mounted`);
+    throw new Error(
+      `${path} is missing: its device does not exist, or its file system is not mounted`,
+    );
   }
 }
 

@@ -94,10 +94,10 @@ export function readJournal(file: Buffer): JournalContents {
   }
   if (file.length % CHUNK_BYTES !== 0) {
     return damaged(
-      `it has ${file.length} bytes, which is not a whole number of chunks: it was cut`,
+      `it has ${file.length} bytes, which is not a whole number of chunks: it was truncated`,
     );
   }
-  if (file.length - at < TAIL_BYTES) return damaged("it ends without its end mark: it was cut");
+  if (file.length - at < TAIL_BYTES) return damaged("its end mark is missing: it was truncated");
   const later = findRecord(file, at + 1);
   if (later !== undefined) return damaged(`bytes ${at} to ${later} are damaged`);
   const torn = file.subarray(at).some((byte) => byte !== 0);

@@ -35,7 +35,7 @@ export async function loadState(directory: string, salvage: boolean): Promise<Lo
   const bytes = await readIfThere(path);
   if (bytes === undefined) {
     if (!(await exists(`${path}.prev`))) return { values: new Map(), generation: 0, diagnostics };
-    const reason = "it is missing, only its predecessor is there";
+    const reason = "it is missing, and only its predecessor exists";
     return setAside(directory, reason, new Map(), diagnostics);
   }
   const format = newerFormat(bytes);

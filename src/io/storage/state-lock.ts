@@ -1,7 +1,7 @@
 import { link, readFile, rename, rm, unlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
-import { fromSystemError, stateProblem, takesNothing } from "./state-problem.ts";
+import { fromSystemError, isDiskUnwritable, stateProblem } from "./state-problem.ts";
 
 /**
  * Allows one daemon per state directory. The lock file holds the pid and, because pids are reused,
@@ -31,7 +31,7 @@ export async function lockDirectory(directory: string): Promise<LockResult> {
     return { ok: false, diagnostic: held(directory, "another process") };
   } catch (error) {
     const diagnostic = fromSystemError(`lock ${directory}`, error);
-    if (!takesNothing(diagnostic)) return { ok: false, diagnostic };
+    if (!isDiskUnwritable(diagnostic)) return { ok: false, diagnostic };
     const other = (await readOrEmpty(path)).trim();
     if (other !== "" && (await isRunning(other)))
       return { ok: false, diagnostic: held(directory, other) };

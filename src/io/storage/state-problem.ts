@@ -35,7 +35,7 @@ const BY_ERRNO: Readonly<Record<string, readonly [StateProblemCode, string, stri
 };
 
 /** The disk is full or read-only, which the daemon tolerates for a while. */
-export function takesNothing({ code }: Diagnostic): boolean {
+export function isDiskUnwritable({ code }: Diagnostic): boolean {
   return code === "STATE_NO_SPACE" || code === "STATE_READ_ONLY";
 }
 

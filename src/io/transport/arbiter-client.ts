@@ -49,7 +49,7 @@ export class ArbiterClient {
       const timer = setTimeout(() => done({ kind: "failed", detail: "no answer" }), GIVE_UP_MS);
       timer.unref();
       this.#pending.set(token, done);
-      const { host, port } = splitPlace(place);
+      const { host, port } = splitHostPort(place);
       this.#open(host).send(frame, port, host, (error) => {
         if (error !== null) done({ kind: "failed", detail: error.message });
       });
@@ -86,7 +86,7 @@ export class ArbiterClient {
 }
 
 /** Splits `ADDRESS:PORT` or `[ADDRESS]:PORT`. */
-export function splitPlace(place: string): { readonly host: string; readonly port: number } {
+export function splitHostPort(place: string): { readonly host: string; readonly port: number } {
   const at = place.lastIndexOf(":");
   return { host: place.slice(0, at).replace(/^\[|\]$/g, ""), port: Number(place.slice(at + 1)) };
 }
