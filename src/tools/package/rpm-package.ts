@@ -58,8 +58,8 @@ License: ${[...licenses].join(" and ")}
 AutoReqProv: no
 Requires: /bin/sh, coreutils, grep, systemd >= 239, iproute
 Requires: libc.so.6(GLIBC_2.28)(64bit), libstdc++.so.6()(64bit), libgcc_s.so.1()(64bit)
-Recommends: iputils, perl-interpreter
-Suggests: resource-agents, fence-agents-all, nftables, conntrack-tools, ipvsadm
+Recommends: iputils, perl-interpreter, conntrack-tools
+Suggests: resource-agents, fence-agents-all, nftables, ipvsadm
 
 %description
 Keeps virtual IPs and services running on the healthy machines of a small
