@@ -26,17 +26,17 @@ import {
   workingServers,
 } from "./server-weights.ts";
 
-/** A slow start goes in so many steps. */
+/** The number of steps in a slow start. */
 const STEPS = 10;
 
 interface Server {
   readonly settings: ServerSettings;
   readonly health: ServerHealth;
   takenOut: TakenOut | undefined;
-  /** As people see it; it was judged last in this state. */
+  /** The reported state, as of the last call of `judge`. */
   state: ServerState;
   since: WallTime;
-  /** Since when it gets connections again; undefined: it gets its whole share. */
+  /** The beginning of its slow start; undefined if it gets its full share. */
   startedAt: Instant | undefined;
 }
 
@@ -46,7 +46,7 @@ export class BalancedService {
   readonly #servers: Map<string, Server>;
   #isReady = false;
   #hasQuorum = false;
-  /** As people were told; undefined: nothing yet. */
+  /** The last reported state; undefined before the first report. */
   #wasWorking: boolean | undefined;
   #standing: ServiceStanding | undefined;
   #forwarded: ForwardedService | undefined;
@@ -87,8 +87,8 @@ export class BalancedService {
   }
 
   /**
-   * How many servers work, or their weight, for who compares it with the quorum: within the hysteresis it is on the
-   * side where it was.
+   * The number or weight of the working servers. Within the hysteresis, it is clamped to its
+   * previous side of the quorum.
    */
   get strength(): number {
     const { quorum } = this.settings;
@@ -100,12 +100,12 @@ export class BalancedService {
     return workingServers(this.#balanced(0));
   }
 
-  /** What `strength` is if all servers work. */
+  /** The value of `strength` when all servers work. */
   get fullStrength(): number {
     return quorumStrength(this.settings, this.settings.servers);
   }
 
-  /** How much later another node may see the same, at most. */
+  /** The longest delay before another node sees the same change. */
   get patienceMs(): Millis {
     const spans = this.settings.servers.map(({ check }) => {
       return check === undefined ? 0 : check.intervalMs + check.timeoutMs;
@@ -113,7 +113,7 @@ export class BalancedService {
     return Math.max(0, ...spans) + 1_000;
   }
 
-  /** People have taken these out; true: something is new. */
+  /** Applies the drain and disable overrides; returns true if any changed. */
   takeOut(servers: ReadonlyMap<string, TakenOut>): boolean {
     let isNew = false;
     for (const [name, server] of this.#servers) {
@@ -128,13 +128,13 @@ export class BalancedService {
     return this.#servers.get(name)?.health.state !== "unknown";
   }
 
-  /** How soon to ask a server again, as long as it is not clear whether it is down. */
+  /** The check interval for a suspected server. */
   retryMs(name: string): Millis | undefined {
     const { health, settings } = this.#servers.get(name) ?? {};
     return health?.state === "suspected" ? settings?.check?.retryMs : undefined;
   }
 
-  /** Counts the result of a check; true: something is new. */
+  /** Counts the result of a check; returns true if the state or its reason changed. */
   take(name: string, result: CheckResult): boolean {
     const { health, settings } = this.#servers.get(name) ?? {};
     if (health === undefined || settings?.check === undefined) return false;
@@ -155,7 +155,7 @@ export class BalancedService {
       const isBack = state === "up" && before !== "suspected" && wasReady;
       if (isBack) server.startedAt = now;
       else if (state !== "up" && state !== "suspected") server.startedAt = undefined;
-      // The override of a person is recorded elsewhere, and a first success is not worth a line.
+      // Overrides are recorded elsewhere, and a first success is not worth logging.
       const isExpected = state === "up" && (before === "unknown" || before === "maintenance");
       if (state !== "maintenance" && !isExpected) news.push(this.#changeNews(server));
     }
@@ -189,7 +189,7 @@ export class BalancedService {
     return [toldFact(level, "service", fact, { service, working, quorum })];
   }
 
-  /** When a server that starts slowly gets more; undefined: none does. */
+  /** The time of the next slow-start step, if any. */
   nextStep(now: Instant): Instant | undefined {
     const stepMs = this.settings.slowStartMs / STEPS;
     const next = [...this.#servers.values()].flatMap(({ startedAt }) => {
@@ -208,7 +208,7 @@ export class BalancedService {
     return this.#forwarded!;
   }
 
-  /** The server of last resort gets the connections. */
+  /** The sorry server gets the connections. */
   get #isSorry(): boolean {
     return this.settings.sorry !== undefined && this.isReady && !this.#hasQuorum;
   }

@@ -15,9 +15,9 @@ export type TakenOut = "drain" | "disable";
 export type BalancerInput =
   | Tick
   | { readonly kind: "configure"; readonly services: readonly ServiceSettings[] }
-  /** What people have taken out, by `serverId`: all of it. */
+  /** All drained and disabled servers, by `serverId`. */
   | { readonly kind: "taken-out"; readonly servers: ReadonlyMap<string, TakenOut> }
-  /** An address may have come or gone: that decides which numbers are withheld. */
+  /** An address may have started or stopped here, which affects which reports are delayed. */
   | { readonly kind: "resources-changed" }
   /** How the kernel of this node carries out the table. */
   | { readonly kind: "forwarding"; readonly services: readonly ServiceForwarding[] }
@@ -30,7 +30,7 @@ export type BalancerInput =
 
 export interface CheckResult {
   readonly ok: boolean;
-  /** Why not, in a few words: `connection refused`. */
+  /** A short reason for the failure: `connection refused`. */
   readonly detail?: string;
   /** It refuses connections, so clients sent there fail at once. */
   readonly isRefused?: true;
@@ -38,7 +38,7 @@ export interface CheckResult {
 
 /** One check of one server. */
 export interface CheckRun {
-  /** The server among all others: `serverId`. */
+  /** The server's `serverId`. */
   readonly id: string;
   readonly runId: number;
   readonly check: ServerCheck;

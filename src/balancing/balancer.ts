@@ -32,7 +32,7 @@ interface KnownServer {
 /** Servers of several services that share one check. The first one gives it its id. */
 type CheckGroup = [KnownServer, ...KnownServer[]];
 
-/** `textHash` gives one of so many numbers. */
+/** The number of values of `textHash`. */
 const HASHES = 2 ** 32;
 
 /** The longest pause between the first checks of two servers. */
@@ -192,7 +192,7 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
     if (check === undefined) return [];
     const balanced = this.#services.get(service)!;
     const isFirst = !balanced.isChecked(name);
-    // After the first check each server finds its own place in the interval, on every node another one.
+    // After the first check, spread the servers over the interval, differently on each node.
     const wait = isFirst ? 0.5 + textHash(`${this.#options.self} ${id}`) / HASHES / 2 : 1;
     this.#timers.set(id, now + check.intervalMs * wait);
     if (this.#runs.has(id)) return [];

@@ -6,17 +6,18 @@ interface ReachFacts {
   readonly isHolder: boolean;
   /** How many servers there are, or their weight. */
   readonly of: number;
-  /** By how much later another node may see the same, at most. */
+  /** The longest delay before another node sees the same change. */
   readonly patienceMs: Millis;
 }
 
 /**
- * When this node reports how many servers of a service it reaches. The address is placed by these numbers.
+ * Decides when this node reports how many servers of a service it reaches. These counts determine
+ * where the address runs.
  *
- * All nodes see that a server has failed, but not at the same moment. If each reported it at once, the address would
- * move to a node that has only not noticed yet. So a number that favours a move is reported only after the others
- * have had time to see the same: the holder of the address delays the report that it reaches fewer, and the
- * others delay the report that they reach more.
+ * Nodes notice a failed server at different times. With immediate reports, the address would move
+ * to a node that merely has not noticed yet. A count that favours a move is therefore delayed until
+ * the others have had time to see the same: the holder delays decreases, and other nodes delay
+ * increases.
  */
 export class ReachReports {
   readonly #told = new Map<string, number>();

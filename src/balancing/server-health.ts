@@ -21,7 +21,7 @@ export class ServerHealth {
   /** Equal results in a row, the last one included. */
   #inRow = 0;
   #lastOk: boolean | undefined;
-  /** Why the last check failed; undefined: it did not. */
+  /** The reason why the last check failed, if it did. */
   detail: string | undefined;
   /** The last check was refused: nothing listens on the port. */
   isRefused = false;
@@ -47,7 +47,7 @@ export class ServerHealth {
     return this.#state;
   }
 
-  /** Counts one result; true if the state is another one now. */
+  /** Counts one result; returns true if the state changed. */
   take(
     { rise, fall }: Pick<ServerCheck, "rise" | "fall">,
     { ok, detail, isRefused }: CheckResult,

@@ -6,32 +6,32 @@ import {
 } from "../model/network/forwarding.ts";
 import type { ServerState } from "../model/network/service-health.ts";
 
-/** What counts for a server's share. */
+/** The inputs to a server's share. */
 export interface BalancedServer {
   readonly settings: ServerSettings;
   readonly state: ServerState;
-  /** Taken out by hand, and its connections may end. */
+  /** An operator drained it, so its connections may finish. */
   readonly isDraining: boolean;
   /** It refused the last connection. */
   readonly isRefused: boolean;
-  /** Which part of its share it gets: less than 1 while it starts slowly. */
+  /** The fraction of its share that it gets; less than 1 during a slow start. */
   readonly part: number;
 }
 
-/** The name that the server of last resort has in tables; no other has it. */
+/** The reserved name of the sorry server in forwarding tables. */
 const SORRY = "sorry";
 
 /** Weights are whole numbers: during a slow start, all weights are multiplied by this. */
 const STEPS = 10;
 
-/** Those that work and get connections; with fewer than its quorum, a service does not work. */
+/** The servers that count towards quorum: they work and have a weight. */
 export function workingServers(servers: readonly BalancedServer[]): ServerSettings[] {
   return servers
     .filter((each) => works(each) && each.settings.weight > 0)
     .map(({ settings }) => settings);
 }
 
-/** With a hysteresis it depends on what was before (`update_quorum_state` in keepalived's ipwrapper.c). */
+/** With hysteresis, the result depends on the previous one (`update_quorum_state` in keepalived's ipwrapper.c). */
 export function hasQuorum(
   { quorum, quorumWeight: { hysteresis } = { hysteresis: 0 } }: ServiceSettings,
   strength: number,
@@ -45,15 +45,15 @@ function works({ state }: BalancedServer): boolean {
 }
 
 /**
- * What the kernel is to do for a service.
+ * Builds the forwarding entry of a service.
  *
- * 1. Servers that are down, disabled or not checked yet get nothing at all.
- * 2. A server that is drained keeps its connections.
- * 3. So does one that is suspected, as long as the others have half of all weight: with less they
- *    would fail one after the other, overloaded with the connections of the suspected ones. A server that
- *    refuses connections cannot help: it gets them only if all servers refuse them.
- *    Clients that have a server of their own stay with a suspected one, too: elsewhere their session would be lost.
- * 4. Below the quorum (`isSorry`) the server of last resort gets all new connections.
+ * 1. Servers that are down, disabled or unchecked get no traffic.
+ * 2. A drained server keeps its connections, and gets no new ones.
+ * 3. So does a suspected server, provided that the others have at least half of the total weight;
+ *    otherwise they would be overloaded and fail in turn. A server that refuses connections gets
+ *    them only if all servers do. Clients with affinity stay with a suspected server, which has
+ *    their sessions.
+ * 4. Below quorum (`isSorry`), the sorry server gets all new connections.
  */
 export function forwardedService(
   { sorry, ...service }: ServiceSettings,
@@ -84,7 +84,7 @@ export function pausedService(service: ServiceSettings): ForwardedService {
   return { ...forwardedService(service, [], false), servers, isPaused: true };
 }
 
-/** The weight of each server as it is now, for people: on the scale of the definition. */
+/** The current weights for display, on the scale of the definition. */
 export function shownShares(
   service: Pick<ForwardedService, "persistence" | "scheduler">,
   servers: readonly BalancedServer[],
@@ -97,7 +97,7 @@ function scaleOf(servers: readonly BalancedServer[]): number {
   return servers.some(({ state, part }) => state === "up" && part < 1) ? STEPS : 1;
 }
 
-/** The weight of each server as it is now, in whole numbers. */
+/** The current weights, as integers. */
 function sharesOf(
   service: Pick<ForwardedService, "persistence" | "scheduler">,
   servers: readonly BalancedServer[],

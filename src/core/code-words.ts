@@ -1,9 +1,9 @@
-/** A sentence for every code of a reason: adding a code without one does not compile. */
+/** Maps every code to its sentence, so that a missing code is a compile error. */
 export type Words<R extends { readonly code: string }> = {
   readonly [C in R["code"]]: (reason: Extract<R, { readonly code: C }>) => string;
 };
 
-/** The sentence of a reason; undefined: a newer release gave it, and this one does not know it. */
+/** Formats a reason. Returns undefined for a code from a newer release. */
 export function wordsFrom<R extends { readonly code: string }>(
   table: Words<R>,
   reason: R,

@@ -1,4 +1,4 @@
-/** A date and time of day as written, before anybody asks for the zone. */
+/** A date and time as written, before a time zone is applied. */
 export interface WrittenDateTime {
   readonly year: number;
   /** From 0. */
@@ -14,8 +14,8 @@ export interface WrittenDateTime {
 const TIME = /^(\d{1,2})(?::?(\d{2}))?(?::?(\d{2}))?(?:[.,]\d+)?\s*(Z|[+-]\d{2}(?::?\d{2})?)?$/i;
 
 /**
- * Reads a date with or without a time as Pacemaker does (ISO 8601: calendar, ordinal and week
- * dates); undefined where it is none, or where the calendar has no such day.
+ * Parses a date with an optional time as Pacemaker does (ISO 8601 calendar, ordinal and week
+ * dates). Returns undefined for malformed or nonexistent dates.
  */
 export function readDateTime(text: string): WrittenDateTime | undefined {
   const [, dateText, timeText] = /^([^T\s]+)(?:[T\s]\s*(.+))?$/i.exec(text.trim()) ?? [];
@@ -75,7 +75,7 @@ export function daysInMonth(year: number, month: number): number {
 
 const LIKE = "like 2026-12-31 or 2026-12-31T08:00Z";
 
-/** What is wrong with a text that looks like a date but is not one, and what may have been meant. */
+/** Explains why a date is invalid, and suggests a correction. */
 export function dateProblem(text: string): { problem: string; hint: string } | undefined {
   const read = readDateTime(text);
   if (read !== undefined) return oddity(text, read);
@@ -91,7 +91,7 @@ export function dateProblem(text: string): { problem: string; hint: string } | u
   return { problem: `${text} is not a date with a time of day`, hint: LIKE };
 }
 
-/** What can be read, but as another day or hour than the one that is written. */
+/** Detects dates that parse, but overflow into another day or hour. */
 function oddity(text: string, read: WrittenDateTime): ReturnType<typeof dateProblem> {
   const { hour, minute, second, offset = 0 } = read;
   if (hour === 24 && minute + second > 0) {
@@ -110,7 +110,7 @@ function oddity(text: string, read: WrittenDateTime): ReturnType<typeof dateProb
   return { problem: `there is no date ${text}: ${year} has 52 weeks`, hint: "W52 is the last" };
 }
 
-/** The date as it has to be written, where it was written in a way that only means one. */
+/** Converts an unambiguous date in another notation to ISO 8601. */
 export function respelledDate(text: string): string | undefined {
   const parts = /^(\d{4})([-/.])(\d{1,2})\2(\d{1,2})(.*)$/.exec(text.trim());
   const dotted = /^(\d{1,2})\.(\d{1,2})\.(\d{4})(.*)$/.exec(text.trim());

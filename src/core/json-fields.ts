@@ -1,7 +1,7 @@
 /**
- * Checks of what comes as JSON from a disk or a peer. A schema library would read as well, but zod takes
- * 150 ms of processor time to load, at each start of the command too, and 8 MB in every package; and here
- * nobody reads a list of issues.
+ * Validators for JSON from disk or from a peer. zod is not used: it takes 150 ms of CPU time to
+ * load at every start, including the CLI's, and adds 8 MB to each package. Its detailed errors are
+ * not needed here.
  */
 export type Fields = Readonly<Record<string, unknown>>;
 export type Check = (value: unknown) => boolean;
@@ -18,7 +18,7 @@ export function isFlag(value: unknown): value is boolean {
   return typeof value === "boolean";
 }
 
-/** Zero or more, whole. */
+/** A non-negative integer. */
 export function isCount(value: unknown): value is number {
   return isInteger(value) && value >= 0;
 }

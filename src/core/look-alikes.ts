@@ -1,4 +1,4 @@
-/** A character that looks like another one, or like none, and what to say of it. */
+/** A character that resembles an ASCII character or is invisible. */
 export interface LookAlike {
   readonly kind:
     | "space"
@@ -8,7 +8,7 @@ export interface LookAlike {
     | "wide"
     | "letter"
     | "symbol"
-    /** Of its own right, and so only an explanation of what is wrong anyway. */
+    /** A legitimate character, reported only to explain another error. */
     | "sign";
   readonly name: string;
   /** The ASCII characters that were most likely meant; empty: none. */
@@ -28,7 +28,7 @@ const LETTERS: ReadonlyMap<string, string> = new Map(
   ),
 );
 
-/** Latin letters of their own right, which a Turkish keyboard puts in place of i, say. */
+/** Legitimate Latin letters, such as the dotless i of a Turkish keyboard. */
 const SIGNS: ReadonlyMap<string, string> = new Map([
   ["ı", "i"],
   ["ȷ", "j"],
@@ -49,7 +49,7 @@ const KINDS: readonly (readonly [pattern: RegExp, LookAlike])[] = [
     /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/,
     { kind: "invisible", name: "an invisible mark of the writing direction", meant: "" },
   ],
-  // What has no shape of its own: joiners, fillers, variation selectors, tags.
+  // Characters without a glyph: joiners, fillers, variation selectors and tags.
   [
     /[\p{Default_Ignorable_Code_Point}\u0080-\u009f\ufff9-\ufffb]/u,
     { kind: "invisible", name: "an invisible character", meant: "" },
@@ -75,7 +75,7 @@ const KINDS: readonly (readonly [pattern: RegExp, LookAlike])[] = [
   ],
 ];
 
-/** What looks like ASCII and is not; undefined for all that is a letter or sign of its own. */
+/** Classifies a non-ASCII character; undefined if it cannot be mistaken for ASCII. */
 export function lookAlike(character: string): LookAlike | undefined {
   if (character < "\x80") return undefined;
   if (known.has(character)) return known.get(character);
@@ -85,7 +85,7 @@ export function lookAlike(character: string): LookAlike | undefined {
   return found;
 }
 
-/** A text in Chinese has a few thousand different ones, each met often. */
+/** A cache. Chinese text repeats a few thousand distinct characters. */
 const known = new Map<string, LookAlike | undefined>();
 const KNOWN_MAX = 20_000;
 
@@ -104,13 +104,13 @@ function find(character: string): LookAlike | undefined {
     const name = isWide ? "a full-width character" : "a digit of another script";
     return { kind: isWide ? "wide" : "symbol", name, meant: digitOf(character) };
   }
-  // Unicode's own table of what is the same but for its looks (UAX #15): full-width, ligatures, ² …
+  // Compatibility equivalents (UAX #15), such as full-width forms, ligatures and ².
   const plain = character.normalize("NFKC");
   if (!/^[\x21-\x7e]+$/.test(plain)) return undefined;
   if (/[\uff01-\uff5e]/.test(character)) {
     return { kind: "wide", name: "a full-width character", meant: plain };
   }
-  // Ligatures, dots and letters of formulas count as plain text; the 2 of CO₂ is meant.
+  // Ligatures, dots and mathematical letters pass for plain text; the 2 of CO₂ is intentional.
   const isHidden = /[\ufb00-\ufb06\u2024\u2025\u{1d400}-\u{1d7ff}]/u.test(character);
   return { kind: isHidden ? "symbol" : "sign", name: "a typographic character", meant: plain };
 }
@@ -130,14 +130,14 @@ function digitOf(character: string): string {
   return String(value);
 }
 
-/** `a no-break space (U+00A0)`; with the character itself where there is something to see. */
+/** For example `a no-break space (U+00A0)`. A visible character is also shown itself. */
 export function nameCharacter({ kind, name }: LookAlike, character: string): string {
   const code = `U+${character.codePointAt(0)!.toString(16).toUpperCase().padStart(4, "0")}`;
   const isVisible = kind !== "space" && kind !== "invisible";
   return isVisible ? `${name} ${character} (${code})` : `${name} (${code})`;
 }
 
-/** The first character of a text that looks like another, and its place from 1. */
+/** The first look-alike character in a text, and its 1-based position. */
 export function firstLookAlike(text: string): { name: string; place: number } | undefined {
   for (const [index, character] of [...text].entries()) {
     const found = lookAlike(character);

@@ -14,6 +14,6 @@ export interface Machine<Input, Output> {
 /** The input by which time passes: expired timers are handled, nothing else. */
 export interface Tick {
   readonly kind: "tick";
-  /** What peers said until then has been handed over; default: until now. */
+  /** All peer events up to this time have been delivered; by default, now. */
   readonly heardUntil?: Instant;
 }

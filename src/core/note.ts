@@ -1,14 +1,14 @@
 /**
- * Levels by their consequence for the operator: `error` needs a person, `warn` may soon need one,
- * `info` is what a person asks for after an incident, `debug` is for us.
+ * `error` needs an operator, `warn` may soon need one, `info` helps to analyse an incident, and
+ * `debug` is for developers.
  */
 export type NoteLevel = "error" | "warn" | "info" | "debug";
 
-/** Something worth telling. Becomes one log line, and one line of a scenario's output. */
+/** A log event. It also becomes one line of a scenario's output. */
 export interface Note {
   readonly kind: "note";
   readonly level: NoteLevel;
-  /** A stable code in kebab-case, such as `peer-lost`: what people search their logs for. */
+  /** A stable, searchable code in kebab-case, such as `peer-lost`. */
   readonly event: string;
   /** One plain sentence. */
   readonly message: string;

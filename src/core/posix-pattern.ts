@@ -1,18 +1,19 @@
 /**
- * POSIX extended regular expressions (IEEE 1003.1 §9.4), which is what Pacemaker takes resource and
- * node patterns for, by translation to our own. What POSIX leaves open is as in glibc, where
- * somebody may rely on it (`\w`, `\<`, back references, a lone parenthesis); the rest is refused.
- * One thing differs: of several ways to match POSIX takes the longest, we take the first
- * alternative. Whether a text matches is the same; what its parts are (`%1`) may differ.
+ * A POSIX extended regular expression (IEEE 1003.1 §9.4), the syntax of Pacemaker's resource and
+ * node patterns, translated to a RegExp. Constructs that POSIX leaves undefined follow glibc where
+ * users may rely on them (`\w`, `\<`, back references, a lone parenthesis); the rest are rejected.
+ *
+ * POSIX picks the longest alternative, while a RegExp picks the first. The same texts match, but
+ * submatches (`%1`) may differ.
  */
 export type Pattern = { readonly expression: RegExp } | { readonly problem: string };
 
-/** Longer than any pattern for names; keeps what is nested in bounds, too. */
+/** Longer than any pattern for names. This also limits the nesting depth. */
 const LENGTH_MAX = 1024;
 /** RE_DUP_MAX of glibc. */
 const REPEAT_MAX = 32_767;
 
-/** Reads a pattern; a bad one has a problem, and nothing is thrown. */
+/** Compiles a pattern. An invalid one yields a `problem` instead of an exception. */
 export function compilePattern(text: string): Pattern {
   if (text.length > LENGTH_MAX) return { problem: `longer than ${LENGTH_MAX} characters` };
   try {
@@ -26,7 +27,7 @@ export function compilePattern(text: string): Pattern {
 /** Internal: ends a translation; caught in compilePattern. */
 class PatternProblem extends Error {}
 
-/** What each class has in the C locale, to stand between brackets. */
+/** The members of each character class in the C locale, in bracket syntax. */
 const CLASSES: Readonly<Record<string, string>> = {
   alnum: "A-Za-z0-9",
   alpha: "A-Za-z",
@@ -42,7 +43,7 @@ const CLASSES: Readonly<Record<string, string>> = {
   xdigit: "0-9A-Fa-f",
 };
 
-/** Escapes of GNU, most of them ours as well. */
+/** GNU escapes and their RegExp equivalents. */
 const ESCAPES: Readonly<Record<string, string>> = {
   w: "\\w",
   W: "\\W",
@@ -59,12 +60,12 @@ const ESCAPES: Readonly<Record<string, string>> = {
 class Translation {
   readonly #text: readonly string[];
   #at = 0;
-  /** The translation so far, in parts: a repetition is of the last one. */
+  /** The translation so far. A repetition applies to the last part. */
   readonly #parts: string[] = [];
   /** The open groups: their numbers, and where they begin among the parts. */
   readonly #open: { readonly number: number; readonly start: number }[] = [];
   readonly #closed = new Set<number>();
-  /** The last part can be repeated; and it is already. */
+  /** Whether the last part can be repeated, and whether it already is. */
   #repeatable = false;
   #repeated = false;
 
@@ -96,7 +97,7 @@ class Translation {
     this.#repeated = false;
   }
 
-  /** Something that cannot be repeated. */
+  /** Adds a part that cannot be repeated. */
   #fixed(part: string): void {
     this.#parts.push(part);
     this.#repeatable = false;
@@ -139,7 +140,7 @@ class Translation {
     this.#repeated = true;
   }
 
-  /** What follows a `{`. */
+  /** Parses the text after `{`. */
   #interval(): string {
     const end = this.#text.indexOf("}", this.#at);
     const text = end < 0 ? "" : this.#text.slice(this.#at, end).join("");
@@ -154,7 +155,7 @@ class Translation {
     return `{${low === "" ? "0" : low}${comma}${high}}`;
   }
 
-  /** What follows a `[`: a backslash means itself there, a `]` does where it is the first. */
+  /** Parses the text after `[`. A backslash and a leading `]` are literal there. */
   #bracket(): string {
     const negated = this.#text[this.#at] === "^";
     if (negated) this.#at++;
@@ -185,7 +186,7 @@ class Translation {
     return { source: quotedMember(char), char };
   }
 
-  /** `[:alpha:]`, and `[.-.]` and `[=a=]` of single characters: no locale has more here. */
+  /** Parses `[:alpha:]`, `[.-.]` or `[=a=]`. The C locale has no multi-character elements. */
   #named(kind: string): Member {
     const start = this.#at + 1;
     let end = start;
@@ -200,7 +201,7 @@ class Translation {
   }
 }
 
-/** Of a bracket expression: a class, or the one character that it is. */
+/** A member of a bracket expression: a class or a single character. */
 interface Member {
   readonly source: string;
   readonly char?: string;
@@ -216,12 +217,12 @@ function range(start: Member, end: Member): string {
   return `${start.source}-${end.source}`;
 }
 
-/** The character as itself, outside of brackets. */
+/** Escapes a character outside brackets. */
 function quoted(char: string): string {
   return /[\^$\\.*+?()[\]{}|/]/.test(char) ? `\\${char}` : char;
 }
 
-/** The character as itself, between brackets. */
+/** Escapes a character inside brackets. */
 function quotedMember(char: string): string {
   return char === "-" ? "\\-" : quoted(char);
 }

@@ -1,7 +1,7 @@
-/** Longer paths do not fit into a Unix socket's address: unix(7), sun_path, with the zero at its end. */
+/** The size of sun_path without its terminating NUL; see unix(7). */
 export const SOCKET_PATH_MAX = 107;
 
-/** Too long, Node.js binds the beginning of it: another file. */
+/** Node.js silently truncates a longer path, and so binds a different file. */
 export function fitsSocket(path: string): boolean {
   return new TextEncoder().encode(path).length <= SOCKET_PATH_MAX;
 }

@@ -1,7 +1,7 @@
-/** Words longer than this are no typing mistakes of a keyword. */
+/** Longer words are not treated as misspelled keywords. */
 const WORD_LENGTH_MAX = 64;
 
-/** How many insertions, removals, replacements and swaps of neighbours lead from a to b. */
+/** The number of insertions, deletions, substitutions and adjacent swaps that turn a into b. */
 export function editDistance(a: string, b: string): number {
   let before: number[] = [];
   let previous = Array.from({ length: b.length + 1 }, (_, column) => column);
@@ -46,7 +46,7 @@ export function closest(word: string, candidates: Iterable<string>): string | un
   return best;
 }
 
-/** "did you mean …?", or the list of what there is where that is short, or what else is given. */
+/** Suggests the closest known word. Failing that, lists the known words if there are few, or returns `otherwise`. */
 export function didYouMean(word: string, known: readonly string[]): string | undefined;
 export function didYouMean(word: string, known: readonly string[], otherwise: string): string;
 export function didYouMean(word: string, known: readonly string[], otherwise?: string) {
@@ -56,7 +56,7 @@ export function didYouMean(word: string, known: readonly string[], otherwise?: s
   return `known here: ${known.join(", ")}`;
 }
 
-/** Case and the choice between hyphen and underscore are no difference worth a point. */
+/** Ignores case, and the difference between hyphen and underscore. */
 function normalize(word: string): string {
   return word.toLowerCase().replaceAll("_", "-");
 }

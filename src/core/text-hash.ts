@@ -1,4 +1,4 @@
-/** FNV-1a in 32 bits: spreads texts evenly, the same way everywhere. No protection against who chooses them. */
+/** 32-bit FNV-1a. It is uniform and portable, but not safe against chosen input. */
 export function textHash(text: string): number {
   let hash = 0x811c9dc5;
   for (const byte of new TextEncoder().encode(text)) hash = Math.imul(hash ^ byte, 0x01000193);

@@ -10,10 +10,10 @@ export function earliest(times: Iterable<Instant | undefined>): Instant | undefi
 /** A table of named timers. The driver keeps one real timer for `next()`. */
 export class Timers<Name extends string = string> {
   readonly #deadlines = new Map<Name, Instant>();
-  /** Asked for after every step, of every table: computed once for each change. */
+  /** Cached, because the driver asks every table after every step. */
   #next: Instant | undefined;
   #hasChanged = false;
-  /** Called at the first change since `next()` was asked. */
+  /** Called on the first change after a call of `next()`. */
   onChange: (() => void) | undefined;
 
   /** Arms the timer, replacing an earlier deadline of the same name. */

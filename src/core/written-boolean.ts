@@ -1,7 +1,7 @@
 const TRUE = /^(true|yes|on|y|1)$/i;
 const FALSE = /^(false|no|off|n|0)$/i;
 
-/** Pacemaker's booleans; yes and on are meant as they are read. Undefined where the text is neither. */
+/** Parses one of Pacemaker's boolean spellings; undefined for other text. */
 export function parseBoolean(text: string | undefined): boolean | undefined {
   if (text === undefined) return undefined;
   if (TRUE.test(text)) return true;

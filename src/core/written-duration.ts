@@ -15,7 +15,7 @@ const UNIT_MS: ReadonlyMap<string, number> = new Map([
   ["hr", 3_600_000],
 ]);
 
-/** More that people write. */
+/** Units that Pacemaker does not accept. */
 const MORE_UNITS_MS: ReadonlyMap<string, number> = new Map([
   ["second", 1000],
   ["minute", 60_000],
@@ -31,7 +31,7 @@ const MORE_UNITS_MS: ReadonlyMap<string, number> = new Map([
 
 /** Both signs for micro are escaped: a bundle that is all ASCII loads faster. */
 const SIMPLE = /^(\d+|\d*\.\d+)\s*([a-z\u00b5\u03bc]*)$/;
-/** `1h30m`, as many programs write it. */
+/** Compound durations such as `1h30m`. */
 const PARTS = /^(?:\d+(?:\.\d+)?\s*[a-z]+\s*){2,7}$/;
 const ISO = /^P(?:(\d+)W|(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?)$/;
 
@@ -39,8 +39,8 @@ export const DURATION_HINT =
   "write a number and a unit: 100ms, 0.5s, 10s, 5min, 1h, 2d (or ISO 8601: PT10S)";
 
 /**
- * Reads a duration as people write it. ISO 8601 durations up to weeks: months and years have no
- * fixed length. Undefined if it is not a duration.
+ * Parses a duration; undefined if it is invalid. ISO 8601 units are accepted up to weeks, since
+ * months and years have no fixed length.
  */
 export function parseDuration(text: string): Millis | undefined {
   const written = text.trim().toLowerCase();
@@ -49,7 +49,7 @@ export function parseDuration(text: string): Millis | undefined {
   if (simple) {
     const unit = simple[2]!;
     const scale = UNIT_MS.get(unit) ?? MORE_UNITS_MS.get(unit.replace(/(?<=..)s$/, ""));
-    // To the microsecond: 0.3 * 1000 is no whole number to a computer.
+    // Round to microseconds to remove floating-point error.
     return scale === undefined ? undefined : Math.round(Number(simple[1]) * scale * 1000) / 1000;
   }
   const iso = ISO.exec(text.trim().toUpperCase());
@@ -59,7 +59,7 @@ export function parseDuration(text: string): Millis | undefined {
   return ((wholeHours * 60 + minutes!) * 60 + seconds!) * 1000;
 }
 
-/** From the largest unit to the smallest: `5s 1h` is a slip. */
+/** Units must be in descending order: `5s 1h` is probably a mistake. */
 function sumOfParts(text: string): Millis | undefined {
   let sum = 0;
   let last = Number.POSITIVE_INFINITY;
@@ -73,8 +73,8 @@ function sumOfParts(text: string): Millis | undefined {
 }
 
 /**
- * The text, or the same duration in a form that Pacemaker knows, too: the policy engine reads
- * durations by Pacemaker's rules, in which there are no fractions.
+ * Converts a duration to Pacemaker's syntax if necessary. The policy engine uses that syntax, which
+ * has no fractions.
  */
 export function plainDuration(text: string): string | undefined {
   const ms = parseDuration(text);

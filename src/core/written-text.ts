@@ -1,7 +1,6 @@
 /**
- * The text of a small file that somebody may have saved on another system: UTF-8, or what its
- * byte-order mark names (Unicode Standard, section 23.8), which is none of the text. Undefined where
- * it is neither.
+ * Decodes a small file as UTF-8, or in the encoding of its byte-order mark (Unicode Standard,
+ * section 23.8), which is removed. Returns undefined if the bytes are invalid.
  */
 export function decodeWritten(bytes: Uint8Array): string | undefined {
   const [first, second] = bytes;

@@ -66,7 +66,7 @@ export class DeviceProbe {
     return true;
   }
 
-  /** A call has given way to a fencing: its device has neither answered nor failed. */
+  /** Drops a call that a fencing preempted. It counts as neither an answer nor a failure. */
   drop(runId: number): void {
     this.#waiting.delete(runId);
   }
@@ -76,7 +76,7 @@ export class DeviceProbe {
     this.#waiting.set(runId, { use, lists });
   }
 
-  /** Past its time: what has not answered by now has failed. */
+  /** After the deadline, fails the devices that have not answered. */
   expired(now: Instant): boolean {
     if (this.isOver || now < this.#until) return false;
     for (const [runId, { use }] of this.#waiting) {

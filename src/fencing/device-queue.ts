@@ -2,7 +2,7 @@ import type { Instant } from "../core/units.ts";
 import { actionLimit, type DeviceUse, isOnTarget, namesOf, runTimeout } from "./device-use.ts";
 import type { DeviceAction, DeviceCommand, FencerOutput } from "./fence-types.ts";
 
-/** What a call is for: fencing goes before a question, and that before a routine check. */
+/** The priority of a call, highest first: fencing, a status query, a routine check. */
 export type Urgency = "fence" | "ask" | "check";
 
 interface Call {
@@ -16,9 +16,9 @@ interface Call {
 const RANK: Readonly<Record<Urgency, number>> = { fence: 0, ask: 1, check: 2 };
 
 /**
- * Calls of devices, no more at once on each than its `action-limit` (Pacemaker's pcmk_action_limit):
- * many controllers serve one session only. What is above waits, fencing first. A routine check gives
- * way to fencing at once. Run ids are never used twice.
+ * Limits the concurrent calls of each device to its `action-limit` (Pacemaker's pcmk_action_limit),
+ * since many controllers allow only one session. Other calls wait in order of urgency, and fencing
+ * preempts a routine check. Run ids are never reused.
  */
 export class DeviceQueue {
   readonly #emit: (output: FencerOutput) => void;
@@ -32,7 +32,7 @@ export class DeviceQueue {
     this.#onDisplaced = onDisplaced;
   }
 
-  /** Runs the device as soon as it is free; the answer comes under the run id. */
+  /** Queues a call, and returns the run id that its result will carry. */
   call(
     now: Instant,
     use: DeviceUse,
@@ -49,14 +49,14 @@ export class DeviceQueue {
     return call.runId;
   }
 
-  /** Nobody waits for that call any more. */
+  /** Cancels a queued or running call. */
   kill(now: Instant, runId: number): void {
     this.#waiting = this.#waiting.filter((call) => call.runId !== runId);
     if (this.#running.delete(runId)) this.#emit({ kind: "kill-device", runId });
     this.#startNext(now);
   }
 
-  /** It was answered: its place is free. */
+  /** Frees the slot of a finished call. */
   done(now: Instant, runId: number): void {
     this.#running.delete(runId);
     this.#startNext(now);

@@ -29,19 +29,20 @@ type Step = "check" | "first-look" | "order" | "look";
 
 const PAUSE_MS: Millis = 1_000;
 
-/** So often the state is looked at before the order is given once more. */
+/** The number of status polls after which the order is repeated. */
 const LOOKS_PER_ORDER = 20;
 
 /**
- * Brings a node to a power state by one device.
+ * Brings a node to a power state with one device.
  *
- * Theory of operation: the order is given, then the state is looked at, whatever came of the order:
- * "already off" is an error with some controllers and a success for us. A controller that still says
- * "on" is asked again until the deadline, for some are late by many seconds. An order that fails is
- * repeated `retries` times; one that succeeded and cannot be verified is a failure. A device that
- * does not know the node by the definition (`host-check`) is asked first whether it can switch it.
- * With `looksFirst`, the order is given only if the device reports the opposite state, so that
- * a node that has power is not switched on again.
+ * The task gives the order and then polls the state, even if the order failed: some controllers
+ * report "already off" as an error. Polling continues until the deadline, since some controllers
+ * lag by many seconds. A failed order is repeated `retries` times. A successful order that cannot
+ * be verified is a failure.
+ *
+ * If the definition does not assign the node to the device (`host-check`), the device is first
+ * asked whether it can switch it. With `readsStateFirst`, the order is given only if the device
+ * reports the opposite state, so that a node that has power is not switched on again.
  */
 export class DeviceTask {
   #use: DeviceUse;
@@ -60,7 +61,7 @@ export class DeviceTask {
   #looks = 0;
   #blindLooks = 0;
   #said = "";
-  /** When the device itself said so. */
+  /** The time at which the device reported the goal state. */
   #verifiedAt: Instant | undefined;
   result: TaskResult | undefined;
 
@@ -106,12 +107,12 @@ export class DeviceTask {
     return true;
   }
 
-  /** What the device itself last said, it said before that time. */
+  /** Whether the device last confirmed the goal state before `time`. */
   isVerifiedBefore(time: Instant): boolean {
     return this.result?.ok === true && this.#verifiedAt !== undefined && this.#verifiedAt < time;
   }
 
-  /** Looks once more at what was verified; if it is not so any more, orders it again. */
+  /** Polls the state again, and repeats the order if it has changed. */
   lookAgain(now: Instant): void {
     this.result = undefined;
     this.#startVerifying(now);
@@ -171,7 +172,7 @@ export class DeviceTask {
     return isWait ? outcome.detail : "not verified: it cannot tell";
   }
 
-  /** Whether the device can switch the node, and under which name. */
+  /** Handles the host check, which says whether the device can switch the node, and by which plug. */
   #checked(now: Instant, outcome: DeviceOutcome): void {
     const { device, target } = this.#use;
     const check = hostCheckOf(device);
@@ -203,7 +204,7 @@ export class DeviceTask {
     else this.#retry(now);
   }
 
-  /** The node itself did it: what it sees of the device another one need not see. */
+  /** The target runs the order itself. Other nodes may see a different device state, so they cannot verify it. */
   #isTargetsWord(): boolean {
     return this.#goal === "on" && isOnTarget(this.#use.device);
   }
@@ -214,7 +215,7 @@ export class DeviceTask {
       this.#finish(true, `verified ${this.#goal}`);
       return;
     }
-    // As Pacemaker has it: an agent that knows no states answers for its orders itself.
+    // As in Pacemaker, an agent without a status action is trusted when it reports success.
     if (outcome.unsupported === true) {
       if (this.#ordered) this.#finish(true, this.#unverified(outcome));
       else this.#retry(now);

@@ -12,10 +12,10 @@ export interface DeviceUse {
   readonly plug: string | undefined;
 }
 
-/** A device that answers nothing for so long is asked again, or given up. */
+/** The default timeout of one device call. */
 const RUN_TIMEOUT_MS: Millis = 20_000;
 
-/** What most fence agents wait for a node to be off, or on (lib/fencing.py.py, `power_timeout`). */
+/** How long most fence agents wait for a power change (lib/fencing.py.py, `power_timeout`). */
 const POWER_TIMEOUT_MS: Millis = 20_000;
 
 const RETRIES = 2;
@@ -23,8 +23,8 @@ const RETRIES = 2;
 const CHECK_INTERVAL_MS: Millis = 3_600_000;
 
 /**
- * The levels for a node, in order: those of its topology, and without one each device that can
- * fence it as a level of its own, in the order of the definition.
+ * A node's topology levels, in order. Without a topology, each device that can fence the node is
+ * one level, in the order of the definition.
  */
 export function levelsFor(settings: FencingSettings, target: string): DeviceUse[][] {
   const levels = settings.topology.get(target);
@@ -41,7 +41,7 @@ export function levelsFor(settings: FencingSettings, target: string): DeviceUse[
   );
 }
 
-/** Of its levels, what gives a node power: a gate opens when the node joins, and not before. */
+/** A node's levels, reduced to power devices. Unfencing devices act only when the node joins. */
 export function powerLevels(settings: FencingSettings, target: string): DeviceUse[][] {
   const levels = levelsFor(settings, target).map((level) =>
     level.filter(({ device }) => givesPower(device) && flawOf(device) === undefined),
@@ -50,8 +50,8 @@ export function powerLevels(settings: FencingSettings, target: string): DeviceUs
 }
 
 /**
- * All devices that give a node its access back (Pacemaker's `provides: unfencing`), whether or not
- * its topology has them, as one level: a node that lacks the consent of one of them is not let in.
+ * All devices that unfence a node (Pacemaker's `provides: unfencing`), even outside its topology.
+ * They form one level, because all must succeed.
  */
 export function unfencingLevels(settings: FencingSettings, target: string): DeviceUse[][] {
   const found = new Map<string, DeviceUse>();
@@ -65,12 +65,12 @@ export function unfencingLevels(settings: FencingSettings, target: string): Devi
   return found.size === 0 ? [] : [[...found.values()]];
 }
 
-/** It cuts a node off from something shared, and must let it in again by `on` when it joins. */
+/** The device cuts a node off from a shared resource, and must unfence it with `on` when it joins. */
 export function providesUnfencing({ options }: FencingDevice): boolean {
   return options.get("provides") === "unfencing";
 }
 
-/** `on` is carried out by the node that is let in. */
+/** The node being unfenced runs `on` itself. */
 export function isOnTarget({ options }: FencingDevice): boolean {
   return options.get("on-target") === "true";
 }
@@ -79,15 +79,19 @@ function canFence(device: FencingDevice, target: string): boolean {
   return hostCheckOf(device) !== "given" || isGiven(device, target);
 }
 
-/** The definition itself says that the device is for that node. */
+/** Whether the definition assigns the node to the device. */
 function isGiven({ targets, options }: FencingDevice, target: string): boolean {
   return targets.includes(target) || plugOf(options.get("host-map") ?? "", target) !== undefined;
 }
 
 /**
- * How it is known which nodes a device can fence (Pacemaker's pcmk_host_check). `given`: by its
- * targets or host-map; `list`: the device is asked for what it can switch; `list-if-known`: the same,
- * and if it knows no list it is for all; `status`: for a node whose state it can tell; `none`: for all.
+ * How a device's targets are determined (Pacemaker's pcmk_host_check).
+ *
+ * - `given`: by its targets or host-map.
+ * - `list`: by its list action.
+ * - `list-if-known`: the same, but all nodes if it has no list action.
+ * - `status`: any node whose state it can report.
+ * - `none`: all nodes.
  */
 export function hostCheckOf(
   device: FencingDevice,
@@ -127,7 +131,7 @@ function durationOf(device: FencingDevice, name: string): Millis | undefined {
   return text === undefined ? undefined : parseDuration(text);
 }
 
-/** What its agent calls the action and the parameter with the node's name, where that is configured. */
+/** The configured names of the action and of the parameter that carries the node's name. */
 export function namesOf(
   { options }: FencingDevice,
   action: DeviceAction,
@@ -141,8 +145,8 @@ export function namesOf(
 }
 
 /**
- * How long one call may take. Of the device's whole time an agent of others may use all, for some need minutes
- * to switch; our own answer soon or never, and are better asked again.
+ * The timeout of one call. A third-party agent may use the device's whole budget, since some need
+ * minutes. The built-in agents answer quickly or not at all, so retrying them is better.
  */
 export function runTimeout(device: FencingDevice, action: DeviceAction): Millis {
   const said = saidTimeout(device, action);
@@ -154,7 +158,7 @@ export function runTimeout(device: FencingDevice, action: DeviceAction): Millis 
     : (budget ?? ownPatience(device, action));
 }
 
-/** A reboot is `off` and later `on` here, so options of a reboot hold for each of them. */
+/** A reboot consists of `off` and `on`, so the reboot timeout applies to each. */
 function saidTimeout(device: FencingDevice, action: DeviceAction): Millis | undefined {
   const own = durationOf(device, `${action}-timeout`);
   const isPartOfReboot = action === "off" || action === "on";
@@ -162,8 +166,8 @@ function saidTimeout(device: FencingDevice, action: DeviceAction): Millis | unde
 }
 
 /**
- * A fence agent switches and then looks for `power_timeout` seconds itself whether that was done
- * (fence-agents 4.12, lib/fencing.py.py, fence_action); logging in and the like come on top.
+ * A fence agent switches and then polls for up to `power_timeout` (fence-agents 4.12,
+ * lib/fencing.py.py, fence_action). Logging in takes additional time.
  */
 function ownPatience(device: FencingDevice, action: DeviceAction): Millis {
   if (!device.agent.startsWith("fence_")) return RUN_TIMEOUT_MS;
@@ -171,16 +175,16 @@ function ownPatience(device: FencingDevice, action: DeviceAction): Millis {
   return RUN_TIMEOUT_MS + (switches ? powerTimeout(device) : POWER_TIMEOUT_MS);
 }
 
-/** What the agent gets, else its own default from its metadata. */
+/** The configured `power_timeout`, or the default from the agent's metadata. */
 function powerTimeout({ params, options }: FencingDevice): Millis {
   const told = params.get("power_timeout") ?? params.get("power-timeout");
   return parseDuration(told ?? options.get("power-timeout") ?? "") ?? POWER_TIMEOUT_MS;
 }
 
 /**
- * What the definition says that the device may need to bring a node to a state, or its agent where that
- * waits for long; 0: nothing. Its level has that time, however short the time for the whole fencing is, as
- * with Pacemaker (fenced_remote.c, get_op_total_timeout).
+ * The time that a device needs according to the definition or a slow agent's own timeout; 0 if
+ * unknown. Its level gets this time even if the overall timeout is shorter, as in Pacemaker
+ * (fenced_remote.c, get_op_total_timeout).
  */
 export function timeNeeded(device: FencingDevice, goal: "off" | "on"): Millis {
   const action = goal === "on" ? "on" : offAction(device);
@@ -190,17 +194,17 @@ export function timeNeeded(device: FencingDevice, goal: "off" | "on"): Millis {
   return deviceBudget(device) ?? calls;
 }
 
-/** How long the device may take over all calls; undefined: what its level has. */
+/** The time limit for all calls of a device; by default, that of its level. */
 export function deviceBudget(device: FencingDevice): Millis | undefined {
   return durationOf(device, "timeout");
 }
 
-/** After an order that was taken: how long it may say the contrary; undefined: as long as there is time. */
+/** How long a device may report the old state after accepting an order; by default, until the deadline. */
 export function verifyTimeout(device: FencingDevice): Millis | undefined {
   return durationOf(device, "verify-timeout");
 }
 
-/** How many calls of it may run at once; below 0: any number. */
+/** The maximum number of concurrent calls; negative for no limit. */
 export function actionLimit(device: FencingDevice): number {
   const limit = Number(device.options.get("action-limit") ?? 1);
   return Number.isInteger(limit) && limit !== 0 ? limit : 1;
@@ -223,21 +227,18 @@ export function delayOf({ device, target }: DeviceUse, random: Random): Millis {
   return max > base ? base + random.next() * (max - base) : base;
 }
 
-/** How often it is asked whether it still answers; undefined: never. */
+/** The interval of routine device checks; undefined if they are disabled. */
 export function checkInterval(device: FencingDevice): Millis | undefined {
   const interval = durationOf(device, "check-interval") ?? CHECK_INTERVAL_MS;
   return interval > 0 ? interval : undefined;
 }
 
-/** A node without power by this device stays so, though a reboot was wanted (`action: off`). */
+/** The device leaves the node off even for a reboot (`action: off`). */
 export function staysOff(device: FencingDevice): boolean {
   return device.options.get("action") === "off";
 }
 
-/**
- * A device that fences by cutting off says `on` when the node joins again, and not before: until then
- * what was fenced may still run.
- */
+/** An unfencing device must not run `on` before the node rejoins, since its resources may still be running. */
 function givesPower(device: FencingDevice): boolean {
   return !providesUnfencing(device);
 }
@@ -254,14 +255,14 @@ export function isRunnable(device: FencingDevice): boolean {
 }
 
 /**
- * It switches nothing, and only says whether this side is fit to fence (fence_heuristics_ping). Before
- * it has agreed, nothing else of its level is ordered.
+ * The device switches nothing, and only decides whether this side may fence
+ * (fence_heuristics_ping). The other devices of its level wait for it to succeed.
  */
 export function isHeuristic({ agent }: FencingDevice): boolean {
   return agent.startsWith("fence_heuristics_");
 }
 
-/** What takes the power: a device may know `reboot` only. */
+/** The action that cuts the power. Some devices support only `reboot`. */
 export function offAction(device: FencingDevice): DeviceAction {
   const { agent, params } = device;
   if (agent === "exec" && !params.has("off") && !params.has("command")) return "reboot";
@@ -272,9 +273,9 @@ export function offAction(device: FencingDevice): DeviceAction {
 }
 
 /**
- * What the device's word is worth. `state`: it can tell whether a node has power. `gone`: it can only
- * tell that the node cannot be reached, which proves something after a successful order alone.
- * `none`: an order that succeeded must be believed.
+ * How a device's result can be verified. `state`: it reports the power state. `gone`: it only
+ * reports that the node is unreachable, which is proof only after a successful order. `none`: a
+ * successful order must be trusted.
  */
 export function proofOf(device: FencingDevice): "state" | "gone" | "none" {
   const { agent, params } = device;

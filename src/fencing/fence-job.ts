@@ -12,13 +12,13 @@ import {
 } from "./device-use.ts";
 import type { DeviceOutcome, FenceOperation, PowerState } from "./fence-types.ts";
 
-/** A rebooted node has power again at the latest after so long, the result committed or not. */
+/** A reboot restores the power after this time, even if the result has not been committed. */
 const COMMIT_WAIT_MS: Millis = 10_000;
 
-/** A supply that was verified so long before the last one of its level is looked at once more. */
+/** A power supply is verified again if the last one of its level took this much longer. */
 const STALE_MS: Millis = 2_000;
 
-/** For giving power back, after a fencing that succeeded. */
+/** The timeout for restoring the power after a successful fencing. */
 const POWER_ON_MS: Millis = 60_000;
 
 export interface JobSettings {
@@ -28,10 +28,10 @@ export interface JobSettings {
   readonly startedAt: Instant;
   /** Delays that come first; they are not part of the time budget. */
   readonly delayMs: Millis;
-  /** For all levels; more, where devices are configured to need more. */
+  /** The timeout for all levels. It is extended if devices are configured to need longer. */
   readonly timeoutMs: Millis;
   readonly byHand: boolean;
-  /** It is let in, not given power. */
+  /** `on` unfences the node instead of restoring its power. */
   readonly unfence: boolean;
 }
 
@@ -40,7 +40,7 @@ export interface JobPorts extends DeviceCaller {
   isDistrusted(use: DeviceUse): boolean;
 }
 
-/** What the fencer has to tell of a job. */
+/** An event that a job reports to the fencer. */
 export type JobEvent =
   | {
       readonly kind: "fenced";
@@ -53,12 +53,15 @@ export type JobEvent =
   | { readonly kind: "powered"; readonly ok: boolean; readonly detail: string };
 
 /**
- * The fencing of one node: level after level until one succeeds. All devices of a level are ordered
- * off at once and must all be verified before any is ordered on again, else a node with two power
- * supplies never loses power; and verified together: where one took long, somebody may have switched
- * another one on meanwhile. A node is fenced once it is off; that it gets power back is no part of
- * the result, and waits until the result is committed, so that nobody takes the node that boots for
- * the one that was fenced. A level fails if the node still answers after its power was verified off.
+ * Fences one node, trying each level until one succeeds.
+ *
+ * All devices of a level are switched off in parallel, and all must be verified before any is
+ * switched on. Otherwise a node with two power supplies might never lose power. If one device was
+ * slow, the others are verified again, since they may have been switched on meanwhile. A level
+ * fails if the node still answers after its power was verified off.
+ *
+ * A node is fenced once it is off. Restoring the power is not part of the result. It waits until
+ * the result is committed, so that the booting node is not mistaken for the fenced incarnation.
  */
 export class FenceJob {
   readonly settings: JobSettings;
@@ -72,7 +75,7 @@ export class FenceJob {
   #tasks: DeviceTask[] = [];
   /** The power devices that have switched the node off, including those of levels that failed. */
   readonly #switched = new Map<string, DeviceUse>();
-  /** The devices of the level that wait for the consent of the first ones. */
+  /** The devices that wait for the heuristics of their level to succeed. */
   #after: {
     readonly level: readonly DeviceUse[];
     readonly goal: PowerState;
@@ -94,14 +97,14 @@ export class FenceJob {
     this.#after = { level: [], goal: "off", until: this.#deadline };
   }
 
-  /** Not yet fenced, nor given up. */
+  /** The fencing has neither succeeded nor failed yet. */
   get isOpen(): boolean {
     return this.#phase === "delay" || this.#phase === "work" || this.#phase === "challenge";
   }
   get isOver(): boolean {
     return this.#phase === "over";
   }
-  /** Fenced, verified, and without power still. */
+  /** The result, while the fenced node waits for its power to be restored. */
   get heldOff(): JobEvent | undefined {
     return this.#phase === "hold" ? this.#result : undefined;
   }
@@ -111,12 +114,12 @@ export class FenceJob {
     return earliest(this.#tasks.map((task) => task.nextDeadline()));
   }
 
-  /** A person asked for it, at first or meanwhile. */
+  /** An operator requested the fencing, initially or later. */
   get byHand(): boolean {
     return this.#byHand;
   }
 
-  /** A person asks for it: no more waiting, and nothing that holds back what the cluster wants. */
+  /** Turns the job into an operator's request, which skips delays and the limits on automatic fencing. */
   hurry(now: Instant): void {
     this.#byHand = true;
     if (this.#phase === "delay") this.#wakeAt = now;
@@ -127,7 +130,7 @@ export class FenceJob {
     return this.#phase === "delay";
   }
 
-  /** Somebody else wants it off, not rebooted: it stays off. */
+  /** Turns a reboot into `off`. */
   keepOff(): void {
     this.#power = false;
     if (this.#phase === "hold") this.#phase = "over";
@@ -178,7 +181,7 @@ export class FenceJob {
     return this.#phase === "hold" ? this.#powerOn(now) : [];
   }
 
-  /** What was to be ended is over: nothing more is ordered off, and what was gets power again. */
+  /** Abandons a fencing whose target incarnation has ended, and restores the power that it cut. */
   giveUp(now: Instant): JobEvent[] {
     for (const task of this.#tasks) task.cancel();
     const level = this.settings.levels[this.#level] ?? [];
@@ -210,7 +213,7 @@ export class FenceJob {
       this.#problems.push(refusal);
       return this.#nextLevel(now);
     }
-    // What is left is shared out, so that a silent device does not eat the time of the others.
+    // Divide the remaining time, so that an unresponsive device cannot use up that of later levels.
     const slots = this.#slots().slice(this.#level);
     const share = ((this.#deadline - now) * (slots[0] ?? 0)) / sum(slots);
     const goal = operation === "on" ? "on" : "off";
@@ -281,7 +284,7 @@ export class FenceJob {
     }
   }
 
-  /** True: what was verified long before the last one is looked at again, once for all of them. */
+  /** Verifies stale results again, at most once per level. Returns true if it began to do so. */
   #lookAgain(now: Instant): boolean {
     if (this.#hasLookedAgain || this.settings.operation === "on") return false;
     const stale = this.#tasks.filter((task) => task.isVerifiedBefore(now - STALE_MS));
@@ -333,7 +336,7 @@ function sum(times: readonly Millis[]): Millis {
   return times.reduce((total, each) => total + each, 0);
 }
 
-/** First what only says whether it may be done, then what does it, all at once. */
+/** Splits a level into the heuristics, which run first, and the other devices. */
 function inTurn(level: readonly DeviceUse[]): [DeviceUse[], DeviceUse[]] {
   const asked = level.filter(({ device }) => isHeuristic(device));
   const rest = level.filter(({ device }) => !isHeuristic(device));

@@ -11,7 +11,7 @@ export class FenceLoopBreaker {
   readonly #fencings = new Map<string, Instant[]>();
   #limits: FenceLoopLimits = fenceLoopLimits([]);
 
-  /** What was counted before counts by the new limits as well. */
+  /** The new limits also apply to earlier fencings. */
   configure(limits: FenceLoopLimits): void {
     this.#limits = limits;
   }
@@ -22,7 +22,7 @@ export class FenceLoopBreaker {
     this.#fencings.set(target, all.slice(-FENCING_LOOP_LIMIT_MAX));
   }
 
-  /** An operator has looked: counting begins anew. */
+  /** Resets the count after an operator has acted. */
   forget(target: string): void {
     this.#fencings.delete(target);
   }
@@ -31,7 +31,7 @@ export class FenceLoopBreaker {
     this.#fencings.clear();
   }
 
-  /** Why this node is not to be fenced now; undefined: it may be. */
+  /** Returns the hold on fencing this node, if any. */
   held(target: string, now: Instant): FencingHold | undefined {
     const { limit, windowMs } = this.#limits;
     const recent = (this.#fencings.get(target) ?? []).filter((at) => now - at < windowMs);
@@ -41,7 +41,7 @@ export class FenceLoopBreaker {
     return { code: "FENCING_LOOP", target, times: recent.length, windowMs, leftMs };
   }
 
-  /** Everything that is held back now, by node. */
+  /** The current holds, by node. */
   allHeld(now: Instant): ReadonlyMap<string, FencingHold> {
     const found = new Map<string, FencingHold>();
     for (const target of [...this.#fencings.keys()].sort()) {

@@ -8,16 +8,16 @@ export type FenceOperation = "off" | "on" | "reboot";
 
 export type PowerState = "on" | "off";
 
-/** What a device is asked. Never `cycle`: off, look, on (a cycle fails where power is off already). */
+/** `cycle` is never used, because it fails if the power is already off. A reboot is off, status, on. */
 export type DeviceAction = "off" | "on" | "reboot" | "status" | "list";
 
-/** What the metadata of a fence agent says. */
+/** Properties from a fence agent's metadata. */
 export interface FenceAgentFacts {
-  /** Its `on` is to be done whenever a node joins (`automatic`). */
+  /** `on` must run whenever a node joins (`automatic`). */
   readonly unfences: boolean;
-  /** By the node that joins (`on_target`). */
+  /** The joining node must run it (`on_target`). */
   readonly onTarget: boolean;
-  /** For how many seconds it waits by default until what it switched is off or on. */
+  /** The default number of seconds that the agent waits for a power change. */
   readonly powerTimeout?: string;
 }
 
@@ -29,25 +29,25 @@ export interface DeviceCommand {
   readonly action: DeviceAction;
   /** The node. */
   readonly target: string;
-  /** What the device calls the node; undefined: the definition does not say. */
+  /** The device's name for the node, if configured. */
   readonly plug: string | undefined;
   readonly params: Readonly<Record<string, string>>;
   /** The parameter that carries the plug, where the definition sets it. */
   readonly hostArgument?: string;
-  /** What the agent calls the action, where the definition sets it. */
+  /** The agent's name for the action, if configured. */
   readonly actionName?: string;
   /** Only the node itself can carry it out. */
   readonly onTarget?: true;
   readonly timeoutMs: Millis;
 }
 
-/** Something that a device can switch: its own name for it, and what people call it. */
+/** An outlet or port of a device, with an optional alias. */
 export interface DevicePlug {
   readonly plug: string;
   readonly alias?: string;
 }
 
-/** What came of it. */
+/** The result of one device call. */
 export interface DeviceOutcome {
   readonly ok: boolean;
   /** With `status`. */
@@ -60,7 +60,7 @@ export interface DeviceOutcome {
   readonly unsupported?: true;
   /** One plain sentence, secrets masked. */
   readonly detail: string;
-  /** Asking again cannot help: a program is not installed, a parameter is missing. */
+  /** A retry cannot help, for example because a program or a parameter is missing. */
   readonly permanent?: boolean;
 }
 
@@ -79,11 +79,11 @@ export type FencerInput =
       readonly reason: string;
       /** For all levels and retries together. */
       readonly timeoutMs: Millis;
-      /** Beside the delay of the device (priority-fencing-delay). */
+      /** Added to the device's own delay (priority-fencing-delay). */
       readonly delayMs?: Millis;
       /** An operator's order: not held back by the fence-loop breaker. */
       readonly byHand?: boolean;
-      /** With `on`: all devices that let the node in, and no others (see `providesUnfencing`). */
+      /** With `on`: use only the unfencing devices (see `providesUnfencing`). */
       readonly unfence?: boolean;
     }
   /** Ask every device of a node for its power state. */
@@ -91,11 +91,11 @@ export type FencerInput =
       readonly kind: "probe";
       readonly key: string;
       readonly target: string;
-      /** A routine question to these devices only, which gives way to fencing. */
+      /** Makes this a routine check of these devices, which fencing may preempt. */
       readonly devices?: readonly string[];
       readonly timeoutMs: Millis;
     }
-  /** The result of a fencing is known to the cluster: a node that is rebooted may have power. */
+  /** The result of a fencing is committed, so a reboot may restore the power. */
   | { readonly kind: "committed"; readonly target: string }
   /** Switches on those of the devices that are still off, unless the node has a job. */
   | { readonly kind: "resume-reboot"; readonly target: string; readonly devices: readonly string[] }
@@ -104,8 +104,8 @@ export type FencerInput =
   | { readonly kind: "device-done"; readonly runId: number; readonly outcome: DeviceOutcome }
   | { readonly kind: "confirm"; readonly target: string; readonly author: string }
   /**
-   * Fencings of the node that only wait are dropped; their answer is a failure that says why. `begun`: also
-   * one that has begun, for the incarnation that it was to end is gone; what it has switched gets power again.
+   * Fails a delayed fencing of the node, with the reason `why`. With `begun`, the target
+   * incarnation has ended, so a running fencing is abandoned too and the power is restored.
    */
   | {
       readonly kind: "withdraw";
@@ -113,12 +113,12 @@ export type FencerInput =
       readonly why: string;
       readonly begun?: boolean;
     }
-  /** Fencings until now, for the fence-loop breaker; replaces what it knows. */
+  /** Replaces the fence-loop breaker's record of past fencings. */
   | {
       readonly kind: "history";
       readonly fencings: readonly { readonly target: string; readonly agoMs: Millis }[];
     }
-  /** Forget everything under way and answer nothing; for the nodes in `keep`, what was ordered continues. */
+  /** Cancels all work without replying. Running fencings of the nodes in `keep` continue. */
   | { readonly kind: "reset"; readonly keep?: readonly string[] };
 
 export type FencerOutput =
@@ -135,17 +135,17 @@ export type FencerOutput =
     }
   | {
       readonly kind: "fenced";
-      /** Everybody who asked for it. */
+      /** The keys of all requests that share this result. */
       readonly keys: readonly string[];
       readonly target: string;
       readonly operation: FenceOperation;
       readonly ok: boolean;
       readonly device?: string;
-      /** The devices that are to give the power back. */
+      /** The devices that must restore the power. */
       readonly powerOn?: readonly string[];
-      /** It was not wanted any more: the node came back, say. */
+      /** The fencing is no longer needed, for example because the node returned. */
       readonly withdrawn?: true;
-      /** Who confirmed that the node is off. */
+      /** The operator who confirmed that the node is off. */
       readonly confirmedBy?: string;
       readonly detail: string;
       readonly durationMs: Millis;

@@ -15,7 +15,7 @@ import type { DeviceOutcome, FencerInput, FencerOutput } from "./fence-types.ts"
 
 export interface FencerOptions {
   readonly random: Random;
-  /** Why that node must not be fenced now (quorum could not spare it); undefined: it may be. */
+  /** Returns a reason not to fence the node now, such as that quorum needs its vote. */
   readonly guard?: (target: string) => string | undefined;
   readonly isMember?: (target: string) => boolean;
   /** Whether the device has reported that node as off while it ran. */
@@ -26,7 +26,7 @@ type FenceRequest = Extract<FencerInput, { kind: "fence" }>;
 type Fenced = Extract<FencerOutput, { kind: "fenced" }>;
 type Verdict = Pick<Fenced, "ok" | "detail" | "withdrawn" | "confirmedBy">;
 
-/** Runs that nobody waits for any more are forgotten; run ids are never used twice. */
+/** Runs fencing jobs and device probes. Results of cancelled runs are ignored; run ids are never reused. */
 export class Fencer implements Machine<FencerInput, FencerOutput> {
   readonly #options: FencerOptions;
   readonly #jobs = new Map<string, FenceJob>();
@@ -56,7 +56,7 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
     return [...this.#jobs].flatMap(([target, job]) => (job.isWaiting ? [] : target));
   }
 
-  /** What the fence-loop breaker holds back, by node. */
+  /** The holds of the fence-loop breaker, by node. */
   held(now: Instant): ReadonlyMap<string, FencingHold> {
     return this.#breaker.allHeld(now);
   }
@@ -129,7 +129,7 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
       if (!this.#options.isMember?.(target)) this.#fromJob(now, job, job.challenged(now, false));
       job.stopPoweringOn();
       if (keep.includes(target) && operation !== "on" && !job.isWaiting) continue;
-      // A node that is off and waits for its power gets it in time, or nobody would give it back.
+      // A job that only has to restore the power continues, since no other node would do that.
       if (job.isOpen) job.cancel();
       if (job.isOver) this.#jobs.delete(job.settings.target);
     }
@@ -191,7 +191,7 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
     this.#fromJob(now, job, job.resume(now));
   }
 
-  /** A request for what is under way already shares its result. */
+  /** A request for a fencing that is already under way shares its result. */
   #join(now: Instant, job: FenceJob, request: FenceRequest): boolean {
     const { target, operation } = job.settings;
     const isOn = request.operation === "on";
@@ -231,7 +231,7 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
     this.#outputs.push({ kind: "fenced", keys, target, operation, durationMs, ...result });
   }
 
-  /** Judged when the delay is over: meanwhile things may have changed. */
+  /** Evaluated after the delay, during which conditions may have changed. */
   #refusal(now: Instant, job: FenceJob): string | undefined {
     const { target, operation, levels } = job.settings;
     if (levels.flat().length === 0) {
@@ -316,7 +316,7 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
     this.#answer(job, { ok: true, confirmedBy: author, detail });
   }
 
-  // --- Asking.
+  // --- Probing.
 
   #probe(now: Instant, request: Extract<FencerInput, { kind: "probe" }>): void {
     const until = now + request.timeoutMs;

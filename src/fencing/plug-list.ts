@@ -1,6 +1,6 @@
 import type { DevicePlug } from "./fence-types.ts";
 
-/** What a device calls a node, by its own list: the plug of that name, or with that alias. */
+/** Finds the plug whose name or alias is the node's name. */
 export function plugFor(target: string, plugs: readonly DevicePlug[]): string | undefined {
   const found =
     plugs.find(({ plug }) => plug === target) ?? plugs.find(({ alias }) => alias === target);

@@ -11,24 +11,24 @@ export type SelfFenceInput =
   | Tick
   | {
       readonly kind: "facts";
-      /** After how long without food it is to fire; undefined: there is to be no watchdog. */
+      /** The watchdog's timeout; undefined if no watchdog is wanted. */
       readonly fireMs: Millis | undefined;
       readonly quorate: boolean;
       /** Quorum is lost, but the grace period has not ended. */
       readonly isInGrace?: boolean;
       /** Nothing is active here, and nothing is under way. */
       readonly idle: boolean;
-      /** Something is to be started here, and waits for this. */
+      /** A start on this node is waiting for the watchdog to be armed. */
       readonly asked?: boolean;
     }
-  /** The cluster wants this node dead: it is never fed again. */
+  /** The cluster wants this node fenced, so the watchdog is never fed again. */
   | { readonly kind: "condemned"; readonly reason: string }
-  /** It leaves cleanly. */
+  /** The node leaves cleanly. */
   | { readonly kind: "left" };
 
 export type SelfFenceOutput = { readonly kind: "watchdog"; readonly order: WatchdogOrder } | Note;
 
-/** It is fed so many times within the time after which it fires. */
+/** The number of feeds per timeout. */
 const FEEDS = 4;
 
 /**
@@ -38,12 +38,12 @@ const FEEDS = 4;
  *      ▲                            │  ▲                                       │
  *      └──left, or not wanted───────┘  └───quorum again, or all has stopped────┘
  *
- * 1. It is armed with the first quorum, or when the first start is asked for (the one who asks may see
- *    us in its view before we have quorum in ours), which waits for it.
- * 2. It is fed by the main loop, so that a main loop that hangs does not feed it.
- * 3. Without quorum it is fed until the grace period ends, and then only while nothing is active: a node
- *    that has stopped everything in time harms nobody and need not die.
- * 4. Condemned once, it starves whatever comes.
+ * 1. It is armed at the first quorum or the first start request, which waits for it. The DC may have
+ *    this node in its view before this node has quorum in its own.
+ * 2. The main loop feeds it, so it fires if the main loop hangs.
+ * 3. Without quorum it is fed until the grace period ends, and then only while nothing is active:
+ *    a node that has stopped all resources in time need not be reset.
+ * 4. Once the node is condemned, it is never fed again.
  */
 export class SelfFence implements Machine<SelfFenceInput, SelfFenceOutput> {
   #fireMs: Millis | undefined;
@@ -52,7 +52,7 @@ export class SelfFence implements Machine<SelfFenceInput, SelfFenceOutput> {
   #isCondemned = false;
   #nextFeed: Instant = Number.POSITIVE_INFINITY;
 
-  /** What `status` says of it. */
+  /** The state that `status` shows. */
   get state(): "off" | "fed" | "starving" {
     if (this.#armedMs === undefined) return "off";
     return this.#isSafe && !this.#isCondemned ? "fed" : "starving";

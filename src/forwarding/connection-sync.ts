@@ -1,7 +1,7 @@
 import { textHash } from "../core/text-hash.ts";
 import { familyOf } from "./nft-names.ts";
 
-/** How a node tells the others of the connections that IPVS forwards. */
+/** The endpoint from which a node synchronizes IPVS connections with its peers. */
 export interface SyncPlace {
   readonly cluster: string;
   /** The address of this node in the cluster, and the interface that has it. */
@@ -12,7 +12,7 @@ export interface SyncPlace {
 export interface SyncSteps {
   /** Arguments for ipvsadm, one call each. */
   readonly calls: readonly string[];
-  /** Lines for a shell that take it all back. */
+  /** Shell commands that undo the calls. */
   readonly undo: readonly string[];
 }
 
@@ -22,13 +22,13 @@ export interface SyncSteps {
  */
 const STATES = ["master", "backup"] as const;
 
-/** Like the kernel's group for IPv4, 224.0.0.81, which it takes by itself: no router passes it on. */
+/** Link-local, like the kernel's default IPv4 group 224.0.0.81. */
 const GROUP_6 = "ff02::81";
 
 /**
- * What makes the kernel share its connections as `wanted`; undefined: not at all. `running`: what
- * `ipvsadm --list --daemon` prints. `undone`: what the last steps said to take them back. Without that, a daemon that
- * runs was started by somebody else, and is left alone.
+ * Returns the steps that configure connection synchronization, or stop it if `wanted` is undefined.
+ * `running` is the output of `ipvsadm --list --daemon`, and `undone` is the previous `undo`. A sync
+ * daemon that is not listed there belongs to another program, and is left alone.
  */
 export function syncSteps(
   wanted: SyncPlace | undefined,

@@ -18,7 +18,7 @@ const GUEST_INTERFACE = /^(?:docker|br-|veth|virbr|cni|podman|lx[cd]br|incusbr)/
 /** The name under which the filter table of iptables-legacy appears in a ruleset. */
 export const LEGACY_FILTER = "legacy filter";
 
-/** The possible ends of a packet in a chain. */
+/** The possible verdicts for a packet in a chain. */
 interface Outcome {
   mayAccept: boolean;
   mayReturn: boolean;

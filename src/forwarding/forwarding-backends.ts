@@ -17,14 +17,14 @@ export interface DividedTable {
   readonly forwarding: readonly ServiceForwarding[];
 }
 
-/** Whether IPVS would do something better for one of the services, so that it is worth looking for. */
+/** Whether any service would benefit from IPVS, so that detecting it is worthwhile. */
 export function wantsIpvs({ services }: ForwardingTable): boolean {
   return services.some(isBetterByIpvs);
 }
 
 /**
- * Which part of the kernel forwards what. nftables wherever it can: all that it does is ours alone and
- * replaced at once, and connections outlive the loss of a director. IPVS for what only it can do.
+ * Assigns each service to a backend. nftables is preferred: its tables are private and updated
+ * atomically, and connections survive the loss of a director. IPVS handles the rest.
  */
 export function divide({ services }: ForwardingTable, means: Means): DividedTable {
   const parts = services.map((service) => ({ service, by: forwarderOf(service, means) }));
@@ -55,12 +55,12 @@ function forwarderOf(
   return nftables && service.mode !== "tunnel" ? "nftables" : "nothing";
 }
 
-/** IPVS leaves the clients' addresses as they are. */
+/** IPVS cannot masquerade. */
 function isBetterByIpvs(service: ForwardedService): boolean {
   return service.mode !== "masquerade" && remarksWithout(service).length > 0;
 }
 
-/** What a service lacks without IPVS. */
+/** The limitations of a service without IPVS. */
 function remarksWithout({ mode, scheduler }: ForwardedService): ForwardingRemark[] {
   if (mode === "tunnel") return [{ code: "NEEDS_IPVS" }];
   return scheduler === "least-connections" ? [{ code: "TAKES_TURNS" }] : [];

@@ -6,12 +6,12 @@ import type {
 import { socketAddress } from "./nft-names.ts";
 
 /**
- * The lines for `ipvsadm --restore` that turn what IPVS forwards for us into `table`. IPVS has one table for
- * all: services of others are not touched, and there is no transaction, so each line leaves something
- * that works (servers come before others go).
+ * Returns the input for `ipvsadm --restore` that makes our IPVS services match `table`. IPVS has
+ * one shared table and no transactions, so foreign services are left alone, and new servers are
+ * added before old ones are removed.
  *
- * `standing`: what `ipvsadm --save --numeric` prints. `ours`: services that were put there by us, as
- * `serviceKey` names them.
+ * `current` is the output of `ipvsadm --save --numeric`. `ours` has the `serviceKey` of each
+ * service that paceline added.
  */
 export function ipvsCommands(
   table: ForwardingTable,
@@ -37,8 +37,8 @@ export function serviceKey(service: ForwardedService): string {
 }
 
 /**
- * Maglev hashing (mh, of Linux 4.18) is what the rules for nftables do, too. The flags have a client of a
- * server without weight go to another one, and count its port in (ipvsadm(8), "mh").
+ * Maglev hashing (mh, since Linux 4.18) is also used by the nftables rules. mh-fallback skips
+ * servers without weight, and mh-port adds the client's port to the hash (ipvsadm(8), "mh").
  */
 function serviceOptions({ scheduler, persistence }: ForwardedService): string {
   const schedulers = {
@@ -65,9 +65,10 @@ function serverLines(service: ForwardedService, standing: readonly string[]): st
 }
 
 /**
- * Only translated packets may come to another port (ipvsadm(8), --real-server). The node itself is the service's
- * address: the kernel finds out with each packet whether a server is local (`__ip_vs_get_out_rt` in
- * net/netfilter/ipvs/ip_vs_xmit.c), and translates none to a loopback address.
+ * Only mode nat can change the port (ipvsadm(8), --real-server). A server on this node uses the
+ * service's address: the kernel checks for each packet whether a server is local
+ * (`__ip_vs_get_out_rt` in net/netfilter/ipvs/ip_vs_xmit.c), and never translates to a loopback
+ * address.
  */
 function serverAddress(service: ForwardedService, { address, port }: ForwardedServer): string {
   return socketAddress({ address, port: service.mode === "nat" ? port : service.port });

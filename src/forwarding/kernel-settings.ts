@@ -3,7 +3,7 @@ import type { DividedTable } from "./forwarding-backends.ts";
 import type { HostPaths } from "./host-paths.ts";
 import { familyOf } from "./nft-names.ts";
 
-/** A file below /proc/sys, and what must be in it. */
+/** A file below /proc/sys and its required value. */
 export interface KernelSetting {
   readonly file: string;
   readonly value: string;
@@ -15,8 +15,8 @@ const IP_FORWARD = { file: "net/ipv4/ip_forward", value: "1" };
 const IP6_FORWARD = { file: "net/ipv6/conf/all/forwarding", value: "1" };
 
 /**
- * A connection that comes back after another node has forwarded it has gone on meanwhile: by its sequence numbers
- * the kernel would take it for an invalid one (the kernel's Documentation/networking/nf_conntrack-sysctl.rst).
+ * When a connection returns from another node, its sequence numbers have advanced, and the kernel
+ * would treat it as invalid (Documentation/networking/nf_conntrack-sysctl.rst).
  */
 const RETURNING = { file: "net/netfilter/nf_conntrack_tcp_be_liberal", value: "1" };
 
@@ -26,17 +26,17 @@ const RETURNING = { file: "net/netfilter/nf_conntrack_tcp_be_liberal", value: "1
  */
 const RESET = { file: "net/netfilter/nf_conntrack_tcp_timeout_close", value: "1" };
 
-/** By the names that they have below /proc/sys/net. */
+/** Interface names as they appear below /proc/sys/net. */
 export interface HostInterfaces {
   readonly all: readonly string[];
-  /** Those that learn their IPv6 routes from routers as long as the host doesn't forward. */
+  /** The interfaces that accept router advertisements only while forwarding is off. */
   readonly learning: readonly string[];
 }
 
 /**
- * What the kernel must be set to, in this order. Packets that get another address are routed on, which a host
- * does only where it may forward. Then it learns routes only with accept_ra=2 (the kernel's
- * Documentation/networking/ip-sysctl.rst).
+ * The required kernel settings, in the order in which to apply them. Translated packets need
+ * forwarding, and a forwarding host learns IPv6 routes only with accept_ra=2
+ * (Documentation/networking/ip-sysctl.rst).
  */
 export function neededSettings(
   { nat, ipvs }: Pick<DividedTable, "nat" | "ipvs">,
@@ -71,8 +71,9 @@ export function neededSettings(
 }
 
 /**
- * A server in the clients' network would be told the direct way to its client, who knows nothing of it. With nftables
- * the kernel keeps that to itself (nf_nat_icmp_reply_translation in net/netfilter/nf_nat_proto.c).
+ * An ICMP redirect would make a server in the client's network reply directly, from an address that
+ * the client does not expect. With nftables the kernel suppresses such redirects
+ * (nf_nat_icmp_reply_translation in net/netfilter/nf_nat_proto.c).
  */
 function withoutRedirects({ all }: HostInterfaces): KernelSetting[] {
   return ["all", ...all].map((name) => ({
@@ -82,9 +83,9 @@ function withoutRedirects({ all }: HostInterfaces): KernelSetting[] {
 }
 
 /**
- * By the kernel's Documentation/networking/ipvs-sysctl.rst: a connection or a persistent client whose server is gone,
- * or gets no new ones, goes to another one; and a connection that another node has forwarded is taken up in its
- * midst, by the server that the hash of its client says.
+ * With these settings, connections and persistent clients of a removed or drained server are
+ * rescheduled, and a connection from another node is picked up midstream by its hash
+ * (Documentation/networking/ipvs-sysctl.rst).
  */
 const IPVS_SETTINGS: readonly KernelSetting[] = [
   { file: "net/ipv4/vs/sloppy_tcp", value: "1" },

@@ -1,6 +1,6 @@
 import { textHash } from "../core/text-hash.ts";
 
-/** A name of ours may be long, and of anything; nft takes 127 characters for a chain. */
+/** Names in a definition can be arbitrarily long, but nft allows 127 characters for a chain. */
 const NAME_MAX = 48;
 
 /**
@@ -26,7 +26,7 @@ export function familyOf(address: string): Family {
   return address.includes(":") ? "ip6" : "ip";
 }
 
-/** ADDRESS:PORT as every program writes it. */
+/** Formats ADDRESS:PORT, with brackets for IPv6. */
 export function socketAddress({ address, port }: { address: string; port: number }): string {
   return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
 }

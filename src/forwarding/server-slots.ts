@@ -6,19 +6,16 @@ export interface Weighted {
   readonly weight: number;
 }
 
-/**
- * How finely connections are divided. A prime, as the hash needs it, and enough that fifty servers
- * differ by a tenth at most.
- */
+/** The size of the hash table. It must be prime, and keeps the shares of 50 servers within 10% of each other. */
 const HASH_SLOTS = 509;
 
-/** A turn of the round robin has no more steps. */
+/** The maximum length of a round-robin cycle. */
 const TURNS_MAX = 256;
 
 /**
- * Which server each hash of a client belongs to: Maglev's table (Eisenbud et al., "Maglev: A Fast and
- * Reliable Software Network Load Balancer", NSDI 2016, section 3.4), with turns by weight. Every node works out
- * the same one, and when a server comes or goes, hardly any slot of the others changes hands.
+ * Maps hash slots to servers with a weighted Maglev table (Eisenbud et al., "Maglev: A Fast and
+ * Reliable Software Network Load Balancer", NSDI 2016, section 3.4). Every node computes the same
+ * table, and adding or removing a server moves few slots of the others.
  */
 export function hashedSlots(servers: readonly Weighted[], size = HASH_SLOTS): number[] {
   const slots = Array<number>(size).fill(-1);
@@ -41,7 +38,7 @@ export function hashedSlots(servers: readonly Weighted[], size = HASH_SLOTS): nu
   return slots;
 }
 
-/** One turn of a round robin in which no server has all its connections in a row: nginx's smooth one. */
+/** One cycle of nginx's smooth weighted round robin, which interleaves the servers. */
 export function robinSlots(servers: readonly Weighted[]): number[] {
   const weights = reduced(servers.map(({ weight }) => weight));
   const total = weights.reduce((sum, weight) => sum + weight, 0);
@@ -54,7 +51,7 @@ export function robinSlots(servers: readonly Weighted[]): number[] {
   });
 }
 
-/** The smallest whole numbers of the same proportions, or nearly so where they would be many. */
+/** Reduces weights to the smallest integers in the same proportion, approximating if their sum is too large. */
 function reduced(weights: readonly number[]): number[] {
   const total = weights.reduce((sum, weight) => sum + weight, 0);
   const divisor = weights.reduce(greatestCommonDivisor);

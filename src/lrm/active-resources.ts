@@ -9,30 +9,30 @@ import type { AgentEnvironment } from "./ocf-environment.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
 import { OwnStops } from "./own-stops.ts";
 
-/** An instance with an address that it was started with. */
+/** An instance and one of the addresses that it was started with. */
 export interface ActiveAddress {
   readonly resource: string;
   readonly address: string;
   /** An agent is starting, stopping or changing it, or is about to. */
   readonly isChanging: boolean;
-  /** An agent is putting the address up again, or is about to. */
+  /** A restore of the address is running or queued. */
   readonly isRestoring: boolean;
 }
 
 /**
- * Which resources may be active here, as far as this node's own operations tell. Unknown is not
- * stopped: a resource counts as active from the moment its start is run until a stop succeeded or
- * a probe found it stopped. The list says how each of them is to be ended, feeds the guardian and the
- * emergency stop, and is remembered for the next daemon.
+ * The resources that may be active here, according to this node's own operations. Unknown is not
+ * stopped: a resource counts as active from the moment its start begins until a stop succeeds or a
+ * probe finds it stopped. The list records how to stop each resource. The guardian and the
+ * emergency stop use it, and it is stored for the next daemon.
  */
 export class ActiveResources {
   readonly #active = new Map<string, StartedResource>();
-  /** Of these the next daemon has to know something else than before. */
+  /** Resources whose stored record is out of date. */
   readonly #news = new Set<string>();
   readonly #inactive = new Set<string>();
-  /** Those of them that the guardian was not told of yet. */
+  /** Inactive resources that have not been reported to the guardian. */
   readonly #untold = new Set<string>();
-  /** What stops first first, until something changes. */
+  /** The cached stop order. */
   #stopOrder: readonly Active[] | undefined;
   #names: readonly string[] | undefined;
   readonly #addresses = new WeakMap<OperationRequest, readonly string[]>();
@@ -41,7 +41,7 @@ export class ActiveResources {
   #order = 0;
   #changed = false;
 
-  /** Takes over what an earlier daemon started. */
+  /** Adopts the resources that an earlier daemon started. */
   recall(remembered: readonly StartedResource[]): void {
     for (const started of remembered) {
       this.#set(started.request.resource, started);
@@ -62,19 +62,19 @@ export class ActiveResources {
     return this.#active.get(resource)?.request;
   }
 
-  /** The request as it has to run on what is active, if anything is. */
+  /** Adapts a request to the parameters of the start, if the resource is active. */
   asStarted(asked: OperationRequest): OperationRequest {
     const started = this.requestOf(asked.resource);
     return started === undefined ? asked : asStarted(asked, started);
   }
 
-  /** The names, what stops first first: addresses, then newest first. */
+  /** The names in stop order: addresses first, then the most recently started. */
   stopOrder(): readonly string[] {
     this.#names ??= this.#sorted().map(({ resource }) => resource);
     return this.#names;
   }
 
-  /** What may be active here, with the role that each has. */
+  /** The resources that may be active here, with their roles. */
   leftActive(): LeftActive[] {
     return this.stopOrder().map((resource) => ({
       resource,
@@ -91,17 +91,17 @@ export class ActiveResources {
     );
   }
 
-  /** A request that looks whether the resource is still there, with what it was started with. */
+  /** Builds a probe with the agent and parameters of the start. */
   look(resource: string, term: number): OperationRequest | undefined {
     const started = this.requestOf(resource);
     if (started === undefined) return undefined;
-    // As a DC's probe has it, so that the result is recorded and read as one.
+    // Expect the same code as a DC's probe, so that the result is recorded as a probe.
     return { ...ownRequest(started, "monitor", term), expectedRc: OCF.notRunning };
   }
 
   /**
-   * What may have gone with the stop of another resource, since both claim the same thing: the same
-   * address, or the same agent with the same parameters. So it is when a resource was renamed.
+   * The resources that a stop may also have ended, because they have the same address, or the same
+   * agent and parameters. This happens when a resource is renamed.
    */
   sharers(stopped: OperationRequest): string[] {
     return [...this.#active.values()]
@@ -133,9 +133,9 @@ export class ActiveResources {
   }
 
   /**
-   * What a run says, as far as it can be believed. A probe that calls something not installed counts as
-   * "stopped" (OCF_ERR_INSTALLED in Pacemaker's unpack_rsc_op_failure), which is no proof for what was
-   * started here: its files may be gone, and it runs on.
+   * Turns a probe's "not installed" into an error for a resource that was started here. It would
+   * count as stopped (OCF_ERR_INSTALLED in Pacemaker's unpack_rsc_op_failure), but a service can
+   * keep running after its files are removed.
    */
   believed(request: OperationRequest, outcome: RecordedOutcome): RecordedOutcome {
     const isProbe = request.operation === "monitor" && request.intervalMs === 0;
@@ -145,7 +145,7 @@ export class ActiveResources {
     return { ...outcome, rc: OCF.genericError, status: EXECUTION.done, exitReason };
   }
 
-  /** The guardian's whole list, if it changed, and what the next daemon has to know of what changed. */
+  /** Returns the guardian's full list if it changed, and the changed records for the next daemon. */
   takeNews(environment: AgentEnvironment): LocalOutput[] {
     const outputs: LocalOutput[] = [];
     const isOutdated = this.#guardEntries.expire(environment) && this.#active.size > 0;
@@ -214,7 +214,7 @@ export class ActiveResources {
     this.#names = undefined;
   }
 
-  /** Addresses first, then what was started last. */
+  /** Addresses first, then the most recently started. */
   #sorted(): readonly Active[] {
     this.#stopOrder ??= [...this.#active]
       .map(([resource, started]) => ({ resource, started, addresses: this.#addressesOf(started) }))
@@ -238,10 +238,10 @@ interface Active {
   readonly addresses: readonly string[];
 }
 
-/** Every stop compares its addresses with those of all that is active. */
+/** A cache, since every stop compares its addresses with those of all active resources. */
 const CLAIMED = new WeakMap<OperationRequest, readonly string[]>();
 
-/** In one spelling: IPv6 has many for an address. */
+/** Returns the canonical form, since an IPv6 address has many spellings. */
 function claimedAddresses(request: OperationRequest): readonly string[] {
   const claimed =
     CLAIMED.get(request) ??
@@ -256,7 +256,8 @@ function claimedAddresses(request: OperationRequest): readonly string[] {
 function claimSame(a: OperationRequest, b: OperationRequest): boolean {
   const others = claimedAddresses(b);
   if (claimedAddresses(a).some((each) => others.includes(each))) return true;
-  // Agents without parameters may tell their instances apart by name; a unit of systemd is just one.
+  // OCF agents without parameters may distinguish instances by name, while a systemd unit exists only
+  // once.
   const isTold = Object.keys(a.params).length > 0 || a.agent.class !== "ocf";
   return isTold && !hasChanged(a, b);
 }

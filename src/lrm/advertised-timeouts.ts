@@ -2,12 +2,12 @@ import { parseDuration } from "../core/written-duration.ts";
 import type { AgentMetaData } from "../model/agents/agent-meta-data.ts";
 import type { AgentTimeouts } from "../model/agents/operation.ts";
 
-/** No agent asks for more; one that does has made a mistake. */
+/** A longer advertised timeout is treated as a mistake. */
 const TIMEOUT_MAX_MS = 24 * 3_600_000;
 
 /**
- * How long an agent wants its operations to take at most (OCF 1.1, "actions"), in milliseconds. Deeper
- * checks are asked for by name and interval, and have a timeout of their own then.
+ * The timeouts that an agent advertises (OCF 1.1, "actions"), in milliseconds. Deeper monitors are
+ * skipped: they are configured explicitly, with their own timeout.
  */
 export function advertisedTimeouts({ actions }: AgentMetaData): Readonly<Record<string, number>> {
   const found: Record<string, number> = {};
@@ -20,9 +20,10 @@ export function advertisedTimeouts({ actions }: AgentMetaData): Readonly<Record<
 }
 
 /**
- * Of what does not describe itself. systemd gives a unit 90 s by default (systemd-system.conf(5),
- * DefaultTimeoutStartSec=), so Pacemaker gives it 100 (lib/services/systemd.c, METADATA_FORMAT). A plain
- * command is started as by the agent `service`.
+ * Timeouts for agent classes without meta-data. systemd allows a unit 90 s by default
+ * (systemd-system.conf(5), DefaultTimeoutStartSec=), so Pacemaker allows 100 s
+ * (lib/services/systemd.c, METADATA_FORMAT). A plain command gets the timeout of the `service`
+ * agent.
  */
 const CLASS_TIMEOUTS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   systemd: { start: 100_000, stop: 100_000 },
@@ -30,7 +31,7 @@ const CLASS_TIMEOUTS: Readonly<Record<string, Readonly<Record<string, number>>>>
   exec: { start: 60_000 },
 };
 
-/** What agents of this name want for an operation, of all that a node has learnt. */
+/** The timeout that an agent advertises for an operation, if known. */
 export function timeoutOf(
   known: AgentTimeouts | undefined,
   agent: { readonly class: string; readonly provider?: string; readonly type: string },

@@ -12,23 +12,22 @@ import { advertisedTimeouts, agentKey } from "./advertised-timeouts.ts";
 import { type AgentEnvironment, ocfEnvironment } from "./ocf-environment.ts";
 import { parseMetaData } from "./ocf-metadata.ts";
 
-/** How long an agent may take to describe itself. */
 const META_DATA_TIMEOUT_MS = 20_000;
 
-/** What is recorded with a result, to decide later whether a change needs a restart. */
+/** Recorded with a result, to decide later whether a change needs a restart. */
 export type RestartParts = Pick<OperationRequest, "restartDigest" | "forceRestart">;
 
 const NOTHING: RestartParts = {};
 
 /**
- * What agents say of themselves. An OCF agent is asked for its meta-data once, beside the first
- * operation that it runs here (a probe, as a rule, so that the answer is there before the start
- * is recorded). From it follows which parameters it can take over by `reload-agent` (OCF 1.1,
- * "reloadable"). An agent that does not answer well can reload nothing.
+ * Caches agent meta-data. It is requested once per OCF agent, alongside the agent's first
+ * operation. That is usually a probe, so the answer arrives before the start is recorded. The
+ * meta-data lists the parameters that `reload-agent` can change (OCF 1.1, "reloadable"). An agent
+ * without valid meta-data cannot reload.
  */
 export class AgentKnowledge {
   readonly #environment: AgentEnvironment;
-  /** By agent; undefined: asked, and no answer yet, or none of use. */
+  /** By agent. The value is undefined while the request is pending, or if it failed. */
   readonly #known = new Map<string, AgentMetaData | undefined>();
   readonly #asked = new Map<number, string>();
   /** Replaced whenever an agent has answered; undefined before the first. */
@@ -38,7 +37,7 @@ export class AgentKnowledge {
     this.#environment = environment;
   }
 
-  /** The run that asks an agent which is seen for the first time; undefined: nothing to ask. */
+  /** Returns the meta-data command for an agent that has not been asked yet. */
   question(agent: AgentName, nextRunId: () => number): AgentCommand | undefined {
     const name = agentKey(agent);
     const asks = this.#environment.askAgents === true && agent.class === "ocf";
@@ -53,7 +52,7 @@ export class AgentKnowledge {
     return { runId, agent, action: operation, resource, env, params, timeoutMs };
   }
 
-  /** Takes an answer; false: the run was no question of ours. */
+  /** Handles the result of a meta-data run; returns false for other runs. */
   learn(runId: number, outcome: AgentOutcome): boolean {
     const name = this.#asked.get(runId);
     if (name === undefined) return false;
@@ -65,15 +64,15 @@ export class AgentKnowledge {
     return true;
   }
 
-  /** How long the operations of the agents that answered may take by their own account. */
+  /** The timeouts that the known agents advertise. */
   timeouts(): AgentTimeouts | undefined {
     return this.#timeouts;
   }
 
   /**
-   * The names of all parameters whose change needs a restart, and a digest of their values: laid
-   * out as Pacemaker does (`op-force-restart`, `op-restart-digest`). Nothing for an agent that
-   * cannot reload: whatever changes needs a restart then.
+   * The parameters whose change needs a restart, and a digest of their values, in Pacemaker's
+   * format (`op-force-restart`, `op-restart-digest`). Empty for an agent that cannot reload, where
+   * every change needs a restart.
    */
   restartParts({ agent, intervalMs, params }: OperationRequest): RestartParts {
     const metaData = this.#known.get(agentKey(agent));

@@ -1,8 +1,8 @@
 import type { OperationResult } from "../model/agents/operation.ts";
 
 /**
- * The answers given last, so that a DC which asks again (its first question or our answer was lost
- * with a restarted channel) gets the same answer and the agent does not run twice.
+ * Caches recent results. A DC repeats a request if a channel restart may have lost the request or
+ * the reply. It then gets the same result, and the agent does not run twice.
  */
 export class AnswerMemory {
   readonly #answers = new Map<string, OperationResult>();

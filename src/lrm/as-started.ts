@@ -1,29 +1,29 @@
 import { OCF } from "../model/agents/exit-code.ts";
 import type { OperationRequest } from "../model/agents/operation.ts";
 
-/** Operations on what is active already: they concern what was started, whatever is defined by now. */
+/** Operations that apply to the resource as it was started, whatever the definition says now. */
 const ON_ACTIVE: ReadonlySet<string> = new Set([
   ...["stop", "demote", "promote", "migrate_to", "monitor", "notify"],
 ]);
 
-/** Meta variables that speak of one run, not of the resource. */
+/** Meta variables that describe one run rather than the resource. */
 const RUN_META =
   /^CRM_meta_(timeout|interval|name|on_node|start_delay|op_target_rc|notify_.+|migrate_.+)$/;
 
-/** Which instance of its clone it was when it started. */
+/** The clone instance number. */
 const INSTANCE_META = "CRM_meta_clone";
 
-/** Without a word of the DC: this one is only ever given for one operation. */
+/** The per-operation parameters if the DC lists none. */
 const OWN_PARAMS = ["OCF_CHECK_LEVEL"];
 
 /**
- * An operation as it has to run on a resource that was started by `started`: with the agent and the
- * parameters of the start, and the timeout, key and notification of the new request. Where nothing has
- * changed since the start it is the request itself.
+ * Adapts a request to an active resource. The result has the agent and parameters of `started`, and
+ * the timeout, key and notification data of `asked`. If nothing has changed since the start, it is
+ * `asked` itself.
  *
- * Pacemaker does this for stop alone, and keeps the agent of today (construct_op and stop_params,
- * daemons/controld/controld_execd.c). A demotion, a migration or a monitor with the new parameters
- * speaks of something that was never started, though, and fails or finds nothing.
+ * Pacemaker does this only for stop, and uses the current agent (construct_op and stop_params,
+ * daemons/controld/controld_execd.c). But a demote, migration or monitor with the new parameters
+ * would address something that was never started, and would fail or find nothing.
  */
 export function asStarted(asked: OperationRequest, started: OperationRequest): OperationRequest {
   if (!ON_ACTIVE.has(asked.operation)) return asked;
@@ -41,13 +41,13 @@ export function asStarted(asked: OperationRequest, started: OperationRequest): O
       ...withoutRunMeta(started.meta),
       ...Object.fromEntries(Object.entries(asked.meta).filter(([name]) => RUN_META.test(name))),
     },
-    // The engine compares it with today's definition. A recurring one is begun anew where it differs,
-    // which would never end.
+    // The engine compares the digest with the current definition. It would reschedule a recurring
+    // operation with the old digest forever.
     digest: isOnce ? started.digest : asked.digest,
   };
 }
 
-/** An operation that a node runs by itself on what was started by `started`. */
+/** Builds a request that the node runs on an active resource without an order from the DC. */
 export function ownRequest(
   started: OperationRequest,
   operation: string,
@@ -65,7 +65,7 @@ export function ownRequest(
   };
 }
 
-/** Whether the definition has another agent or other parameters than those of the start. */
+/** Whether the agent or the parameters have changed since the start. */
 export function hasChanged(asked: OperationRequest, started: OperationRequest): boolean {
   if (!isSameAgent(asked, started)) return true;
   const left = new Set([...ownNames(asked), ...ownNames(started)]);
@@ -77,7 +77,7 @@ export function withoutRunMeta(meta: OperationRequest["meta"]): Record<string, s
   return Object.fromEntries(Object.entries(meta).filter(([name]) => !RUN_META.test(name)));
 }
 
-/** Any node's instance of an anonymous clone may get any number, also while it runs. */
+/** Keeps the instance number of the start, since anonymous clones may be renumbered while they run. */
 function sameInstance(asked: OperationRequest, started: OperationRequest): OperationRequest {
   const [now, then] = [asked.meta[INSTANCE_META], started.meta[INSTANCE_META]];
   if (now === undefined || then === undefined || now === then) return asked;

@@ -6,9 +6,8 @@ import type { LocalInstance } from "./local-instance.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
 
 /**
- * Stopping everything without a DC. What it does not know of the plan (the order between resources)
- * it replaces by time: all resources are stopped at once, and per instance demote goes before stop.
- * Waiting for an order would keep addresses up, which is what must not happen.
+ * Stops all resources without a DC. Ordering constraints are ignored, because waiting for them
+ * would keep addresses up: all resources stop in parallel. A promoted instance is demoted first.
  */
 export class EmergencyStop {
   /** Stops that have not ended; undefined when no emergency stop is going on. */
@@ -19,7 +18,7 @@ export class EmergencyStop {
     return this.#waiting !== undefined;
   }
 
-  /** The operations to run, what stops first first. */
+  /** Returns the operations to run, in stop order. */
   begin(active: ActiveResources, term: number): OperationRequest[] {
     const resources = active.stopOrder();
     this.#waiting = new Set(resources);
@@ -33,21 +32,21 @@ export class EmergencyStop {
     });
   }
 
-  /** The instances, what stops first first while that is under way. */
+  /** Returns the instances in stop order during an emergency stop, and otherwise by name. */
   inOrder(active: ActiveResources, instances: InstanceTable): readonly LocalInstance[] {
     if (!this.isOngoing()) return instances.sorted();
     const first = active.stopOrder().map((name) => instances.find(name));
     return [...new Set([...first, ...instances.sorted()])].filter((each) => each !== undefined);
   }
 
-  /** An operation has ended; true if it was the stop of a resource waited for. */
+  /** Records the end of an operation; returns true if it was an awaited stop. */
   ended(request: OperationRequest, outcome: RecordedOutcome): boolean {
     if (request.operation !== "stop" || !this.#waiting?.delete(request.resource)) return false;
     if (outcome.status !== 0 || outcome.rc !== OCF.success) this.#failed.push(request.resource);
     return true;
   }
 
-  /** What could not be stopped, once all stops have ended. */
+  /** Returns the resources that failed to stop, once all stops have ended. */
   takeOutcome(): string[] | undefined {
     if (this.#waiting === undefined || this.#waiting.size > 0) return undefined;
     this.#waiting = undefined;

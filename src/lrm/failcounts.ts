@@ -19,9 +19,9 @@ function operationLabel(resource: string, operation: string, intervalMs: Millis)
 }
 
 /**
- * Whether a failure of this operation is counted, as Pacemaker's controller does
- * (controld_te_events.c, update_failcount): recurring operations, start, stop, promote, demote, and
- * `asyncmon`, which nobody asked for. Probes, migrations, reloads and notifications are recorded and not counted.
+ * Whether a failure of this operation is counted. Like Pacemaker (controld_te_events.c,
+ * update_failcount), this counts recurring operations, start, stop, promote, demote and injected
+ * failures (`asyncmon`). Probes, migrations, reloads and notifications are only recorded.
  */
 export function countsFailures(operation: string, intervalMs: Millis): boolean {
   return intervalMs > 0 || COUNTED_ONCE.has(operation);

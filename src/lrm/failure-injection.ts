@@ -27,10 +27,10 @@ interface Parts {
 }
 
 /**
- * Has something active count as failed though no agent said so. The failure is that of the instance's
- * most frequent monitor, so that one's `on-fail` decides what follows. Where nothing monitors it, it is
- * one of `asyncmon`, as `crm_resource --fail` has it for every resource (fail_lrm_resource in
- * Pacemaker's daemons/controld/controld_execd.c).
+ * Marks an active resource as failed without running its agent. The failure is attributed to the
+ * most frequent monitor, whose `on-fail` then applies. Without a monitor it is recorded as
+ * `asyncmon`, which `crm_resource --fail` always uses (fail_lrm_resource in Pacemaker's
+ * daemons/controld/controld_execd.c).
  */
 export class FailureInjection {
   readonly #parts: Parts;
@@ -39,7 +39,7 @@ export class FailureInjection {
     this.#parts = parts;
   }
 
-  /** Answered, if it has a key, once the failure itself was. */
+  /** If the input has a key, it is answered after the failure has been reported. */
   fail(
     input: Extract<LocalInput, { kind: "fail" }>,
     now: Instant,
@@ -68,7 +68,7 @@ export class FailureInjection {
     const request: OperationRequest = {
       ...ownRequest(started, "asyncmon", term),
       expectedRc: active.isPromoted(resource) ? OCF.runningPromoted : OCF.success,
-      // That a failed start bans the node says nothing of this one.
+      // start-failure-is-fatal applies only to the start itself.
       fatalFailure: false,
     };
     const run = { request, callId, startedAt: records.wallSeconds() };

@@ -5,8 +5,8 @@ import { type AgentEnvironment, agentCommand } from "./ocf-environment.ts";
 import type { OwnStops } from "./own-stops.ts";
 
 /**
- * How the guardian is to stop what was started. Of a start it is the same object each time: a node with
- * hundreds of resources hands out the whole list with every start, and only what is new in it costs.
+ * Builds the guardian's stop instructions. Entries are cached, because every start emits the full
+ * list, which may have hundreds of entries.
  */
 export class GuardEntries {
   readonly #stops: OwnStops;
@@ -55,8 +55,8 @@ export class GuardEntries {
 }
 
 /**
- * Those that are taken off every interface. A link-local one is another on each, so that only its agent knows
- * where it belongs.
+ * The addresses that the guardian removes directly. Link-local addresses are left to their agent,
+ * which knows their interface.
  */
 export function guardAddresses(
   agent: AgentName,
@@ -65,15 +65,15 @@ export function guardAddresses(
   return agentAddresses(agent, params).filter((address) => !isLinkLocal(address));
 }
 
-/** On another interface than its own an address belongs to somebody else. */
+/** Appends the interface, since the same address on another interface is not this resource's. */
 function withInterface(address: string, { ip = "", nic = "" }: Readonly<Record<string, string>>) {
   const word = listedAddresses(ip).find((each) => each.startsWith(`${address}%`));
-  // IPaddr2 takes the interface with a label, too.
+  // IPaddr2 also accepts an interface with a label.
   const name = (nic || /%([^/]+)/.exec(word ?? "")?.[1])?.replace(/:.*/, "");
   return /^[\w.-]+$/.test(name ?? "") ? `${address}%${name}` : address;
 }
 
-/** The addresses an agent puts up, without their prefix length; empty for other agents. */
+/** The addresses that an agent adds, without prefix lengths; empty for other agents. */
 export function agentAddresses(
   agent: AgentName,
   params: Readonly<Record<string, string>>,

@@ -11,11 +11,10 @@ export type ChecksInput =
   | { readonly kind: "configure"; readonly checks: readonly CheckSettings[] }
   | ({ readonly kind: "probed"; readonly check: string } & ProbeResult);
 
-/** A probe has ended. */
 export interface ProbeResult {
   /** Which of its targets answered. */
   readonly passed: readonly string[];
-  /** Of a command that failed: its exit code, and what it said last. */
+  /** For a failed command: its exit code and last output. */
   readonly complaint?: string;
   /** The reason for a failure, by target, where one is known. */
   readonly reasons?: Readonly<Record<string, string>>;
@@ -27,7 +26,7 @@ export type ChecksOutput =
   | { readonly kind: "attribute"; readonly name: string; readonly value: string | undefined }
   | CheckTurned;
 
-/** A target counts as up or down from now on; none: the check as a whole. */
+/** A target changed state. Without `target`, the check as a whole did. */
 export interface CheckTurned {
   readonly kind: "turned";
   readonly check: string;
@@ -38,7 +37,7 @@ export interface CheckTurned {
   readonly note: Note;
 }
 
-/** The one target of a check that has none by name. */
+/** The placeholder target of a check that has no targets. */
 const ITSELF = "";
 
 interface CheckState {
@@ -47,11 +46,11 @@ interface CheckState {
   readonly targets: Map<string, { up: boolean; against: number }>;
   running: boolean;
   value: string | undefined;
-  /** Why it fails, as told last. */
+  /** The last reported reason for failure. */
   fault: string | undefined;
 }
 
-/** How a check stands, for `status`. */
+/** The state of a check, for `status`. */
 export interface CheckStanding {
   readonly name: string;
   readonly ok: boolean;
@@ -159,7 +158,7 @@ function attributesOf({ name, attribute }: CheckSettings): readonly string[] {
   return [attribute, checkFaultName(name)];
 }
 
-/** The attributes that it has now. */
+/** The attributes that the check currently sets. */
 function told({ settings, fault }: CheckState): readonly string[] {
   return fault === undefined ? [settings.attribute] : attributesOf(settings);
 }
@@ -173,12 +172,11 @@ function faultOf({ targets }: CheckState, { complaint, reasons }: ProbeResult): 
   return down.map((name) => `${maskByForm(name)}: ${reasons?.[name] ?? "recovering"}`).join(", ");
 }
 
-/** What a probe of this check tries, by name. */
 export function targetsOf(check: CheckSettings): readonly string[] {
   return check.kind === "command" ? [ITSELF] : check.targets;
 }
 
-/** Counts one result; true if it turned the target. */
+/** Counts one result; returns true if the target changed state. */
 function judge(state: CheckState, name: string, passed: boolean): boolean {
   const target = state.targets.get(name);
   if (target === undefined) {

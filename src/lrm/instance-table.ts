@@ -3,10 +3,10 @@ import type { OperationRequest } from "../model/agents/operation.ts";
 import type { LocalLimits } from "./local-events.ts";
 import { LocalInstance } from "./local-instance.ts";
 
-/** The instances for which something runs, waits or recurs. */
+/** The instances that have running, queued or recurring operations. */
 export class InstanceTable {
   readonly #instances = new Map<string, LocalInstance>();
-  /** By name, until one comes or goes. */
+  /** Cached until an instance is added or removed. */
   #sorted: readonly LocalInstance[] | undefined;
 
   find(resource: string): LocalInstance | undefined {
@@ -15,7 +15,7 @@ export class InstanceTable {
     return found;
   }
 
-  /** Made where there is none. */
+  /** Creates the instance if necessary. */
   of(resource: string): LocalInstance {
     const known = this.find(resource);
     if (known !== undefined) return known;
@@ -25,7 +25,7 @@ export class InstanceTable {
     return instance;
   }
 
-  /** Stays as it is while instances come and go. */
+  /** Returns a snapshot that later additions and removals do not change. */
   sorted(): readonly LocalInstance[] {
     this.#sorted ??= [...this.#instances.values()].sort((a, b) =>
       a.resource < b.resource ? -1 : 1,
@@ -33,7 +33,7 @@ export class InstanceTable {
     return this.#sorted;
   }
 
-  /** What agents are doing to it, or are about to. */
+  /** Summarizes the running and queued operations of a resource. */
   workOn(resource: string): { readonly isChanging: boolean; readonly isRestoring: boolean } {
     const instance = this.#instances.get(resource);
     return {
@@ -58,7 +58,7 @@ export class InstanceTable {
     let next = Number.POSITIVE_INFINITY;
     for (const instance of this.#instances.values()) {
       const at = instance.nextDeadline(now);
-      // What is due and did not begin waits for a run to end, not for time to pass.
+      // An overdue operation that has not begun waits for another run to end, not for a timer.
       if (instance.run !== undefined || at > now) next = Math.min(next, at);
     }
     return Number.isFinite(next) ? next : undefined;
@@ -71,7 +71,7 @@ export class InstanceTable {
     return count;
   }
 
-  /** Their keys. */
+  /** The keys of the running and queued operations. */
   unansweredKeys(): string[] {
     const keys: string[] = [];
     for (const each of this.#instances.values()) each.addUnansweredKeys(keys);

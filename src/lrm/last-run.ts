@@ -5,13 +5,13 @@ import { maskSecrets } from "../model/definition/secret-mask.ts";
 import { EXIT_REASON, isAboutLogging, type RecordedOutcome } from "./ocf-outcome.ts";
 
 /**
- * How much of each stream is kept, in characters; the end counts. All of it travels to the coordinator
- * whenever something of its resource changes: a trace keeps the whole.
+ * The number of trailing characters kept per stream. They are sent to the DC with every change of
+ * the resource, so only a trace keeps the full output.
  */
 const SAID_MAX = 1_000;
 const SAID_MAX_FAILED = 2_000;
 
-/** What people are shown of an operation that has ended. */
+/** Summarizes a finished operation for display. */
 export function lastRun(
   { operation, intervalMs, params, standingFor }: OperationRequest,
   { rc, status, exitReason, run }: RecordedOutcome,
@@ -35,7 +35,7 @@ export function lastRun(
   };
 }
 
-/** Without the reason, which stands by itself. */
+/** Removes logger noise, and the exit reason, which is shown separately. */
 function told(stderr: string): string {
   const lines = stderr.split("\n");
   return lines.filter((line) => !line.startsWith(EXIT_REASON) && !isAboutLogging(line)).join("\n");

@@ -16,7 +16,7 @@ import type { ServiceStanding } from "../model/network/service-health.ts";
 import type { AgentEnvironment } from "./ocf-environment.ts";
 import type { StopPlan } from "./own-stops.ts";
 
-/** One operation of a resource, or with the operation left out all of them. */
+/** Selects one operation of a resource, or all if `operation` is absent. */
 interface OperationSelector {
   readonly resource: string;
   readonly operation?: string;
@@ -31,7 +31,7 @@ export type LocalInput =
   | Tick
   | { readonly kind: "execute"; readonly request: OperationRequest }
   | { readonly kind: "execute-all"; readonly requests: readonly OperationRequest[] }
-  /** A DC of this term has been accepted: what an older one asked for and has not begun is void. */
+  /** A DC of this term was accepted. Queued requests of older terms are dropped. */
   | { readonly kind: "term"; readonly term: number }
   | ({
       readonly kind: "cancel";
@@ -40,21 +40,21 @@ export type LocalInput =
     } & OperationSelector)
   | { readonly kind: "agent-done"; readonly runId: number; readonly outcome: AgentOutcome }
   /**
-   * Cleanup: the history and the failcounts go, as if the resource had never been seen here. What may be
-   * active is looked at first, and what is there is recorded anew at once.
+   * Cleanup: removes the resource's history and failcounts. A resource that may be active is probed
+   * first, and recorded again if it is running.
    */
   | ({ readonly kind: "forget" } & OperationSelector)
   | ({ readonly kind: "clear-failcount" } & OperationSelector)
   /** An attribute of this node, as agents set it by the helper commands (promotion scores). */
   | { readonly kind: "set-attribute"; readonly name: string; readonly value: string | undefined }
-  /** Several, as one change of the status. */
+  /** Sets several attributes in one status change. */
   | {
       readonly kind: "set-attributes";
       readonly changes: readonly { readonly name: string; readonly value: string | undefined }[];
     }
   /** How this node sees the servers of every service. */
   | { readonly kind: "set-services"; readonly services: readonly ServiceStanding[] }
-  /** What an earlier daemon started here and did not stop: it is looked at before it is reported. */
+  /** Resources that an earlier daemon started and did not stop. They are probed before being reported. */
   | { readonly kind: "remembered"; readonly resources: readonly StartedResource[] }
   /** Announces the addresses of these instances again; by default, all that are up here. */
   | {
@@ -62,36 +62,36 @@ export type LocalInput =
       readonly mode?: AnnounceMode;
       readonly resources?: readonly string[];
     }
-  /** Stops these addresses without waiting for an order. The coordinator receives the results. */
+  /** Stops these addresses without waiting for an order. The DC receives the results. */
   | { readonly kind: "release"; readonly resources: readonly string[] }
-  /** Something active has lost its address: its agent is to put it up again. */
+  /** An active resource has lost its address, which its agent must add again. */
   | { readonly kind: "restore"; readonly resource: string }
-  /** There are signs of it here though it was not started: the DC is to probe it anew. */
+  /** The resource appears to run here although it was not started, so the DC must probe it again. */
   | { readonly kind: "doubt"; readonly resource: string }
-  /** Something active is to count as failed, though no agent said so. */
+  /** Marks an active resource as failed without running its agent. */
   | ({ readonly kind: "fail"; readonly reason: string } & OperationSelector)
   | ({ readonly kind: "unit-state" } & UnitReport)
   /** How a DC would stop the resources of the active definition. */
   | { readonly kind: "stop-plan"; readonly plan: StopPlan }
-  /** Stop all that is active, without a DC: the membership is lost, or the node leaves alone. */
+  /** Stops all resources without a DC, when membership is lost or the node leaves on its own. */
   | { readonly kind: "stop-all"; readonly reason: string };
 
-/** What the local manager wants done, in order. */
+/** Outputs of the local manager, to be performed in order. */
 export type LocalOutput =
   | { readonly kind: "run"; readonly command: AgentCommand }
   | { readonly kind: "kill"; readonly runId: number }
   | { readonly kind: "result"; readonly result: OperationResult }
   | { readonly kind: "status-changed"; readonly status: LocalStatus }
   /**
-   * The whole list of what the guardian must stop, first first. `inactive`: resources known to be
-   * stopped since the last list, so that what an earlier daemon left in the guardian's care can be dropped.
+   * The guardian's full list, in stop order. `inactive` lists the resources found stopped since the
+   * last list, so that entries inherited from an earlier daemon can be dropped.
    */
   | {
       readonly kind: "guard";
       readonly entries: readonly GuardEntry[];
       readonly inactive: readonly string[];
     }
-  /** For the next daemon, before the agent runs; without `started`: there is nothing of it here. */
+  /** Stores a record for the next daemon before the agent runs. Without `started`, deletes it. */
   | {
       readonly kind: "remember";
       readonly resource: string;
@@ -101,7 +101,7 @@ export type LocalOutput =
   | { readonly kind: "all-stopped"; readonly failed: readonly string[] }
   | Note;
 
-/** Everything has a limit; each is far above what a sane cluster reaches. */
+/** Each limit is far above the needs of a normal cluster. */
 export interface LocalLimits {
   /** One-shot requests waiting for one instance. A DC has one or two in flight. */
   readonly queueMax: number;

@@ -6,11 +6,11 @@ import type { LocalLimits } from "./local-events.ts";
 export interface QueuedOperation {
   readonly request: OperationRequest;
   readonly callId: number;
-  /** Not before: its start-delay. */
+  /** The end of its start-delay. */
   readonly eligibleAt: Instant;
-  /** Ordered by this node itself (emergency stop): answered to nobody. */
+  /** The node issued the request itself, as in an emergency stop, so no reply is sent. */
   readonly own: boolean;
-  /** The node looks by itself whether what it started is still there. */
+  /** See `LocalProbes`. */
   readonly isLook?: boolean;
 }
 
@@ -19,9 +19,9 @@ export interface RecurringMonitor {
   readonly request: OperationRequest;
   readonly callId: number;
   nextAt: Instant;
-  /** What its last run gave; undefined before the first. */
+  /** The result of the last run; undefined before the first. */
   last: { readonly rc: number; readonly status: number } | undefined;
-  /** Its last run missed an address, which the node may put up again: the next one decides. */
+  /** The last run found an address missing. The node may restore it, so the next run decides. */
   hasMissed?: boolean;
   /** When its last run was due, if that run succeeded. */
   healthyAt?: Instant | undefined;
@@ -29,11 +29,11 @@ export interface RecurringMonitor {
   isOutdated?: boolean;
 }
 
-/** What an instance is to run next. */
+/** The next operation of an instance. */
 export interface NextRun {
   readonly request: OperationRequest;
   readonly callId: number;
-  /** Where it is a run of a recurring operation. */
+  /** Set for a run of a recurring operation. */
   readonly monitor: RecurringMonitor | undefined;
   readonly own: boolean;
   readonly isLook?: boolean;
@@ -41,14 +41,14 @@ export interface NextRun {
 
 /** The agent run in progress. */
 export interface AgentRun extends NextRun {
-  /** As it was requested; `request` is what runs, which may be what was started earlier. */
+  /** The original request. `request` may have the parameters of the start instead. */
   readonly asked: OperationRequest;
   readonly runId: number;
   /** Seconds since the epoch. */
   readonly startedAt: number;
   /** When the executor must have reported its end. */
   deadline: Instant;
-  /** Its end was made up here, since the executor did not report it in time. */
+  /** The executor did not report in time, so a timeout has already been recorded. */
   overdue: boolean;
 }
 
@@ -58,14 +58,14 @@ export class LocalInstance {
   queue: QueuedOperation[] = [];
   readonly monitors = new Map<string, RecurringMonitor>();
   run: AgentRun | undefined;
-  /** What is recorded of it is to be forgotten as soon as the node has looked what is there. */
+  /** Its history is removed once the local probe has finished. */
   isToForget = false;
   /**
-   * Nothing of it wants attention before, so nobody looks at it: there may be a thousand others. Whoever
-   * is about to change it wakes it.
+   * The manager skips the instance until this time, because there may be thousands. Call `wake`
+   * before changing it.
    */
   #quietUntil: Instant = Number.NEGATIVE_INFINITY;
-  /** While it is quiet. */
+  /** Valid only while the instance is quiet. */
   #unansweredCount = 0;
 
   constructor(resource: string) {
@@ -80,7 +80,7 @@ export class LocalInstance {
     this.#quietUntil = Number.NEGATIVE_INFINITY;
   }
 
-  /** All that is due has begun. */
+  /** Marks the instance as quiet, once all due operations have begun. */
   rest(): void {
     this.#quietUntil = this.#nextDeadline();
     this.#unansweredCount = this.unansweredKeys().length;
@@ -91,7 +91,7 @@ export class LocalInstance {
     return this.#has(({ request }) => changesState(request));
   }
 
-  /** An address of it is being put up again, or is about to be. */
+  /** A restore of the address is running or queued. */
   isRestoring(): boolean {
     return this.#has(({ request }) => request.operation === "restore");
   }
@@ -104,7 +104,7 @@ export class LocalInstance {
     return this.run === undefined && this.queue.length === 0 && this.monitors.size === 0;
   }
 
-  /** Takes what is to run now, if anything; with `monitorsAllowed` false no monitor or probe. */
+  /** Takes the next due operation, if any. Monitors and probes need `monitorsAllowed`. */
   takeNext(now: Instant, monitorsAllowed: boolean): NextRun | undefined {
     const index = this.queue.findIndex((each) => each.eligibleAt <= now);
     const head = this.queue[index];
@@ -119,7 +119,7 @@ export class LocalInstance {
     return { request: monitor.request, callId: monitor.callId, own: false, monitor };
   }
 
-  /** The recurring operation that is due longest, ties by name. */
+  /** The most overdue recurring operation; ties are broken by name. */
   #dueMonitor(now: Instant): RecurringMonitor | undefined {
     let due: RecurringMonitor | undefined;
     let dueLabel = "";
@@ -140,9 +140,9 @@ export class LocalInstance {
   }
 
   /**
-   * Requests for what has just been done, which come next: a coordinator that did not know of its
-   * predecessor's order gave it again. What came of it holds for them too; to start once more what failed
-   * after a long time would be to do what nobody may want any more.
+   * Takes the queued duplicates of the operation that just ended. A new DC sends them if it does
+   * not know its predecessor's request. They share its result, because repeating a start that
+   * failed after a long time may no longer be wanted.
    */
   takeRepeats(done: OperationRequest): OperationRequest[] {
     const end = this.queue.findIndex(({ request, own }) => own || !isRepeat(request, done));
@@ -154,12 +154,12 @@ export class LocalInstance {
     return all.some(({ request }) => request.operation === "stop");
   }
 
-  /** The node is about to look what is there. */
+  /** A local probe is running or queued. */
   get isLookedAt(): boolean {
     return this.run?.isLook === true || this.queue.some(({ isLook }) => isLook);
   }
 
-  /** Drops what a DC asked for and has not begun. */
+  /** Removes and returns the queued requests from a DC. */
   dropAsked(): OperationRequest[] {
     const asked = this.queue.filter(({ own }) => !own);
     this.queue = this.queue.filter(({ own }) => own);
@@ -167,7 +167,7 @@ export class LocalInstance {
     return asked.map(({ request }) => request);
   }
 
-  /** Drops all that has not begun; returns what a DC asked for. */
+  /** Empties the queue, and returns the requests that came from a DC. */
   dropAll(): OperationRequest[] {
     const asked = this.dropAsked();
     this.queue = [];
@@ -175,17 +175,16 @@ export class LocalInstance {
     return asked;
   }
 
-  /** Somebody else will see to it; not before a cleanup, which needs the answer. */
+  /** Drops a queued local probe, unless a cleanup needs its result. */
   dropLook(): void {
     if (!this.isToForget) this.queue = this.queue.filter(({ isLook }) => !isLook);
   }
 
-  /** It is not active any more: what would be put up again would be nobody's. */
+  /** Once the resource is inactive, a restored address would have no owner. */
   dropRestores(): void {
     this.queue = this.queue.filter(({ request }) => request.operation !== "restore");
   }
 
-  /** When something of it wants attention. */
   nextDeadline(now: Instant): Instant {
     return this.isQuiet(now) ? this.#quietUntil : this.#nextDeadline();
   }
@@ -205,7 +204,7 @@ export class LocalInstance {
     return keys;
   }
 
-  /** How many these are, for callers that ask all instances at every step. */
+  /** A cached count, for callers that ask every instance at every step. */
   unansweredCount(now: Instant): number {
     return this.isQuiet(now) ? this.#unansweredCount : this.unansweredKeys().length;
   }

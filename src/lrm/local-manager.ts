@@ -41,19 +41,17 @@ import { UnitSigns } from "./unit-signs.ts";
 /**
  * The local resource manager: runs agents on this node, one at a time per instance.
  *
- * 1. A request of an older term than the highest seen is refused; what an older DC asked for and
- *    has not begun is dropped when a newer one shows.
- * 2. A key is run once. Asked again, it is answered again from memory, or not until it has ended.
- * 3. An instance has one queue and at most one agent run. One-shot operations go in the order of
- *    the requests; recurring ones run when nothing else waits. So no two starts ever overlap.
- * 4. An operation that changes the state ends the recurring ones of its instance.
- * 5. A recurring operation answers its first run, then every failure and every change. A failure
- *    that merely lasts is counted once.
- * 6. The executor kills at the deadline. If it does not report in time, the run is recorded as
- *    timed out, and the instance waits once more as long before anything else may run.
- * 7. What is active is ended as it was begun: by the agent and the parameters of its start, which the
- *    next daemon is told too. Nothing else is durable. What is remembered is looked at before it counts,
- *    and before it is forgotten.
+ * 1. Requests from an older term are refused. A newer term drops the queued requests of older ones.
+ * 2. Each key runs once. A repeated request gets the cached result, or waits for the run to end.
+ * 3. An instance has one queue and at most one agent run, so starts never overlap. One-shot
+ *    operations run in request order, recurring ones when nothing else is due.
+ * 4. An operation that changes the state cancels the instance's recurring operations.
+ * 5. A recurring operation reports its first run, then every failure and every change. A persisting
+ *    failure is counted once.
+ * 6. The executor kills an agent at its deadline. If it does not report in time, the run is
+ *    recorded as timed out, and the instance waits another `reportGraceMs` before it continues.
+ * 7. A resource is stopped with the agent and parameters of its start. These are the only state
+ *    stored for the next daemon. A stored resource is probed before it is reported or forgotten.
  */
 export class LocalManager implements Machine<LocalInput, LocalOutput> {
   readonly #environment: AgentEnvironment;
@@ -101,7 +99,6 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     return this.#instances.nextDeadline(this.#now);
   }
 
-  /** All that this node knows of itself. */
   status(): LocalStatus {
     return this.#records.status(this.inFlight().sort());
   }
@@ -111,17 +108,17 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     return this.#instances.unansweredKeys();
   }
 
-  /** How many these are. */
+  /** The number of running and queued operations. */
   load(): number {
     return this.#instances.unansweredCount(this.#now);
   }
 
-  /** What may be active here, what would stop first first. */
+  /** The resources that may be active here, in stop order. */
   activeResources(): readonly string[] {
     return this.#active.stopOrder();
   }
 
-  /** The same, with the role that each has. */
+  /** The resources that may be active here, with their roles. */
   leftActive(): LeftActive[] {
     return this.#active.leftActive();
   }
@@ -231,7 +228,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
 
   #enqueue(instance: LocalInstance, request: OperationRequest, own: boolean): void {
     if (changesState(request)) this.#monitors.endAll(instance);
-    // The DC's probe sees what a look of our own would.
+    // The DC's probe makes a local probe redundant.
     if (request.operation === "monitor" && !own) instance.dropLook();
     const eligibleAt = this.#now + request.startDelayMs;
     instance.queue.push({ request, callId: ++this.#lastCallId, eligibleAt, own });
@@ -258,7 +255,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     this.#answers.management(input, "lrm_delete", input.term ?? this.#term, DONE);
   }
 
-  /** False: nothing was started, or all of it is stopped now. */
+  /** Returns false if the resource is inactive or an emergency stop is under way. */
   #look(resource: string): boolean {
     if (this.#emergency.isOngoing() || !this.#active.has(resource)) return false;
     const when = { callId: ++this.#lastCallId, eligibleAt: this.#now };
@@ -286,7 +283,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     if (failed !== undefined) this.#outputs.allStopped(failed);
   }
 
-  /** Begins what may begin, what stops first among it first. */
+  /** Begins all operations that are due; during an emergency stop, in stop order. */
   #pump(): void {
     const commands: AgentCommand[] = [];
     let monitors = 0;
@@ -301,7 +298,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
       if (next !== undefined) commands.push(...this.#begin(instance, next));
       instance.rest();
     }
-    // The guardian is told before anything runs, and once for all: its list may be long.
+    // Update the guardian before any agent runs, and only once, since its list may be long.
     this.#emitActive();
     for (const command of commands) this.#outputs.action({ kind: "run", command });
   }
@@ -343,7 +340,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     this.#finish(instance, run, recorded, outcome);
   }
 
-  /** Runs whose end the executor should have reported by now. */
+  /** Handles runs whose end the executor should have reported by now. */
   #expireRuns(): void {
     for (const instance of [...this.#runs.values()]) {
       const { run } = instance;

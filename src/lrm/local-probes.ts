@@ -11,10 +11,9 @@ import type { RecordedOutcome } from "./ocf-outcome.ts";
 import type { Doubt, RecurringMonitors } from "./recurring-monitors.ts";
 
 /**
- * The node looks by itself whether something that was started is still there, with the parameters of
- * its start: for what an earlier daemon left, before a cleanup forgets it, and where the stop of another
- * resource may have ended it too. The DC would ask with today's definition, and not at all for what that
- * no longer has.
+ * Probes that a node runs on its own, with the parameters of the start: for resources inherited
+ * from an earlier daemon, before a cleanup, and when the stop of another resource may have ended
+ * this one too. The DC would probe with the current definition, and would skip removed resources.
  */
 export class Looks {
   readonly #active: ActiveResources;
@@ -44,7 +43,7 @@ export class Looks {
     instance.queue.push({ ...when, request, own: true, isLook: true });
   }
 
-  /** What may have ended together with this one, if that was its stop. */
+  /** After a stop, returns the other resources that may have ended with it. */
   dueAfter(ended: OperationRequest): string[] {
     if (ended.operation !== "stop" || this.#active.has(ended.resource)) return [];
     const others = this.#active.sharers(ended);
@@ -63,8 +62,8 @@ export class Looks {
   }
 
   /**
-   * Whether a monitor that finds nothing may just have seen the end of another resource, which claims the
-   * same: a look tells once that has stopped. So it is where a resource was given another name.
+   * Whether a monitor may have failed only because a resource with the same address or parameters
+   * is stopping, as after a rename. A local probe decides after that stop.
    */
   #isShared(instance: LocalInstance, request: OperationRequest): boolean {
     if (instance.isLookedAt) return true;
@@ -72,7 +71,7 @@ export class Looks {
     return others.some((each) => this.#instances.find(each)?.isStopping === true);
   }
 
-  /** What is there is reported with the agent and the digest of its start, if it isn't known yet. */
+  /** Records an active resource that has no history yet, with the agent and digest of its start. */
   finish(instance: LocalInstance, run: AgentRun, outcome: RecordedOutcome): void {
     const { resource, isToForget } = instance;
     const isThere = this.#active.has(resource);
@@ -85,7 +84,7 @@ export class Looks {
     }
   }
 
-  /** What was started is not there any more: whether there is what is defined by now is still open. */
+  /** If a probe with the parameters of the start found nothing, queues it again with the current ones. */
   looksAgain(instance: LocalInstance, run: AgentRun, now: Instant): boolean {
     const { request, asked, callId, own } = run;
     const isProbe = request.operation === "monitor" && request.intervalMs === 0;

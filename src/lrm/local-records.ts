@@ -30,12 +30,12 @@ export interface LocalRecordsOptions {
   readonly environment: AgentEnvironment;
 }
 
-/** A run as far as it is recorded. */
+/** The recorded fields of a run. */
 type EndedRun = Pick<AgentRun, "request" | "callId" | "startedAt">;
 
 /**
- * What this node knows of itself and tells the DC: the operation history and the node's transient
- * attributes, failcounts among them, with a revision that grows with every change.
+ * The status that this node reports to the DC: its operation history and its transient attributes,
+ * including failcounts. The revision increases with every change.
  */
 export class LocalRecords {
   readonly agents: AgentKnowledge;
@@ -72,7 +72,7 @@ export class LocalRecords {
     return this.#sorted;
   }
 
-  /** Takes over what others find out about this node, or says why not. */
+  /** Stores attributes or service states. Returns a warning if the attribute limit is reached. */
   takeOver(
     input: Extract<LocalInput, { kind: "set-attribute" | "set-attributes" | "set-services" }>,
   ): Note | undefined {
@@ -90,14 +90,14 @@ export class LocalRecords {
     return undefined;
   }
 
-  /** Takes what an agent says of itself; false: the run was something else. */
+  /** Handles the result of a meta-data run; returns false for other runs. */
   learn(runId: number, outcome: AgentOutcome): boolean {
     if (!this.agents.learn(runId, outcome)) return false;
     this.#changed = true;
     return true;
   }
 
-  /** Something changed that the status tells, here or in the queues. */
+  /** Notes a change of the status, here or in the queues. */
   markChanged(): void {
     this.#changed = true;
   }
@@ -120,7 +120,7 @@ export class LocalRecords {
     this.#changed ||= request.operation !== "announce";
   }
 
-  /** Records the end of a run; a failure is counted where `count` says so. */
+  /** Records the end of a run. A failure is counted only if `count` is set. */
   recordEnd(run: EndedRun, outcome: RecordedOutcome, count: boolean): OperationRecord {
     const { callId, startedAt } = run;
     const request = { ...run.request, ...this.agents.restartParts(run.request) };
@@ -144,7 +144,7 @@ export class LocalRecords {
     return this.#history.has(resource);
   }
 
-  /** Forgets what ran, and keeps the count of what failed. */
+  /** Removes the history, but keeps the failcounts. */
   forgetHistory(resource: string): void {
     if (this.#history.forget(resource)) this.#changed = true;
   }
@@ -169,7 +169,7 @@ export class LocalRecords {
     return true;
   }
 
-  /** An answer of which nothing is recorded: a refusal, a cancellation, a management request. */
+  /** Builds a result that is not recorded, for a refusal, a cancellation or a management request. */
   transientResult(request: OperationRequest, outcome: RecordedOutcome): OperationResult {
     return this.resultOf(request, this.#history.transient(request, outcome, this.wallSeconds()));
   }

@@ -2,7 +2,7 @@ import { nodeNumber } from "../core/node-number.ts";
 import type { AgentCommand, OperationRequest } from "../model/agents/operation.ts";
 import type { AgentName } from "../model/definition/policy-definition.ts";
 
-/** What this installation tells every agent. */
+/** The settings of this installation that every agent receives. */
 export interface AgentEnvironment {
   readonly node: string;
   /** Where OCF agents live; /usr/lib/ocf by the standard. */
@@ -15,11 +15,11 @@ export interface AgentEnvironment {
   readonly runDir?: string;
   /** Agents are asked for their meta-data, so that a change may be a reload instead of a restart. */
   readonly askAgents?: boolean;
-  /** This node watches its links itself: an agent that looks at one need not fail for it. */
+  /** The daemon watches links itself, so agents need not fail when one is down. */
   readonly watchesLinks?: () => boolean;
 }
 
-/** One run, as far as the environment depends on it. */
+/** The fields of a run that determine its environment. */
 export interface EnvironmentInput {
   readonly resource: string;
   readonly agent: AgentName;
@@ -30,7 +30,7 @@ export interface EnvironmentInput {
   readonly meta: Readonly<Record<string, string>>;
 }
 
-/** Agents compare it to learn what the cluster manager can do (promotion words: 3.10 and later). */
+/** Agents use this version to detect features of the cluster manager (new role names: 3.10 and later). */
 const CRM_FEATURE_SET = "3.19.0";
 
 /** The agent run that a request asks for. */
@@ -58,13 +58,13 @@ export function ocfEnvironment(
     OCF_ROOT: installation.ocfRoot,
     OCF_RA_VERSION_MAJOR: "1",
     OCF_RA_VERSION_MINOR: "1",
-    // The shell library has it by itself; linbit's drbd gives no reason without it.
+    // The shell library has a default, but linbit's drbd agent reports no reason without this variable.
     OCF_EXIT_REASON_PREFIX: "ocf-exit-reason:",
     OCF_RESOURCE_INSTANCE: input.resource,
     OCF_RESOURCE_TYPE: input.agent.type,
     ...(input.agent.provider === undefined ? {} : { OCF_RESOURCE_PROVIDER: input.agent.provider }),
   };
-  // In a literal, V8 defines each property behind a spread by a call of its runtime.
+  // Faster than an object literal, where V8 makes a runtime call for each property after a spread.
   return Object.assign(
     heartbeatVariables(installation, input.agent),
     pacelineVariables(installation),
@@ -76,12 +76,12 @@ export function ocfEnvironment(
   );
 }
 
-/** These look for programs of their own in HA_SBIN_DIR (clvmd, sm-notify), and for no helper. */
+/** These agents expect system programs (clvmd, sm-notify) in HA_SBIN_DIR, and use no helpers. */
 const USE_SYSTEM_PROGRAMS: ReadonlySet<string> = new Set(["clvm", "nfsnotify"]);
 
 /**
- * No more than Pacemaker gives: from HA_VARRUN agents tell whether they may make a directory (their
- * own default is /var/run), and HA_LOGTAG would hide which resource logs.
+ * Sets no more than Pacemaker does. Agents use HA_VARRUN (default /var/run) to decide whether they
+ * may create a directory, and HA_LOGTAG would hide the resource name in logs.
  */
 function heartbeatVariables(
   { helperDir }: AgentEnvironment,
@@ -107,9 +107,9 @@ function pacelineVariables(installation: AgentEnvironment): Record<string, strin
 }
 
 /**
- * A link that is gone concerns the node, and every address on it, and comes back: no failure of a
- * resource. What the definition says itself goes before. IPaddr2 has looked at the link, unless it is told
- * not to, since resource-agents 4.17.
+ * Disables the link checks of agents, because a lost link is a temporary fault of the node, not a
+ * resource failure. Parameters in the definition take precedence. IPaddr2 checks the link by
+ * default since resource-agents 4.17.
  */
 function linkVariables(
   { watchesLinks }: AgentEnvironment,

@@ -1,7 +1,7 @@
 import { EXECUTION, OCF } from "../model/agents/exit-code.ts";
 import type { AgentOutcome } from "../model/agents/operation.ts";
 
-/** What is recorded of a run. */
+/** The outcome of a run as the history stores it. */
 export interface RecordedOutcome {
   readonly rc: number;
   readonly status: number;
@@ -10,7 +10,7 @@ export interface RecordedOutcome {
   readonly run?: Pick<AgentOutcome, "stdout" | "stderr" | "durationMs">;
 }
 
-/** Turns what the executor saw into what Pacemaker would have written into the history. */
+/** Converts the executor's outcome to the values that Pacemaker would record. */
 export function recordedOutcome(outcome: AgentOutcome, timeoutMs: number): RecordedOutcome {
   switch (outcome.reason) {
     case "exited":
@@ -49,10 +49,10 @@ function exited(outcome: AgentOutcome): RecordedOutcome {
   return { ...odd, exitReason: exitReason || `exit code ${rc}` };
 }
 
-/** What a shell says of a program that is not there or not executable (POSIX, "Exit Status"). */
+/** A shell's exit codes for a program that is not executable or not found (POSIX, "Exit Status"). */
 const CANNOT_RUN: ReadonlySet<number> = new Set([126, 127]);
 
-/** States rather than failures: what is written beside them is no reason. */
+/** These codes report a state rather than a failure, so the output is not used as an exit reason. */
 const NO_COMPLAINT: ReadonlySet<number> = new Set([
   OCF.success,
   OCF.notRunning,
@@ -75,7 +75,7 @@ function lastWords({ stdout, stderr }: AgentOutcome): string {
   return "";
 }
 
-/** Where there is no syslog (in a container), agents that log say so of every line. */
+/** Without syslog, as in a container, logger prints an error for every line that an agent logs. */
 export function isAboutLogging(line: string): boolean {
   return line.startsWith("logger: ");
 }

@@ -15,7 +15,7 @@ import type { RecordedOutcome } from "./ocf-outcome.ts";
  */
 export class OperationHistory {
   readonly #resources = new Map<string, ResourceBook>();
-  /** By resource, until one goes. */
+  /** Sorted by resource; cached until one is removed. */
   #sorted: ResourceBook[] | undefined;
 
   /** Marks an operation as running: it replaces the record that its result will replace. */
@@ -39,7 +39,7 @@ export class OperationHistory {
     if (book?.operations.get(id)?.status === EXECUTION.pending) book.delete(id);
   }
 
-  /** Puts a result where it belongs and returns the record that answers the DC. */
+  /** Stores a result, and returns the record for the reply to the DC. */
   recordResult(
     request: OperationRequest,
     callId: number,
@@ -63,7 +63,7 @@ export class OperationHistory {
     own.set(id, record);
     own.ran(lastRun(request, outcome, failed, endedAt));
     if (failed && request.intervalMs === 0 && !isKeptApart(request)) {
-      // The last operation did run, whatever came of it: it must not stay pending.
+      // A failed operation has ended too, so its record must not stay pending.
       const last = lastId(request.resource);
       own.set(last, { ...record, id: last });
     }
@@ -84,7 +84,7 @@ export class OperationHistory {
     return this.#resources.has(resource);
   }
 
-  /** Forgets a resource, or what is recorded of one of its operations. */
+  /** Removes the records of a resource, or of one of its operations. */
   forget(resource: string, operation?: string, intervalMs?: number): boolean {
     const book = this.#resources.get(resource);
     if (book === undefined) return false;
@@ -131,7 +131,7 @@ export class OperationHistory {
   #book(request: OperationRequest): ResourceBook {
     const known = this.#resources.get(request.resource);
     if (known?.isOf(request.agent)) return known;
-    // Another agent under the same name: nothing recorded of the old one says anything about it.
+    // If the agent has changed, the records of the old one no longer apply.
     const book = new ResourceBook(request.resource, request.agent);
     this.#resources.set(request.resource, book);
     const before = this.#sorted?.findLastIndex(({ resource }) => resource < request.resource) ?? -1;
@@ -197,7 +197,7 @@ class ResourceBook {
     return isKnown;
   }
 
-  /** What an operation gave last, and what it gave when it failed last. */
+  /** Keeps the last run and the last failed run of each operation. */
   ran(run: LastRun): void {
     const label = `${run.operation}_${run.intervalMs}`;
     this.#runs.set(label, run);
@@ -247,8 +247,8 @@ function copied(request: OperationRequest): Partial<OperationRecord> {
 }
 
 /**
- * A resource that was reloaded well is as if just started with its new parameters; a failed reload
- * tells as much as a failed monitor (pcmk__create_history_xml).
+ * A successful reload is recorded as a start with the new parameters, and a failed one as a failed
+ * monitor (pcmk__create_history_xml).
  */
 function asRecorded(request: OperationRequest, failed: boolean): OperationRequest {
   if (!request.operation.startsWith("reload")) return request;
@@ -264,7 +264,7 @@ function isMigration(operation: string): boolean {
   return operation === "migrate_to" || operation === "migrate_from";
 }
 
-/** These have a record of their own beside `last`. */
+/** These operations have their own record, separate from `last`. */
 function isKeptApart(request: OperationRequest): boolean {
   return request.intervalMs > 0 || isMigration(request.operation);
 }

@@ -14,7 +14,7 @@ export const CANCELLED: RecordedOutcome = {
 
 export const DONE: RecordedOutcome = { rc: OCF.success, status: EXECUTION.done, exitReason: "" };
 
-/** Answers the DC: results, refusals, and once more what it asks twice. */
+/** Sends results and refusals to the DC, and answers repeated requests from a cache. */
 export class Answerer {
   readonly #records: LocalRecords;
   readonly #outputs: StepOutputs;
@@ -42,7 +42,7 @@ export class Answerer {
     this.#remember(this.#records.transientResult(request, CANCELLED));
   }
 
-  /** Says that nothing was run. Not remembered: the same key may be accepted later. */
+  /** Refusals are not cached, because the same key may be accepted later. */
   refuse(
     request: OperationRequest,
     refused: NonNullable<OperationResult["refused"]>,
@@ -53,7 +53,7 @@ export class Answerer {
     this.#records.markChanged();
   }
 
-  /** Answers an input that is no agent run, if it carries a key. */
+  /** Answers an input that runs no agent, if it has a key. */
   management(
     input: { resource: string; key?: string; intervalMs?: number },
     operation: string,

@@ -9,14 +9,14 @@ import { hasFailed } from "./operation-history.ts";
 
 const STDERR_MAX = 1_000;
 
-/** The event of the note that a failed run does not count. */
+/** The log event for a failed run that does not count. */
 export const REPEATED = "operation-repeated";
 
 /** How the agent's process ended; without a reason, its end was never reported. */
 export type RunEnd = Pick<AgentOutcome, "stderr" | "durationMs"> &
   Partial<Pick<AgentOutcome, "reason">>;
 
-/** What there is to tell of a run; nothing of a recurring one that went well. */
+/** The log note for a run. Successful recurring runs have none. */
 export function outcomeNote(
   request: OperationRequest,
   recorded: RecordedOutcome,
@@ -48,7 +48,7 @@ export function outcomeNote(
   }
   const words = doneWords(operation);
   const done = words === undefined ? `${operation} of ${resource} done` : `${resource} ${words}`;
-  // Each instance is notified of the steps of all others: not worth a line.
+  // Every instance is notified of the steps of all others, which would flood the log.
   return tell(operation === "notify" ? "debug" : "info", `${done} in ${took}`);
 }
 
@@ -75,7 +75,7 @@ function describeRecorded({ rc, status, exitReason }: RecordedOutcome): string {
   return status === EXECUTION.done ? `${code}: ${exitReason}` : exitReason;
 }
 
-/** What the agent wrote beside its reason, secrets masked. */
+/** The agent's stderr without the exit reason, with secrets masked. */
 function furtherWords(request: OperationRequest, outcome: Pick<AgentOutcome, "stderr">): string {
   const lines = outcome.stderr.split("\n").filter((line) => !line.startsWith(EXIT_REASON));
   return maskSecrets(lines.join("\n").trim(), request.params).slice(-STDERR_MAX);

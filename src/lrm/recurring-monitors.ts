@@ -7,17 +7,17 @@ import type { RecordedOutcome } from "./ocf-outcome.ts";
 import { hasFailed } from "./operation-history.ts";
 import type { Answerer } from "./operation-replies.ts";
 
-/** Until a monitor runs again whose result did not count. */
+/** The delay before repeating a monitor whose result did not count. */
 const AGAIN_MS: Millis = 1_000;
 
 /** Why a failed run may say nothing about its resource. */
 export type Doubt =
-  /** Another resource claims the same, and its end may be all that the run saw. */
+  /** The run may only have seen the stop of another resource with the same address or parameters. */
   | "shared"
-  /** An address is missing. The node puts it up again, but may learn of the loss only after the monitor. */
+  /** An address is missing. The node restores it, but may notice the loss later than the monitor. */
   | "address";
 
-/** The recurring operations of the instances: how they begin and end, and what of them is answered. */
+/** Schedules and cancels recurring operations, and decides which results are reported. */
 export class RecurringMonitors {
   readonly #records: LocalRecords;
   readonly #answers: Answerer;
@@ -51,14 +51,14 @@ export class RecurringMonitors {
     if (monitor.last === undefined) this.#answers.cancelled(monitor.request);
   }
 
-  /** Makes the monitors due that last found the instance degraded. */
+  /** Reruns the monitors that last found the instance degraded. */
   recheckDegraded(now: Instant, instance: LocalInstance): void {
     for (const monitor of instance.monitors.values()) {
       if (monitor.last?.rc === OCF.degraded) monitor.nextAt = now;
     }
   }
 
-  /** Makes the monitors due that last found the instance active. One that is running now runs again. */
+  /** Reruns the monitors that last found the instance active, including one that is running now. */
   recheckActive(now: Instant, instance: LocalInstance): void {
     for (const monitor of instance.monitors.values()) {
       // The event dates the failure better than the last good run.
@@ -68,7 +68,7 @@ export class RecurringMonitors {
     }
   }
 
-  /** The most frequent one seems to have failed just now; false: there is none. */
+  /** Injects a failure into the most frequent monitor; returns false if there is none. */
   fail(now: Instant, instance: LocalInstance, outcome: RecordedOutcome): boolean {
     const all = [...instance.monitors].sort(([a], [b]) => (a < b ? -1 : 1));
     const [found] = all.sort(([, a], [, b]) => a.request.intervalMs - b.request.intervalMs);
@@ -76,7 +76,7 @@ export class RecurringMonitors {
     const [label, monitor] = found;
     const { request, callId } = monitor;
     const last = { rc: outcome.rc, status: outcome.status };
-    // Another object: a run that is under way would take the failure back.
+    // Replace the object, so that a run in progress cannot overwrite the failure.
     instance.monitors.set(label, { ...monitor, last, nextAt: now + request.intervalMs });
     const run = { request, callId, startedAt: this.#records.wallSeconds() };
     this.#answers.reply(request, this.#records.recordEnd(run, outcome, true));
@@ -96,7 +96,7 @@ export class RecurringMonitors {
     // It was cancelled or replaced while its agent ran.
     if (monitor === undefined || instance.monitors.get(label) !== monitor) return true;
     if (instance.isRestoring()) {
-      // It found the address missing, which is about to be put up again.
+      // The missing address is about to be restored.
       monitor.nextAt = now;
       return false;
     }

@@ -6,7 +6,7 @@ import { type RecordedOutcome, recordedOutcome } from "./ocf-outcome.ts";
 /** setTimeout's limit; a timeout or interval beyond it (24 days) is surely a mistake. */
 const MILLIS_MAX = 0x7fff_ffff;
 
-/** What is wrong with a request from the wire, in one sentence; undefined if nothing is. */
+/** Validates a request from the network, and describes the first problem. */
 export function requestProblem(request: OperationRequest): string | undefined {
   const { resource, operation, key } = request;
   if (!isText(key, 200)) return "a request without a key";
@@ -32,7 +32,7 @@ function isText(value: unknown, max: number): boolean {
   return typeof value === "string" && value !== "" && value.length <= max;
 }
 
-/** What is wrong with what the executor reported; undefined if nothing is. */
+/** Validates the executor's report, and describes any problem. */
 export function outcomeProblem(outcome: AgentOutcome): string | undefined {
   if (outcome.reason !== "exited") return undefined;
   const { rc } = outcome;
@@ -42,7 +42,7 @@ export function outcomeProblem(outcome: AgentOutcome): string | undefined {
   return undefined;
 }
 
-/** What the history gets of a run, secrets masked. */
+/** Converts an outcome for the history, masking secrets in the exit reason. */
 export function checkedOutcome(request: OperationRequest, outcome: AgentOutcome): RecordedOutcome {
   const problem = outcomeProblem(outcome);
   if (problem !== undefined) {
@@ -54,7 +54,7 @@ export function checkedOutcome(request: OperationRequest, outcome: AgentOutcome)
   return { ...recorded, exitReason, run: { stdout, stderr, durationMs } };
 }
 
-/** A request in name only: cancels and cleanups are answered in the shape of an operation. */
+/** Builds a placeholder request, since cancels and cleanups are answered like operations. */
 export function managementRequest(
   input: { readonly resource: string; readonly key?: string; readonly intervalMs?: number },
   operation: string,

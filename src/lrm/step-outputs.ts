@@ -3,9 +3,8 @@ import type { LocalStatus, OperationResult } from "../model/agents/operation.ts"
 import type { LocalOutput } from "./local-events.ts";
 
 /**
- * What a step gives out, in the order in which it is to be done: agent runs first, since nothing
- * may delay a takeover; the status before the results, so that a DC that acts on a result already
- * knows the status that includes it.
+ * Orders the outputs of a step. Agent runs come first, so that nothing delays a takeover. The
+ * status precedes the results, so that a DC acting on a result already has the matching status.
  */
 export class StepOutputs {
   #actions: LocalOutput[] = [];
@@ -37,7 +36,7 @@ export class StepOutputs {
     if (said !== undefined) this.#notes.push(said);
   }
 
-  /** Takes everything, with the status (if there is one to tell) in its place. */
+  /** Takes all outputs, inserting the status if there is one. */
   take(status: LocalStatus | undefined): LocalOutput[] {
     const outputs = [...this.#actions];
     if (status !== undefined) outputs.push({ kind: "status-changed", status });

@@ -16,7 +16,7 @@ interface Parts {
 /** Has the agent check a resource whose unit, according to systemd, is not in the expected state. */
 export class UnitSigns {
   readonly #parts: Parts;
-  /** An init script may disagree with systemd for good, so a running unit causes one probe only. */
+  /** An init script may disagree with systemd permanently, so a running unit causes only one probe. */
   readonly #probed = new Set<string>();
 
   constructor(parts: Parts) {

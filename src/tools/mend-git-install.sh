@@ -1,7 +1,7 @@
 #!/bin/sh
-# `npm install -g git+…` installs the clone's own dependencies with --global still in force, and that
-# puts a link to the temporary clone where the package is unpacked next: all is lost with the clone
-# (https://github.com/npm/cli/issues/3692). A directory in its place is all that npm needs.
+# `npm install -g git+…` installs the clone's dependencies with --global still set. That leaves a link to the
+# temporary clone where the package is then unpacked, so the package is deleted with the clone
+# (https://github.com/npm/cli/issues/3692). Replacing the link with a directory avoids this.
 set -e
 case $PWD in
 */_cacache/tmp/*)

@@ -1,4 +1,5 @@
-# Addresses of this host, by rtnetlink(7): what `ip address` and `ip route get` do. Part of address-keeper.
+# Manages this host's addresses through rtnetlink(7), like `ip address` and `ip route get`. Part of
+# address-keeper.
 use strict;
 use warnings;
 
@@ -14,17 +15,16 @@ my ($GET_NAME, $GET_INDEX, $GET_FLAGS) = (0x8910, 0x8933, 0x8913);
 my ($IFF_LOOPBACK, $IFF_POINTOPOINT, $IFF_NOARP) = (0x8, 0x10, 0x80);
 my ($EINTR, $EEXIST, $ENODEV, $EADDRNOTAVAIL) = (4, 17, 19, 99);
 
-# An address that so many interrupted lists lack is not there, as in agents/lib/vip-places.
+# An address that is missing from this many interrupted dumps counts as absent, as in agents/lib/vip-places.
 my $LISTS_MAX = 8;
 
 socket(my $kernel, $AF_NETLINK, $SOCK_RAW, 0) or die "no rtnetlink: $!\n";
 my $sequence = 0;
 
-# Each returns the number of an error, or 0.
+# The following two functions return an errno value, or 0.
 
-# add_address NIC BYTES PREFIX LABEL: an IPv6 address without duplicate detection, for others are asked about it;
-# and deprecated, since else the host's own connections would come from it, and break when it moves (RFC 6724,
-# rule 3).
+# add_address NIC BYTES PREFIX LABEL: an IPv6 address skips duplicate detection, which is done separately. It
+# is marked deprecated, or the host's own connections would use it and break when it moves (RFC 6724, rule 3).
 sub add_address {
 	my ($nic, $bytes, $prefix, $label) = @_;
 	my $index = index_of($nic) or return $ENODEV;
@@ -62,8 +62,8 @@ sub all_addresses {
 	return \%found;
 }
 
-# The kernel hands a long list over in parts. If addresses change in between, it may skip others, which were there all
-# the time, and says so (NLM_F_DUMP_INTR in include/uapi/linux/netlink.h). Where no list is whole, all of them count.
+# The kernel returns a long list in parts. If addresses change in between, it may skip unrelated ones, and
+# sets NLM_F_DUMP_INTR (include/uapi/linux/netlink.h). If no dump is complete, their union is used.
 sub listed_addresses {
 	my (@all, %seen);
 	for (1 .. $LISTS_MAX) {
@@ -102,7 +102,7 @@ sub name_of {
 	return ioctl($kernel, $GET_NAME, $request) ? unpack('Z16', $request) : '';
 }
 
-# Whether nobody else reaches what is there, as on lo, dummy0 or tunl0.
+# Whether other hosts cannot reach the interface's addresses, as with lo, dummy0 or tunl0.
 sub is_local {
 	my $request = pack('a16 x24', name_of($_[0]));
 	my $flags = ioctl($kernel, $GET_FLAGS, $request) ? unpack('x16 S', $request) : 0;
@@ -116,7 +116,7 @@ sub address_message {
 	return pack('C4 L', family_of($bytes), $prefix, $flags, 0, $index);
 }
 
-# Each begins at a multiple of four bytes.
+# Attributes are aligned to four bytes.
 sub attribute {
 	my ($type, $value) = @_;
 	my $text = pack('S S', 4 + length $value, $type) . $value;
@@ -135,15 +135,15 @@ sub attributes {
 	return %found;
 }
 
-# What follows a part of that size.
+# Returns the data after an aligned part of that size.
 sub after {
 	my ($text, $size) = @_;
 	my $next = ($size + 3) & ~3;
 	return $next < length $text ? substr($text, $next) : '';
 }
 
-# request TYPE FLAGS BODY [EACH]: EACH gets the body of every answer. One that is no dump and wants no
-# acknowledgement has a single answer. A dump that was interrupted is read to its end, and gives EINTR.
+# request TYPE FLAGS BODY [EACH]: calls EACH with the body of every reply. Without the DUMP and ACK flags
+# there is a single reply. An interrupted dump is read to its end, and returns EINTR.
 sub request {
 	my ($type, $flags, $body, $each) = @_;
 	$sequence++;

@@ -22,8 +22,8 @@ my $CLAIM_PAUSE = 0.5;
 my $EVERYBODY = "\xff" x 6;
 my $ALL_NODES = pack("H32", "ff020000000000000000000000000001");
 
-# Some architectures (MIPS, SPARC) have the two kinds of socket the other way round, or other numbers:
-# nothing is done there, and the caller sees that this has ended.
+# Some architectures (MIPS, SPARC) number the socket types differently. There the helper exits, which the
+# caller notices.
 socket(my $sender, $AF_PACKET, $SOCK_DGRAM, 0) or die "no packet sockets: $!\n";
 
 my ($arp, $icmp);
@@ -32,7 +32,7 @@ my %watched;  # BYTES => index of the interface => [NIC ADDRESS, when to report 
 my %own;      # Hardware addresses of this host.
 my ($own_at, $is_filter_stale) = (-1, 0);
 
-# Those on which answers are awaited.
+# The sockets on which replies are expected.
 sub neighbour_sockets { return grep { $_ } $arp, $icmp }
 
 sub is_asking { return scalar %asked }
@@ -43,15 +43,15 @@ sub hear {
 	hear_icmp();
 }
 
-# announce [NIC, BYTES]...: every neighbour gets a first word of all addresses before a second of any. Some heed
-# only ARP's requests, others only replies (RFC 5227, section 3).
+# announce [NIC, BYTES]...: sends the first packet for all addresses before the second for any. Some
+# neighbours accept only ARP requests, others only replies (RFC 5227, section 3).
 sub announce {
 	my %links;
 	my @told = grep { $_->[0]{index} } map { [$links{$_->[0]} //= link_of($_->[0]), $_->[1]] } @_;
 	my @v4 = grep { length $_->[1] == 4 } @told;
 	advertise(@$_) for grep { length $_->[1] == 16 } @told;
 	send_arp($_->[0], 1, $_->[1], "\0" x 6, $_->[1]) for @v4;
-	# Linux takes a reply for gratuitous only if it is for its own sender (arp_is_garp in net/ipv4/arp.c).
+	# Linux treats a reply as gratuitous only if its target is its sender (arp_is_garp in net/ipv4/arp.c).
 	send_arp($_->[0], 2, $_->[1], $_->[0]{mac}, $_->[1]) for @v4;
 }
 
@@ -100,7 +100,7 @@ sub now {
 	return (split ' ', <$file>)[0];
 }
 
-# link_of NIC: its index and hardware address; nothing for one without neighbours of that kind.
+# link_of NIC: returns the index and hardware address, unless the link has no Ethernet neighbours.
 sub link_of {
 	my ($nic) = @_;
 	my %found = (nic => $nic);
@@ -110,7 +110,7 @@ sub link_of {
 	return \%found if unpack('x16 S', $flags) & ($IFF_LOOPBACK | $IFF_NOARP);
 	ioctl($sender, $GET_HARDWARE, $hardware) or return \%found;
 	ioctl($sender, $GET_INDEX, $index) or return \%found;
-	# Ethernet and what passes for it (include/uapi/linux/if_arp.h): the address has six bytes.
+	# Ethernet and compatible links (include/uapi/linux/if_arp.h) have six-byte addresses.
 	return \%found unless unpack('x16 S', $hardware) == 1;
 	$found{mac} = substr($hardware, 18, 6);
 	$found{index} = unpack('x16 i', $index);
@@ -131,8 +131,8 @@ sub send_arp {
 	deliver($link, $ETH_ARP, $EVERYBODY, $packet);
 }
 
-# RFC 4861, 4.4 and 7.2.6: unsolicited, overrides what neighbours know. A router has to say that it is one,
-# else its neighbours stop to use it as such (7.2.5).
+# Sends an unsolicited advertisement with the override flag (RFC 4861, 4.4 and 7.2.6). A router must set the
+# router flag, or its neighbours stop routing through it (7.2.5).
 sub advertise {
 	my ($link, $address) = @_;
 	my $flags = 0x20000000;
@@ -176,7 +176,7 @@ sub listen_for {
 		socket($arp, $AF_PACKET, $SOCK_DGRAM, unpack('S', pack('n', $ETH_ARP))) or undef $arp;
 	} elsif (!$icmp) {
 		socket($icmp, $AF_INET6, $SOCK_RAW, $IPPROTO_ICMPV6) or return undef $icmp;
-		# A bit that is set keeps its type out (RFC 3542, 3.2).
+		# A set bit blocks that message type (RFC 3542, 3.2).
 		my @closed = (0xffffffff) x 8;
 		$closed[$ADVERTISEMENT >> 5] &= ~(1 << ($ADVERTISEMENT & 31));
 		setsockopt($icmp, $IPPROTO_ICMPV6, $ICMPV6_FILTER, pack('L8', @closed));

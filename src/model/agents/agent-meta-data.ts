@@ -1,6 +1,6 @@
 import type { ParameterContent } from "./parameter-content.ts";
 
-/** What an agent says of itself (OCF 1.1, "Metadata"), reduced to what the product uses. */
+/** The parts of an agent's meta-data (OCF 1.1, "Metadata") that paceline uses. */
 export interface AgentMetaData {
   readonly name: string;
   readonly version: string;
@@ -15,9 +15,9 @@ export interface AgentParameter extends ParameterContent {
   readonly required: boolean;
   /** No two resources of this agent may have the same value. */
   readonly unique: boolean;
-  /** A change of it needs no restart. */
+  /** The value can change without a restart. */
   readonly reloadable: boolean;
-  /** The former name of it, which works as well (fence agents). */
+  /** A former name that is still accepted (fence agents). */
   readonly replaces?: string;
   readonly defaultValue: string | undefined;
   readonly longdesc: string;

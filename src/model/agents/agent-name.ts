@@ -1,6 +1,6 @@
 import type { AgentName } from "../definition/policy-definition.ts";
 
-/** `ocf:paceline:vip`, as people write it. */
+/** Formats a name such as `ocf:paceline:vip`. */
 export function formatAgentName(agent: AgentName): string {
   const middle = agent.provider === undefined ? "" : `${agent.provider}:`;
   return `${agent.class}:${middle}${agent.type}`;

@@ -6,8 +6,8 @@ import type {
 import type { AttributeSet } from "../definition/rule.ts";
 
 /**
- * What the machine starts by itself when it boots: the systemd unit (init scripts have one too, by
- * their name) to the unit that has to be disabled for that to end, which is mostly the same.
+ * Maps each unit that starts at boot to the unit that must be disabled to prevent this, which is
+ * usually the same. Init scripts appear under their unit names.
  */
 export type BootServices = ReadonlyMap<string, string>;
 
@@ -19,8 +19,8 @@ export interface StartedAtBoot {
 }
 
 /**
- * The transient attribute by which a node tells what it starts at boot, so that every node can say it:
- * `nginx=web,www redis-server=cache`. Neither units nor resources have such characters in their names.
+ * The transient attribute in which a node publishes the units that it starts at boot:
+ * `nginx=web,www redis-server=cache`. The separators cannot occur in unit or resource names.
  */
 export const STARTED_AT_BOOT = "#started-at-boot";
 
@@ -36,7 +36,7 @@ export function readStartedAtBoot(text: string | undefined): StartedAtBoot[] {
   });
 }
 
-/** What a person types so that it is started by the cluster alone. */
+/** The command that keeps a unit from starting at boot. */
 export function disableCommand(unit: string): string {
   const script = /^\/etc\/init\.d\/(.+)$/.exec(unit)?.[1];
   return script === undefined ? `systemctl disable ${unit}` : `update-rc.d ${script} disable`;

@@ -12,7 +12,7 @@ export const OCF = {
   failedPromoted: 9,
   degraded: 190,
   degradedPromoted: 191,
-  /** Never from an agent: the record of an operation that has not ended. */
+  /** Marks the record of a running operation. Agents never return it. */
   pending: 193,
 } as const;
 
@@ -57,7 +57,7 @@ export function describeExitCode(rc: number): string {
   return `unknown exit code ${rc}`;
 }
 
-/** How an operation ended, in a few words: one that was killed has no exit code of its own. */
+/** Describes a result briefly. An operation that timed out has no exit code of its own. */
 export function describeResult({ rc, status }: { rc: number; status: number }): string {
   return status === EXECUTION.timeout ? "timed out" : describeExitCode(rc);
 }

@@ -1,7 +1,4 @@
-/**
- * Beside the last result of each operation, a history keeps the last failure of any, under an id that
- * says so (as Pacemaker's).
- */
+/** The id of the history record that keeps a resource's last failure, as in Pacemaker. */
 export function lastFailureId(resource: string): string {
   return `${resource}_last_failure_0`;
 }

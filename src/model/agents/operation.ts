@@ -4,7 +4,7 @@ import type { Feature } from "../cluster/feature.ts";
 import type { AgentName } from "../definition/policy-definition.ts";
 import type { ServiceStanding } from "../network/service-health.ts";
 
-/** What the DC asks a node's LRM to run. Carries the DC's term: an LRM refuses an older one. */
+/** An operation that the DC sends to a node's LRM. The LRM refuses requests from an older term. */
 export interface OperationRequest {
   /** `TRANSITION:ACTION`, unique per DC term; comes back with the result. */
   readonly key: string;
@@ -13,12 +13,12 @@ export interface OperationRequest {
   readonly agent: AgentName;
   /** start stop monitor promote demote notify reload reload-agent migrate_to migrate_from. */
   readonly operation: string;
-  /** 0: once. Else a recurring operation: its first result is answered, later only changes. */
+  /** 0 runs the operation once. A recurring operation reports its first result, then failures and changes. */
   readonly intervalMs: Millis;
   readonly timeoutMs: Millis;
   readonly startDelayMs: Millis;
   readonly params: Readonly<Record<string, string>>;
-  /** Which of the parameters are given for this operation alone; absent: at most the check level. */
+  /** The parameters that apply to this operation only; by default, just the check level. */
   readonly ownParams?: readonly string[];
   /** CRM_meta_* variables, names as the agent sees them without OCF_RESKEY_. */
   readonly meta: Readonly<Record<string, string>>;
@@ -33,22 +33,22 @@ export interface OperationRequest {
   readonly ignoreFailure?: boolean;
   /** A failure counts as INFINITY (a start where start-failure-is-fatal, or a stop). */
   readonly fatalFailure: boolean;
-  /** It failed before and is tried again: another failure is no news. Older programs don't say it. */
+  /** The operation is a retry, so another failure is not logged. Older releases omit this field. */
   readonly isRetry?: boolean;
-  /** Of a standing order: the node for whose loss it is. */
+  /** For a standing order: the node whose loss triggers it. */
   readonly standingFor?: string;
 }
 
-/** What came out of one run of an agent. */
+/** The outcome of one agent run. */
 export interface AgentOutcome {
-  /** OCF exit code; undefined where there was none (killed, not to be started). */
+  /** The OCF exit code; undefined if the agent was killed or could not be started. */
   readonly rc: number | undefined;
   readonly reason: "exited" | "timeout" | "cancelled" | "not-started" | "killed";
-  /** Bounded tail of what it printed, secrets masked. */
+  /** The end of the output, with secrets masked. */
   readonly stdout: string;
   readonly stderr: string;
   readonly durationMs: Millis;
-  /** One plain sentence where the exit code does not say it: why not started, why killed. */
+  /** Explains why the agent was killed or could not be started. */
   readonly message?: string;
 }
 
@@ -58,7 +58,7 @@ export interface AgentCommand {
   readonly agent: AgentName;
   readonly action: string;
   readonly resource: string;
-  /** The whole environment beside PATH and the like. */
+  /** The complete environment, except for PATH and similar variables. */
   readonly env: Readonly<Record<string, string>>;
   readonly params: Readonly<Record<string, string>>;
   readonly timeoutMs: Millis;
@@ -66,7 +66,7 @@ export interface AgentCommand {
   readonly isRetry?: boolean;
   /** The exit code that counts as success; absent: 0. */
   readonly expectedRc?: number;
-  /** All that it does is to be written down. */
+  /** Record a trace of the run. */
   readonly trace?: boolean;
 }
 
@@ -78,7 +78,7 @@ export interface OperationResult {
   readonly record: OperationRecord;
   /** The term of the request: keys repeat from one DC to the next. */
   readonly term: number;
-  /** Nothing was run, and why; the record's status is 9 (invalid) or 1 (cancelled) then. */
+  /** The reason why nothing was run. The record's status is then 9 (invalid) or 1 (cancelled). */
   readonly refused?: "stale-term" | "queue-full" | "stopping" | "superseded";
   /** The request had been answered before; this is the same answer again. */
   readonly duplicate?: boolean;
@@ -87,13 +87,13 @@ export interface OperationResult {
 }
 
 /**
- * What was started on a node and is not known to be stopped. It outlives the daemon, since what it
- * speaks of does.
+ * A resource that was started on this node and is not known to be stopped. The record is stored,
+ * because the resource outlives the daemon.
  */
 export interface StartedResource {
-  /** The request that started it: by its agent and its parameters it will be stopped. */
+  /** The start request. The stop uses its agent and parameters. */
   readonly request: OperationRequest;
-  /** Grows with every start: what started last stops first. */
+  /** Increases with every start. Resources stop in reverse order. */
   readonly order: number;
   readonly promoted: boolean;
 }
@@ -115,14 +115,14 @@ export interface GuardEntry extends GuardCall {
   readonly demote?: GuardCall;
   /** Entries without it stop one after the other. */
   readonly order?: StopOrder;
-  /** Addresses (without prefix) that go first, and without the agent. */
+  /** Addresses (without prefix) that are removed first, without running the agent. */
   readonly addresses: readonly string[];
 }
 
 /** Timeouts that agents advertise, in milliseconds: by `class:provider:type` and operation. */
 export type AgentTimeouts = Readonly<Record<string, Readonly<Record<string, Millis>>>>;
 
-/** All that a node knows of itself: answered to a new DC, and pushed on change. */
+/** A node's own status. It is sent to a new DC, and again after each change. */
 export interface LocalStatus {
   readonly node: string;
   readonly incarnation: number;
@@ -130,12 +130,12 @@ export interface LocalStatus {
   readonly revision: number;
   readonly attributes: Readonly<Record<string, string>>;
   readonly history: readonly ResourceHistory[];
-  /** Keys of requests still running or queued; in a whole status also those held back. */
+  /** Keys of running and queued requests. A full status also includes deferred ones. */
   readonly inFlight: readonly string[];
-  /** What the agents that ran here ask for; absent: nothing learnt yet. */
+  /** The timeouts that local agents advertise; absent until one has been read. */
   readonly timeouts?: AgentTimeouts;
-  /** How it sees the servers of every service; absent: there are none. */
+  /** This node's view of the servers of each service; absent without services. */
   readonly services?: readonly ServiceStanding[];
-  /** What its daemon can do beyond the first release; absent: nothing of it. */
+  /** The optional features that the daemon supports. */
   readonly features?: readonly Feature[];
 }

@@ -1,14 +1,14 @@
 import { parseBoolean } from "../../core/written-boolean.ts";
 
-/** What an agent's meta-data says of the values of a parameter (OCF 1.1, `content`). */
+/** The values that an agent's meta-data allows for a parameter (OCF 1.1, `content`). */
 export interface ParameterContent {
-  /** string, integer, boolean, select …; what else agents write there says nothing. */
+  /** string, integer, boolean or select. Other types are not checked. */
   readonly type: string;
-  /** For a select. */
+  /** The allowed values of a select. */
   readonly choices?: readonly string[];
 }
 
-/** What a value should be instead, in words; undefined where it is allowed, or nothing is known. */
+/** Describes the expected value; undefined if `value` is valid or the type is unknown. */
 export function wantedInstead(
   { type, choices = [] }: ParameterContent,
   value: string,

@@ -1,6 +1,6 @@
 /**
- * Parameters written as the one XML element, sorted by name, that Pacemaker takes the digest of:
- * an imported status compares right, and what the local manager records the engine understands.
+ * Serializes parameters as the sorted XML element that Pacemaker hashes, so that the digests of an
+ * imported status, the local manager and the policy engine are comparable.
  */
 export function digestText(fields: ReadonlyMap<string, string>): string {
   const sorted = [...fields];

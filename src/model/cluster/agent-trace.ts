@@ -2,11 +2,11 @@ import type { WallTime } from "../../core/units.ts";
 import { resourceIdOf } from "../definition/instance-id.ts";
 import type { AttributeRecord } from "./cib.ts";
 
-/** Somebody wants to see what the agent of a resource does, step by step, on every node. */
+/** A request to trace a resource's agent on every node. */
 export interface AgentTrace {
   /** Id in the definition, without an instance's number. */
   readonly resource: string;
-  /** Only this one; absent: every operation. */
+  /** The operation to trace; absent for all operations. */
   readonly operation?: string;
   readonly author: string;
   readonly reason?: string;
@@ -17,14 +17,14 @@ export interface AgentTrace {
 const PREFIX = "paceline-trace:";
 
 /**
- * Traces are kept in the CIB as attributes of the cluster: a daemon of an earlier release replicates
- * those without a thought, where it could not read a new kind of override.
+ * Traces are stored in the CIB as cluster attributes, because older daemons replicate unknown
+ * attributes but cannot read a new kind of override.
  */
 export function traceAttribute(resource: string): string {
   return `${PREFIX}${resource}`;
 }
 
-/** The resource that an attribute of that name speaks of; undefined: it is no trace. */
+/** The resource that a trace attribute refers to; undefined for other attributes. */
 export function tracedBy(name: string): string | undefined {
   return name.startsWith(PREFIX) ? name.slice(PREFIX.length) : undefined;
 }
@@ -33,7 +33,7 @@ export function writeTrace({ resource: _, ...trace }: AgentTrace): string {
   return JSON.stringify(trace);
 }
 
-/** The trace that an attribute of the cluster stands for; undefined: it is another one. */
+/** Parses a trace attribute; undefined for other attributes. */
 export function readTrace({ node, name, value }: AttributeRecord): AgentTrace | undefined {
   const resource = tracedBy(name);
   if (node !== undefined || resource === undefined) return undefined;
@@ -47,7 +47,7 @@ export function readTrace({ node, name, value }: AttributeRecord): AgentTrace | 
   }
 }
 
-/** Those that are over are left out. */
+/** Returns the traces that have not expired. */
 export function tracesIn(
   attributes: readonly AttributeRecord[] | undefined,
   now: WallTime,
@@ -56,14 +56,14 @@ export function tracesIn(
   return found.filter(({ expires }) => expires > now);
 }
 
-/** `the agent of web is traced`, or what of it. */
+/** For example `web is traced` or `start of web is traced`. */
 export function traceWords({ resource, operation }: AgentTrace): string {
   return operation === undefined
     ? `${resource} is traced`
     : `${operation} of ${resource} is traced`;
 }
 
-/** Where the runs of a resource are written down; instances of a clone share the folder. */
+/** The folder for a resource's traces. Instances of a clone share it. */
 export function traceFolder(resource: string): string {
   return resourceIdOf(resource).replace(/[^\w.-]|^\.+/g, "_");
 }

@@ -1,4 +1,4 @@
-/** The transient attribute by which a node tells why a check fails there; absent while it passes. */
+/** The transient attribute with the reason why a check fails on a node; absent while it passes. */
 export function checkFaultName(check: string): string {
   return `check-fault-${check}`;
 }

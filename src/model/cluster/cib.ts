@@ -12,26 +12,26 @@ export interface Cib {
   readonly overrides: readonly Override[];
   readonly fencing: readonly FencingRecord[];
   readonly tickets: readonly TicketRecord[];
-  /** What agents keep here; absent until the first one does. Sorted by node, then by name. */
+  /** Attributes stored by agents, sorted by node and name; absent until the first is set. */
   readonly attributes?: readonly AttributeRecord[];
   /** Nodes that left cleanly and have not joined again; absent until the first one does. By node. */
   readonly departures?: readonly DepartureRecord[];
 }
 
 /**
- * A node was let go, so it is never fenced. Until it joins again nothing is active on it, except for
- * what it was not allowed to stop.
+ * Records that a node left cleanly, so it is not fenced. Until it rejoins, it runs only the
+ * resources that it was not allowed to stop.
  */
 export interface DepartureRecord {
   readonly node: string;
-  /** The incarnation in which it left: a later one is not covered. 0: it is new, and was never seen. */
+  /** The incarnation that left; later ones are not covered. 0 marks a new node that was never seen. */
   readonly incarnation: number;
   readonly at: WallTime;
-  /** Resources that nobody manages, and that it left running; an earlier release never says so. */
+  /** Unmanaged resources that the node left running. Older releases omit this field. */
   readonly active?: readonly LeftActive[];
 }
 
-/** An attribute that an agent set to stay: of a node, or without one of the cluster. */
+/** A permanent attribute of a node, or of the cluster if `node` is absent. */
 export interface AttributeRecord {
   readonly node?: string;
   readonly name: string;
@@ -45,7 +45,7 @@ export interface DefinitionVersion {
   readonly author: string;
   readonly at: WallTime;
   readonly comment?: string;
-  /** The members that it defines; absent in what an earlier program committed. */
+  /** The nodes of the definition; absent if an older release committed it. */
   readonly nodes?: readonly string[];
 }
 
@@ -60,8 +60,8 @@ export type OverrideKind =
   | ServerOverrideKind;
 
 /**
- * Servers of services: `drain` lets connections end, `disable` cuts them. Earlier releases know neither, and take
- * both for something about a resource that is not there any more.
+ * Overrides for balanced servers: `drain` lets connections finish, `disable` cuts them. Older
+ * releases treat both as overrides of a resource that no longer exists.
  */
 export type ServerOverrideKind = "drain" | "disable";
 
@@ -69,14 +69,14 @@ export function isServerOverride(kind: OverrideKind): kind is ServerOverrideKind
   return kind === "drain" || kind === "disable";
 }
 
-/** Something an operator set by hand: kept apart from the file, listed, removed by its own command. */
+/** A manual setting by an operator. It is stored apart from the definition, and removed by its own command. */
 export interface Override {
   /** `KIND:TARGET` or `KIND:TARGET:NODE`: setting it again replaces it. */
   readonly id: string;
   readonly kind: OverrideKind;
   /** A node (standby, maintenance), a resource, or a server by its `serverId`. */
   readonly target: string;
-  /** migrate: where to; ban: where not. */
+  /** The destination of a migrate, or the node of a ban. */
   readonly node?: string;
   readonly role?: string;
   readonly author: string;
@@ -97,14 +97,14 @@ export interface FencingRecord {
   readonly reason: string;
   readonly startedAt: WallTime;
   readonly finishedAt?: WallTime;
-  /** Withdrawn: it was no longer wanted, and nothing says that the node is off. */
+  /** `withdrawn`: the fencing is no longer needed. This does not imply that the node is off. */
   readonly outcome: "pending" | "succeeded" | "failed" | "withdrawn" | "confirmed-by-operator";
   readonly detail?: string;
-  /** In a reboot, the devices that are to give the power back. */
+  /** For a reboot: the devices that must restore the power. */
   readonly powerOn?: readonly string[];
-  /** Only in reports: they have not done so yet. */
+  /** Only in reports: the power has not been restored yet. */
   readonly isStillOff?: true;
-  /** The node was a member again since: that it was fenced says nothing any more. */
+  /** The node has rejoined since, so this record no longer proves that it is down. */
   readonly over?: true;
 }
 
@@ -123,7 +123,7 @@ export type CibCommand =
       readonly author: string;
       readonly at: WallTime;
       readonly comment?: string;
-      /** The members that it defines. */
+      /** The nodes of the definition. */
       readonly nodes?: readonly string[];
       /** Compare-and-swap: refused unless this is the version in force. */
       readonly baseVersion?: number;
@@ -136,7 +136,7 @@ export type CibCommand =
       readonly kind: "set-attribute";
       readonly node?: string;
       readonly name: string;
-      /** Absent: the attribute goes. */
+      /** If absent, the attribute is removed. */
       readonly value?: string;
     }
   | { readonly kind: "record-departure"; readonly departure: DepartureRecord }
@@ -144,13 +144,13 @@ export type CibCommand =
   | { readonly kind: "end-departure"; readonly node: string }
   | { readonly kind: "nothing" };
 
-/** What applying a command said; goes back to whoever proposed it. */
+/** The result of applying a command, returned to its proposer. */
 export type CibResult =
   | {
       readonly ok: true;
       readonly index: number;
       readonly version?: number;
-      /** Overrides that were there to be removed. */
+      /** The overrides that existed and were removed. */
       readonly removed?: readonly string[];
     }
   | { readonly ok: false; readonly code: string; readonly message: string };

@@ -12,15 +12,15 @@ export interface ClusterStatus {
   readonly featureSet?: string;
   /** The cluster had quorum before: with `no-quorum-policy: suicide` it may fence itself. */
   readonly hadQuorum?: boolean;
-  /** What is active moves only where it may not stay: whatever starts gets its place beside that. */
+  /** Active resources move only if they cannot stay. Starting resources are placed around them. */
   readonly staysPut?: boolean;
-  /** The time zone (IANA name) that times without an offset mean; absent: UTC. */
+  /** The IANA time zone for times without an offset; UTC by default. */
   readonly timeZone?: string;
   readonly nodes: readonly NodeStatus[];
   readonly tickets: readonly TicketStatus[];
 }
 
-/** A resource that a node left active when it went. */
+/** A resource that was still active when its node left. */
 export interface LeftActive {
   /** Instance id: `web` or `web:0`. */
   readonly resource: string;
@@ -29,15 +29,15 @@ export interface LeftActive {
 
 export interface NodeStatus {
   readonly name: string;
-  /** The id under which the status was recorded, where it has one apart from the name. */
+  /** The id under which the status was recorded, if it differs from the name. */
   readonly id?: string;
-  /** In the membership (heartbeats); undefined: never said. */
+  /** Whether the node is a member according to heartbeats; undefined if unknown. */
   readonly member?: boolean;
   /** Its daemon takes part in the process group (Pacemaker: crmd). */
   readonly daemonOnline?: boolean;
   /** Has joined: its status has been collected. */
   readonly join?: "down" | "pending" | "member" | "banned";
-  /** What it is expected to be: a node that left cleanly is expected down. */
+  /** The expected state. A node that left cleanly is expected to be down. */
   readonly expected?: "down" | "member" | "banned";
   /** When it joined the process group, seconds since the epoch, where known. */
   readonly joinedAt?: number;
@@ -47,7 +47,7 @@ export interface NodeStatus {
   /** Remote nodes: the connection is up. */
   readonly remoteInMaintenance?: boolean;
   readonly fencedRemotely?: boolean;
-  /** It left, and these went on running there. */
+  /** The resources that kept running when the node left. */
   readonly leftActive?: readonly LeftActive[];
   /** Transient attributes: failcounts, promotion scores, probe results, health. */
   readonly attributes: ReadonlyMap<string, string>;
@@ -66,11 +66,11 @@ export interface ResourceHistory {
   /** Shutdown lock, seconds since the epoch. */
   readonly shutdownLock?: number;
   readonly operations: readonly OperationRecord[];
-  /** For people: of each operation how it ended last, and how it failed last. */
+  /** The last run and the last failure of each operation, for display. */
   readonly runs?: readonly LastRun[];
 }
 
-/** How an agent ended, and what it printed. Of a recurring operation the first of equal results. */
+/** The result and output of an agent run. For a recurring operation, the first run with that result. */
 export interface LastRun {
   readonly operation: string;
   readonly intervalMs: number;
@@ -78,14 +78,14 @@ export interface LastRun {
   readonly rc: number;
   readonly status: number;
   readonly failed: boolean;
-  /** The node ran it by its standing order for the loss of that one. */
+  /** The lost node whose standing order caused this run. */
   readonly standingFor?: string;
   /** When it ended, seconds since the epoch. */
   readonly at: number;
   /** Absent where no agent ran. */
   readonly tookMs?: number;
   readonly exitReason?: string;
-  /** The ends of what it printed, secrets masked; absent where it printed nothing. */
+  /** The end of the output, with secrets masked; absent if there was none. */
   readonly stdout?: string;
   readonly stderr?: string;
 }

@@ -1,15 +1,21 @@
 /**
- * What a node's daemon can do beyond the first release, as its status tells the coordinator: an older
- * daemon does not know the order for it. `fail`: have a resource count as failed. `trace`: write
- * down what agents do. `network-check`: answer who tries the network. `what-if`: say what a
- * change would lead to. `log`: send its log to the others. `what-if-attribute`: say what another value
- * of a node attribute would lead to. `services`: read a definition with services, and balance their load.
- * `drill`: be cut off from the others for a while, keep the results of drills, and read a definition with
- * drills. `requires`: read a definition with `requires` or `notify` of a resource. `service-weight`: read one with
- * a service whose quorum is a weight. `standing`: hold standing orders, and ask who holds some.
- * `standing-checked`: check them again before acting, and not act while a member hears the lost node.
- * `grace-period`: read a definition with that property.
- * `check-credentials`: read a definition with `credentials` in the check of a server.
+ * The capabilities added since the first release. Each node reports its own to the DC, because an
+ * older daemon does not understand the corresponding requests.
+ *
+ * - `fail`: mark a resource as failed.
+ * - `trace`: trace agents.
+ * - `network-check`: answer network checks.
+ * - `what-if`: predict the effects of a change.
+ * - `log`: send its log to other nodes.
+ * - `what-if-attribute`: predict the effects of changing a node attribute.
+ * - `services`: read a definition with services, and balance their load.
+ * - `drill`: isolate itself temporarily, store drill results, and read a definition with drills.
+ * - `requires`: read a resource with `requires` or `notify`.
+ * - `service-weight`: read a service whose quorum is a weight.
+ * - `standing`: hold standing orders, and ask which nodes hold any.
+ * - `standing-checked`: recheck them before acting, and not act while a member hears the lost node.
+ * - `grace-period`: read a definition with that property.
+ * - `check-credentials`: read a server check with `credentials`.
  */
 export type Feature = (typeof FEATURES)[number];
 
@@ -30,22 +36,22 @@ export const FEATURES = [
   "check-credentials",
 ] as const;
 
-/** Of a status report. */
+/** The part of a status report that lists features. */
 interface FeaturesTold {
   readonly dc: string | null;
   readonly nodes: readonly { readonly name: string; readonly features?: readonly Feature[] }[];
 }
 
 /**
- * That a node's daemon cannot do something, and what helps; undefined: it can. An older daemon would not
- * know what is asked of it, and an older coordinator not whom to ask.
+ * Returns an error with a hint if a node lacks a feature. The DC must be recent too, since an older
+ * one cannot route the request.
  */
 export function missingFeature(
   { nodes, dc }: FeaturesTold,
   node: string,
   feature: Feature,
 ): { readonly message: string; readonly hint: string } | undefined {
-  // Nobody tells what the nodes can do.
+  // Without a DC, the features of the nodes are unknown.
   if (dc === null) return undefined;
   const { features } = nodes.find((each) => each.name === node) ?? {};
   if (features?.includes(feature)) return undefined;

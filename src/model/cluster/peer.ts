@@ -1,10 +1,10 @@
 import type { Instant, Millis } from "../../core/units.ts";
 
-/** What every advertisement says about its sender. Small: it travels ten times a second. */
+/** The sender's state in an advertisement. It must stay small: it is sent ten times a second. */
 export interface AdvertBody {
   /** Rank in DC elections; higher goes first. */
   readonly priority: number;
-  /** The view this node lives in: its counter and the node that formed it. */
+  /** The node's current view: its counter and the node that formed it. */
   readonly viewId: string;
   /** The DC this node follows, empty if none. */
   readonly dc: string;
@@ -12,19 +12,19 @@ export interface AdvertBody {
   readonly quorate: boolean;
   /** Version of the definition this node runs (index of its last change in the CIB). */
   readonly definitionVersion: number;
-  /** Short digest of what is active here: a hint, see `saysTheSame`. */
+  /** A short digest of the active resources. It is only a hint; see `equalsIgnoringHints`. */
   readonly activeDigest: string;
-  /** Running operations, when anything else in here last changed: a hint. */
+  /** The number of running operations when another field last changed. It is only a hint. */
   readonly load: number;
-  /** It takes several messages in one (`io/transport/message-packs.ts`). */
+  /** The node accepts packed messages (`io/transport/message-packs.ts`). */
   readonly readsPacks?: true;
   /** It waits for the grace period of a silent node (`controller/grace/grace-agreement.ts`). */
   readonly supportsGrace?: true;
 }
 
 /**
- * Whether two advertisements differ in nothing but hints. A hint travels with the next frame; nobody
- * is woken for it, since it changes twice with each operation.
+ * Compares two advertisements. Hints change twice per operation, so they travel with the next
+ * regular frame and cause no event.
  */
 export function saysTheSame(a: AdvertBody, b: AdvertBody): boolean {
   return (
@@ -37,12 +37,12 @@ export function saysTheSame(a: AdvertBody, b: AdvertBody): boolean {
   );
 }
 
-/** Whether its view id names nodes that are left out (`membership/view-id.ts`). */
+/** Whether the view id lists excluded nodes (`membership/view-id.ts`). */
 export function leavesOut({ viewId }: AdvertBody): boolean {
   return viewId.includes("!");
 }
 
-/** What the messaging layer tells the rest of the node. All times are this node's monotonic time. */
+/** An event from the messaging layer. All times are this node's monotonic time. */
 export type PeerEvent =
   | {
       /** First advertisement of this incarnation, or the first after `peer-down`. */
@@ -53,7 +53,7 @@ export type PeerEvent =
       readonly at: Instant;
     }
   | {
-      /** The contents of its advertisement changed beyond its hints, or what it hears did. */
+      /** The peer's advertisement changed, apart from hints, or the set of nodes that it hears did. */
       readonly kind: "peer-advert";
       readonly node: string;
       readonly incarnation: number;
@@ -63,12 +63,12 @@ export type PeerEvent =
       readonly at: Instant;
     }
   | {
-      /** Not alive any more: silent past the bound and no answer to probes, or it said goodbye. */
+      /** The peer said goodbye, or was silent past the bound and did not answer probes. */
       readonly kind: "peer-down";
       readonly node: string;
       readonly incarnation: number;
       readonly reason: "silent" | "left" | "restarted" | "stuck";
-      /** Silent, and its guardian had told that the daemon is dead. */
+      /** The peer is silent, and its guardian reported that the daemon died. */
       readonly isCrashed?: true;
       /** When its last authentic frame arrived. */
       readonly lastHeard: Instant;
@@ -90,13 +90,13 @@ export type PeerEvent =
       readonly at: Instant;
     }
   | {
-      /** This node did not run for so long: do not judge others by that time. */
+      /** This node was paused for `ms`. That time must not count as silence of its peers. */
       readonly kind: "self-paused";
       readonly ms: Millis;
       readonly at: Instant;
     }
   | {
-      /** Whether this node can send nothing on any link, for a reason of its own host; the first time at its start. */
+      /** Whether a local fault keeps this node from sending on every link. First reported at startup. */
       readonly kind: "mute";
       readonly isMute: boolean;
       readonly at: Instant;
@@ -109,14 +109,14 @@ export type PeerEvent =
       readonly at: Instant;
     }
   | {
-      /** What comes from an address of that node can't be read: another key or release. */
+      /** Frames from that node's address are unreadable because of a different key or release. */
       readonly kind: "unreadable";
       readonly node: string;
       readonly cause: "key" | "version";
       readonly at: Instant;
     }
   | {
-      /** The others know a later incarnation of this node, or this one as further on: they ignore its frames. */
+      /** Peers ignore this node's frames, because they have seen a later incarnation or frame counter. */
       readonly kind: "outlived";
       readonly incarnation: number;
       readonly at: Instant;
@@ -126,12 +126,12 @@ export type PeerEvent =
       readonly kind: "name-conflict";
       readonly node: string;
       readonly address: string;
-      /** It was started later than we: peers heed it, and not us any more. */
+      /** The other daemon started later, so peers now accept its frames instead of ours. */
       readonly superseded: boolean;
       readonly at: Instant;
     };
 
-/** How a peer is heard lately. */
+/** The recent quality of the connection to a peer. */
 export interface PeerQuality {
   readonly node: string;
   readonly links: readonly {
@@ -140,15 +140,14 @@ export interface PeerQuality {
     /** The last round trip on this link, while it is up. */
     readonly roundTripMs?: Millis;
   }[];
-  /** The shortest of the last ones; undefined before the first, and while it is not heard. */
+  /** The shortest recent round trip; undefined before the first, and while the peer is down. */
   readonly roundTripMs?: Millis;
-  /** Of its advertisements, 0 to 1. */
+  /** The fraction of advertisements lost, from 0 to 1. */
   readonly lossShare?: number;
-  /** By how much its advertisements came late, at most. */
+  /** The longest recent delay of an advertisement. */
   readonly latenessMs?: Millis;
 }
 
-/** What the rest of the node asks of the messaging layer. */
 export type MessagingCommand =
   | { readonly kind: "advertise"; readonly body: AdvertBody }
   | { readonly kind: "send"; readonly to: string; readonly payload: Uint8Array }
@@ -160,8 +159,8 @@ export type MessagingCommand =
   | { readonly kind: "main-alive" };
 
 /**
- * The largest datagram looked at. Peers may have been given a larger `max-datagram` than we were, up
- * to a jumbo frame; what is larger was not sent by a paceline.
+ * The largest datagram accepted. Peers may have a larger `max-datagram` than this node, but never
+ * more than a jumbo frame.
  */
 export const MAX_FRAME_BYTES = 9_216;
 
@@ -177,12 +176,12 @@ export interface MessagingConfig {
   /** All nodes of the definition, this one included, each with one address per link. */
   readonly nodes: readonly { readonly name: string; readonly addresses: readonly string[] }[];
   /**
-   * A silent daemon whose host answers is waited for (`host-probes.ts`). `one`: only while this node and
-   * all others hear each other.
+   * Wait for a silent daemon whose host answers (`host-probes.ts`). With `one`, wait only while all
+   * remaining nodes hear each other.
    */
   readonly waitsForHosts?: "all" | "one";
-  /** … and then at least so long, however short the interval is. */
+  /** The minimum length of that wait, however short the interval is. */
   readonly stallFloorMs?: Millis;
-  /** The hosts have moved: what is sent from the addresses that nodes had before is not from them. */
+  /** The hosts have new addresses, so frames from their former addresses are not theirs. */
   readonly haveMoved?: true;
 }

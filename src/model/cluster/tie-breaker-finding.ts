@@ -1,15 +1,15 @@
 import { type Words, wordsFrom } from "../../core/code-words.ts";
 
-/** What is known of the tie-breaker of even splits. */
+/** The last known state of the tie-breaker. */
 export type TieBreakerFinding =
   | { readonly code: "NOT_ASKED" }
   /** The ping targets that answered. */
   | { readonly code: "REACHED"; readonly targets: readonly string[] }
   /** Its register is empty. */
   | { readonly code: "EMPTY" }
-  /** Whose votes its register counts, and how often that was changed. */
+  /** The voters in its register, and the register's change counter. */
   | { readonly code: "COUNTS"; readonly voters: readonly string[]; readonly change: number }
-  /** `detail`: what the system or the arbiter said. */
+  /** `detail` is the error from the system or the arbiter. */
   | { readonly code: "FAILS"; readonly detail: string };
 
 const WORDS: Words<TieBreakerFinding> = {

@@ -1,9 +1,9 @@
 import { isCount, isFields, isText } from "../../core/json-fields.ts";
 /**
- * What an exclusive tie-breaker (arbiter, shared disk) keeps for a cluster: one register that says
- * whose votes count, changed only by compare-and-swap. Two sides of a split that both want it cannot
- * both get it, and a side that was refused stays refused until a leader of the others has let it in
- * again. No clock is involved, so neither a slow machine nor a late answer can give it away twice.
+ * The register that an exclusive tie-breaker (arbiter or shared disk) keeps for a cluster. It lists
+ * the nodes whose votes count, and changes only by compare-and-swap. Only one side of a split can
+ * win it, and the loser stays excluded until the winner's DC readmits it. No clock is involved, so
+ * neither a slow machine nor a late answer can grant it twice.
  */
 export interface RegisterState {
   /** Grows by one with each change; a swap names the number that it replaces. */
@@ -14,33 +14,33 @@ export interface RegisterState {
 
 export type RegisterRequest =
   | { readonly kind: "read" }
-  /** Done only while the register has that number (0: nothing is kept for this cluster yet). */
+  /** Succeeds only if the register has that number; 0 means that it does not exist yet. */
   | { readonly kind: "swap"; readonly number: number; readonly electorate: readonly string[] };
 
-/** By what means an even split is decided; the order is that of precedence. */
+/** The kinds of tie-breaker, in order of precedence. */
 export type TieBreakerMeans = "arbiter" | "disk" | "ping";
 
-/** A question to the tie-breaker. Every ask is answered at most once; a lost answer is asked again. */
+/** A request to the tie-breaker. It is answered at most once, and repeated if the answer is lost. */
 export interface TieBreakerAsk {
   readonly id: number;
   readonly means: TieBreakerMeans;
-  /** For ping: absent. */
+  /** Absent for ping. */
   readonly request?: RegisterRequest;
 }
 
 export type TieBreakerAnswer =
-  /** The register as it is after the request; undefined: nothing is kept for this cluster. */
+  /** The register after the request; undefined if this cluster has none. */
   | {
       readonly kind: "register";
       readonly state: RegisterState | undefined;
-      /** Disk: how often each node has written its slot; one that grows belongs to a living node. */
+      /** For a disk: how often each node has written its slot. A rising count shows that the node is alive. */
       readonly beats?: Readonly<Record<string, number>>;
     }
   /** Which of the ping targets answered. */
   | { readonly kind: "pinged"; readonly reached: readonly string[] }
   | { readonly kind: "failed"; readonly detail: string };
 
-/** More nodes than any cluster has: a register that says more is not ours. */
+/** Larger than any cluster. A register with more nodes is invalid. */
 export const ELECTORATE_MAX = 256;
 
 /** The register after the request. The same object if nothing changed. */
@@ -56,14 +56,12 @@ export function isSameElectorate(a: readonly string[], b: readonly string[]): bo
   return a.length === b.length && [...a].sort().join("\n") === [...b].sort().join("\n");
 }
 
-/** Whether a value that came from outside is the state of a register. */
 export function isRegisterState(value: unknown): value is RegisterState {
   if (!isFields(value)) return false;
   const { number, electorate } = value;
   return isCount(number) && number > 0 && isElectorate(electorate);
 }
 
-/** Whether a value that came from outside is a list of nodes. */
 export function isElectorate(value: unknown): value is readonly string[] {
   if (!Array.isArray(value) || value.length === 0 || value.length > ELECTORATE_MAX) return false;
   return value.every((name) => isText(name) && /^[\w.-]{1,64}$/.test(name));

@@ -1,7 +1,7 @@
 import { type Words, wordsFrom } from "../../core/code-words.ts";
 import type { Millis } from "../../core/units.ts";
 
-/** What became of arming this node's watchdog. `detail`: what the system said. */
+/** The result of arming this node's watchdog. `detail` is the system's error message. */
 export type WatchdogFinding =
   /** This node has not had quorum yet, or needs none. */
   | { readonly code: "NOT_ARMED" }

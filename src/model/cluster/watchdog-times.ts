@@ -1,38 +1,39 @@
 import type { Millis } from "../../core/units.ts";
 
 /**
- * The times of watchdog self-fencing. A node feeds its watchdog while it has quorum. Cut off, it
- * notices within `lossMs` and feeds no more; `fireMs` after the last feeding it is reset. The others
- * wait `waitMs` (fencing-watchdog-timeout) from the moment they lost it, before they count on that.
+ * The timing of watchdog self-fencing. A node feeds its watchdog while it has quorum. Once cut off,
+ * it notices within `lossMs` and stops feeding; it is reset `fireMs` after the last feed. The other
+ * nodes wait `waitMs` (fencing-watchdog-timeout) after losing it before they assume that it is
+ * down.
  *
- * What has to hold is lossMs + fireMs < waitMs, by clocks that may differ by `CLOCK_RATES`. The cut
- * is never later than the moment at which the others notice it, so all three count from the cut.
+ * Safety requires lossMs + fireMs < waitMs, with clock rates that may differ by `CLOCK_RATES`. The
+ * others cannot notice the cut before it happens, so all three can be counted from the cut.
  */
 export interface WatchdogTimes {
   readonly lossMs: Millis;
   readonly fireMs: Millis;
 }
 
-/** Two crystals differ by a tenth of a per mille; a stepped or throttled clock by a lot less than this. */
+/** Crystals differ by about 0.01%. Even a stepped or throttled clock stays well within this factor. */
 const CLOCK_RATES = 1.05;
 
 /** Watchdog hardware counts in seconds. */
 const LEAST_MS: Millis = 2_000;
 
 /**
- * How long a node may take to notice that it has no quorum: the failure detector's bound of three
- * intervals and a skew of one at most, and one more for the word that the others do not hear it.
+ * The longest time that a node needs to notice the loss of quorum: three intervals for the failure
+ * detector, at most one for skew, and one to learn that its peers do not hear it.
  */
 export function lossBound(advertIntervalMs: Millis): Millis {
   return 5 * advertIntervalMs + 100;
 }
 
-/** The least fencing-watchdog-timeout for which the proof above holds. */
+/** The smallest fencing-watchdog-timeout that satisfies the inequality above. */
 export function leastWatchdogWait(advertIntervalMs: Millis): Millis {
   return Math.max(LEAST_MS, Math.ceil(2.5 * lossBound(advertIntervalMs)));
 }
 
-/** When a watchdog is to fire; undefined: in so short a time nothing can be proven. */
+/** Returns undefined if `waitMs` is too short to be safe. */
 export function watchdogTimes(waitMs: Millis, advertIntervalMs: Millis): WatchdogTimes | undefined {
   if (waitMs < leastWatchdogWait(advertIntervalMs)) return undefined;
   const half = waitMs / 2;
@@ -40,7 +41,7 @@ export function watchdogTimes(waitMs: Millis, advertIntervalMs: Millis): Watchdo
   return { lossMs: lossBound(advertIntervalMs), fireMs };
 }
 
-/** Whether a node whose watchdog fires after so long is certain to be down when the wait is over. */
+/** Whether a node whose watchdog fires after `fireMs` is certain to be down after `waitMs`. */
 export function isProven(fireMs: Millis, waitMs: Millis, advertIntervalMs: Millis): boolean {
   return fireMs > 0 && (lossBound(advertIntervalMs) + fireMs) * CLOCK_RATES < waitMs;
 }

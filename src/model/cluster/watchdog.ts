@@ -1,10 +1,10 @@
 import type { Millis } from "../../core/units.ts";
 import type { WatchdogFinding } from "./watchdog-finding.ts";
 
-/** What became of arming this node's watchdog. */
+/** The state of this node's watchdog after arming. */
 export interface WatchdogState {
   readonly how: "hardware" | "software" | "none";
-  /** It is certain to end everything that runs here: others may rely on it. */
+  /** The watchdog is certain to stop all local resources, so other nodes may rely on it. */
   readonly proves: boolean;
   readonly fireMs: Millis;
   readonly finding: WatchdogFinding;

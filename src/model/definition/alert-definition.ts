@@ -1,13 +1,13 @@
 import type { AttributeSet } from "./rule.ts";
 
-/** An alert as Pacemaker has it (Pacemaker Explained, "Alerts"): an agent, and whom it tells what. */
+/** An alert in Pacemaker's form (Pacemaker Explained, "Alerts"): an agent, its filters and its recipients. */
 export interface AlertDefinition extends AlertOptions {
   readonly id: string;
-  /** The agent: a program by its path. */
+  /** The path of the agent. */
   readonly path: string;
   /** nodes, fencing, resources, attributes; empty: all but the last. */
   readonly select: readonly string[];
-  /** The only attributes that it is about; empty: any. */
+  /** The attributes to report; empty for all. */
   readonly attributes: readonly string[];
   readonly recipients: readonly AlertRecipient[];
 }

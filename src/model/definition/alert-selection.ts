@@ -1,9 +1,9 @@
 import type { AlertSettings } from "./definition.ts";
 
-/** Told of where `select` is absent: Pacemaker's default. */
+/** The default of `select`, as in Pacemaker. */
 const USUAL = ["nodes", "fencing", "resources"];
 
-/** An option that is a list: its words, or those that stand in for it. */
+/** Splits a list option into words. Returns `otherwise` if it is unset or empty. */
 export function alertWords(
   settings: AlertSettings,
   option: string,
@@ -14,12 +14,12 @@ export function alertWords(
 }
 
 /**
- * The beginning of an incident and its end: told to receivers with `on: incidents`, and only that.
- * `select: [incidents]` reports each fault.
+ * The subject for the start and end of an incident, the only one that receivers with `on:
+ * incidents` get. In contrast, `select: [incidents]` reports each fault.
  */
 export const TURNS = "incident-turns";
 
-/** Whether an alert is to tell of such things; of attributes only those that it names, if any. */
+/** Whether an alert selects a subject. If it lists attributes, only those match. */
 export function isAbout(settings: AlertSettings, subject: string, attribute?: string): boolean {
   if (settings.options.get("on") === "incidents") return subject === TURNS;
   if (!alertWords(settings, "select", USUAL).includes(subject)) return false;

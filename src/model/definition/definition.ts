@@ -5,7 +5,7 @@ import type { NotifySettings } from "./notify-settings.ts";
 import type { AgentName, PolicyDefinition } from "./policy-definition.ts";
 import type { ServiceSettings } from "./service-definition.ts";
 
-/** A loaded cluster.yaml: the text as written, and what it says. Made by `src/config` only. */
+/** A loaded cluster.yaml: its text and its parsed settings. Only `src/config` creates one. */
 export interface Definition {
   readonly text: string;
   readonly cluster: string;
@@ -13,54 +13,54 @@ export interface Definition {
   readonly nodes: readonly NodeSettings[];
   readonly messaging: MessagingSettings;
   readonly quorum: QuorumSettings;
-  /** What the policy engine needs: resources, constraints, properties, defaults. */
+  /** The input of the policy engine: resources, constraints, properties and defaults. */
   readonly policy: PolicyDefinition;
   readonly checks: readonly CheckSettings[];
   /** Absent: none. */
   readonly services?: readonly ServiceSettings[];
   readonly fencing: FencingSettings;
   readonly alerts: readonly AlertSettings[];
-  /** Scripts of resources; absent: there are none. */
+  /** The notify scripts of resources, if any. */
   readonly notify?: readonly NotifySettings[];
   readonly drills?: readonly PlannedDrill[];
   readonly access?: AccessSettings;
   readonly monitoring?: MonitoringSettings;
-  /** What is in force for quorum loss and fencing, and whether the file says so itself. */
+  /** The effective settings for quorum loss and fencing, and whether they are defaults. */
   readonly choices: SafetyChoices;
-  /** The warnings about safety that hold as long as this definition does: status repeats them. */
+  /** Safety warnings, which status repeats while this definition is in force. */
   readonly advice: readonly Diagnostic[];
 }
 
-/** Groups of each host whose members may talk to its daemon; without them only root may. */
+/** The Unix groups that may use the control socket. By default only root may. */
 export interface AccessSettings {
-  /** They may do what root may, by what a definition can have run. */
+  /** Full access. This is equivalent to root, because a definition can run commands. */
   readonly adminGroup?: string;
-  /** They may look. */
+  /** Read-only access. */
   readonly readGroup?: string;
 }
 
-/** Where every daemon serves its metrics and its page; without it nowhere. */
+/** The endpoint for metrics and the status page. By default there is none. */
 export interface MonitoringSettings {
   /** `ADDRESS:PORT`, or the path of a Unix socket. */
   readonly listen: string;
-  /** Others than this host may ask. */
+  /** Other hosts may connect. */
   readonly open?: boolean;
-  /** Names by which the page and the metrics are asked for, beside addresses and the nodes' own. */
+  /** The host names accepted in requests, in addition to addresses and node names. */
   readonly hosts?: readonly string[];
-  /** The page may change things, for who knows the token in the file. Both are there, or neither. */
+  /** The page allows changes by users who know the token. Set together with `tokenFile`. */
   readonly control?: true;
   readonly tokenFile?: string;
 }
 
 export type NoQuorumPolicy = "stop" | "freeze" | "ignore" | "demote" | "suicide";
 
-/** Also in `policy.properties`, as strings; `…IsDefault`: the file says nothing about it. */
+/** These values are also in `policy.properties`, as strings. `…IsDefault`: the file does not set it. */
 export interface SafetyChoices {
   readonly noQuorumPolicy: NoQuorumPolicy;
   readonly noQuorumPolicyIsDefault: boolean;
   readonly fencingEnabled: boolean;
   readonly fencingEnabledIsDefault: boolean;
-  /** Nothing that is run does harm if it is active once too often: addresses, what is marked so. */
+  /** Every resource may safely run twice: it is an address, or is marked `harmless-twice`. */
   readonly harmlessTwice: boolean;
 }
 
@@ -132,7 +132,7 @@ export interface FencingDevice {
   readonly name: string;
   /** `ipmi`, `fence_*`, `exec` or `ssh`. */
   readonly agent: string;
-  /** Nodes it can fence; empty: what its map or list says. */
+  /** The nodes that it can fence. If empty, its host map or its own list decides. */
   readonly targets: readonly string[];
   readonly params: ReadonlyMap<string, string>;
   /** pcmk_* style options under their own names: delay-base, delay-max, timeout, retries … */

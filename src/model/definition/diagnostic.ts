@@ -1,4 +1,4 @@
-/** Something wrong or doubtful in an input, for the person who wrote it. All are collected, none thrown. */
+/** An error or warning about an input. Diagnostics are collected, never thrown. */
 export interface Diagnostic {
   /** Stable, upper case, such as UNKNOWN_KEY. */
   readonly code: string;
@@ -11,6 +11,6 @@ export interface Diagnostic {
     readonly column: number;
     readonly length: number;
   };
-  /** What to do: did you mean …, or the advice. */
+  /** A suggested correction, or advice. */
   readonly hint?: string;
 }

@@ -1,10 +1,10 @@
 import type { Millis, WallTime } from "../../core/units.ts";
 import type { Rule } from "./rule.ts";
 
-/** A daemon is cut off for no longer, whatever it is asked. */
+/** The longest time for which a drill may isolate a daemon. */
 export const CUT_OFF_MAX_MS: Millis = 600_000;
 
-/** A drill that the cluster makes by itself. */
+/** A scheduled drill. */
 export interface PlannedDrill {
   readonly name: string;
   /** A resource or a node. */
@@ -18,10 +18,10 @@ export interface PlannedDrill {
 export type DrillOutcome = "passed" | "failed" | "skipped";
 
 export interface DrillResult {
-  /** As it was named: a resource, a node, or a drill of the definition. */
+  /** The name of a resource, a node or a scheduled drill. */
   readonly name: string;
   readonly outcome: DrillOutcome;
-  /** Ids in the definition of what was to move. */
+  /** The ids of the resources that were expected to move. */
   readonly resources: readonly string[];
 }
 
@@ -32,7 +32,7 @@ export interface LastDrill {
 }
 
 export type DrillRequest =
-  /** The node's daemon hears nobody and is not heard for that time, and then as before. */
+  /** Isolates the node's daemon in both directions for `forMs`. */
   | {
       readonly method: "drill";
       readonly action: "cut-off";
@@ -41,10 +41,10 @@ export type DrillRequest =
       readonly author: string;
       /** Fencing may switch the machine off. */
       readonly mayFence?: boolean;
-      /** Only say whether it would be done. */
+      /** Only check whether the request would be accepted. */
       readonly dryRun?: boolean;
     }
-  /** For the timeline. */
+  /** Records the result in the timeline. */
   | {
       readonly method: "drill";
       readonly action: "record";

@@ -1,19 +1,18 @@
 import type { Millis, WallTime } from "../../core/units.ts";
 import { parseDuration } from "../../core/written-duration.ts";
 
-/** A resource that could go back to a better node, and how long it waits before it does. */
+/** A resource's pending return to a preferred node. */
 export interface Failback {
-  /** The better node. */
   readonly node: string;
-  /** Since when that node has been fit without interruption. */
+  /** The time since which that node has been continuously eligible. */
   readonly since: WallTime;
   /** When the resource goes back. */
   readonly at: WallTime;
 }
 
 /**
- * How long a better node must have been fit before a resource goes back to it: `always` (0), `never` (infinite)
- * or `after 5min`. Undefined: the text is none of these.
+ * Parses how long a preferred node must be eligible before a resource returns to it: `always` (0),
+ * `never` (infinite) or `after 5min`. Returns undefined for other text.
  */
 export function failbackDelay(text: string): Millis | undefined {
   const [, word = "", span] = /^\s*(always|never|after\s+(\S.*))$/i.exec(text) ?? [];

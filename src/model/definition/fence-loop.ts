@@ -4,9 +4,9 @@ import { plainValue } from "./plain-value.ts";
 import type { AttributeSet } from "./rule.ts";
 
 /**
- * A node that the cluster has fenced so often by itself within so long is in a loop: something is
- * wrong that power does not cure, and it is not fenced again before a person has looked or the
- * window has passed. A limit of 0: there is no such end.
+ * A node that is fenced automatically `limit` times within `windowMs` has a fault that a reboot
+ * does not fix. It is not fenced again until an operator acts or the window passes. A limit of 0
+ * disables this.
  */
 export interface FenceLoopLimits {
   readonly limit: number;
@@ -16,14 +16,14 @@ export interface FenceLoopLimits {
 export const FENCING_LOOP_LIMIT = "fencing-loop-limit";
 export const FENCING_LOOP_WINDOW = "fencing-loop-window";
 
-/** Three minutes each for the fencing, the boot and the next loss: most servers need less. */
+/** Allows three minutes per cycle of fencing, boot and loss. Most servers need less. */
 const LIMIT = 5;
 const WINDOW_MS: Millis = 15 * 60_000;
 
-/** More could not be counted by a new coordinator: the CIB keeps two hundred fencings of all nodes. */
+/** A new DC could not count higher: the CIB keeps 200 fencing records for all nodes together. */
 export const FENCING_LOOP_LIMIT_MAX = 100;
 
-/** What the definition says of it, or the default. */
+/** Returns the configured limits, or the defaults. */
 export function fenceLoopLimits(properties: readonly AttributeSet[]): FenceLoopLimits {
   const limit = Number(plainValue(properties, FENCING_LOOP_LIMIT) ?? Number.NaN);
   const window = plainValue(properties, FENCING_LOOP_WINDOW);

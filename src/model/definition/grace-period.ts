@@ -14,7 +14,7 @@ export const POWER_RECORD = "#power-on-";
 export const DISTRUST_RECORD = "#power-distrusted-";
 /** A permanent node attribute: the id of the last fencing after which the power was given back. */
 export const REBOOT_RECORD = "#power-restored";
-/** A transient attribute, by which a member without quorum tells its coordinator that its grace is over. */
+/** A transient attribute by which a member without quorum tells the acting DC that its grace period is over. */
 export const GRACE_OVER = "#grace-over";
 
 /** These attributes are bookkeeping: they are not for rules or alerts. */

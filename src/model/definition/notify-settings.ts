@@ -1,17 +1,17 @@
 import type { Millis } from "../../core/units.ts";
 
-/** What a resource is on a node, in the words that keepalived hands to notify scripts. */
+/** The states of a resource on a node, as keepalived names them to notify scripts. */
 export const NOTIFY_STATES = ["MASTER", "BACKUP", "FAULT", "STOP"] as const;
 export type NotifyState = (typeof NOTIFY_STATES)[number];
 
 /** Scripts that every node runs when the state of a resource changes there. */
 export interface NotifySettings {
   readonly resource: string;
-  /** GROUP: of several resources. */
+  /** GROUP consists of several resources. */
   readonly kind: "INSTANCE" | "GROUP";
   /** The primitives that it is made of. */
   readonly members: readonly string[];
-  /** Node attributes of the checks without which it can't run. */
+  /** The node attributes of the checks that the resource requires. */
   readonly requires: readonly string[];
   /** By node, from 1 to 254; nodes that are not named have 100. */
   readonly priorities: ReadonlyMap<string, number>;
@@ -22,11 +22,11 @@ export interface NotifySettings {
 
 export interface NotifyCommands {
   readonly states: ReadonlyMap<NotifyState, string>;
-  /** Runs after the one of the state, with arguments that tell which it is. */
+  /** Runs after the state's own command, with the state among its arguments. */
   readonly any?: string;
 }
 
-/** What `any` is called with: keepalived has the priority of a group as 0 (vrrp_notify.c, send_group_notifies). */
+/** The arguments of `any`. keepalived passes priority 0 for a group (vrrp_notify.c, send_group_notifies). */
 export function notifyArguments(
   { kind, resource, priorities }: Pick<NotifySettings, "kind" | "resource" | "priorities">,
   state: NotifyState,

@@ -2,10 +2,10 @@ import type { AttributeSet, Rule } from "./rule.ts";
 import type { Score } from "./score.ts";
 
 /**
- * What the policy engine is told of the definition: Pacemaker's configuration section as plain
- * data. `src/config` makes it from cluster.yaml, `src/interop` from a CIB. Option values stay
- * strings under their Pacemaker names (the newer `fencing-*` names); the engine parses them.
- * Lists keep the order of the source where the order has a meaning, else it must have none.
+ * The policy engine's view of the definition: Pacemaker's configuration section as plain data.
+ * `src/config` builds it from cluster.yaml, `src/interop` from a CIB. Option values stay strings
+ * under their Pacemaker names (the newer `fencing-*` names); the engine parses them. Lists keep the
+ * source order where it is significant; elsewhere their order must not affect the result.
  */
 export interface PolicyDefinition {
   /** Cluster options (`properties`, Pacemaker's crm_config). */
@@ -19,13 +19,13 @@ export interface PolicyDefinition {
   readonly tags: ReadonlyMap<string, readonly string[]>;
   readonly constraints: readonly Constraint[];
   readonly fencingTopology: readonly TopologyLevel[];
-  /** There are fencing devices that are no resources (`fencing: devices:` of cluster.yaml). */
+  /** Fencing devices are defined outside the resources (`fencing: devices:` in cluster.yaml). */
   readonly hasFencingDevices?: boolean;
-  /** One of them must let a node in before resources start there, unless they say otherwise. */
+  /** A device must unfence a node before resources start there, unless they opt out. */
   readonly providesUnfencing?: boolean;
   /** The original keeps its stickiness when a second copy is found. Pacemaker drops it. */
   readonly keepsMonitoredCopy?: boolean;
-  /** Node attributes of the checks, as they are where all is well. */
+  /** The node attributes that the checks set when all of them pass. */
   readonly passedChecks?: ReadonlyMap<string, string>;
 }
 
@@ -33,8 +33,8 @@ export interface PolicyNode {
   readonly id: string;
   readonly name: string;
   /**
-   * member: an ordinary node; remote: a Pacemaker remote node; witness: never runs anything; ping: what
-   * old CIBs have in its place.
+   * `member` is an ordinary node, `remote` a Pacemaker remote node. A `witness` never runs
+   * resources; old CIBs call it `ping`.
    */
   readonly type: "member" | "witness" | "ping" | "remote";
   /** Permanent node attributes (standby and maintenance are among them). */
@@ -127,11 +127,11 @@ export interface LocationConstraint {
   readonly discovery?: string;
   /** ISO 8601 end of validity, where it has one (the CLI's migrate and ban). */
   readonly expires?: string;
-  /** In words, where its id is nothing that somebody wrote (an override, `prefer`). */
+  /** A description, for a constraint with a generated id (an override, `prefer`). */
   readonly says?: string;
-  /** The setting of the resource that it comes from; `service`: one listens on the address. */
+  /** The resource setting that generated the constraint. `service`: a service listens on the address. */
   readonly setting?: "prefer" | "requires" | "service";
-  /** It speaks for nodes, and never outweighs what speaks against one. */
+  /** The score favours nodes, but never outweighs a negative score. */
   readonly isBonus?: true;
   /** The attribute that a node sets once it can forward the service. */
   readonly readyAttribute?: string;

@@ -1,6 +1,6 @@
 import type { DateExpression, Expression, Rule } from "./rule.ts";
 
-/** Words that mean something in a rule and are no names there unless quoted. */
+/** Reserved words, which must be quoted to serve as names. */
 const KEYWORDS = ["defined", "not_defined", "date", "resource", "op", "and", "or"];
 
 /** Writes the conditions of a rule in crmsh's syntax; `readRule` reads the same back. */
@@ -57,7 +57,7 @@ function settings(fields: Readonly<Record<string, string>>): string {
     .join(" ");
 }
 
-/** Quotes what would not be one word otherwise. */
+/** Quotes text that would not be parsed as a single word. */
 function quoteWord(text: string): string {
   if (text !== "" && !/[\s()"']/.test(text) && !KEYWORDS.includes(text)) return text;
   return text.includes('"') ? `'${text}'` : `"${text}"`;

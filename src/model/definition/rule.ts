@@ -1,8 +1,8 @@
 import type { Score } from "./score.ts";
 
 /**
- * Rules (Pacemaker Explained, "Rules"). The YAML front and the CIB front both end here.
- * Values are kept as written; the policy engine interprets them and says so if it can't.
+ * A rule (Pacemaker Explained, "Rules"), read from YAML or a CIB. Values are kept as written; the
+ * policy engine interprets them and reports invalid ones.
  */
 export interface Rule {
   readonly id: string;

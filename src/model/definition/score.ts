@@ -19,7 +19,7 @@ export function addScores(a: Score, b: Score): Score {
   return clampScore(a + b);
 }
 
-/** Writes a score as people know it: INFINITY, -INFINITY or the number. */
+/** Formats a score as INFINITY, -INFINITY or a number. */
 export function formatScore(score: Score): string {
   if (score >= INFINITY_SCORE) return "INFINITY";
   if (score <= -INFINITY_SCORE) return "-INFINITY";
@@ -35,8 +35,8 @@ export function parseScore(text: string): Score | undefined {
 }
 
 /**
- * Reads a score as Pacemaker reads one in a CIB: of what begins as an integer, as `2.0` does, the
- * rest is ignored, and INFINITY is in capitals. Undefined if it is neither.
+ * Parses a score as Pacemaker does in a CIB: text after a leading integer (`2.0`) is ignored, and
+ * INFINITY must be upper case. Returns undefined for other text.
  */
 export function parseLooseScore(text: string): Score | undefined {
   const integer = /^\s*([+-]?\d+)/.exec(text)?.[1];

@@ -1,11 +1,11 @@
-/** The words that people name a secret with in parameters, settings, commands and data. */
+/** Common names of secrets in parameters, settings, commands and data. */
 const NAMES =
   "password|passwd|passphrase|passcode|passwort|kennwort|pwd|secret|token|credentials?|community|psk|(?:private|api|access|secret|auth|encryption|signing|master|shared)[_-]?key";
 
-/** Parameters whose values are never shown. There may be a second one: `password2`. */
+/** Parameters whose values are never shown. A digit may follow: `password2`. */
 const SECRET_NAME = new RegExp(`(?:pass|${NAMES})\\d?$`, "i");
 
-/** Shorter values would mask half of what an agent says, and protect nothing. */
+/** Masking shorter values would garble agent output and protect nothing. */
 const SECRET_LENGTH_MIN = 4;
 
 export function isSecretName(name: string): boolean {
@@ -16,15 +16,15 @@ const HIDDEN = "******";
 
 const WORD = `(?:${NAMES}|pass)`;
 
-/** Quoted, or up to what ends a word. */
+/** A quoted string or a single word. */
 const VALUE = `"[^"\\n]*"|'[^'\\n]*'|[^\\s;&,'"]+`;
 
-/** Each with what stands before the secret, and the secret. */
+/** Each pattern captures a prefix and then the secret. */
 const FORMS: readonly RegExp[] = [
-  // The password in an address (`pgsql://user:PASSWORD@host`), by RFC 3986, 3.2.1; people write `@` and `/`
-  // in it, too. What follows a host is a port.
+  // The password in a URL (`pgsql://user:PASSWORD@host`; RFC 3986, 3.2.1). In practice it may contain
+  // `@` and `/`. Digits after a host are a port.
   /(\b[a-z][\w+.-]{0,20}:\/\/[^\s:/?#@]{0,64}:)(?!\d+(?:[/?#\s]|$))([^\s"']{1,256})(?=@)/gi,
-  // A token in its place: no user is called like that.
+  // A token in place of the user name, recognized by its length.
   /(\b[a-z][\w+.-]{0,20}:\/\/)([\w-]{20,256})(?=@)/gi,
   // `host=db password=PASSWORD`, `Server=db;Pwd=PASSWORD`, `PGPASSWORD=… psql`.
   new RegExp(`(${WORD}\\s?=\\s?)(${VALUE})`, "gi"),
@@ -37,26 +37,26 @@ const FORMS: readonly RegExp[] = [
   // A shorter token needs more context to be distinguished from prose.
   /(\bauthorization["']?:[ \t"']{0,9}(?:bearer|basic|token|\w{0,9}key) +)([\w+/=.~-]+)/gi,
   /(["']authorization: *(?:\w+ +)?)([\w+/=.~-]+)(?=["'])/gi,
-  // `app:PASSWORD@tcp(db:3306)/x`, as programs in Go write it.
+  // `app:PASSWORD@tcp(db:3306)/x`, the form of Go programs.
   /(\b[\w.-]{1,64}:)([^\s"':]{1,256})(?=@[a-z]{0,8}\()/gi,
-  // Options without a word: mysql(1), sshpass(1), redis-cli(1), ipmitool(1).
+  // Single-letter options of mysql(1), sshpass(1), redis-cli(1) and ipmitool(1).
   /(\b(?:mysql|mariadb)[\w-]{0,20}\s[^\n]{0,99}?(?<=\s)-p)([^\s"']+)/g,
   /(\b(?:sshpass\s+-p|redis-cli\s[^\n]{0,99}?(?<=\s)-a|ipmitool\s[^\n]{0,99}?(?<=\s)-P)\s*)([^\s"']+)/g,
   new RegExp(`(\\b(?:identified\\s+by|requirepass|masterauth)\\s+)(${VALUE})`, "gi"),
 ];
 
-/** `password: VALUE`, as a definition has it, but not a `password-file`. */
+/** Matches `password: VALUE` in a definition, but not `password-file`. */
 const IN_DEFINITION = new RegExp(
   `(${WORD}["']?\\s*:\\s+)("[^"]*"|'[^']*'|[^\\s,}#](?:[^,}]*[^\\s,}])?)`,
   "gi",
 );
 
-/** Hides what is a secret by its form, whatever its name is. */
+/** Masks secrets that are recognizable by their syntax. */
 export function maskByForm(text: string): string {
   return FORMS.reduce((masked, form) => masked.replace(form, `$1${HIDDEN}`), text);
 }
 
-/** Hides the secrets in a line of a definition; all else stays in its column. */
+/** Masks the secrets in a line of a definition, preserving columns. */
 export function maskLine(line: string): string {
   const hide = (_: string, before: string, secret: string) => before + "*".repeat(secret.length);
   return [...FORMS, IN_DEFINITION].reduce((masked, form) => masked.replace(form, hide), line);
@@ -120,7 +120,7 @@ export function withoutValues(text: string, values: readonly string[]): string {
   return values.reduce((masked, value) => masked.replaceAll(value, HIDDEN), text);
 }
 
-/** Replaces the secrets of these parameters wherever they stand in a text. */
+/** Masks every occurrence of these parameters' secrets in a text. */
 export function maskSecrets(text: string, params: Readonly<Record<string, string>>): string {
   if (text === "") return text;
   const secrets = Object.entries(params).flatMap(([name, value]) => secretsIn(name, value));

@@ -24,7 +24,7 @@ export class SecretValues {
     return JSON.parse(JSON.stringify(data, hide)) as Data;
   }
 
-  /** The same value as JSON for people; its strings are masked one by one, so that it stays JSON. */
+  /** Formats a value as indented JSON. Strings are masked individually, so the result stays valid. */
   asJson(value: unknown): string {
     const hide = (key: string, each: unknown): unknown => {
       if (typeof each !== "string") return each;

@@ -7,30 +7,30 @@ export interface ServiceSettings
     ForwardedService,
     "name" | "protocol" | "address" | "port" | "mode" | "scheduler" | "persistence"
   > {
-  /** The primitive that puts the address up; the node on which it is active forwards. */
+  /** The primitive that holds the address. Its node forwards the service. */
   readonly resource: string;
   readonly servers: readonly ServerSettings[];
-  /** Serves while fewer than `quorum` servers do. */
+  /** The sorry server, used while fewer than `quorum` servers work. */
   readonly sorry?: { readonly address: string; readonly port: number };
-  /** So many servers must work for the service to count as working; with `quorumWeight` it is their weight. */
+  /** The minimum number of working servers or, with `quorumWeight`, their minimum total weight. */
   readonly quorum: number;
-  /** `quorum` is gained with so much more weight, and lost with so much less. */
+  /** Quorum is gained at `quorum + hysteresis`, and lost below `quorum - hysteresis`. */
   readonly quorumWeight?: { readonly hysteresis: number };
-  /** With fewer: `move`: another node gets the address if it sees more; `withdraw`: no such node has it. */
+  /** `move`: the address moves to a node that reaches more servers. `withdraw`: no node below quorum holds it. */
   readonly belowQuorum: "move" | "withdraw";
-  /** How long a server that is back gets less than its share; 0: not at all. */
+  /** How long a recovered server gets a reduced share; 0 disables slow start. */
   readonly slowStartMs: Millis;
 }
 
 export interface ServerSettings extends ForwardedServer {
-  /** Undefined: it is taken to work always. */
+  /** A server without a check always counts as up. */
   readonly check: ServerCheck | undefined;
 }
 
-/** How a server is asked whether it works. `port`: where, if not where it serves. */
+/** A server's health check. `port` defaults to the server's port. */
 export type ServerCheck = {
   readonly intervalMs: Millis;
-  /** So soon a server is asked again that has just begun to fail; absent: as ever. */
+  /** The interval while a server is suspected; by default `intervalMs`. */
   readonly retryMs?: Millis;
   readonly timeoutMs: Millis;
   readonly rise: number;
@@ -39,9 +39,9 @@ export type ServerCheck = {
 } & (
   | { readonly kind: "tcp" | "ping" }
   | ({ readonly kind: "http" } & HttpQuestion)
-  /** Told the server by SERVER_NAME, SERVER_ADDRESS and SERVER_PORT. */
+  /** The command receives SERVER_NAME, SERVER_ADDRESS and SERVER_PORT. */
   | { readonly kind: "command"; readonly command: string }
-  /** Any answer without an error will do, and one with records if `name` is to have some. */
+  /** Any answer without an error passes. It must contain records if `name` is expected to have any. */
   | { readonly kind: "dns"; readonly name: string; readonly type: DnsType }
   | { readonly kind: "smtp"; readonly hello: string }
 );
@@ -49,13 +49,13 @@ export type ServerCheck = {
 export interface HttpQuestion {
   readonly path: string;
   readonly tls: boolean;
-  /** The name of the site, as the header Host has it. */
+  /** The value of the Host header. */
   readonly host?: string;
   /** The name by which a TLS server chooses its certificate; absent: `host`. */
   readonly sni?: string;
-  /** Which statuses are well, both ends included. */
+  /** The accepted status codes, as inclusive ranges. */
   readonly status: readonly { readonly from: number; readonly to: number }[];
-  /** What the answer must contain. */
+  /** Text that the response must contain. */
   readonly body?: string;
   /** `USER:PASSWORD` for basic authentication. */
   readonly credentials?: string;
@@ -71,7 +71,7 @@ export function serviceAttribute(service: string): string {
   return `service-${service}`;
 }
 
-/** What is compared with `quorum`, of servers that work. */
+/** The value that is compared with `quorum`: the number or total weight of the working servers. */
 export function quorumStrength(
   { quorumWeight }: Pick<ServiceSettings, "quorumWeight">,
   working: readonly Pick<ForwardedServer, "weight">[],
@@ -80,7 +80,7 @@ export function quorumStrength(
   return working.reduce((sum, { weight }) => sum + weight, 0);
 }
 
-/** A server among those of all services: `web/web1`. No name has a slash in it. */
+/** Identifies a server across services: `web/web1`. Names cannot contain a slash. */
 export function serverId(service: string, server: string): string {
   return `${service}/${server}`;
 }

@@ -55,7 +55,7 @@ export function isPowerAgent(device: Device): boolean {
   return flawOf(device) === undefined && !NOT_POWER.test(device.agent);
 }
 
-/** The device because of which a topology level cannot fence; undefined if it can. */
+/** The device that keeps a topology level from fencing, if any. */
 export function flawedDevice<D extends Device>(level: readonly D[]): D | undefined {
   const essential = level.filter((device) => flawOf(device)?.isAuxiliary !== true);
   return essential.length === 0 ? level[0] : essential.find(flawOf);

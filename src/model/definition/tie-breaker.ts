@@ -2,9 +2,9 @@ import type { QuorumSettings } from "./definition.ts";
 
 /**
  * The node that decides an even split with `auto-tie-breaker`: the lowest or highest name, or the
- * first of the list that counts at present. (votequorum(5) asks which of the list was there before
- * the split. Elections can only use what is committed, so a lost first choice keeps its place until
- * its votes are excused.)
+ * first listed node whose vote currently counts. votequorum(5) uses the first that was a member
+ * before the split. Elections can only use committed state, so here a lost first choice keeps its
+ * place until its votes are excused.
  */
 export function tieBreakerOf(
   quorum: Pick<QuorumSettings, "autoTieBreaker" | "autoTieBreakerNode">,

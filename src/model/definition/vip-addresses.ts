@@ -6,17 +6,17 @@ export function isLocalAddress(agent: Pick<AgentName, "provider" | "type"> | und
   return agent?.provider === "heartbeat" && ["IPaddr", "IPaddr2", "IPv6addr"].includes(agent.type);
 }
 
-/** The addresses that the parameter `ip` of the agent vip lists, each as it is written there. */
+/** Splits the `ip` parameter of the vip agent into addresses, as written. */
 export function listedAddresses(text: string): string[] {
   return text.split(/[\s,]+/).filter((word) => word !== "");
 }
 
-/** fe80::/10 and 169.254.0.0/16: the same one may be on every link (RFC 4291, 2.5.6; RFC 3927). */
+/** fe80::/10 and 169.254.0.0/16, which are unique only within a link (RFC 4291, 2.5.6; RFC 3927). */
 export function isLinkLocal(address: string): boolean {
   return /^(fe[89ab][0-9a-f]:|169\.254\.)/i.test(address);
 }
 
-/** What was meant as an IPv4 address but is not one, as 10.0.0./24; ip(8) completes 10.1/16 with zeros. */
+/** Detects a malformed IPv4 address such as 10.0.0./24. 10.1/16 is valid: ip(8) pads it with zeros. */
 export function isBrokenAddress(word: string): boolean {
   const [, address = "", length = "32"] = /^([\d.]*\.[\d.]*)(?:\/(\d+))?$/.exec(word) ?? [];
   if (address === "") return false;

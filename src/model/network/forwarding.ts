@@ -1,4 +1,4 @@
-/** What the kernel of a node is to forward: a pure value, the same for the same input. */
+/** The services that a node's kernel should forward. Equal inputs give equal tables. */
 export interface ForwardingTable {
   readonly services: readonly ForwardedService[];
 }
@@ -10,21 +10,23 @@ export interface ForwardedService {
   readonly address: string;
   readonly port: number;
   /**
-   * `nat`: packets get the server's address, and its answers must come back through this node, which
-   * is its gateway; `masquerade`: they get this node's address as their source too, so that any server
-   * answers here, and doesn't see who the client is; `direct`: they only get the server's hardware
-   * address; `tunnel`: IPIP.
+   * - `nat` rewrites the destination. This node must be the server's gateway, so that replies pass
+   *   it.
+   * - `masquerade` also rewrites the source. Any server replies through this node, but cannot see
+   *   the client's address.
+   * - `direct` rewrites only the hardware address.
+   * - `tunnel` uses IPIP.
    */
   readonly mode: "nat" | "masquerade" | "direct" | "tunnel";
   readonly scheduler: "random" | "round-robin" | "source-hash" | "least-connections";
-  /** How long a client stays with its server, in ms; null: each connection anew. */
+  /** How long a client stays with its server, in ms. With null, each connection is balanced separately. */
   readonly persistence: number | null;
   readonly servers: readonly ForwardedServer[];
   /** It is unknown which servers work. Packets are dropped, so that clients retry and are not reset. */
   readonly isPaused?: true;
 }
 
-/** Clients have a server of their own, which may know more of them than others do. */
+/** Whether each client is bound to one server, which may hold its session. */
 export function hasOwnClients({
   persistence,
   scheduler,
@@ -36,11 +38,11 @@ export interface ForwardedServer {
   readonly name: string;
   readonly address: string;
   readonly port: number;
-  /** 0: keeps its connections and gets no new ones. A server that is to get nothing at all is not in the list. */
+  /** With 0, the server keeps its connections and gets no new ones. A server that gets no traffic is not listed. */
   readonly weight: number;
 }
 
-/** How a node's kernel carries out its table: what status, metrics and logs tell of it. */
+/** How a node's kernel forwards a service, for status, metrics and logs. */
 export interface ServiceForwarding {
   readonly name: string;
   readonly by: "nftables" | "ipvs" | "nothing";
@@ -48,7 +50,7 @@ export interface ServiceForwarding {
   readonly isPaused?: true;
 }
 
-/** What is not as the definition asks; in words: forwarding-words.ts. */
+/** A deviation from the definition. The messages are in forwarding-words.ts. */
 export interface ForwardingRemark {
   readonly code:
     | "TAKES_TURNS"
@@ -59,9 +61,9 @@ export interface ForwardingRemark {
     | "SETTING_REFUSED"
     | "FIREWALL"
     | "REFUSED";
-  /** What the kernel or its tool said, or a file. */
+  /** The error from the kernel or its tool, or a file name. */
   readonly detail?: string;
-  /** A command that helps. */
+  /** A command that fixes the problem. */
   readonly remedy?: string;
   /** No client of the service is served. */
   readonly isFatal?: boolean;

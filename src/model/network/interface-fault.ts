@@ -1,15 +1,14 @@
 /**
- * Why an address can't be served on a node. It travels as a transient attribute of the node, one for
- * each address that is concerned, so that daemons of earlier releases pass it on:
- * `interface-fault-vip` = `no-carrier:eth0`.
+ * The reason why a node cannot serve an address. It is published as one transient node attribute
+ * per address, which older daemons pass on: `interface-fault-vip` = `no-carrier:eth0`.
  */
 export type InterfaceFault =
   | {
-      /** unsteady: it can now, but its link was lost again and again. */
+      /** `unsteady`: the link is up now, but has been flapping. */
       readonly code: "no-carrier" | "down" | "missing" | "unsteady";
       readonly interface: string;
     }
-  /** No interface leads to it. */
+  /** No interface has a route to the address. */
   | { readonly code: "no-route" };
 
 const PREFIX = "interface-fault-";
@@ -35,7 +34,7 @@ export function readInterfaceFault(text: string | undefined): InterfaceFault | u
   return { code, interface: name };
 }
 
-/** As the end of a sentence. */
+/** Describes the fault as a clause. */
 export function interfaceFaultWords(fault: InterfaceFault): string {
   if (fault.code === "no-route") return "no interface leads to it";
   return `interface ${fault.interface} ${INTERFACE_WORDS[fault.code]}`;

@@ -1,7 +1,7 @@
 /**
- * An IP address as numbers: 4 bytes or 16. Libraries (ipaddr.js) also take 010.0.0.1 and 127.1, which other
- * programs read as another address, or refuse; node:net says whether a text is an address, and gives no
- * bytes to compare with a network.
+ * An IP address as 4 or 16 bytes. ipaddr.js is not used because it accepts 010.0.0.1 and 127.1,
+ * which other programs reject or read differently. node:net validates addresses, but does not
+ * return their bytes.
  */
 export interface IpLiteral {
   readonly family: 4 | 6;
@@ -66,7 +66,7 @@ export function isUnspecified(ip: IpLiteral): boolean {
   return ip.bytes.every((byte) => byte === 0);
 }
 
-/** Both as bytes; false for anything that is not an address. */
+/** Whether an address is in a network; false if either is missing. */
 export function isWithin(
   address: readonly number[] | undefined,
   network: readonly number[] | undefined,
@@ -76,7 +76,7 @@ export function isWithin(
   return networkKey(address, prefix) === networkKey(network, prefix);
 }
 
-/** The same for all addresses of one network, and for no other. */
+/** A key that identifies the network of an address. */
 export function networkKey(bytes: readonly number[], prefix: number): string {
   const kept = bytes.map((byte, i) => byte >> Math.min(8, Math.max(0, 8 * (i + 1) - prefix)));
   return `${kept.join(".")}/${prefix}`;
@@ -119,7 +119,7 @@ export function parsePrefix(text: string): number | undefined {
 
 function parseIpv4(text: string): number[] | undefined {
   const parts = text.split(".");
-  // A leading zero is octal to some and decimal to others: refused, as by inet_pton.
+  // A leading zero may mean octal or decimal, so it is rejected, as by inet_pton.
   if (parts.length !== 4 || !parts.every((part) => /^(0|[1-9]\d{0,2})$/.test(part)))
     return undefined;
   const bytes = parts.map(Number);

@@ -1,7 +1,7 @@
 /** The interfaces of a node with their addresses and routes, as the kernel reports them. */
 export interface NetworkState {
   readonly interfaces: readonly InterfaceState[];
-  /** Of the main tables, those of the interfaces' own subnets included; absent: not known. */
+  /** The routes of the main tables, including connected subnets; absent if unknown. */
   readonly routes?: readonly RouteState[];
 }
 
@@ -9,9 +9,8 @@ export interface InterfaceState {
   readonly name: string;
   /** Enabled by the administrator: `ip link set NAME up`. */
   readonly isUp: boolean;
-  /** It could send now: the cable is in, and the other end is there. */
   readonly hasCarrier: boolean;
-  /** No other host reaches its addresses, as those of lo on a real server. */
+  /** Other hosts cannot reach its addresses, as with lo on a real server. */
   readonly isLocal?: boolean;
   /** Each with its prefix length: 10.0.0.1/24. */
   readonly addresses: readonly string[];

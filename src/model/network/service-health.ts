@@ -1,8 +1,9 @@
 import type { WallTime } from "../../core/units.ts";
 
 /**
- * `unknown`: not checked yet; `suspected`: it fails now and then, and gets connections only where no
- * other server could; `maintenance`: taken out by hand, whatever its check says.
+ * `unknown`: not checked yet. `suspected`: fails intermittently, and gets connections only if other
+ * servers cannot take them. `maintenance`: drained or disabled by an operator, regardless of its
+ * check.
  */
 export type ServerState = "unknown" | "up" | "suspected" | "down" | "maintenance";
 
@@ -11,9 +12,9 @@ export interface ServerStanding {
   readonly name: string;
   readonly state: ServerState;
   readonly since: WallTime;
-  /** Its share of the new connections, as it is now. */
+  /** Its current share of new connections. */
   readonly weight: number;
-  /** Why its last check failed; absent: it did not. */
+  /** The reason why the last check failed, if it did. */
   readonly detail?: string;
 }
 
@@ -22,9 +23,9 @@ export interface ServiceStanding {
   readonly name: string;
   readonly servers: readonly ServerStanding[];
   readonly faults?: readonly ForwardingFault[];
-  /** The server of last resort serves, or would. */
+  /** The sorry server gets the connections while this node holds the address. */
   readonly isSorry?: true;
-  /** Where weights count: they are enough. Else it follows from the servers. */
+  /** Present for a weighted quorum. Otherwise quorum follows from `servers`. */
   readonly hasQuorum?: boolean;
 }
 

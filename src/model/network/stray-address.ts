@@ -1,6 +1,7 @@
 /**
- * An address of the definition that is up on a node where the cluster does not run it. It travels as a
- * transient attribute of that node: `stray-address-vip` = `eth0/10.0.0.100/24`. No interface has a slash.
+ * A managed address that is up on a node where the cluster does not run it. It is published as a
+ * transient node attribute: `stray-address-vip` = `eth0/10.0.0.100/24`. Interface names cannot
+ * contain a slash.
  */
 export interface StrayAddress {
   readonly interface: string;

@@ -7,7 +7,7 @@ import type { ActionWait } from "./plan-waits.ts";
 import type { StatusReport } from "./status-report.ts";
 import type { TimelineFact } from "./timeline-fact.ts";
 
-/** What the CLI may ask a daemon over its control socket. One JSON object per line, both ways. */
+/** A request on the control socket. Both directions carry one JSON object per line. */
 export type ControlRequest =
   | { readonly method: "status" }
   | { readonly method: "config-show"; readonly version?: number }
@@ -29,10 +29,9 @@ export type ControlRequest =
       readonly dryRun?: boolean;
     }
   | { readonly method: "override-set"; readonly override: Omit<Override, "at"> }
-  /** What `override-set` would change: nothing is set. */
   | { readonly method: "override-remove"; readonly ids: readonly string[] }
   | { readonly method: "cleanup"; readonly resource?: string; readonly node?: string }
-  /** What is active on that node is to count as failed, and is recovered as the policy has it. */
+  /** Marks an active instance as failed, so that the policy recovers it. */
   | {
       readonly method: "fail";
       /** Instance id. */
@@ -62,34 +61,34 @@ export type ControlRequest =
   /** Move everything away, say goodbye and end the daemon. */
   | { readonly method: "leave" };
 
-/** Something that a person may do by hand, as he would undo or do it; all that is given, together. */
+/** Manual changes that are evaluated together. */
 export interface ManualChange {
   readonly override?: Omit<Override, "at">;
-  /** Ids of overrides to take back. */
+  /** The ids of overrides to remove. */
   readonly remove?: readonly string[];
-  /** Failures to forget: of that resource, on that node; without them of all, everywhere. */
+  /** The failures to clear; by default those of all resources on all nodes. */
   readonly cleanup?: { readonly resource?: string; readonly node?: string };
 }
 
 /** Only plans, and changes nothing. The DC of an earlier release may not answer it. */
 export interface WhatIfRequest extends ManualChange {
   readonly method: "what-if";
-  /** This node dies now. */
+  /** Assume that this node fails now. */
   readonly lost?: string;
-  /** A transient attribute of a node has this value, as when a check fails there. */
+  /** Assume this value of a transient node attribute, for example after a failed check. */
   readonly attribute?: { readonly node: string; readonly name: string; readonly value: string };
 }
 
-/** What the daemons of a node logged. Nodes without the feature `log` don't answer it. */
+/** Requests a node's log. Nodes without the feature `log` do not answer. */
 export interface LogRequest {
   readonly method: "log";
-  /** Absent: the asked node's own. */
+  /** By default, the node that receives the request. */
   readonly node?: string;
   readonly from: WallTime;
   readonly to: WallTime;
 }
 
-/** Which site runs what needs a ticket is decided by people, or by what speaks for several sites. */
+/** Changes a ticket. An operator or a multi-site arbitrator decides which site holds it. */
 export interface TicketRequest {
   readonly method: "ticket";
   readonly action: TicketAction;
@@ -99,38 +98,38 @@ export interface TicketRequest {
   readonly dryRun?: boolean;
 }
 
-/** standby: as if revoked, and yet no other site may have it; activate takes that back. */
+/** `standby` acts like `revoke`, but no other site may get the ticket. `activate` undoes it. */
 export type TicketAction = "grant" | "revoke" | "standby" | "activate";
 
-/** Agents ask for node attributes, and set them, by the helper commands (`crm_attribute`). */
+/** Reads or changes an attribute for a helper command such as `crm_attribute`. */
 export interface AttributeRequest {
   readonly method: "attribute";
   readonly action: "get" | "set" | "delete";
   readonly name: string;
   /** Only with `set`. */
   readonly value?: string;
-  /** Whose; absent: the asked node's own. No meaning with the scope `cluster`. */
+  /** By default, the node that receives the request. Ignored with the scope `cluster`. */
   readonly node?: string;
   readonly scope: AttributeScope;
 }
 
 /**
- * transient: with the daemon of the node it is gone, as promotion scores are; permanent: of a node,
- * in the CIB; cluster: of no node, in the CIB.
+ * `transient` attributes, such as promotion scores, end with the node's daemon. `permanent` node
+ * attributes and `cluster` attributes are stored in the CIB.
  */
 export type AttributeScope = "transient" | "permanent" | "cluster";
 
 export interface AttributeAnswer {
   readonly name: string;
-  /** null: the whole cluster's. */
+  /** null for a cluster attribute. */
   readonly node: string | null;
-  /** After the change, where one was asked for. null: there is no such attribute. */
+  /** The value after any change; null if the attribute does not exist. */
   readonly value: string | null;
 }
 
 export type ControlMethod = ControlRequest["method"];
 
-/** What each method answers when all went well. */
+/** The result of each method on success. */
 export interface ControlResults {
   readonly status: StatusReport;
   readonly "config-show": DefinitionVersion;
@@ -159,14 +158,14 @@ export interface ControlResults {
 }
 
 export interface ApplyReport {
-  /** The version now in force; with dryRun the one that is. */
+  /** The version in force after the request. */
   readonly version: number;
   /** The text was already in force: nothing was committed. */
   readonly unchanged: boolean;
   readonly warnings: readonly Diagnostic[];
-  /** What the text says otherwise than the one in force, a sentence each; absent from an older DC. */
+  /** One sentence per difference from the definition in force; absent from an older DC. */
   readonly differences?: readonly string[];
-  /** What would move, start and stop. */
+  /** The resulting moves, starts and stops. */
   readonly changes: readonly SummaryRow[];
 }
 
@@ -176,15 +175,15 @@ export interface OverrideReport {
 }
 
 export interface WhatIfReport {
-  /** What would move, start and stop. */
+  /** The resulting moves, starts and stops. */
   readonly changes: readonly SummaryRow[];
-  /** What would move once that had lasted for so long, by `failback: after`; absent: nothing. */
+  /** Moves that `failback: after` would cause later, if any. */
   readonly later?: readonly LaterMove[];
   /** False: the nodes that are left would have no quorum. */
   readonly quorate: boolean;
-  /** How long it would take, in this order; phases that take no time are left out. */
+  /** The expected phases in order, without those that take no time. */
   readonly phases: readonly WhatIfPhase[];
-  /** Counted as no time, because none has ended well yet. */
+  /** Actions that count as taking no time, because none has succeeded yet. */
   readonly unmeasured: readonly UnmeasuredAction[];
 }
 
@@ -197,7 +196,7 @@ export interface LaterMove {
 export interface UnmeasuredAction {
   /** `start`, `stop` …, or `fencing`. */
   readonly operation: string;
-  /** An instance of a resource; of a fencing the node. */
+  /** A resource instance, or the target of a fencing. */
   readonly of: string;
 }
 
@@ -208,9 +207,9 @@ export interface WhatIfPhase {
 
 export interface TicketReport {
   readonly ticket: TicketRecord;
-  /** It is so already: nothing was committed. */
+  /** The ticket was already in that state, so nothing was committed. */
   readonly unchanged: boolean;
-  /** What would move, start and stop. */
+  /** The resulting moves, starts and stops. */
   readonly changes: readonly SummaryRow[];
 }
 
@@ -219,34 +218,34 @@ export interface ExplainReport {
   /** One per instance, scores best first with their parts. */
   readonly placements: readonly Placement[];
   readonly notices: readonly PlanNotice[];
-  /** What is planned for it now. */
+  /** The changes currently planned for the resource. */
   readonly changes: readonly SummaryRow[];
   /** The actions of the plan, each with what it waits for. */
   readonly actions: readonly ActionWait[];
-  /** What its agent said last, newest first; absent from an older DC. */
+  /** The latest agent runs, newest first; absent from an older DC. */
   readonly runs?: readonly RunReport[];
 }
 
-/** How an operation ended on a node, last or last with a failure. */
+/** The last run, or the last failed run, of an operation on a node. */
 export interface RunReport {
   readonly resource: string;
   readonly node: string;
   readonly operation: string;
-  /** Of a recurring operation it is the first of equal results. */
+  /** For a recurring operation, the report describes the first run with that result. */
   readonly intervalMs: Millis;
   /** OCF exit code; 1 where there was none. */
   readonly rc: number;
   /** In words: "not running", "timed out". */
   readonly result: string;
   readonly failed: boolean;
-  /** The node ran it by its standing order for the loss of that one. */
+  /** The lost node whose standing order caused this run. */
   readonly standingFor?: string;
   /** When it ended. */
   readonly at: WallTime;
   /** Absent where no agent ran. */
   readonly tookMs?: Millis;
   readonly exitReason?: string;
-  /** The ends of what it printed, secrets masked; absent where it printed nothing. */
+  /** The end of the output, with secrets masked; absent if there was none. */
   readonly stdout?: string;
   readonly stderr?: string;
 }
@@ -273,15 +272,15 @@ export interface TimelineEntry {
   readonly fact?: TimelineFact;
   readonly node?: string;
   readonly resource?: string;
-  /** What the agent did; in phase fault it failed. Absent from an older DC. */
+  /** The agent's operation, which failed if the phase is `fault`. Absent from an older DC. */
   readonly operation?: string;
-  /** Of phase stable: something that should run does not, or is blocked. */
+  /** In phase `stable`: a resource that should run is stopped or blocked. */
   readonly left?: true;
-  /** The incident that left something, which is solved by this. */
+  /** The incomplete incident that this entry resolves. */
   readonly ends?: string;
-  /** Recorded in a partition without quorum: where the others had one, they tell the same better. */
+  /** Recorded without quorum. Entries of a quorate partition take precedence. */
   readonly lacksQuorum?: true;
-  /** The node is back. It went down at that time without leaving, and what ran there ended with it. */
+  /** For a returning node: the time at which it went down, with its resources, without leaving. */
   readonly downSince?: WallTime;
   /** It is the result of a drill. */
   readonly drill?: DrillResult;
@@ -314,7 +313,7 @@ export interface ControlFailure {
   readonly details?: unknown;
 }
 
-/** What a daemon tells its subscribers unasked. */
+/** An event that the daemon pushes to subscribers. */
 export type ControlEvent =
   /** Something that `status` shows may have changed: ask again. */
   | { readonly kind: "status-changed" }

@@ -3,8 +3,8 @@ import type { Placement, Plan } from "./plan.ts";
 import { actionWaits } from "./plan-waits.ts";
 
 /**
- * What a name means: a resource, an instance with or without its number, all of a group or clone, a
- * cloned group with or without its number.
+ * Resolves a name to placements. It may name a resource, group or clone, or an instance or cloned
+ * group with or without its number.
  */
 export function placementsOf(plan: Plan, name: string): Placement[] {
   return plan.placements.filter(({ resource, group, collective }) => {
@@ -18,7 +18,7 @@ function withoutNumber(id: string | undefined): string | undefined {
   return id?.replace(/:\d+$/, "");
 }
 
-/** Why the plan has what that name means where it has it; undefined: nothing is called so. */
+/** Explains the placement of a resource; undefined if the name is unknown. */
 export function explainReport(plan: Plan, resource: string): ExplainReport | undefined {
   const placements = placementsOf(plan, resource);
   if (placements.length === 0) return undefined;

@@ -7,9 +7,9 @@ export interface ActionWait {
   readonly resource: string;
   readonly node?: string;
   readonly reason?: string;
-  /** The real actions before it, marks looked through: "stop of db:0 on node2". */
+  /** Its prerequisites, with pseudo-actions resolved: "stop of db:0 on node2". */
   readonly waitsFor: readonly string[];
-  /** The same as values; absent from an older DC. */
+  /** `waitsFor` as structured data; absent from an older DC. */
   readonly awaits?: readonly AwaitedAction[];
 }
 
@@ -20,7 +20,7 @@ export interface AwaitedAction {
   readonly node?: string;
 }
 
-/** What a plan does with the resources of these names, in order, each with what it waits for. */
+/** Lists the planned actions of the selected resources in order, with their prerequisites. */
 export function actionWaits(plan: Plan, isMeant: (resource: string) => boolean): ActionWait[] {
   const byId = new Map(plan.actions.map((action) => [action.id, action]));
   const found: ActionWait[] = [];
@@ -41,7 +41,7 @@ export function actionWaits(plan: Plan, isMeant: (resource: string) => boolean):
   return found;
 }
 
-/** What stops on a node only after somebody was fenced, and who that is. */
+/** Lists the resources on a node whose actions wait for fencing, with the fencing targets. */
 export function fencingBefore(
   plan: Plan,
   node: string,

@@ -3,19 +3,19 @@ import type { Score } from "../definition/score.ts";
 import type { BlockedReason } from "./status-codes.ts";
 
 /**
- * What the policy engine answers. Everything in it is plain data in a fixed order: the same input
- * gives the same plan, byte for byte.
+ * The result of the policy engine. It is plain data in a fixed order: the same input gives the same
+ * plan, byte for byte.
  */
 export interface Plan {
   /** The transition graph, ids ascending from 0, each after everything it waits for is known. */
   readonly actions: readonly PlanAction[];
-  /** Where each primitive instance is now and is to be. */
+  /** The current and planned location of each primitive instance. */
   readonly placements: readonly Placement[];
-  /** What would change, one row per resource instance or fencing, for people. */
+  /** The changes for display, one row per resource instance or fencing. */
   readonly summary: readonly SummaryRow[];
   /** Things the operator should know: ignored options, blocked resources, bad rules. */
   readonly notices: readonly PlanNotice[];
-  /** When the plan may differ though nothing happens (rules, expiries), seconds since the epoch. */
+  /** The next time at which a rule or an expiry may change the plan, in seconds since the epoch. */
   readonly recheckAt?: number;
 }
 
@@ -23,13 +23,13 @@ export type Role = "Stopped" | "Started" | "Unpromoted" | "Promoted";
 
 export interface PlanAction {
   readonly id: number;
-  /** resource: an agent runs; pseudo: a mark in the graph; fence; cluster: the managers' own. */
+  /** `resource` runs an agent, `pseudo` only orders other actions, and `cluster` is handled by the daemon. */
   readonly kind: "resource" | "pseudo" | "fence" | "cluster";
   /** Instance id, `web` or `web:0`. */
   readonly resource?: string;
   /**
-   * The id under which the node records it, where that is another: instances of anonymous clones
-   * have no number there, because any node's instance may be given any number.
+   * The id in the node's history, if different. Instances of anonymous clones are recorded without
+   * a number, because any node's instance may be given any number.
    */
   readonly recordedAs?: string;
   /** start stop monitor promote demote notify reload reload-agent migrate_to migrate_from cancel; on off reboot; clear_failcount do_shutdown lrm_delete. */
@@ -50,14 +50,14 @@ export interface PlanAction {
   /** All that the agent needs: parameters and, as CRM_meta_*, meta attributes. */
   readonly agent?: { readonly class: string; readonly provider?: string; readonly type: string };
   readonly params?: Readonly<Record<string, string>>;
-  /** Which of the parameters are given for this operation alone, where any are. */
+  /** The parameters that apply to this operation only, if any. */
   readonly ownParams?: readonly string[];
   readonly meta?: Readonly<Record<string, string>>;
   /** Digests of the parameters, to be recorded with the result (see OperationRecord). */
   readonly digest?: string;
   readonly restartDigest?: string;
   readonly forceRestart?: string;
-  /** What a failure means: ignore, block, stop, demote, restart, fence, standby. */
+  /** The response to a failure: ignore, block, stop, demote, restart, fence or standby. */
   readonly onFail?: string;
   /** Why the action is in the plan, one plain sentence. */
   readonly reason?: string;
@@ -75,11 +75,11 @@ export interface Placement {
   readonly blocked: boolean;
   readonly failed: boolean;
   readonly orphan: boolean;
-  /** It runs as an earlier definition had it, and is left alone since nobody manages it. */
+  /** The resource is unmanaged, and still runs with the settings of an earlier definition. */
   readonly outdated?: true;
-  /** It could go back to a better node, and does so after a while, or now (`failback: after`). */
+  /** A pending or due return to a preferred node (`failback: after`). */
   readonly failback?: Failback;
-  /** The score of every node, best first, each with what it is made of. */
+  /** The score of every node with its components, best first. */
   readonly scores: readonly NodeScore[];
 }
 
@@ -97,12 +97,12 @@ export interface ScorePart {
   readonly cause?: ScoreCause;
 }
 
-/** Causes that call for a command of their own. */
+/** Causes for which the CLI suggests a specific command. */
 export type ScoreCause =
-  /** It failed there: until somebody cleans it up, or the failure expires. */
+  /** The resource failed on that node. This lasts until a cleanup, or until the failure expires. */
   { readonly code: "FAILED" } | { readonly code: "TICKET"; readonly ticket: string };
 
-/** Where a score comes from; `cause` where it is one of those. */
+/** The origin of a score, with an optional cause. */
 export type ScoreSource = string | Pick<ScorePart, "source" | "cause">;
 
 export interface SummaryRow {
@@ -125,6 +125,6 @@ export interface PlanNotice {
   readonly message: string;
   readonly resource?: string;
   readonly node?: string;
-  /** Of a blocked resource. */
+  /** Present for a blocked resource. */
   readonly blocked?: BlockedReason;
 }

@@ -2,21 +2,21 @@ import type { WallTime } from "../../core/units.ts";
 import type { ServiceSettings } from "../definition/service-definition.ts";
 import type { ForwardingFault, ServerState } from "../network/service-health.ts";
 
-/** A service in `paceline status --json`: as the node sees it that forwards it. */
+/** A service in `paceline status --json`, as seen by the node that forwards it. */
 export interface ServiceReport
   extends Pick<
     ServiceSettings,
     "name" | "protocol" | "address" | "port" | "mode" | "scheduler" | "resource" | "quorum"
   > {
-  /** Which node forwards it; null: its address is up nowhere. */
+  /** The forwarding node; null if no node holds the address. */
   readonly node: string | null;
-  /** Whose view it is; null: no node has told yet. */
+  /** The node whose view this is; null if none has reported yet. */
   readonly seenBy: string | null;
   /** How many servers work. */
   readonly working: number;
-  /** Where `quorum` is a weight: that of the servers that work, and whether it is enough. */
+  /** For a weighted quorum: the total weight of the working servers, and whether it suffices. */
   readonly quorumWeight?: { readonly working: number; readonly isEnough: boolean };
-  /** The server of last resort serves. */
+  /** The sorry server gets the connections. */
   readonly isSorry?: true;
   readonly servers: readonly ServerReport[];
   /** Nodes that cannot forward the service; absent if there are none. */
@@ -28,15 +28,15 @@ export interface ServerReport {
   readonly address: string;
   readonly port: number;
   readonly state: ServerState;
-  /** Taken out by hand: its connections may end, or were cut. */
+  /** The operator's override, if any. */
   readonly takenOut?: "drain" | "disable";
   readonly since: WallTime | null;
-  /** Its share of the new connections as it is now, and as it is defined. */
+  /** Its current share of new connections. `fullWeight` is the configured share. */
   readonly weight: number;
   readonly fullWeight: number;
-  /** Why its last check failed; null: it did not. */
+  /** The reason why the last check failed, if it did. */
   readonly detail: string | null;
-  /** Nodes that see it in another state: absent: none. */
+  /** The nodes that see the server in a different state, if any. */
   readonly otherwise?: readonly { readonly node: string; readonly state: ServerState }[];
 }
 

@@ -4,21 +4,21 @@ import type { InterfaceFault } from "../network/interface-fault.ts";
 import type { ScorePart } from "./plan.ts";
 
 /*
- * Why things are as they are, as codes with values. Programs decide by these. `status-words.ts` turns
- * them into sentences, and does not compile while a code has none. Codes and values are added, never
- * renamed: an older release shows the sentence that the report carries beside a code it does not know.
+ * The reasons in a status report, as codes with values for programs to act on. `status-words.ts` must
+ * have a sentence for each code. Codes and values may be added but never renamed. For an unknown
+ * code, an older release shows the sentence that the report also carries.
  */
 
-/** Why a node is in its state, where that is not plain. */
+/** The reason for a node's state, where it is not obvious. */
 export type NodeReason =
   /** Its daemon restarts, and its resources keep running. */
   | { readonly code: "RESTARTING"; readonly leftMs: Millis }
   | { readonly code: "NEW" }
-  /** `active`: what it did not stop, for nobody manages it. */
+  /** `active` lists the unmanaged resources that it left running. */
   | { readonly code: "LEFT"; readonly active?: readonly string[] }
   | { readonly code: "LEAVING" }
   | { readonly code: "FENCED" }
-  /** It went without a goodbye; `mayRun`: what it ran may still run, until it is fenced. */
+  /** It disappeared without leaving. With `mayRun`, its resources may be active until it is fenced. */
   | {
       readonly code: "LOST";
       readonly mayRun: boolean;
@@ -28,15 +28,15 @@ export type NodeReason =
       /** Present while it is only silent: its grace period has not ended. */
       readonly grace?: { readonly silentMs: Millis; readonly leftMs: Millis };
     }
-  /** It has not been a member since this node runs, and there is no DC. */
+  /** It has not been a member since this daemon started, and there is no DC. */
   | { readonly code: "UNHEARD"; readonly contact?: Contact }
   /** It has not been a member since this DC took over. */
   | { readonly code: "UNSEEN"; readonly contact?: Contact }
-  /** It was started again after it had left or was fenced, and is no member yet. */
+  /** It restarted after leaving or being fenced, and has not joined yet. */
   | { readonly code: "NOT_JOINED"; readonly contact: Contact }
   /** Its status has not arrived at the DC. */
   | { readonly code: "NO_STATUS" }
-  /** Somebody set it with a command. */
+  /** An operator set the state. */
   | {
       readonly code: "OVERRIDE";
       readonly author: string;
@@ -44,25 +44,25 @@ export type NodeReason =
       readonly expires?: WallTime;
     }
   | { readonly code: "ATTRIBUTE"; readonly name: string }
-  /** See untrusted-node-policy. `detail`: `why` in words, which an older release has alone. */
+  /** See untrusted-node-policy. `detail` is `why` as text; older releases send only `detail`. */
   | { readonly code: "UNTRUSTED"; readonly detail: string; readonly why?: Distrust };
 
 /** Why a member is not trusted though it is alive. */
 export type Distrust =
   /** Positive: ahead of the other clocks. */
   | { readonly code: "CLOCK_OFF"; readonly offsetMs: Millis }
-  /** `detail`: what the system said. */
+  /** `detail` is the system's error message. */
   | { readonly code: "DISK"; readonly detail: string };
 
 /**
- * What the node that reports hears of one that is no member. After the first three codes: nothing, now.
- * `nodes`: living nodes with which it has no contact in both directions.
+ * The reporting node's contact with a non-member. The first three codes mean that there is
+ * currently none. `nodes` lists the live nodes with which the non-member has no two-way contact.
  */
 export type Contact =
-  /** Nothing since the reporting node listens. */
+  /** It has not been heard since the reporting daemon started. */
   | { readonly code: "NEVER"; readonly by: string; readonly forMs: Millis }
   | { readonly code: "SILENT"; readonly agoMs: Millis }
-  /** Its daemon ended without a word, as its guardian told; what it ran was stopped. */
+  /** Its guardian reported that the daemon crashed. Its resources were stopped. */
   | { readonly code: "CRASHED"; readonly agoMs: Millis }
   /** Its main loop does not respond. */
   | { readonly code: "HANGS" }
@@ -71,11 +71,11 @@ export type Contact =
   | { readonly code: "CUT"; readonly nodes: readonly string[] }
   /** It is healthy, but `by` carries on without it: it cannot reach these nodes. */
   | { readonly code: "APART"; readonly by: string; readonly nodes: readonly string[] }
-  /** The connection is back, and counts once it has lasted for this much longer. */
+  /** The connection is restored, and counts if it lasts for another `leftMs`. */
   | { readonly code: "MENDED"; readonly nodes: readonly string[]; readonly leftMs: Millis }
   /** A daemon of that name sends from an address that does not belong to the node. */
   | { readonly code: "ELSEWHERE"; readonly address: string }
-  /** What it sends can't be read. */
+  /** Its frames cannot be read. */
   | { readonly code: "UNREADABLE"; readonly cause: "key" | "version" }
   | { readonly code: "JOINING" };
 
@@ -83,29 +83,32 @@ export type Contact =
 export type StoppedReason =
   | { readonly code: "NO_DC" }
   | { readonly code: "NO_QUORUM" }
-  /** It may well run: these nodes have not told what they do. */
+  /** It may be running: these nodes have not reported their status. */
   | { readonly code: "UNKNOWN"; readonly nodes: readonly string[] }
-  /** It has a place, and is about to start there. */
+  /** It is about to start on these nodes. */
   | { readonly code: "STARTS"; readonly nodes: readonly string[] }
   | { readonly code: "UNMANAGED" }
   /** No node is considered for it at all. */
   | { readonly code: "NO_CANDIDATE" }
   | { readonly code: "NO_NODE"; readonly obstacles: readonly Obstacle[] }
-  /** Some nodes would do (their obstacle is empty), but something else keeps it from starting. */
+  /** Some nodes are eligible (their obstacle is empty), but something else prevents the start. */
   | { readonly code: "HELD_BACK"; readonly obstacles: readonly Obstacle[] };
 
-/** Why a resource cannot run on these nodes: the first field that is set counts. None is set: it could. */
+/**
+ * The reason why a resource cannot run on these nodes. The first field that is set applies; if none
+ * is, the nodes are eligible.
+ */
 export interface Obstacle {
   readonly nodes: readonly string[];
-  /** What forbids them altogether; each may say its cause (see ScoreCause). */
+  /** The scores that ban the nodes, each with an optional ScoreCause. */
   readonly bans?: readonly ScorePart[];
-  /** `standby`, `offline` …: they take nothing now. */
+  /** A node state that rules out all resources, such as `standby` or `offline`. */
   readonly state?: string;
   /** The worst part of a score below zero. */
   readonly low?: ScorePart;
 }
 
-/** Why nothing is done with a resource until a person acts. */
+/** The reason why a resource is blocked until an operator acts. */
 export type BlockedReason =
   | { readonly code: "FAILED"; readonly nodes: readonly string[] }
   | { readonly code: "ACTIVE_TWICE"; readonly nodes: readonly string[] }
@@ -115,7 +118,7 @@ export type BlockedReason =
   | { readonly code: "LEFT_ACTIVE"; readonly node: string }
   | { readonly code: "WAITS_FOR_OPERATOR" };
 
-/** What is not well with a resource that is where it should be. */
+/** A problem of a resource that is placed correctly. */
 export type ResourceTrouble =
   /** Its address is up on a node where the cluster does not run it. */
   | {
@@ -131,11 +134,11 @@ export type ResourceTrouble =
       readonly address?: string;
       readonly mac?: string;
     }
-  /** It runs as an earlier definition had it, since nobody manages it. */
+  /** The resource is unmanaged, and still runs with the settings of an earlier definition. */
   | { readonly code: "FORMER_DEFINITION" }
-  /** Its last monitor failed, and nothing is done about that. */
+  /** Its last monitor failed, and no recovery is planned. */
   | { readonly code: "FAILING"; readonly node: string; readonly operation: string }
-  /** An operation takes far longer than ever before, where that is known, or than it should. */
+  /** An operation is taking much longer than its longest known run, or than expected. */
   | {
       readonly code: "SLOW";
       readonly node: string;
@@ -143,7 +146,7 @@ export type ResourceTrouble =
       readonly since: WallTime;
       readonly longestMs?: Millis;
     }
-  /** It fails again and again; over at `calmAt` unless it fails once more. */
+  /** It fails repeatedly. The condition ends at `calmAt` unless it fails again. */
   | {
       readonly code: "FLAPPING";
       readonly times: number;
@@ -152,17 +155,17 @@ export type ResourceTrouble =
       readonly calmAt: WallTime;
     };
 
-/** What a partition waits for before it can have quorum. */
+/** A condition that a partition must meet before it can have quorum. */
 export interface QuorumWait {
   readonly code: "WAIT_FOR_ALL";
   readonly nodes: readonly string[];
 }
 
-/** What the DC waits for before it plans. */
+/** The reason why the DC delays planning. */
 export type TransitionWait =
   /** Daemons that restart. */
   | { readonly code: "RESTARTING"; readonly nodes: readonly string[] }
-  /** Lost nodes that stop what they run. */
+  /** Lost nodes that are releasing their resources. */
   | { readonly code: "LETTING_GO"; readonly nodes: readonly string[] }
   /** Silent nodes whose grace period has not ended. */
   | { readonly code: "GRACE_PERIOD"; readonly nodes: readonly string[]; readonly leftMs: Millis }
@@ -171,14 +174,14 @@ export type TransitionWait =
   /** Members whose status has not arrived. */
   | { readonly code: "NO_STATUS"; readonly nodes: readonly string[] };
 
-/** The cluster fences a node no more by itself: it did so again and again. */
+/** Automatic fencing of a node is suspended because it was fenced too often. */
 export interface FencingHold {
   readonly code: "FENCING_LOOP";
   readonly target: string;
   readonly times: number;
-  /** fencing-loop-window: so many times within it. */
+  /** The fencing-loop-window in which `times` was counted. */
   readonly windowMs: Millis;
-  /** Then it is fenced again. */
+  /** The time until automatic fencing resumes. */
   readonly leftMs: Millis;
 }
 
@@ -191,9 +194,9 @@ export interface WarningValues {
   readonly STATE_NOT_WRITTEN: { readonly node: string; readonly detail: string };
   /** `nodes` cannot write, so every commit takes all of `needed`; empty: no commit is possible. */
   readonly NO_FAILOVER: { readonly nodes: readonly string[]; readonly needed: readonly string[] };
-  /** The node hears nobody and is not heard, until then. */
+  /** A drill isolates this node until that time. */
   readonly CUT_OFF: { readonly until: WallTime };
-  /** The same, because the node kept falling silent. */
+  /** This node is isolated because it kept falling silent. */
   readonly EXPELLED: { readonly until: WallTime };
   /** These nodes have not acknowledged the grace period. */
   readonly GRACE_NOT_IN_FORCE: { readonly nodes: readonly string[] };
@@ -205,13 +208,13 @@ export interface WarningValues {
   };
   /** The definition in force, of that version, does not name the node. */
   readonly LEFT_OUT: { readonly version: number };
-  /** These nodes work by a newer definition. */
+  /** These nodes have a newer definition. */
   readonly OUTDATED: { readonly nodes: readonly string[] };
-  /** `reason`: `why` in words, which an older release has alone. */
+  /** `reason` is `why` as text; older releases send only `reason`. */
   readonly UNTRUSTED: { readonly node: string; readonly reason: string; readonly why?: Distrust };
   /** Positive: ahead of the other clocks. */
   readonly CLOCK_OFF: { readonly node: string; readonly offsetMs: Millis };
-  /** These addresses can't be served on the node; `active`: those that are up there all the same. */
+  /** The node cannot serve these addresses. `active` lists those that it holds anyway. */
   readonly INTERFACE_FAULT: {
     readonly node: string;
     readonly resources: readonly string[];
@@ -235,7 +238,7 @@ export interface WarningValues {
   readonly WATCHDOG_UNPROVEN: { readonly nodes: readonly string[] };
   readonly MAYBE_OFF: { readonly target: string };
   readonly LEFT_OFF: { readonly target: string; readonly detail: string };
-  /** Fenced so often in a day; a window of `windowMs` would see the loop. */
+  /** The node was fenced `times` times in a day. A window of `windowMs` would detect the loop. */
   readonly FENCING_LOOP: {
     readonly target: string;
     readonly times: number;

@@ -19,27 +19,27 @@ import type {
 } from "./status-codes.ts";
 
 export interface ListedOverride extends Override {
-  /** What it is about is no longer in the definition: it has no effect. */
+  /** Its target is no longer in the definition, so it has no effect. */
   readonly isStale?: true;
 }
 
 /**
- * What `paceline status --json` prints: the form is a contract with scripts, so fields are added,
- * never renamed. The controller fills it; the CLI only shows it. Wall times are milliseconds since
- * the epoch. Lists are sorted by name, so that two reports of one state are the same text.
- *
- * Reasons are codes with values (`status-codes.ts`) beside the sentences that say the same. Decide by
- * the codes; an older DC sends none.
+ * The output of `paceline status --json`. Scripts depend on it, so fields may be added but never
+ * renamed. The controller fills it, and the CLI only displays it. Wall times are milliseconds since
+ * the epoch. Lists are sorted by name, so that equal states give equal reports. Reasons appear both
+ * as codes (`status-codes.ts`) and as sentences. Programs should use the codes, although an older
+ * DC sends none.
  */
 export interface StatusReport {
   readonly cluster: string;
   /** The node that answered. */
   readonly node: string;
-  /** The elected coordinator that this node follows; null: there is none, as always without quorum. */
+  /** The elected DC that this node follows; null if there is none, as is always so without quorum. */
   readonly dc: string | null;
   /**
-   * Without quorum: the node that sees to no-quorum-policy on this side, and decides there if that is
-   * `ignore`; null: there is quorum, or nobody does so yet. At most one of `dc` and `acting` is a name.
+   * The node that applies no-quorum-policy in a partition without quorum, and makes decisions if
+   * that is `ignore`. It is null with quorum, and until a node takes the role. At most one of `dc`
+   * and `acting` is set.
    */
   readonly acting: string | null;
   readonly term: number;
@@ -51,7 +51,7 @@ export interface StatusReport {
    * daemon must never read as "all is well".
    */
   readonly ageMs: Millis;
-  /** No DC has answered: it is what the answering node knows of itself, and little of the others. */
+  /** No DC answered. The report is this node's own view, with little about other nodes. */
   readonly isOwnView?: true;
   readonly definition: DefinitionSummary | null;
   readonly quorum: QuorumReport;
@@ -60,18 +60,18 @@ export interface StatusReport {
   readonly overrides: readonly ListedOverride[];
   /** Resources whose agents are traced; absent: none, or the DC is older. */
   readonly traces?: readonly AgentTrace[];
-  /** Where the answering node keeps what it traces, a folder for each resource. */
+  /** The trace directory of the answering node, with a folder per resource. */
   readonly traceDirectory?: string;
-  /** Those that a constraint needs, or that were once granted; absent from an older DC. */
+  /** Tickets that a constraint needs or that were ever granted; absent from an older DC. */
   readonly tickets?: readonly TicketRecord[];
   readonly transition: TransitionReport;
-  /** Recent failures, newest first, those that are remembered against a resource. */
+  /** The failures that still count against a resource, newest first. */
   readonly failures: readonly FailureReport[];
   readonly fencing: FencingReport;
   readonly checks: readonly CheckReport[];
   /** Absent: there are none, or the DC is older. */
   readonly services?: readonly ServiceReport[];
-  /** What a person should know or do, worst first. */
+  /** The most severe come first. */
   readonly warnings: readonly StatusWarning[];
 }
 
@@ -94,12 +94,12 @@ export interface QuorumReport {
   readonly needed: number;
   /** Options in force, by votequorum's names, such as `two-node`. */
   readonly options: readonly string[];
-  /** What this partition waits for, in words: "wait-for-all: node2 was never seen since the start". */
+  /** `waitsFor` as text. */
   readonly waitingFor: string | null;
   readonly waitsFor?: QuorumWait;
   /** The no-quorum-policy in force. */
   readonly policy: string;
-  /** What decides even splits, as this node last heard of it; null: the definition has none. */
+  /** The last known state of the tie-breaker; null if none is configured. */
   readonly tieBreaker: TieBreakerReport | null;
 }
 
@@ -109,9 +109,9 @@ export interface TieBreakerReport {
   readonly place: string;
   /** failing: it did not answer last time; unknown: it has not been asked yet. */
   readonly state: "ok" | "failing" | "unknown";
-  /** Since its last answer; null: there was none. */
+  /** The time since its last answer; null if it never answered. */
   readonly ageMs: Millis | null;
-  /** Whose votes it counts, which targets answered, or what is wrong. */
+  /** Its voters, the targets that answered, or an error. */
   readonly detail: string;
   /** The same as a code. Absent from an earlier release. */
   readonly finding?: TieBreakerFinding;
@@ -125,12 +125,11 @@ export type NodeState = "online" | "offline" | "standby" | "maintenance" | "pend
 export interface NodeReport {
   readonly name: string;
   readonly state: NodeState;
-  /** Why it is in that state, in words, where that is not plain: "left cleanly", "silent for 3 s". */
+  /** `why` as text: "left cleanly", "silent for 3 s". */
   readonly detail: string | null;
   readonly why?: NodeReason;
   readonly role: "full" | "witness";
   readonly votes: number;
-  /** It is `dc`. */
   readonly isDc: boolean;
   /** Grows with every start of its daemon; null: never seen. */
   readonly incarnation: number | null;
@@ -138,7 +137,7 @@ export interface NodeReport {
   readonly links: readonly LinkReport[];
   /** Permanent and transient attributes together, as rules see them. */
   readonly attributes: Readonly<Record<string, string>>;
-  /** What its daemon can do beyond the first release; absent: nothing, or the DC is older. */
+  /** The daemon's optional features; absent if it has none or the DC is older. */
   readonly features?: readonly Feature[];
 }
 
@@ -161,7 +160,7 @@ export interface ResourceReport {
   /** `ocf:paceline:vip`. */
   readonly agent: string;
   readonly role: Role;
-  /** Where it is active; more than one only if that is meant, or as a failure. */
+  /** The nodes on which it is active. Several are either intended or a failure. */
   readonly nodes: readonly string[];
   readonly managed: boolean;
   readonly failed: boolean;
@@ -170,11 +169,11 @@ export interface ResourceReport {
   readonly group: string | null;
   readonly clone: string | null;
   readonly promotable: boolean;
-  /** What it is wanted to be; null: as many as the definition allows, wherever it may run. */
+  /** The configured target role; null if it may run as the definition allows. */
   readonly targetRole: Role | null;
-  /** Nothing is done with it until someone acts; null: not blocked. */
+  /** Set while the resource waits for an operator. */
   readonly blocked: BlockedReport | null;
-  /** Why it is not running although it should, one sentence; null: it runs, or is meant not to. */
+  /** `whyStopped` as text; null if the resource is running or meant to be stopped. */
   readonly stoppedReason: string | null;
   readonly whyStopped?: StoppedReason;
   /** Unreachable nodes on which it may be active. If present, `role` and `nodes` are not confirmed. */
@@ -183,9 +182,9 @@ export interface ResourceReport {
   readonly missingOn?: string;
   /** It needs this ticket, directly or through a dependency, and the site does not hold it. */
   readonly awaitsTicket?: string;
-  /** It failed, could run, and is tried again at that time; absent: nothing of that is so. */
+  /** The time of the next attempt to start it after a failure, if one is scheduled. */
   readonly nextTry?: WallTime;
-  /** It goes back to that node then, if the node stays fit (`failback: after`); absent: it does not wait for that. */
+  /** Its scheduled return to a preferred node, provided that the node stays eligible (`failback: after`). */
   readonly failback?: { readonly node: string; readonly at: WallTime };
   readonly trouble?: ResourceTrouble;
   /** An operation on it that is running now. */
@@ -193,9 +192,9 @@ export interface ResourceReport {
   readonly failcounts: readonly FailcountReport[];
   /** Since when it is in this role, where known. */
   readonly since: WallTime | null;
-  /** The expected outage, by measurements; absent: other instances serve meanwhile, or the DC is older. */
+  /** The expected outage, from measurements; absent if other instances keep serving or the DC is older. */
   readonly failover?: FailoverTimes;
-  /** The same by timeouts alone, as `config check` computes it. */
+  /** The outage computed from timeouts alone, as by `config check`. */
   readonly worstFailover?: FailoverTimes;
   /** How long it waits when its node is silent, and why: 0 if it is quick. Absent without a grace period. */
   readonly grace?: { readonly ms: Millis; readonly why?: GraceReason };
@@ -203,26 +202,26 @@ export interface ResourceReport {
   readonly lastDrill?: LastDrill;
 }
 
-/** The two ways in which a resource goes. */
+/** The outage for each of the two kinds of failure. */
 export interface FailoverTimes {
   /** Its node dies. */
   readonly nodeLost: FailoverTime;
-  /** It fails itself; absent: it has no monitor, so nobody would notice. */
+  /** The resource itself fails; absent if it has no monitor to detect that. */
   readonly failed?: FailoverTime;
 }
 
 export interface FailoverTime {
   readonly ms: Millis;
-  /** Which part takes most of it. */
+  /** The longest part. */
   readonly largest: FailoverPart["part"];
-  /** In their order. */
+  /** In chronological order. */
   readonly parts: readonly FailoverPart[];
 }
 
 export interface FailoverPart {
   readonly part: "detection" | "grace" | "fencing" | "stop" | "start";
   readonly ms: Millis;
-  /** It has taken so long at most until today; absent: so long it may take by the definition. */
+  /** `ms` is the longest measured time. Otherwise it is the limit from the definition. */
   readonly isMeasured?: true;
 }
 
@@ -248,19 +247,19 @@ export interface FailcountReport {
   /** migration-threshold; null: none. */
   readonly threshold: number | null;
   readonly lastFailure: WallTime | null;
-  /** When it will be forgotten by itself (failure-timeout); null: never. */
+  /** The time at which failure-timeout clears the count; null for never. */
   readonly clearsAt: WallTime | null;
 }
 
 export interface TransitionReport {
-  /** idle: nothing wanted; running; waiting: something is wanted but cannot be done yet. */
+  /** `waiting` means that changes are needed but cannot be made yet. */
   readonly state: "idle" | "running" | "waiting";
   readonly id: number | null;
   readonly startedAt: WallTime | null;
   readonly done: number;
   readonly total: number;
   readonly running: readonly (PendingOperation & { readonly resource: string | null })[];
-  /** What a waiting transition waits for, in words. */
+  /** `waitsFor` as text. */
   readonly waitingFor: string | null;
   readonly waitsFor?: TransitionWait;
 }
@@ -274,7 +273,6 @@ export interface FailureReport {
   readonly rc: number | null;
   /** In words: "not running", "timed out after 20 s", "generic error". */
   readonly result: string;
-  /** What the agent said, or null. */
   readonly exitReason: string | null;
   readonly at: WallTime;
   readonly clearsAt: WallTime | null;
@@ -285,22 +283,22 @@ export interface FencingReport {
   readonly devices: readonly FencingDeviceReport[];
   /** Newest first, bounded; pending ones included. */
   readonly history: readonly FencingRecord[];
-  /** Nodes that are fenced again and again (fencing-loop-limit), so that it is held back: why and what to do. */
+  /** `holds` as text, with advice. */
   readonly held: string | null;
-  /** The same as codes; absent: none, or the DC is older. */
+  /** The nodes that reached fencing-loop-limit; absent if there are none or the DC is older. */
   readonly holds?: readonly FencingHold[];
-  /** Absent where the definition wants no watchdog. */
+  /** Absent if no watchdog is configured. */
   readonly watchdog?: WatchdogReport;
 }
 
-/** Nodes that end themselves when they lose quorum. */
+/** The state of watchdog self-fencing. */
 export interface WatchdogReport {
-  /** fencing-watchdog-timeout: how long the others wait for that. */
+  /** fencing-watchdog-timeout: how long other nodes wait for a lost node to reset. */
   readonly waitMs: Millis;
-  /** What this node's own watchdog is, and whether it is fed now. */
+  /** A description of this node's watchdog. */
   readonly here: string;
   readonly state: "off" | "fed" | "starving";
-  /** Nodes that are certain to be down when the wait is over; the others are not fenced by it. */
+  /** The nodes that are certain to be down after the wait. Watchdog fencing applies only to these. */
   readonly counted: readonly string[];
 }
 
@@ -330,10 +328,9 @@ export interface StatusWarning {
   readonly code: string;
   readonly severity: PlanNotice["level"];
   readonly message: string;
-  /** What to do. */
   readonly hint: string | null;
   readonly node?: string;
   readonly resource?: string;
-  /** Those of its code in `WarningValues`; absent: it comes from the definition or from a plan. */
+  /** Absent for warnings from the definition or from a plan. */
   readonly values?: WarningValues[keyof WarningValues];
 }

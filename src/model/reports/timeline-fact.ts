@@ -5,8 +5,9 @@ import type { DrillResult } from "../definition/drill-result.ts";
 import type { SummaryRow } from "./plan.ts";
 
 /**
- * What an entry of the timeline is about: a code with its facts. `timelineWords` has the sentences.
- * Facts are stored, exchanged between releases and printed by `--json`: fields are added, never changed.
+ * The event of a timeline entry, as a code with values. `timelineWords` formats it. Facts are
+ * stored, exchanged between releases and printed by `--json`, so fields may be added but never
+ * changed.
  */
 export type TimelineFact =
   /** The last sign of a node before it was lost. */
@@ -20,7 +21,7 @@ export type TimelineFact =
     }
   /** `active`: the resources that still run there. */
   | { readonly code: "NODE_LEFT"; readonly node: string; readonly active: readonly string[] }
-  /** As announced: a `NODE_LOST` follows if it is not back in time. */
+  /** An announced restart. `NODE_LOST` follows if the node does not return in time. */
   | { readonly code: "NODE_RESTARTS"; readonly node: string }
   /** `isOff`: its power devices ended the grace period early. */
   | {
@@ -41,7 +42,7 @@ export type TimelineFact =
   | { readonly code: "NODE_EXPELLED"; readonly node: string; readonly silentMs: Millis }
   | { readonly code: "NODE_BACK"; readonly node: string; readonly downMs: Millis }
   | ({ readonly code: "DECIDED"; readonly transition: number } & FirstChanges)
-  /** A node started it by itself, as the DC had told it beforehand, for that node was lost. */
+  /** A node started the resource after the loss of `lost`, on an order that the DC gave in advance. */
   | {
       readonly code: "STANDING_ORDER";
       readonly resource: string;
@@ -49,8 +50,8 @@ export type TimelineFact =
       readonly lost: string;
     }
   /**
-   * An agent changed what runs where. `stillOn`: after a stop or demote, a node where the resource, or another
-   * instance of it, stays active or promoted; absent from an older DC.
+   * An operation changed a resource's state. After a stop or demote, `stillOn` is a node where an
+   * instance stays active or promoted; an older DC omits it.
    */
   | ({ readonly code: "OPERATION_DONE"; readonly stillOn?: string } & OperationFact)
   | ({
@@ -79,7 +80,7 @@ export type TimelineFact =
       readonly left: readonly Undone[];
       readonly more: number;
     }
-  /** What an incident had left undone is done. */
+  /** The work that an incident left unfinished is now done. */
   | { readonly code: "SOLVED" }
   | HandFact
   | AddressFact
@@ -95,7 +96,7 @@ export interface CheckFact {
   readonly passes: boolean;
 }
 
-/** What people did. */
+/** A change made by an operator. */
 export type HandFact =
   | Coded<"OVERRIDE_SET" | "OVERRIDE_REMOVED" | "OVERRIDE_EXPIRED", { readonly override: Override }>
   | { readonly code: "TICKET_SET"; readonly ticket: TicketRecord; readonly author?: string }
@@ -117,7 +118,7 @@ export type HandFact =
       readonly author: string;
     } & Pick<DrillResult, "name" | "outcome">);
 
-/** Servers that a service balances its connections over. */
+/** A state change of a balanced service or one of its servers. */
 export type ServiceFact =
   | {
       readonly code: "SERVER_CHANGED";
@@ -133,14 +134,14 @@ export type ServiceFact =
         readonly working: number;
         readonly servers: number;
         readonly quorum: number;
-        /** That of the working servers, where the quorum is a weight. */
+        /** The total weight of the working servers, for a weighted quorum. */
         readonly weight?: number;
-        /** The server of last resort takes the connections. */
+        /** The sorry server gets the connections. */
         readonly isSorry: boolean;
       }
     >;
 
-/** One member for each code, so that each can have its own sentence. */
+/** Expands to one union member per code, so that each can have its own sentence. */
 type Coded<Code extends string, Facts> = Code extends string
   ? { readonly code: Code } & Facts
   : never;
@@ -151,7 +152,7 @@ interface OperationFact {
   readonly operation: string;
 }
 
-/** An address came or went, and the cluster did not do it. */
+/** An address was added or removed outside the cluster. */
 export type AddressFact = Coded<
   "ADDRESS_TAKEN" | "ADDRESS_FOUND",
   { readonly resource: string; readonly node: string; readonly address: string }
@@ -163,7 +164,7 @@ export interface FirstChanges {
   readonly more: number;
 }
 
-/** What should run and does not, or is blocked, though nothing more can be done. */
+/** A resource or service that is still down or blocked when the cluster can do no more. */
 export type Undone =
   | Coded<"BLOCKED" | "NOT_RUNNING", { readonly resource: string }>
   | { readonly code: "NO_SERVERS"; readonly service: string }

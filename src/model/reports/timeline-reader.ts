@@ -1,7 +1,7 @@
 import { isFields } from "../../core/json-fields.ts";
 import type { TimelineEntry } from "./control.ts";
 
-/** Entries that are taken from one message. */
+/** The maximum number of entries accepted from one message. */
 const BATCH_MAX = 200;
 
 const PHASES: ReadonlySet<unknown> = new Set<TimelineEntry["phase"]>([
@@ -16,13 +16,13 @@ const PHASES: ReadonlySet<unknown> = new Set<TimelineEntry["phase"]>([
 ]);
 const TEXT_MAX = 4_000;
 
-/** The sound ones among entries that a peer sent. */
+/** Returns the valid entries among those that a peer sent. */
 export function readEntries(value: unknown): TimelineEntry[] {
   if (!Array.isArray(value)) return [];
   return value.slice(-BATCH_MAX).filter(isEntry);
 }
 
-/** Whether it is an entry with all that one must have: of a peer, or from a disk. */
+/** Validates an entry from a peer or from disk. */
 export function isEntry(value: unknown): value is TimelineEntry {
   if (!isFields(value)) return false;
   const texts = [value["message"], value["origin"]];

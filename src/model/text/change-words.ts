@@ -1,14 +1,14 @@
 import type { SummaryRow } from "../reports/plan.ts";
 import type { FirstChanges } from "../reports/timeline-fact.ts";
 
-/** As many changes as one line names. */
+/** The maximum number of changes listed in one line. */
 const SHOWN = 10;
 
 export function firstChanges(rows: readonly SummaryRow[]): FirstChanges {
   return { changes: rows.slice(0, SHOWN), more: Math.max(0, rows.length - SHOWN) };
 }
 
-/** What a plan changes, and why: `start db node1, stop web node2 (no quorum), 3 more`. */
+/** Lists changes with their reasons: `start db node1, stop web node2 (no quorum), 3 more`. */
 export function changesWords({ changes, more }: FirstChanges): string {
   return [...changes.map(changeWords), ...(more > 0 ? [`${more} more`] : [])].join(", ");
 }

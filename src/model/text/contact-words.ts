@@ -23,12 +23,12 @@ const UNREADABLE = {
   version: "heard, but its release is too far from this one",
 } as const;
 
-/** Undefined: nothing is known, or a newer release said it. */
+/** Returns undefined without a code, or for a code from a newer release. */
 export function contactWords(contact: Contact | undefined): string | undefined {
   return contact === undefined ? undefined : wordsFrom(CONTACT, contact);
 }
 
-/** What to do about it; undefined: nothing, or another message says it. */
+/** Returns undefined if no action is needed or another message gives the advice. */
 export function contactAdvice(node: string, contact: Contact): string | undefined {
   switch (contact.code) {
     case "CRASHED":

@@ -1,4 +1,4 @@
-/** How a port is opened, for each of the usual tools. */
+/** The commands that open a UDP port in the common firewalls. */
 export function letPass(port: number | string): string {
   return (
     `firewall-cmd --add-port=${port}/udp --permanent && firewall-cmd --reload; or ufw allow ${port}/udp; ` +

@@ -5,7 +5,6 @@ interface ForwardingText {
   readonly hint: string;
 }
 
-/** What a remark on a service means, and what would help. */
 export function forwardingWords(service: string, remark: ForwardingRemark): ForwardingText {
   const { detail = "" } = remark;
   const text = (message: string, hint: string) => ({

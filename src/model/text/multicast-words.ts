@@ -1,4 +1,4 @@
-/** These nodes are heard and answer, but get nothing that this one sends to that multicast group. */
+/** Describes reachable nodes that do not receive this node's multicast frames. */
 export function groupMissed(nodes: readonly string[], group: string): string {
   const sorted = [...nodes].sort().join(", ");
   const [does, gets] =

@@ -2,12 +2,12 @@ import { formatScore, INFINITY_SCORE } from "../definition/score.ts";
 import type { NodeScore, Placement, ScorePart } from "../reports/plan.ts";
 import type { Obstacle, StoppedReason } from "../reports/status-codes.ts";
 
-/** What keeps a resource from nodes: as values, and in words. */
+/** Finds and describes the reasons why a resource cannot run on a node. */
 
-/** What is known of a node: "online", "standby", "offline" … */
+/** Returns a node's state, such as "online", "standby" or "offline". */
 export type StateOf = (node: string) => string | undefined;
 
-/** Why a resource has no place. */
+/** The reason why a resource is assigned to no node. */
 export function nowhereReason(
   { scores, managed }: Placement,
   stateOf: StateOf,
@@ -30,7 +30,7 @@ export function nowhereReason(
   return { code: isHeldBack ? "HELD_BACK" : "NO_NODE", obstacles };
 }
 
-/** What speaks against the nodes for a resource that has no place, the most frequent first. */
+/** Describes the obstacles of an unplaced resource, the most frequent first. */
 export function obstacleWords(obstacles: readonly Obstacle[]): string[] {
   const rows = obstacles.map((each) => `${listed(each.nodes)}: ${obstacleText(each)}`);
   const [first] = obstacles;
@@ -60,7 +60,7 @@ function stateText(state: string): string {
   return state === "standby" || state === "maintenance" ? `in ${state}` : state;
 }
 
-/** What forbids every node decides alone, whatever else there is against some of them. */
+/** A ban that applies to every node is a sufficient explanation, so other obstacles are omitted. */
 function bansEverywhere(scores: readonly NodeScore[]): ScorePart[] {
   const [first = [], ...others] = scores.map(bansOf);
   const isIn = (bans: readonly ScorePart[], ban: ScorePart) =>
@@ -68,13 +68,13 @@ function bansEverywhere(scores: readonly NodeScore[]): ScorePart[] {
   return first.filter((ban) => others.every((bans) => isIn(bans, ban))).slice(0, 2);
 }
 
-/** Each once. */
+/** Returns the distinct bans. */
 function bansOf({ parts }: NodeScore): ScorePart[] {
   const bans = parts.filter((part) => part.score <= -INFINITY_SCORE);
   return [...new Map(bans.map((part) => [partWords(part), part])).values()];
 }
 
-/** That a node takes nothing now; undefined: it does. */
+/** Describes the state of an unavailable node; undefined if it is online. */
 export function awayWords(node: string, stateOf: StateOf): string | undefined {
   const state = awayState(node, stateOf);
   return state === undefined ? undefined : obstacleText({ state });
@@ -85,7 +85,7 @@ function awayState(node: string, stateOf: StateOf): string | undefined {
   return state === "online" ? undefined : state;
 }
 
-/** What keeps it from a node altogether; undefined: it might run there. */
+/** Returns undefined if the resource could run on the node. */
 export function obstacleOf(score: NodeScore, stateOf: StateOf): Hindrance | undefined {
   const bans = bansOf(score);
   if (bans.length > 0) return { bans: bans.slice(0, 2) };
@@ -100,7 +100,7 @@ export function partWords({ source, detail }: ScorePart): string {
   return detail === undefined ? source : `${source}, ${detail}`;
 }
 
-/** The first few by name, the rest by number. */
+/** Lists the first few names and counts the rest. */
 export function listed(names: readonly string[]): string {
   if (names.length <= 4) return names.join(", ");
   return `${names.slice(0, 3).join(", ")} and ${names.length - 3} more`;

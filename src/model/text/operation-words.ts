@@ -1,4 +1,4 @@
-/** Operations that change what runs where, and what each has done to its resource. */
+/** The operations that change a resource's state, with their past participles. */
 const CHANGES: Readonly<Record<string, string>> = {
   start: "started",
   stop: "stopped",
@@ -14,12 +14,12 @@ const OTHERS: Readonly<Record<string, string>> = {
   announce: "announced once more",
 };
 
-/** Whether a success of this operation changes what runs where: monitors and notifications do not. */
+/** Whether the operation changes a resource's state. Monitors and notifications do not. */
 export function isChange(operation: string): boolean {
   return Object.hasOwn(CHANGES, operation);
 }
 
-/** What a successful operation has done: `started`; undefined: nothing that has a word. */
+/** The past participle of an operation, such as `started`, if it has one. */
 export function doneWords(operation: string): string | undefined {
   return CHANGES[operation] ?? OTHERS[operation];
 }

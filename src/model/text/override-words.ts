@@ -1,6 +1,6 @@
 import type { Override } from "../cluster/cib.ts";
 
-/** `web/web1` as people say it. */
+/** Turns `web/web1` into `web1 of web`. */
 function serverWords(target: string): string {
   const [service, server] = target.split("/");
   return `${server} of ${service}`;

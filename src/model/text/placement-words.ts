@@ -13,8 +13,8 @@ import {
 import { stoppedWords } from "./status-words.ts";
 
 /**
- * Why a resource is to be where the plan has it, in one or two sentences, the most decisive first;
- * with a node, what speaks against that one. `held`: what keeps it from being done now.
+ * Explains a placement in one or two sentences, the decisive reason first. With `node`, explains
+ * why that node was or was not chosen. `held` is the reason why the change is delayed.
  */
 export function placementWords(
   placement: Placement,
@@ -39,7 +39,7 @@ function nodeWords(placement: Placement, stateOf: StateOf, node: string): string
   if (score === undefined) return [`not on ${node}: it is not one of its possible nodes`];
   const hindrance = obstacleOf(score, stateOf);
   const obstacle = hindrance === undefined ? undefined : obstacleText(hindrance);
-  // While the node itself takes nothing, constraints are the lesser matter.
+  // An unavailable node matters more than constraints, so it comes first.
   const away = awayWords(node, stateOf);
   const also = away === undefined || obstacle === away ? [] : [away];
   if (obstacle !== undefined) return [`not on ${node}: ${[...also, obstacle].join("; ")}`];
@@ -75,7 +75,7 @@ function chosenWords({ current, scores }: Placement, stateOf: StateOf, chosen: s
   return `${verb} ${chosen}: it scores the same on ${listed(equals)}, ${reason}`;
 }
 
-/** What decides between two nodes: of all that counts for or against them, what sets them furthest apart. */
+/** Names the score component that differs most between two nodes. */
 function becauseOf(ahead: NodeScore, behind: NodeScore): string {
   const [best] = [...ahead.parts, ...behind.parts]
     .map((part) => ({ part, lead: givenBy(part, ahead) - givenBy(part, behind) }))

@@ -11,7 +11,7 @@ export type QuorumReason =
   | "even-split"
   | "minority";
 
-/** The votes of a partition, and what came of them. */
+/** The votes of a partition and the resulting verdict. */
 export interface QuorumFacts {
   readonly reason: QuorumReason;
   /** Votes of the members. */

@@ -57,7 +57,7 @@ const DISTRUST: Words<Distrust> = {
   DISK: ({ detail }) => `it cannot write its state: ${detail}`,
 };
 
-/** Undefined: nothing is known, or only a newer release has words for it. */
+/** Returns undefined without a code, or for a code from a newer release. */
 export function distrustWords(why: Distrust | undefined): string | undefined {
   return why === undefined ? undefined : wordsFrom(DISTRUST, why);
 }
@@ -88,7 +88,7 @@ function joined([first = "", ...others]: readonly string[]): string {
   return first.endsWith(":") ? `${first} ${rest}` : `${first}; ${rest}`;
 }
 
-/** Shown as stopped only for want of knowing better. */
+/** Whether a resource is shown as stopped only because its state is unknown. */
 export function isUnknown({ whyStopped }: { readonly whyStopped?: StoppedReason }): boolean {
   return whyStopped?.code === "UNKNOWN" || whyStopped?.code === "NO_DC";
 }
@@ -156,7 +156,7 @@ export function fencingHoldWords(hold: FencingHold): string | undefined {
   return wordsFrom(HOLD, hold);
 }
 
-/** All that is held back, in one text; null: nothing. An older DC sends the text alone. */
+/** Describes all fencing holds; null if there are none. An older DC sends only the text. */
 export function heldBackText({
   holds = [],
   held,

@@ -100,12 +100,12 @@ const WORDS: Words<TimelineFact> = {
   },
 };
 
-/** The sentence of an entry, for people, and for releases that know no facts. */
+/** Formats a fact for display, and for releases that do not know facts. */
 export function timelineWords(fact: TimelineFact): string {
   return wordsFrom(WORDS, fact) ?? fact.code;
 }
 
-/** What the log and the timeline tell alike. */
+/** An event for both the timeline and the log. */
 export interface ToldFact<F extends TimelineFact = TimelineFact> {
   readonly fact: F;
   readonly note: Note;

@@ -8,13 +8,12 @@ import type { StatusWarning } from "../reports/status-report.ts";
 import { distrustWords, offsetText } from "./status-words.ts";
 
 /*
- * What each warning of a daemon says and advises. To add one: its code and values in
+ * The message and hint of each daemon warning. A new one needs its code and values in
  * `status-codes.ts`, its words here, and a call of `warning` where it is found.
  */
 
 interface WarningText {
   readonly message: string;
-  /** What to do. */
   readonly hint: string;
 }
 
@@ -164,7 +163,7 @@ const FAULT_HINTS: Readonly<Record<InterfaceFault["code"], string>> = {
     "give this node an address in the same network, or name an interface with the parameter nic",
 };
 
-/** A warning with its words, which older releases show as they are. */
+/** Builds a warning including its text, which older releases display unchanged. */
 export function warning<C extends keyof WarningValues>(
   code: C,
   severity: StatusWarning["severity"],
@@ -174,7 +173,7 @@ export function warning<C extends keyof WarningValues>(
   return { code, severity, ...WARNINGS[code](values), ...about, values };
 }
 
-/** The words of a warning: this release's, or those that came with a code that it does not know. */
+/** Returns this release's text for a warning, or the sender's text if the code is unknown. */
 export function warningText({ code, message, hint, values }: StatusWarning): {
   readonly message: string;
   readonly hint: string | null;

@@ -7,8 +7,8 @@ import { reexecInUserNamespace } from "./user-namespace.ts";
 import { type WebAnswer, WebClient } from "./web-watch.ts";
 
 /**
- * The main job, shown: three real daemons in namespaces of their own, a VIP and a web service, a
- * client that keeps asking, and a node that dies. Everything is removed at the end, on Ctrl-C too.
+ * Demonstrates a failover with three real daemons in network namespaces, a VIP, a web service and a
+ * polling client. Everything is removed at the end, even after Ctrl-C.
  */
 const VIP = "10.77.0.100";
 
@@ -51,7 +51,7 @@ async function main(): Promise<void> {
   try {
     await show(lab);
   } catch (error) {
-    // Ctrl-C reaches the commands that run just now too, and their end may be noticed first.
+    // Ctrl-C also kills running commands, whose failure may arrive before our own signal.
     await new Promise((done) => setTimeout(done, 100));
     for (const node of lab.nodes) say(`\n-- last of the log of ${node.name}\n${node.logTail(30)}`);
     throw error;
@@ -120,7 +120,7 @@ async function settled(lab: Lab, nodes: readonly LabNode[]): Promise<void> {
     const online = seen.filter((node) => node.state === "online").map((node) => node.name);
     const resources = (report?.["resources"] ?? []) as { role: string }[];
     const warnings = (report?.["warnings"] ?? []) as { code: string; node: string | null }[];
-    // A link that is back is trusted a moment later.
+    // A restored link is trusted only after a short delay.
     const hasLinks = !warnings.some(
       ({ code, node }) => code === "INTERFACE_FAULT" && nodes.some(({ name }) => name === node),
     );
@@ -149,7 +149,7 @@ interface Entry {
   readonly message: string;
 }
 
-/** The incident as the cluster tells it. */
+/** Reads the incident from the cluster's timeline. */
 async function incidentSince(node: LabNode, cutAt: number): Promise<Entry[]> {
   const { stdout } = await node.paceline("history", "--json");
   const entries = JSON.parse(stdout) as Entry[];
@@ -158,7 +158,7 @@ async function incidentSince(node: LabNode, cutAt: number): Promise<Entry[]> {
   return since.filter(({ phase }) => phase !== "note" && phase !== "change");
 }
 
-/** What happened when, in milliseconds since the cut. */
+/** Prints the events, with milliseconds since the cut. */
 function timeline(cutAt: number, entries: readonly Entry[]): void {
   for (const { at, phase, message } of [...entries].sort((a, b) => a.at - b.at)) {
     const since = `${Math.round(at - cutAt)} ms`.padStart(10);

@@ -9,8 +9,8 @@ import { nodeFlagsOf } from "../node-flags.ts";
 const NAMES = ["node1", "node2", "node3"];
 
 /**
- * The small demo, for a user who may make no namespaces: three daemons on loopback and a dummy
- * resource; the daemon that runs it is killed, and another one takes over.
+ * The fallback for users who cannot create namespaces: three daemons on loopback and a dummy
+ * resource. The daemon that runs it is killed, and another takes over.
  */
 export async function loopbackDemo(): Promise<void> {
   process.stdout.write(
@@ -77,7 +77,7 @@ async function place(directory: string, name: string): Promise<string | undefine
     ...["--run-dir", join(directory, name, "run"), "status", "--json"],
   ]);
   if (stdout === "") return undefined;
-  // Before there is a daemon, the answer is why there is none.
+  // Until the daemon is up, the output is an error without resources.
   const report = JSON.parse(stdout) as { resources?: { role: string; nodes: string[] }[] };
   const resource = report.resources?.[0];
   return resource?.role === "Started" ? resource.nodes[0] : undefined;

@@ -4,8 +4,8 @@ import { constants } from "node:os";
 const MARK = "PACELINE_DEMO_USER_NAMESPACE";
 
 /**
- * Without root: runs this program again in a user namespace, where it may make network namespaces.
- * Resolves with its exit code, or with undefined where that is not to be had either.
+ * Runs this program again in a user namespace, where it can create network namespaces without root.
+ * Resolves with its exit code, or with undefined if user namespaces are unavailable.
  */
 export async function reexecInUserNamespace(): Promise<number | undefined> {
   if (process.env[MARK] !== undefined) return undefined;
@@ -18,7 +18,7 @@ export async function reexecInUserNamespace(): Promise<number | undefined> {
     [...unshare, "sh", "-c", prepare, "sh", process.execPath, ...process.argv.slice(1)],
     { stdio: "inherit", env: { ...process.env, [MARK]: "1" } },
   );
-  // The program in there clears up and ends, and this one after it.
+  // Forward signals, so that the child cleans up before this process exits.
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.on(signal, () => child.kill(signal));
   }

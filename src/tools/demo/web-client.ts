@@ -1,8 +1,8 @@
 import { get } from "node:http";
 
 /**
- * Asks a web server every 10 ms over new connections and prints "MONOTONIC_MS NODE GAP_MS" when
- * another node answers than before. Usage: web-client URL
+ * Polls a web server every 10 ms over new connections, and prints "MONOTONIC_MS NODE GAP_MS"
+ * whenever a different node answers. Usage: web-client URL
  */
 const [url = ""] = process.argv.slice(2);
 const now = (): number => Number(process.hrtime.bigint()) / 1e6;

@@ -5,13 +5,13 @@ import { until } from "../lab/lab-commands.ts";
 
 export interface WebAnswer {
   readonly node: string;
-  /** When it came, in milliseconds of the wall clock. */
+  /** The wall-clock time of arrival, in milliseconds. */
   readonly at: number;
-  /** Since the answer before, in milliseconds. */
+  /** The time since the previous answer. */
   readonly gapMs: number;
 }
 
-/** A client in its own namespace that asks a URL every 10 ms and notes who answers. */
+/** A client in its own namespace that polls a URL every 10 ms and records which node answers. */
 export class WebClient {
   readonly answers: WebAnswer[] = [];
   readonly #lab: Lab;
@@ -29,7 +29,7 @@ export class WebClient {
     return await until("the client is answered", () => Promise.resolve(this.answers.at(-1)?.node));
   }
 
-  /** The first answer of another node after so many changes. */
+  /** Waits for the change of node that follows the first `count` changes. */
   async nextChange(count: number): Promise<WebAnswer> {
     return await until("another node answers", () => Promise.resolve(this.answers[count]));
   }
@@ -49,7 +49,7 @@ export class WebClient {
   }
 }
 
-/** All namespaces share the monotonic clock, and the cluster tells its story by the wall clock. */
+/** All namespaces share the monotonic clock, but the timeline uses the wall clock. */
 function wallTimeOf(monotonicMs: number): number {
   return Date.now() - (Number(process.hrtime.bigint()) / 1e6 - monotonicMs);
 }

@@ -6,13 +6,13 @@ import { killTree } from "./process-tree.ts";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-/** What is still to be undone when this process ends, oldest first. */
+/** The pending cleanup functions, oldest first. */
 const pending = new Set<() => void>();
 
 /**
- * Has `undo` run when this process ends: by itself, by an error that nobody caught, or by a signal to
- * end, of which it then dies as it would have died without. What was made last is undone first.
- * Returns how to take that back, for who has undone it. While nothing is pending nothing listens.
+ * Runs `undo` when this process ends normally, by an uncaught error, or by a termination signal,
+ * which is then raised again. Cleanups run in reverse order. Returns a function that unregisters
+ * `undo`. Handlers are installed only while a cleanup is pending.
  */
 export function atEnd(undo: () => void): () => void {
   if (pending.size === 0) listen();
@@ -22,21 +22,21 @@ export function atEnd(undo: () => void): () => void {
   };
 }
 
-/** Starts a process that ends with this one, and all that it has started. */
+/** Starts a process that is killed, with its descendants, when this one ends. */
 export function spawnBound(
   command: string,
   args: readonly string[],
   options: SpawnOptions,
 ): ChildProcess {
   const child = spawn(command, args, options);
-  // Where it cannot be started, its `error` says so to who asked for it.
+  // If the spawn failed, the caller gets an `error` event.
   if (child.pid === undefined) return child;
   const forget = atEnd(() => killTree(child.pid));
   child.once("exit", forget);
   return child;
 }
 
-/** A directory in the temporary one, for as long as this process lives or until `remove`. */
+/** Creates a temporary directory that lasts until `remove` or the end of this process. */
 export function scratchDirectory(name: string): { readonly path: string; remove(): void } {
   const path = mkdtempSync(join(tmpdir(), `${name}-`));
   const forget = atEnd(() => removeDirectory(path));
@@ -49,7 +49,7 @@ export function scratchDirectory(name: string): { readonly path: string; remove(
   };
 }
 
-/** A process that was killed may have been writing there. */
+/** Retries, because a process that was just killed may still be writing there. */
 export function removeDirectory(path: string): void {
   rmSync(path, { recursive: true, force: true, maxRetries: 20, retryDelay: 10 });
 }
@@ -70,7 +70,7 @@ function undoAll(): void {
     try {
       undo();
     } catch (error) {
-      // The others are to be undone all the same.
+      // Continue with the remaining cleanups.
       process.stderr.write(`not cleared up: ${String(error)}\n`);
     }
   }
@@ -79,6 +79,6 @@ function undoAll(): void {
 function dieOf(signal: NodeJS.Signals): void {
   undoAll();
   ignore();
-  // Who else listens, decides; otherwise the signal does now what it does to any process.
+  // Unless there is another handler, raise the signal again for its default action.
   if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
 }

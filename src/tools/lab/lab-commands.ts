@@ -15,7 +15,7 @@ export function canMakeNamespaces(): boolean {
   }
 }
 
-/** Asks again until the answer is there; fails loudly after the deadline. */
+/** Polls until `ask` returns a result; throws after the timeout. */
 export async function until<T>(
   what: string,
   ask: () => Promise<T | undefined | false>,
@@ -30,7 +30,7 @@ export async function until<T>(
   }
 }
 
-/** Runs a command to its end, at the latest that of this process; it never rejects for an exit code. */
+/** Runs a command, which is killed if this process ends. A nonzero exit code does not reject. */
 export async function run(
   command: string,
   args: readonly string[],
@@ -50,41 +50,41 @@ export async function run(
   });
 }
 
-/** Runs `ip`; throws with what it said if it fails. */
+/** Runs `ip`, and throws with its error output if it fails. */
 export function ip(...args: string[]): void {
   execFileSync("ip", args, { stdio: ["ignore", "ignore", "pipe"] });
 }
 
-/** The processes in a namespace, in the order of their numbers; none if there is no such namespace. */
+/** The sorted process ids in a namespace; empty if it does not exist. */
 export function pidsIn(namespace: string): number[] {
   const wanted = identityOf(fileOf(namespace));
   if (wanted === undefined) return [];
   return allPids().filter((pid) => identityOf(`/proc/${pid}/ns/net`) === wanted);
 }
 
-/** Ends every process in a namespace and removes it, if there is such a one. */
+/** Kills all processes in a namespace and removes it, if it exists. */
 export function removeNamespace(namespace: string): void {
   const deadline = Date.now() + EMPTIED_MS;
   while (existsSync(fileOf(namespace))) {
     const pids = pidsIn(namespace);
     for (const pid of pids) tryKill(pid);
     const isLate = Date.now() > deadline;
-    // One that was killed may just have started another one.
+    // A killed process may just have forked, so wait for an empty listing.
     if (pids.length === 0 || isLate) tryIp("netns", "del", namespace);
     if (isLate) return;
     if (pids.length > 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
   }
 }
 
-/** A process that waits for a disk is not killed before that has answered. */
+/** A process that is waiting for disk I/O cannot be killed until that completes. */
 const EMPTIED_MS = 5_000;
 
-/** Runs `ip` where that may fail; who presses Ctrl-C ends it too. */
+/** Runs `ip` and ignores failures, which Ctrl-C can also cause. */
 function tryIp(...args: string[]): void {
   try {
     ip(...args);
   } catch {
-    // It is gone already, or it is tried again.
+    // The namespace is already gone, or the caller retries.
   }
 }
 
@@ -92,7 +92,7 @@ function fileOf(namespace: string): string {
   return `/run/netns/${namespace}`;
 }
 
-/** What two names of one namespace have in common; undefined where there is none. */
+/** The device and inode that identify a namespace; undefined if it does not exist. */
 function identityOf(path: string): string | undefined {
   try {
     const { dev, ino } = statSync(path);

@@ -16,7 +16,6 @@ const DAEMON = join(ROOT, "dist/daemon/main.js");
 const AGENT_RUN_DIR = "/run/resource-agents";
 const CLI = join(ROOT, "dist/cli/main.js");
 
-/** What makes a node of a lab. */
 export interface LabNodeOptions {
   readonly name: string;
   readonly index: number;
@@ -80,7 +79,7 @@ export class LabNode {
       return "";
     }
   }
-  /** What the daemon's log says; what is no entry (a stack trace) is left out. */
+  /** Parses the daemon's log, skipping other lines such as stack traces. */
   logEntries(): LabLogEntry[] {
     return this.logTail(Number.POSITIVE_INFINITY)
       .split("\n")
@@ -108,7 +107,7 @@ export class LabNode {
     return daemon !== undefined && daemon.exitCode === null && daemon.signalCode === null;
   }
 
-  /** A second daemon with the same directories, as started by mistake. */
+  /** Starts a second daemon with the same directories, as an operator might by mistake. */
   startSecond(): void {
     const second = this.#spawnDaemon();
     this.secondEnded = false;
@@ -118,7 +117,7 @@ export class LabNode {
   }
   secondEnded = true;
 
-  /** Starts the daemon; `program`: that of another build. */
+  /** Starts the daemon. `program` selects another build. */
   start(program?: string): void {
     this.#daemon = this.#spawnDaemon(this.name, program);
   }
@@ -137,7 +136,7 @@ export class LabNode {
 
   #spawnDaemon(name = this.name, program = DAEMON): ChildProcess {
     const { agentDir, daemonArgs = [] } = this.#options;
-    // Each node has an /run/resource-agents of its own, as each host has.
+    // Each node gets its own /run/resource-agents, like a real host.
     const own = this.host === undefined ? "" : `${this.host.commands} && `;
     const mounted = `${own}mkdir -p ${AGENT_RUN_DIR} && mount --bind "$0" ${AGENT_RUN_DIR} &&
       mount --bind "${this.#lab.hostsFile}" /etc/hosts && exec "$@"`;
@@ -153,12 +152,13 @@ export class LabNode {
         ...(agentDir === undefined ? [] : ["--agent-dir", agentDir]),
         ...daemonArgs.map((each) => each.replace("NODEDIR", this.directory)),
       ],
-      // A service does not inherit it, and Node would read all those certificates at its start.
+      // A systemd service would not inherit this variable, which makes Node.js load certificates at
+      // startup.
       { log: this.logFile, env: { NODE_EXTRA_CA_CERTS: undefined } },
     );
   }
 
-  /** As a power cut does: every process of the node ends at once, and its addresses go. */
+  /** Simulates a power cut: kills all processes of the node at once, and removes its virtual addresses. */
   async crash(): Promise<void> {
     endAllIn(this.namespace);
     await this.#end("SIGKILL");
@@ -185,12 +185,12 @@ export class LabNode {
     await this.#end("SIGKILL");
   }
 
-  /** What `systemctl restart` sends: the daemon ends, and its resources go on. */
+  /** Sends the signal of `systemctl restart`: the daemon exits, and its resources keep running. */
   async endForRestart(): Promise<void> {
     await this.#end("SIGUSR2");
   }
 
-  /** As `systemctl restart` does, for an upgrade say. */
+  /** Restarts the daemon as `systemctl restart` does. */
   async restart(): Promise<void> {
     await this.endForRestart();
     this.start();
@@ -243,7 +243,7 @@ export class LabNode {
     return await this.ask({ method: "status" });
   }
 
-  /** As `report`, for who looks at a field or two. */
+  /** Like `report`, but untyped. */
   async status(): Promise<Record<string, unknown> | undefined> {
     return (await this.report()) as Record<string, unknown> | undefined;
   }

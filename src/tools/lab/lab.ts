@@ -6,7 +6,6 @@ import { atEnd, removeDirectory } from "./at-end.ts";
 import { ip, removeNamespace } from "./lab-commands.ts";
 import { LabNode } from "./lab-node.ts";
 
-/** What makes a lab. */
 export interface LabOptions {
   /** Node names; node i gets 10.77.0.i on its first link and 10.78.0.i on its second. */
   readonly nodes: readonly string[];
@@ -14,7 +13,7 @@ export interface LabOptions {
   /** The definition; `KEYFILE` in it becomes the path of the lab's key. */
   readonly definition: string;
   readonly logLevel?: string;
-  /** Makes a directory `agents` in the lab's own one, which every daemon searches for agents. */
+  /** Creates a directory `agents` in the lab, which every daemon searches for agents. */
   readonly withAgents?: boolean;
   /** Further arguments of every daemon; `NODEDIR` becomes the directory of its node. */
   readonly daemonArgs?: readonly string[];
@@ -23,14 +22,14 @@ export interface LabOptions {
 }
 
 /**
- * A cluster on this machine: each node a network namespace on a bridge, with a real daemon in it.
- * The bridge stands in a namespace of its own, so that nothing of it is seen outside. `close`
- * removes everything, and so does the end of this process, whether by itself, by an error or a signal.
+ * A cluster on one machine: each node is a network namespace with a real daemon. The bridge that
+ * connects them has its own namespace, so the host's network is untouched. Everything is removed by
+ * `close`, or when this process ends normally, by an error or by a signal.
  */
 export class Lab {
   readonly directory: string;
   readonly nodes: readonly LabNode[];
-  /** What /etc/hosts is for the daemons and all that they run. */
+  /** The file that the daemons and their children see as /etc/hosts. */
   readonly hostsFile: string;
   readonly #prefix: string;
   readonly #switch: string;
@@ -86,14 +85,14 @@ export class Lab {
     return found;
   }
 
-  /** Cuts or mends the cable of a node at the switch (all links, or one). */
+  /** Disconnects or reconnects a node at the switch, on one link or all. */
   setCable(node: LabNode, up: boolean, link?: number): void {
     for (const number of link === undefined ? node.linkNumbers : [link]) {
       ip("-n", this.#switch, "link", "set", `p${node.index}l${number}`, up ? "up" : "down");
     }
   }
 
-  /** Sets the largest packet of every cable: by default 1500 bytes, as Ethernet has. */
+  /** Sets the MTU of every link. The default is 1500 bytes. */
   setMtu(bytes: number): void {
     const ports = this.nodes.flatMap(({ index, linkNumbers }) =>
       linkNumbers.map((link) => `p${index}l${link}`),
@@ -138,7 +137,7 @@ export class Lab {
   }
 
   #clear(): void {
-    // Those that are on their way into their namespace are not found there yet.
+    // A child that has not entered its namespace yet would not be found there.
     for (const child of this.#children) child.kill("SIGKILL");
     for (const namespace of this.#namespaces) removeNamespace(namespace);
     removeDirectory(this.directory);

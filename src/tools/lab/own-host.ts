@@ -12,9 +12,8 @@ import { basename, join } from "node:path";
 const PGREP = "/usr/bin/pgrep";
 
 /**
- * What else a node needs to be a host for agents that look for their programs by name, or keep files at
- * fixed places: a host name, a list of processes and directories of its own. All of it is undone with
- * the mount namespace of its daemon.
+ * Gives a node its own host name, process list and directories, for agents that find processes by
+ * name or use fixed paths. All of it ends with the daemon's mount namespace.
  */
 export class OwnHost {
   readonly #directory: string;
@@ -30,12 +29,12 @@ export class OwnHost {
     if (existsSync(PGREP)) this.#makePgrep();
   }
 
-  /** Where one of its places is, seen from outside. */
+  /** The path of a private directory as seen from outside the node. */
   pathOf(place: string): string {
     return join(this.#directory, "own", place);
   }
 
-  /** For a shell in the node's mount and UTS namespace. */
+  /** The setup commands, for a shell in the node's mount and UTS namespaces. */
   get commands(): string {
     const places = this.#places.map((place) => [place, this.pathOf(place)]);
     const mounts = [...places, ...this.#files].map(
@@ -44,7 +43,7 @@ export class OwnHost {
     return [`hostname ${this.#name}`, ...mounts, "mkdir -p /run/lock"].join(" && ");
   }
 
-  /** Has a program of another text stand in for one that is installed. */
+  /** Replaces an installed program with a script, for this node only. */
   replaceProgram(path: string, text: string): void {
     const file = join(this.#directory, `instead-of-${basename(path)}`);
     writeFileSync(file, text);
@@ -52,14 +51,14 @@ export class OwnHost {
     this.#files.set(path, file);
   }
 
-  /** A power cut takes what is in /run and /proc. */
+  /** Empties the private directories below /run and /proc, as a power cut does. */
   forgetMemory(): void {
     for (const place of this.#places.filter((each) => /^\/(run|proc)\b/.test(each))) {
       emptyDirectory(this.pathOf(place));
     }
   }
 
-  /** pkill(1) is the same program by another name; both know namespaces. */
+  /** Restricts pgrep to the node's namespace. pkill(1) is the same program under another name. */
   #makePgrep(): void {
     const real = join(this.#directory, "real-pgrep");
     copyFileSync(PGREP, real);

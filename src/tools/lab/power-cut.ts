@@ -2,9 +2,9 @@ import { pidsIn } from "./lab-commands.ts";
 import { tryKill } from "./process-tree.ts";
 
 /*
- * No process outlives a power cut. One that is started between the listing of a node's processes and their end would,
- * and a service among them would keep its lock. So all are first made to stand still, until a listing brings no news.
- * That also keeps a guardian from seeing its daemon end, and from having somebody speak for it.
+ * A process that starts between listing and killing would survive a simulated power cut, and might keep
+ * a lock. All processes are therefore stopped first, until a listing shows no new ones. This also keeps
+ * the guardian from noticing the daemon's death and sending stand-in heartbeats.
  */
 
 /** Ends every process in a namespace at once. */

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 
-/** Every process of this machine, in the order of their numbers. */
+/** The sorted ids of all processes. */
 export function allPids(): number[] {
   return readdirSync("/proc")
     .map(Number)
@@ -9,8 +9,8 @@ export function allPids(): number[] {
 }
 
 /**
- * A process and every process below it, parents before their children. The shells in which a daemon runs
- * agents count as its own: they are nobody's children, and take its commands from a named pipe.
+ * A process and its descendants, parents first. A daemon's runner shells are included: they are not
+ * its children, but read its commands from a named pipe.
  */
 export function treeOf(root: number): number[] {
   const pids = allPids();
@@ -29,7 +29,7 @@ export function treeOf(root: number): number[] {
   return found;
 }
 
-/** The pipe for a runner shell's commands that a process has open there; undefined: something else. */
+/** The path of a file descriptor, if it is the command pipe of a runner shell. */
 function pipeOf(pid: number, file: string): string | undefined {
   try {
     const path = readlinkSync(`/proc/${pid}/fd/${file}`);
@@ -47,7 +47,7 @@ function openFiles(pid: number): string[] {
   }
 }
 
-/** Kills a process and all below it, whoever of them is still there. */
+/** Kills a process and its descendants. */
 export function killTree(root: number | undefined): void {
   if (root === undefined) return;
   for (const pid of treeOf(root)) tryKill(pid);
@@ -74,7 +74,7 @@ export function nameOf(pid: number): string {
 function parentOf(pid: number): number | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    // The name before it may have spaces and brackets of its own.
+    // The preceding name may itself contain spaces and parentheses.
     return Number(stat.slice(stat.lastIndexOf(")") + 2).split(" ")[1]);
   } catch {
     return undefined;

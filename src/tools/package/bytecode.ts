@@ -6,8 +6,8 @@ import type { Architecture } from "./runtime.ts";
 import { type PackagedFile, writeTree } from "./staged-tree.ts";
 
 /**
- * The files of a package, with the daemon's bytecode as the Node.js among them makes it. That of another
- * architecture cannot run here: its package gets none.
+ * Regenerates the daemon's bytecode with the packaged Node.js. A package for another architecture
+ * gets none, since its Node.js cannot run here.
  */
 export function withOwnBytecode(
   files: readonly PackagedFile[],

@@ -14,8 +14,8 @@ export interface ManualPage {
 }
 
 /**
- * Made from the programs themselves and the manual, and so never behind them. Each page of the manual is
- * one of its own, too: paceline-quorum(7).
+ * Generates the man pages from the programs and the manual, so they cannot go out of date. Each
+ * manual topic also gets its own page, such as paceline-quorum(7).
  */
 export function manualPages(root: string): ManualPage[] {
   const cli = describeProgram();
@@ -60,7 +60,7 @@ export function manualPages(root: string): ManualPage[] {
         ["SEE ALSO", ".BR paceline (8)"],
       ]),
     },
-    // Its name before; soelim(1) and man(1) read the other instead.
+    // The former name, which redirects to the new page.
     { name: "paceline.yaml", section: 5, text: ".so man5/cluster.yaml.5\n" },
     ...topics.map((name): ManualPage => {
       const text = manual(name);
@@ -103,7 +103,7 @@ function page(name: string, section: number, purpose: string, parts: readonly Pa
   return head + parts.map(([title, text]) => `.SH ${title}\n${text}\n`).join("");
 }
 
-/** Commands that do something, with their full names; not those that are hidden. */
+/** The visible leaf commands, with their full names. */
 function leaves(
   command: Command,
   before = "",

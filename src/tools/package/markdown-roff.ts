@@ -28,7 +28,7 @@ function block(token: Token): string {
   }
 }
 
-/** Each row as a tagged paragraph; of more than two columns each with its heading. */
+/** Renders each row as a tagged paragraph. With more than two columns, each cell gets its heading. */
 function table({ header, rows }: Tokens.Table): string {
   return rows
     .map(([first, ...others]) => {
@@ -61,7 +61,7 @@ export function verbatim(text: string): string {
   return `.nf\n${text.trimEnd().split("\n").map(escaped).join("\n")}\n.fi`;
 }
 
-/** As groff_man(7) wants text: no line begins a request, and a hyphen is one to copy. */
+/** Escapes text for groff_man(7), so that no line starts a request and hyphens stay ASCII. */
 export function escaped(text: string): string {
   return text
     .replaceAll("\\", "\\e")

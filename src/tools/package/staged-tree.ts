@@ -13,7 +13,7 @@ import { startOf, unitText } from "../../cli/setup/launch-command.ts";
 import { describeProgram, manualPages } from "./manual-pages.ts";
 import type { Runtime } from "./runtime.ts";
 
-/** What a package puts on the machine; paths begin with a slash. */
+/** A file that a package installs. The path is absolute. */
 export interface PackagedFile {
   readonly path: string;
   readonly mode: number;
@@ -25,7 +25,7 @@ const HOME = "/usr/lib/paceline";
 const CURRENT = `${HOME}/current`;
 const DOCS = "/usr/share/doc/paceline";
 
-/** The same for both package formats, but for the place of the daemon's options. */
+/** The files of the deb and rpm packages, which differ only in the path of the daemon's options. */
 export function packagedFiles(source: string, runtime: Runtime, defaults: string): PackagedFile[] {
   const interpreter = `${CURRENT}/bin/node`;
   const text = (path: string, content: string, mode = 0o644): PackagedFile => ({

@@ -3,8 +3,8 @@
 home=/usr/lib/paceline
 units="paceline.service paceline-arbiter.service"
 
-# The package manager replaces the files in `program` one by one. All that runs uses a release: hard links
-# to the files as they were when all of them were in place, and `current` moves on at one stroke.
+# The package manager replaces the files in `program` one by one. Programs therefore run from a release, a
+# complete snapshot made of hard links, and `current` is switched atomically.
 activate() {
 	release=$(mktemp -d "$home/release.XXXXXXXX")
 	chmod 755 "$release"
@@ -13,8 +13,8 @@ activate() {
 	mv -T "$home/current.new" "$home/current"
 }
 
-# An earlier release stays for as long as a program or a script runs from it: where a daemon did not come
-# back, its guardian has yet to stop what ran. Where it did, that one ends within seconds.
+# Keeps an earlier release while any process uses it: if the daemon did not restart, its guardian must still
+# stop the resources. Otherwise that guardian exits within seconds.
 forget_earlier() {
 	current=$(readlink -f "$home/current")
 	for release in "$home"/release.*; do
@@ -33,7 +33,7 @@ is_used() {
 		grep -qsF -- "$1/" /proc/[0-9]*/cmdline
 }
 
-# A restart is an upgrade: the resources of this node go on running, and the others wait for its daemon.
+# During the restart, this node's resources keep running, and the other nodes wait for its daemon.
 restart_running() {
 	[ -d /run/systemd/system ] || return 0
 	systemctl daemon-reload || true
@@ -53,7 +53,7 @@ END
 	fi
 }
 
-# Without its daemon a node can keep nothing: what runs here goes to the others first.
+# A node cannot keep resources without its daemon, so they move to other nodes first.
 stop_for_good() {
 	if [ -d /run/systemd/system ]; then
 		if systemctl is-active --quiet paceline.service; then
