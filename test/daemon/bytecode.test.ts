@@ -96,12 +96,6 @@ test.skipIf(
   expect(`${stderr}`).toMatch(/^Code cache of crypto .* is accepted$/m);
 });
 
-test("its XML parser keeps the entities of XML, and has none of HTML", () => {
-  const { XML_ENTITIES } = JSON.parse(readFileSync(join(program, "../entities.json"), "utf8"));
-  expect(XML_ENTITIES).toEqual({ amp: "&", apos: "'", gt: ">", lt: "<", quot: '"' });
-  expect(readFileSync(program).includes("Aacute")).toBe(false);
-});
-
 test.each([
   ["missing", () => undefined],
   ["empty", () => Buffer.alloc(0)],

@@ -1,6 +1,5 @@
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import { type BuildOptions, build } from "esbuild";
 import { nodeFlagsOf } from "../node-flags.ts";
@@ -44,7 +43,7 @@ export async function bundleDaemon(define: Record<string, string>): Promise<void
       "messaging-thread-start": "src/io/transport/messaging-thread-start.ts",
     },
     // Few clusters use prom-client.
-    external: ["prom-client", "./entities"],
+    external: ["prom-client"],
     outdir: BUNDLES,
     outExtension: { ".js": ".cjs" },
     format: "cjs",
@@ -55,7 +54,6 @@ export async function bundleDaemon(define: Record<string, string>): Promise<void
   });
   const entryPoints = ["src/daemon/start-daemon.ts"];
   await build({ ...options, entryPoints, outdir: "dist/daemon", format: "esm" });
-  writeXmlEntities();
   for (const [former, module] of Object.entries(LOADED_ON_DEMAND)) {
     writeFileSync(join(ROOT, `dist/${former}.js`), `export * from "../${module}.js";\n`);
   }
@@ -65,12 +63,4 @@ export async function bundleDaemon(define: Record<string, string>): Promise<void
 export function precompileDaemon(node: string, home: string): void {
   const flags = nodeFlagsOf(join(home, "dist/daemon/main.js"));
   execFileSync(node, [...flags, join(home, "dist/daemon/precompile.js")]);
-}
-
-/** Replaces xmldom's lib/entities.js, which takes 20 ms of each start to build a table for HTML. */
-function writeXmlEntities(): void {
-  const { XML_ENTITIES } = createRequire(import.meta.url)("@xmldom/xmldom/lib/entities") as {
-    readonly XML_ENTITIES: unknown;
-  };
-  writeFileSync(join(BUNDLES, "entities.json"), JSON.stringify({ XML_ENTITIES }));
 }
