@@ -1,25 +1,20 @@
-// The global would be loaded at its first use, when V8 no longer takes its bytecode (v8-flags.ts).
-
-import { performance } from "node:perf_hooks";
 import {
   type MessagePort,
   parentPort,
   type TransferListItem,
   workerData,
 } from "node:worker_threads";
-import { type Note, note } from "../../core/note.ts";
+import type { Note } from "../../core/note.ts";
 import { SeededRandom } from "../../core/random.ts";
 import type { Instant } from "../../core/units.ts";
 import { type CutInput, CutMessaging } from "../../messaging/isolatable-messaging.ts";
 import { MessagingMachine } from "../../messaging/messaging-machine.ts";
-import { frameRehearsal, LOSS_EVERY } from "../../messaging/messaging-warmup.ts";
 import type { Endpoint } from "../../messaging/peers/messaging-context.ts";
 import { peerQuality } from "../../messaging/peers/peer-quality.ts";
 import type { MessagingConfig, PeerEvent } from "../../model/cluster/peer.ts";
 import { randomSeed } from "../../wire/seal.ts";
 import { InterimSealer } from "../guardian/interim-sealer.ts";
 import { monotonic } from "../host/monotonic-clock.ts";
-import { inPauses } from "../runtime/idle-work.ts";
 import { PriorityLender } from "../runtime/priority-lender.ts";
 import { TakeoverPriority } from "../runtime/takeover-priority.ts";
 import { ThreadOptimizer } from "../runtime/thread-optimizer.ts";
@@ -34,13 +29,6 @@ import {
 } from "./messaging-worker-port.ts";
 import { TrialAnswerer } from "./trial-responder.ts";
 import { UdpTransport } from "./udp-transport.ts";
-
-/** A slice delays a frame by no more than what the detector takes for everyday. */
-const REHEARSAL = { beginMs: 10_000, sliceMs: 1, pauseMs: 9, totalMs: 1_500 };
-const REHEARSED_INTERVALS = 3_000;
-
-/** With more nodes the real frames of the first minutes do the same, but for a loss. */
-const REHEARSED_NODES_MAX = 7;
 
 /** Drives the messaging machine with the real clock, one timer and real sockets. */
 class MessagingThread {
@@ -58,7 +46,6 @@ class MessagingThread {
   #timerAt: Instant | undefined;
   #timer: NodeJS.Timeout | undefined;
   readonly #untold: (PeerEvent | Note)[] = [];
-  #toldAt = 0;
   #config: MessagingConfig;
   #speaks = false;
   #isLeaving = false;
@@ -121,13 +108,6 @@ class MessagingThread {
     port.on("message", listen);
     this.#unhang = answerDoorbell(listen, (port) => this.#post({ kind: "doorbell", port }));
     this.#arm();
-    const isWorthIt = this.#optimizer.isOn && config.nodes.length <= REHEARSED_NODES_MAX;
-    const intervals = isWorthIt ? REHEARSED_INTERVALS : LOSS_EVERY;
-    const pauses = { ...REHEARSAL, workedAt: () => this.#toldAt };
-    inPauses(frameRehearsal(config, intervals), pauses, (message) => {
-      const words = `the warm-up of messaging hit a bug; real messages are not affected: ${message}`;
-      this.#tell([note("warn", "rehearsal-failed", words)]);
-    });
   }
 
   #tellInterim(): void {
@@ -198,7 +178,6 @@ class MessagingThread {
   #tellNow(): void {
     const events = this.#untold.splice(0);
     if (events.length === 0) return;
-    this.#toldAt = performance.now();
     if (events.some(({ kind }) => kind === "peer-down")) this.#priority.peerDown();
     const transfer: TransferListItem[] = [];
     const detachedEvents = events.map((event) => {
