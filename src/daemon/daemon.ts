@@ -40,7 +40,6 @@ import { watchFiles } from "./file-changes.ts";
 import { helperAnswers } from "./helper-answers.ts";
 import { kernelForwarder } from "./kernel-forwarding.ts";
 import { withLinkFigures } from "./link-figures.ts";
-import { localPlanners } from "./local-planner.ts";
 import { LocalTroubles } from "./local-troubles.ts";
 import { localHandler } from "./local-view.ts";
 import { MonitoringLoader } from "./monitoring-loader.ts";
@@ -57,7 +56,6 @@ import { remembered } from "./previously-started.ts";
 import { RealWorld } from "./real-world.ts";
 import { startMessaging } from "./start-messaging.ts";
 import { openTimeline, reportDowntime } from "./stored-timeline.ts";
-import { rehearseSoon } from "./warmup-schedule.ts";
 
 /** Runs a node until it exits. This is the only place that connects the machine to real I/O. */
 export async function runDaemon(call: DaemonArguments): Promise<void> {
@@ -147,7 +145,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
   watchDisk(prepared, troubles, driver);
   troubles.nodes(prepared.definition.nodes);
   world.troubles = troubles;
-  await reportReady(prepared, notifier, world, log);
+  await reportReady(prepared, notifier, log);
 }
 
 /** Wraps the machine to count its operations for the metrics. */
@@ -159,7 +157,6 @@ function withOperationCounts(machine: AlertWatch, world: RealWorld): RunWatch {
 async function reportReady(
   { node, definition, incarnation }: Preparation,
   notifier: ServiceNotifier,
-  world: RealWorld,
   log: Logger,
 ): Promise<void> {
   log.info(
@@ -167,11 +164,6 @@ async function reportReady(
     `pacelined ${VERSION} runs as ${node} of cluster ${definition.cluster}`,
   );
   await notifier.notify({ ready: true, status: `node ${node} of ${definition.cluster}` });
-  const timing = {
-    workedAt: () => world.messenger?.heardAt ?? 0,
-    isSuccessor: () => world.hasHeldOrders,
-  };
-  rehearseSoon({ definition, ...localPlanners() }, timing, log);
 }
 
 function watchDisk({ storage }: Preparation, troubles: LocalTroubles, driver: Driver): void {

@@ -1,7 +1,6 @@
 import type { Logger } from "pino";
 import type { CheckResult, CheckRun } from "../balancing/balancer-events.ts";
 import type { NodeOutput, StoredWrite } from "../controller/contracts/node-io.ts";
-import { ORDERS_HELD } from "../controller/standing/held-orders.ts";
 import type { Note } from "../core/note.ts";
 import type { Millis, WallTime } from "../core/units.ts";
 import { VERSION } from "../core/version.ts";
@@ -82,8 +81,6 @@ export class RealWorld implements World {
   readonly mask: OutputMask;
   readonly alerts: AlertSender;
   #requestCount = 0;
-  /** This node has held standing orders since its start. */
-  hasHeldOrders = false;
   /** These are set during startup. Until then, outputs for them are ignored. */
   executor: AgentExecutor | undefined;
   messenger: MessagingWorker | undefined;
@@ -254,7 +251,6 @@ export class RealWorld implements World {
     this.#parts.finish(code, reason);
   }
   note(note: Note): void {
-    this.hasHeldOrders ||= note.event === ORDERS_HELD;
     logNote(this.#parts.log, note);
   }
 }

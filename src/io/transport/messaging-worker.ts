@@ -49,8 +49,6 @@ export interface MessagingWorkerOptions {
  * while the main loop computes a large plan or collects garbage.
  */
 export class MessagingWorker {
-  /** When the thread last had news, by `performance.now()`. */
-  heardAt = 0;
   readonly #worker: Worker;
   readonly #ended: Promise<void>;
   readonly #commands: ThreadWriter;
@@ -83,10 +81,7 @@ export class MessagingWorker {
       else if (message.kind === "started") options.onStart?.();
       else if (message.kind === "quality") this.#answerQuality(message.peers);
       else if (message.kind === "doorbell") this.#hangDoorbell(message.port);
-      else {
-        this.heardAt = performance.now();
-        options.onEvents(this.#packer.received(message.events));
-      }
+      else options.onEvents(this.#packer.received(message.events));
     });
     const fail = (error: Error): void => {
       // An error is followed by the end of the thread, which is no second failure.

@@ -33,9 +33,6 @@ const { values } = parseArgs({
 const NAMES = ["node1", "node2", "node3"];
 const HEAD = ["resources", "cluster", "start s", "stop s", "daemons' CPU s", "agents' CPU s"];
 const TIMEOUT_MS = 600_000;
-/** Longer than a daemon waits before it rehearses; then all of them use this share of a core at most. */
-const CALM_MS = 15_000;
-const CALM_SHARE = 0.1;
 
 if (!canMakeNamespaces()) {
   process.stdout.write("needs root: network namespaces cannot be made here\n");
@@ -77,7 +74,6 @@ resources:${count === 0 ? " {}" : `\n${names.join("\n")}`}
 async function paceline(lab: Lab, count: number): Promise<string[]> {
   for (const node of lab.nodes) node.start();
   await until("the cluster has settled", () => isSettled(lab), 60_000);
-  await until("the daemons have warmed up", () => isCalm(lab), 120_000);
   const before = timeOf(lab);
   const active = async () =>
     lab.nodes.flatMap((node) => readdirSync(node.agentRunDir)).filter(isState).length;
@@ -94,16 +90,6 @@ async function isSettled(lab: Lab): Promise<boolean> {
     (report) =>
       report?.dc && report.nodes.length === NAMES.length && report.transition.state === "idle",
   );
-}
-
-/**
- * After its start a daemon rehearses for some seconds what it will have to do: that is no part of the work
- * that is measured here.
- */
-async function isCalm(lab: Lab): Promise<boolean> {
-  const before = timeOf(lab).ownMs;
-  await new Promise((done) => setTimeout(done, CALM_MS));
-  return timeOf(lab).ownMs - before < CALM_SHARE * CALM_MS;
 }
 
 async function apply(lab: Lab, text: string): Promise<void> {

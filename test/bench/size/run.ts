@@ -27,7 +27,7 @@ const { values } = parseArgs({
     runs: { type: "string", default: "5" },
     /** So many times each cluster is formed; the last is measured further. */
     starts: { type: "string", default: "1" },
-    /** Seconds between the usual pace and measuring: daemons warm up in that time. 0: at once after forming. */
+    /** Seconds between the usual pace and measuring. 0: at once after forming. */
     settle: { type: "string", default: "30" },
     /** Seconds of calm before each cut, in which the DC plans for the loss of each node. */
     calm: { type: "string", default: "3" },
