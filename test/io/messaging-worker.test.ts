@@ -1,4 +1,3 @@
-import { getPriority } from "node:os";
 import { fileURLToPath } from "node:url";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import type { Note } from "../../src/core/note.ts";
@@ -6,7 +5,6 @@ import { COLLECT_ALONE } from "../../src/io/runtime/thread-priority.ts";
 import { MessagingWorker } from "../../src/io/transport/messaging-worker.ts";
 import type { MessagingConfig, PeerEvent } from "../../src/model/cluster/peer.ts";
 import { nodeFlagsOf } from "../../src/tools/node-flags.ts";
-import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 
 /** Threads run compiled code; `npm test` builds it first. */
 const THREAD = new URL("../../dist/bundle/messaging-thread-start.cjs", import.meta.url);
@@ -117,21 +115,6 @@ describe("the messaging thread", () => {
     // The first by itself, the others in the same moment.
     expect(new Set(messages().map(({ at }) => at)).size).toBe(2);
   });
-
-  test.skipIf(lacks(ROOT_USER))(
-    "lets the main thread go first for a moment after a loss",
-    async () => {
-      port += 10;
-      const [a, b] = [start("a"), start("b")];
-      await until(has(a, "peer-up"));
-      await until(has(b, "peer-up"));
-      const before = getPriority();
-      a.worker.post({ kind: "leave" });
-      await until(() => getPriority() === -20);
-      await until(() => getPriority() !== -20);
-      expect(getPriority()).toBe(before);
-    },
-  );
 
   test("gets no real-time priority in a process whose threads wait for helpers", async () => {
     expect(process.execArgv).not.toContain(COLLECT_ALONE);

@@ -16,7 +16,6 @@ import { randomSeed } from "../../wire/seal.ts";
 import { InterimSealer } from "../guardian/interim-sealer.ts";
 import { monotonic } from "../host/monotonic-clock.ts";
 import { PriorityLender } from "../runtime/priority-lender.ts";
-import { TakeoverPriority } from "../runtime/takeover-priority.ts";
 import { ThreadOptimizer } from "../runtime/thread-optimizer.ts";
 import { goFirst, goRealTime } from "../runtime/thread-priority.ts";
 import { ThreadReader } from "../runtime/thread-stream.ts";
@@ -39,7 +38,7 @@ class MessagingThread {
   readonly #trials: TrialAnswerer;
   readonly #commands: ThreadReader;
   readonly #interim = new InterimSealer((frames) => this.#post({ kind: "interim", frames }));
-  readonly #priority: TakeoverPriority;
+  readonly #lender: PriorityLender | undefined;
   readonly #optimizer = new ThreadOptimizer();
   readonly #unhang: () => void;
   /** When the pending timer fires; undefined: none is pending. */
@@ -86,8 +85,7 @@ class MessagingThread {
     // Before the first frame: a node that has spoken once is missed when it is late.
     const refusal = goRealTime(collectsAlone);
     if (refusal !== undefined) this.#tell([refusal]);
-    const lender = refusal ? undefined : new PriorityLender((note) => this.#tell([note]));
-    this.#priority = new TakeoverPriority(lender);
+    this.#lender = refusal ? undefined : new PriorityLender((note) => this.#tell([note]));
     this.#post({ kind: "started" });
     const send = (link: number, to: Endpoint, bytes: Uint8Array): void =>
       this.#transport.send(link, to, bytes);
@@ -178,7 +176,7 @@ class MessagingThread {
   #tellNow(): void {
     const events = this.#untold.splice(0);
     if (events.length === 0) return;
-    if (events.some(({ kind }) => kind === "peer-down")) this.#priority.peerDown();
+    if (events.some(({ kind }) => kind === "peer-down")) this.#lender?.borrow();
     const transfer: TransferListItem[] = [];
     const detachedEvents = events.map((event) => {
       if (event.kind !== "message") return event;
@@ -199,7 +197,7 @@ class MessagingThread {
     if (this.#isLeaving && this.#machine.nextDeadline() !== undefined) return;
     this.#isClosed = true;
     clearTimeout(this.#timer);
-    this.#priority.close();
+    this.#lender?.close();
     this.#optimizer.close();
     this.#interim.close();
     this.#trials.close();
