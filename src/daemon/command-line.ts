@@ -1,7 +1,6 @@
 import { Command, Option } from "commander";
 import { VERSION_WITH_COMMIT } from "../core/version.ts";
 import type { LogFormat, LogLevel } from "../io/log/log.ts";
-import { keepBytecode } from "../io/runtime/v8-flags.ts";
 import { DAEMON_EXIT } from "./common/exit-codes.ts";
 import { runDaemon } from "./daemon.ts";
 
@@ -14,7 +13,6 @@ export async function runCommandLine(): Promise<void> {
   const log = { level: options.logLevel, format: options.logFormat };
   if (options.arbiter === true) {
     const { runArbiter } = await import("./arbiter/arbiter.ts");
-    keepBytecode();
     await runArbiter({
       listen: options.listen,
       keyFiles: options.keyFile ?? ["/etc/paceline/arbiter.key"],

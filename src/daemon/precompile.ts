@@ -1,9 +1,5 @@
 import { bundleFile, precompile } from "../io/runtime/precompiled.ts";
-import { compileAlone, forgetHeapSize } from "../io/runtime/v8-flags.ts";
 
-// Makes the bytecode of the daemon's programs, each with the flags that are set when it is loaded. To be run with
-// those in the first line of main.ts, and by the Node.js that will run the daemon.
-forgetHeapSize();
+// Writes the daemon's bytecode. Run this with the daemon's Node.js binary and the flags in the first line of main.ts.
 precompile(bundleFile("daemon"));
-compileAlone(true);
 precompile(bundleFile("messaging"));

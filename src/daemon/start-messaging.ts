@@ -2,12 +2,6 @@ import type { Logger } from "pino";
 import type { NodeMachine } from "../controller/node.ts";
 import { endInterim, Interim } from "../io/guardian/interim-heartbeats.ts";
 import { logNote } from "../io/log/log.ts";
-import {
-  allocateAllObjects,
-  keepBytecode,
-  keepYoungGeneration,
-  optimizeSingly,
-} from "../io/runtime/v8-flags.ts";
 import { MessagingWorker } from "../io/transport/messaging-worker.ts";
 import { DAEMON_EXIT } from "./common/exit-codes.ts";
 import type { Driver } from "./driver.ts";
@@ -44,13 +38,7 @@ export function startMessaging(
       }
       driver.pushSoon(news.map((event) => ({ kind: "peer", event })));
     },
-    onStart: () => {
-      endInterim(options.runDir);
-      keepBytecode();
-      keepYoungGeneration();
-      optimizeSingly();
-      allocateAllObjects();
-    },
+    onStart: () => endInterim(options.runDir),
     onInterim: (frames) => interim.sealed(frames),
     onFailure: (error) => {
       log.error(

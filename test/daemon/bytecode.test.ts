@@ -8,7 +8,6 @@ import { ROOT } from "../../src/tools/build/checkout.ts";
 import { nodeFlagsOf } from "../../src/tools/node-flags.ts";
 import { withOwnBytecode } from "../../src/tools/package/bytecode.ts";
 import { type PackagedFile, writeTree } from "../../src/tools/package/staged-tree.ts";
-import { lacks, optional } from "../support/prerequisites.ts";
 
 /** Loaded before the daemon: says of each script that is made whether V8 took bytecode for it. */
 const WITNESS = `
@@ -54,7 +53,7 @@ test("the daemon of a package starts from bytecode", () => {
   expect(version()).toMatch(/^daemon.cjs from bytecode\n\d+\.\d+\.\d+ \(.+\)\n$/);
 });
 
-test("so does its messaging thread, for which other flags are set", () => {
+test("so does its messaging thread", () => {
   const threadFile = join(home, "thread.cjs");
   writeFileSync(
     threadFile,
@@ -62,8 +61,6 @@ test("so does its messaging thread, for which other flags are set", () => {
   );
   const script = `
     import { MessagingWorker } from "${ROOT}/dist/io/transport/messaging-worker.js";
-    import { forgetHeapSize } from "${ROOT}/dist/io/runtime/v8-flags.js";
-    forgetHeapSize();
     const nodes = [{ name: "a", addresses: [] }];
     new MessagingWorker({
       config: { cluster: "c", self: "a", nodes, transport: "unicast", advertIntervalMs: 100, stuckAfterMs: 10000 },
@@ -78,24 +75,6 @@ test("so does its messaging thread, for which other flags are set", () => {
   expect(`${spawnSync(process.execPath, args).stderr}`).toBe("messaging.cjs from bytecode\n");
 });
 
-/** Not where V8 counts the flag that the daemon needs for real time among those that void bytecode. */
-const takesOwnBytecode =
-  new Set(
-    [[], ["--single-threaded-gc"]].map(
-      (flags) => `${execFileSync(process.execPath, [...flags, "-p", "v8.cachedDataVersionTag()"])}`,
-    ),
-  ).size === 1;
-
-test.skipIf(
-  lacks(optional("a V8 whose bytecode is valid with --single-threaded-gc", () => takesOwnBytecode)),
-)("so do the modules of Node.js that it loads first", () => {
-  const env = { ...process.env, NODE_DEBUG_NATIVE: "CODE_CACHE" };
-  const { stderr } = spawnSync(process.execPath, [...nodeFlagsOf(main), main, "--version"], {
-    env,
-  });
-  expect(`${stderr}`).toMatch(/^Code cache of crypto .* is accepted$/m);
-});
-
 test.each([
   ["missing", () => undefined],
   ["empty", () => Buffer.alloc(0)],
@@ -104,6 +83,11 @@ test.each([
 ])("it starts from the text where the bytecode is %s", (_, how) => {
   change(`${program}.code`, how);
   expect(version()).toMatch(/^daemon.cjs from text\n\d+\.\d+\.\d+ \(.+\)\n$/);
+});
+
+test("it starts with the flags in a unit of release 0.2", () => {
+  const flags = ["--single-threaded-gc", "--max-semi-space-size=2", "--v8-pool-size=1"];
+  expect(`${execFileSync(process.execPath, [...flags, main, "--version"])}`).toMatch(/^\d+\.\d+/);
 });
 
 test("a text that was changed counts, though its length is the same", () => {

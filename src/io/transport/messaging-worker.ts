@@ -14,7 +14,6 @@ import { PACKAGE_ROOT } from "../package-root.ts";
 import { COLLECT_ALONE } from "../runtime/thread-priority.ts";
 import { ThreadWriter, threadMemory } from "../runtime/thread-stream.ts";
 import { Doorbell } from "../runtime/thread-wakeup.ts";
-import { compileAlone } from "../runtime/v8-flags.ts";
 import { MessagePacker } from "./message-packer.ts";
 import type { FromThread, ThreadStart, ToThread } from "./messaging-worker-port.ts";
 
@@ -65,16 +64,11 @@ export class MessagingWorker {
     // Once for all commands of a step, and after its agents were started: the thread takes the processor at once.
     this.#commands = new ThreadWriter(memory, () => queueMicrotask(() => this.#wake()));
     const file = new URL("dist/bundle/messaging-thread-start.cjs", PACKAGE_ROOT);
-    compileAlone(true);
     this.#worker = new Worker(options.threadFile ?? file, {
       workerData,
       name: "messaging",
       execArgv: [],
       resourceLimits: RESOURCE_LIMITS,
-    });
-    // Not before the thread has read its bytecode, which was made after `compileAlone(true)`.
-    this.#worker.once("message", () => {
-      compileAlone(false);
     });
     this.#worker.on("message", (message: FromThread) => {
       if (message.kind === "interim") options.onInterim?.(message.frames);
