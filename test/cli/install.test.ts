@@ -236,7 +236,8 @@ describe("the service", () => {
   test("names this Node.js, which it would not find by its PATH, and the prefix", async () => {
     await install("--prefix /opt/ha");
     const unit = readFileSync(at("opt/ha/lib/systemd/system/paceline.service"), "utf8");
-    const flags = "--single-threaded-gc --max-semi-space-size=2 --v8-pool-size=1 --single-threaded";
+    const flags =
+      "--single-threaded-gc --max-semi-space-size=2 --v8-pool-size=1 --single-threaded --no-opt";
     expect(unit).toContain(
       `\nExecStart=${process.execPath} ${flags} /opt/ha/lib/paceline/dist/daemon/main.js $PACELINE_OPTIONS\n`,
     );

@@ -16,7 +16,6 @@ import { randomSeed } from "../../wire/seal.ts";
 import { InterimSealer } from "../guardian/interim-sealer.ts";
 import { monotonic } from "../host/monotonic-clock.ts";
 import { PriorityLender } from "../runtime/priority-lender.ts";
-import { ThreadOptimizer } from "../runtime/thread-optimizer.ts";
 import { goFirst, goRealTime } from "../runtime/thread-priority.ts";
 import { ThreadReader } from "../runtime/thread-stream.ts";
 import { answerDoorbell } from "../runtime/thread-wakeup.ts";
@@ -39,7 +38,6 @@ class MessagingThread {
   readonly #commands: ThreadReader;
   readonly #interim = new InterimSealer((frames) => this.#post({ kind: "interim", frames }));
   readonly #lender: PriorityLender | undefined;
-  readonly #optimizer = new ThreadOptimizer();
   readonly #unhang: () => void;
   /** When the pending timer fires; undefined: none is pending. */
   #timerAt: Instant | undefined;
@@ -76,7 +74,6 @@ class MessagingThread {
   ) {
     this.#port = port;
     this.#config = config;
-    this.#optimizer.follow(config.advertIntervalMs);
     this.#commands = new ThreadReader(memory);
     const random = new SeededRandom(randomSeed());
     this.#machine = new MessagingMachine({ config, incarnation, keys, random, now: monotonic() });
@@ -135,8 +132,6 @@ class MessagingThread {
       // Most definitions change nothing here, and would have up to 2000 frames sealed anew.
       if (JSON.stringify(message.config) === JSON.stringify(this.#config)) return;
       this.#config = message.config;
-      // It takes some milliseconds, for which peers wait as long as the former interval holds.
-      this.#optimizer.follow(message.config.advertIntervalMs);
       this.#transport.configure(message.config);
       this.#trials.configure(message.config);
     }
@@ -198,7 +193,6 @@ class MessagingThread {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     this.#lender?.close();
-    this.#optimizer.close();
     this.#interim.close();
     this.#trials.close();
     this.#transport.close();
