@@ -2,7 +2,7 @@ import { announceStart } from "../io/guardian/interim-heartbeats.ts";
 import { bundleFile, runPrecompiled } from "../io/runtime/precompiled.ts";
 import { raisePriority } from "./daemon-priority.ts";
 
-/** Calls that run no node. */
+/** Options with which the process does not run a node. */
 const NO_NODE = ["--arbiter", "--help", "-h", "--version", "-V"];
 
 // Ignores these signals until a handler, if any, is installed. By default SIGHUP ends the process silently

@@ -9,22 +9,22 @@ import { Script } from "node:vm";
 import { PACKAGE_ROOT } from "../package-root.ts";
 
 /*
- * The daemon's two programs, each one CommonJS file with its bytecode beside it. With it V8 parses nothing, neither
- * at the start nor in a first takeover. Bytecode that is missing, damaged, or made from another text or by another
- * Node.js costs only time: then the text is compiled.
+ * The main thread and the messaging thread each run one CommonJS bundle, with cached bytecode beside it. The cache
+ * shortens a restart by about a fifth, which helps a busy host to finish before the stand-in heartbeats run out.
+ * If it is missing, damaged, or made for another source, Node.js or set of flags, the source is compiled instead.
  */
 
-/** Of SHA-1, with which a file of bytecode ends: V8 copies bytecode that is not aligned. */
+/** A SHA-1 digest follows the bytecode. In front it would misalign the bytecode, which V8 would then copy. */
 const DIGEST_BYTES = 20;
 
 export function bundleFile(name: "daemon" | "messaging"): string {
   return fileURLToPath(new URL(`dist/bundle/${name}.cjs`, PACKAGE_ROOT));
 }
 
-/** Runs a program, and returns what it exports. */
+/** Runs a bundle and returns its exports. */
 export function runPrecompiled(file: string): unknown {
   const require = createRequire(file);
-  // Node.js knows the source maps only of what it has loaded itself.
+  // Node.js applies source maps only to modules that it loads itself.
   if (process.sourceMapsEnabled) return require(file);
   const module = { exports: {} };
   scriptOf(file).runInThisContext()(module.exports, require, module, file, dirname(file));
@@ -37,7 +37,7 @@ function scriptOf(file: string): Script {
   return new Script(wrapped(text), { filename: file, ...(cachedData && { cachedData }) });
 }
 
-/** V8 takes the bytecode only where the same flags are set as now. */
+/** Writes the bytecode of all functions, at build time. V8 accepts it only under the same flags. */
 export function precompile(file: string): void {
   const text = readFileSync(file);
   setFlagsFromString("--no-lazy");
@@ -66,7 +66,7 @@ function digestOf(text: Buffer, bytecode: Buffer): Buffer {
   return createHash("sha1").update(node).update(text).update(bytecode).digest();
 }
 
-/** As Node.js does it ("The module wrapper" in its manual of CommonJS). */
+/** See "The module wrapper" in the CommonJS documentation of Node.js. */
 function wrapped(text: Buffer): string {
   const head = Buffer.from("(function (exports, require, module, __filename, __dirname) {");
   // ASCII reads the same as Latin-1, which needs no decoding.

@@ -1,25 +1,23 @@
 import { deserialize, serialize } from "node:v8";
 
 /**
- * Messages from one thread to another in shared memory, in their order, without a lock.
+ * An ordered, lock-free message queue between two threads, in shared memory.
  *
- * Node's own `postMessage` wakes the other thread while it holds the lock of that thread's queue. Where the other one
- * has real-time priority it goes first at once, on a busy machine on the same processor, and then has to wait
- * for that lock until the sender gets a processor again: the messaging thread slept through a quarter of its time
- * that way, and its peers missed it.
+ * `postMessage` wakes the receiver while holding the lock of its queue. A real-time receiver preempts the sender and
+ * then blocks on that lock until the sender runs again, which delays heartbeats on a busy host.
  */
 
-/** A power of two. What is larger goes in parts. */
+/** A power of two. Larger messages are written in parts. */
 const BYTES = 1 << 18;
 const HEADER_BYTES = 16;
 const LENGTH_BYTES = 4;
 
-/** Counters at the beginning: bytes written and read so far, and whether the reader was woken. */
+/** Counters in the header: bytes written and read so far, and whether the reader was woken. */
 const WRITTEN = 0;
 const READ = 1;
 const WOKEN = 2;
 
-/** The reader makes room within this. */
+/** The delay before writing again to a full queue. */
 const RETRY_MS = 1;
 
 export function threadMemory(): SharedArrayBuffer {
@@ -30,12 +28,12 @@ export class ThreadWriter {
   readonly #counters: Int32Array;
   readonly #bytes: Uint8Array;
   readonly #wake: () => void;
-  /** What has not found room yet. */
+  /** Data that did not fit into the queue yet. */
   #waiting: Uint8Array[] = [];
   #retry: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  /** `wake`: the reader is to look. */
+  /** `wake` notifies the reader of new data. */
   constructor(memory: SharedArrayBuffer, wake: () => void) {
     this.#counters = new Int32Array(memory, 0, HEADER_BYTES / 4);
     this.#bytes = new Uint8Array(memory, HEADER_BYTES);
@@ -51,7 +49,7 @@ export class ThreadWriter {
     if (this.#retry === undefined) this.#copy();
   }
 
-  /** The reader is gone: what is written from now on is dropped, as by `postMessage`. */
+  /** Drops all pending and later messages. */
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#retry);
@@ -82,7 +80,7 @@ export class ThreadWriter {
 export class ThreadReader {
   readonly #counters: Int32Array;
   readonly #bytes: Uint8Array;
-  /** A message that has arrived in part, its length first. */
+  /** The length of a partly received message. */
   #length: number | undefined;
   #parts: Uint8Array[] = [];
   #size = 0;
@@ -113,7 +111,7 @@ export class ThreadReader {
     return { value: deserialize(body) };
   }
 
-  /** So many bytes, once they are all there. */
+  /** Returns the next `wanted` bytes, or undefined until all have arrived. */
   #collect(wanted: number): Uint8Array<ArrayBuffer> | undefined {
     let read = Atomics.load(this.#counters, READ);
     let ready = (Atomics.load(this.#counters, WRITTEN) - read) | 0;

@@ -30,10 +30,10 @@ export class Doorbell {
   }
 }
 
-/** Whoever else sends something here causes a look for nothing. Returns how to end it. */
+/** Listens for wake-ups, and returns a function that stops listening. Stray datagrams are harmless. */
 export function answerDoorbell(onRing: () => void, onReady: (port: number) => void): () => void {
   const socket = createSocket("udp4");
-  // Without a loopback interface there is no bell, and the caller has another way.
+  // Without a loopback interface the sender falls back to `postMessage`.
   socket.on("error", () => undefined);
   socket.on("message", onRing);
   socket.bind(0, LOOPBACK, () => onReady(socket.address().port));
