@@ -1,3 +1,5 @@
+// The global `performance` would load this on first use, which would delay an early heartbeat.
+import "node:perf_hooks";
 import {
   type MessagePort,
   parentPort,
