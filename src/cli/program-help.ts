@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { createPaint } from "../views/format/paint.ts";
-import { wrapped } from "../views/format/word-wrap.ts";
+import { wordWrap } from "../views/format/word-wrap.ts";
 import { usageError } from "./common/cli-error.ts";
 import type { ProgramHost } from "./common/command-maker.ts";
 import { helpTopics, topicText } from "./common/help-topics.ts";
@@ -30,7 +30,7 @@ export function addHelpCommand(program: Command, { host }: ProgramHost): void {
 
 /** For the end of the program's own help. */
 export function topicList(): string {
-  const lines = wrapped(helpTopics().join(", "), 76).map((line) => `  ${line}`);
+  const lines = wordWrap(helpTopics().join(", "), 76).map((line) => `  ${line}`);
   return `Pages of the manual (paceline help PAGE):\n${lines.join("\n")}`;
 }
 

@@ -8,7 +8,7 @@ import type {
 } from "../model/reports/status-report.ts";
 import { type Incident, type IncidentPhase, incidentsOf } from "./incidents.ts";
 import { type Outage, serviceRecord } from "./outages.ts";
-import { toldOnce } from "./partition-incidents.ts";
+import { withoutMinorityIncidents } from "./partition-incidents.ts";
 
 /** The output of `paceline report --json`. Fields may be added, but never renamed. */
 export interface AvailabilityReport {
@@ -69,7 +69,7 @@ export function availabilityReport(
   told: readonly TimelineEntry[],
   since: WallTime,
 ): AvailabilityReport {
-  const timeline = toldOnce(withOperations(told));
+  const timeline = withoutMinorityIncidents(withOperations(told));
   const first = timeline.length === 0 ? undefined : Math.min(...timeline.map((each) => each.at));
   const from = first === undefined ? null : Math.min(at, Math.max(first, since));
   const incidents = incidentsOf(timeline).filter((each) => (each.to ?? at) > since);

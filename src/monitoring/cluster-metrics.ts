@@ -1,7 +1,7 @@
 import type { NodeState, StatusReport } from "../model/reports/status-report.ts";
 import { isUnknown } from "../model/text/status-words.ts";
 import { counter, gauge, type Metric, sample, single } from "./metric.ts";
-import { healthProblems, type Observed, wholeReport } from "./observed.ts";
+import { clusterWideReport, healthProblems, type Observed } from "./observed.ts";
 import { serviceMetrics } from "./service-metrics.ts";
 
 /**
@@ -10,7 +10,7 @@ import { serviceMetrics } from "./service-metrics.ts";
  */
 export function clusterMetrics(observed: Observed): Metric[] {
   const { report, self, version, ageMs = Number.POSITIVE_INFINITY } = observed;
-  const whole = wholeReport(observed);
+  const whole = clusterWideReport(observed);
   return [
     gauge("info", "The answering daemon.", [sample({ node: self, version }, 1)]),
     gauge(

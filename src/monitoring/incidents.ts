@@ -1,7 +1,7 @@
 import type { WallTime } from "../core/units.ts";
 import type { TimelineEntry } from "../model/reports/control.ts";
 import { onsetOf, type ShownPhase, shownPhase } from "../model/reports/incident-times.ts";
-import { toldOnce } from "./partition-incidents.ts";
+import { withoutMinorityIncidents } from "./partition-incidents.ts";
 
 /** A phase of an incident, from the previous entry to the phase's own entry. */
 export interface IncidentPhase {
@@ -27,7 +27,7 @@ export interface Incident {
 /** The incidents whose first entry is still in the timeline, newest first. */
 export function incidentsOf(timeline: readonly TimelineEntry[]): Incident[] {
   const byId = new Map<string, TimelineEntry[]>();
-  for (const entry of toldOnce(timeline)) {
+  for (const entry of withoutMinorityIncidents(timeline)) {
     if (entry.incident === undefined) continue;
     const entries = byId.get(entry.incident);
     if (entries === undefined) byId.set(entry.incident, [entry]);

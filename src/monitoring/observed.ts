@@ -21,7 +21,7 @@ const STALE_MS: Millis = 30_000;
  * Returns the report if it is fresh and covers the whole cluster. Excludes a node's local view, and
  * a partition that cannot manage resources.
  */
-export function wholeReport({ report, ageMs }: Observed): StatusReport | undefined {
+export function clusterWideReport({ report, ageMs }: Observed): StatusReport | undefined {
   if (report === undefined || report.isOwnView === true) return undefined;
   if (ageMs === undefined || ageMs > STALE_MS) return undefined;
   return report.dc !== null || report.quorum.policy === "ignore" ? report : undefined;
@@ -38,7 +38,7 @@ export function healthProblems(observed: Observed): string[] {
       `no quorum: ${quorum.votes} of ${quorum.expected} votes, ${quorum.needed} needed`,
     );
   } else if (dc === null) problems.push("the cluster has no DC");
-  else if (wholeReport(observed) === undefined) {
+  else if (clusterWideReport(observed) === undefined) {
     const { ageMs } = observed;
     const since = ageMs === undefined ? "yet" : `for ${Math.round(ageMs / 1_000)} s`;
     problems.push(`the DC has not answered ${since}`);

@@ -16,7 +16,7 @@ const ACTIONS = [
 ] as const;
 type PageAction = (typeof ACTIONS)[number];
 
-export interface PageWish {
+export interface PageCommand {
   readonly action: PageAction;
   /** A node, or a resource of the top level. */
   readonly target: string;
@@ -27,7 +27,7 @@ export interface PageWish {
 }
 
 /** Parses a request body; undefined if it is invalid. */
-export function readWish(value: unknown): PageWish | undefined {
+export function readPageCommand(value: unknown): PageCommand | undefined {
   const fields: Fields = isFields(value) ? value : {};
   const { target, node, preview } = fields;
   const action = ACTIONS.find((each) => each === fields["action"]);
@@ -37,7 +37,7 @@ export function readWish(value: unknown): PageWish | undefined {
   return { action, target, ...place, isPreview: preview !== false };
 }
 
-export function wishWords({ action, target, node }: PageWish): string {
+export function pageCommandText({ action, target, node }: PageCommand): string {
   return `${action} ${target}${node === undefined ? "" : ` to ${node}`}`;
 }
 
@@ -50,7 +50,7 @@ const ENDED: Partial<Record<PageAction, readonly OverrideKind[]>> = {
 
 /** Translates a command into a change, or into a failure if there is nothing to change. */
 export function changeFor(
-  { action, target, node }: PageWish,
+  { action, target, node }: PageCommand,
   { overrides, resources }: StatusReport,
   author: string,
 ): ManualChange | ControlFailure {

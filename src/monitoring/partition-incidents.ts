@@ -8,7 +8,9 @@ const NEAR_MS: Millis = 60_000;
  * Both sides of a partition record an incident. Keeps only that of the quorate side, because the
  * other would count resources as down that kept running.
  */
-export function toldOnce(timeline: readonly TimelineEntry[]): readonly TimelineEntry[] {
+export function withoutMinorityIncidents(
+  timeline: readonly TimelineEntry[],
+): readonly TimelineEntry[] {
   const begun = new Map<string, { readonly at: WallTime; readonly by: string | undefined }>();
   for (const { incident, lacksQuorum, at, origin } of timeline) {
     if (incident === undefined || lacksQuorum !== true || begun.has(incident)) continue;

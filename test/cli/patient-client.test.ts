@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { patient } from "../../src/cli/common/retrying-client.ts";
+import { retryingClient } from "../../src/cli/common/retrying-client.ts";
 import { type ControlClient, ControlError } from "../../src/io/control/control-client.ts";
 
 /** Refuses with these codes, one after the other, and then answers. */
@@ -18,11 +18,11 @@ function refusing(...codes: string[]): ControlClient {
 
 test("a change of the coordinator is waited out, any other refusal is told at once", async () => {
   const wish = { method: "override-remove", ids: ["a"] } as const;
-  await expect(patient(refusing("NO_DC", "NO_DC")).request(wish)).resolves.toBe("done");
-  await expect(patient(refusing("NOT_QUORATE")).request(wish)).rejects.toThrow("refused");
+  await expect(retryingClient(refusing("NO_DC", "NO_DC")).request(wish)).resolves.toBe("done");
+  await expect(retryingClient(refusing("NOT_QUORATE")).request(wish)).rejects.toThrow("refused");
 });
 
 test("a fencing is not asked for twice: the coordinator that was lost may have done it", async () => {
   const wish = { method: "fence", node: "a", operation: "reboot" } as never;
-  await expect(patient(refusing("NO_DC")).request(wish)).rejects.toThrow("refused");
+  await expect(retryingClient(refusing("NO_DC")).request(wish)).rejects.toThrow("refused");
 });

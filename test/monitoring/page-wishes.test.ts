@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Override } from "../../src/model/cluster/cib.ts";
-import { changeFor, pageOffers, readWish } from "../../src/monitoring/page-commands.ts";
+import { changeFor, pageOffers, readPageCommand } from "../../src/monitoring/page-commands.ts";
 import { sampleReport, sampleResource } from "./sample-report.ts";
 
 const AUTHOR = "page 10.0.0.9";
@@ -12,7 +12,7 @@ function set(kind: Override["kind"], target: string, node?: string): Override {
 
 /** What is changed for a wish, while that was set by hand before. */
 function changed(fields: object, ...overrides: Override[]): unknown {
-  const wish = readWish({ preview: true, ...fields });
+  const wish = readPageCommand({ preview: true, ...fields });
   return wish && changeFor(wish, sampleReport({ overrides }), AUTHOR);
 }
 
@@ -55,13 +55,13 @@ test.each([
   { action: "standby", target: "n1", node: "n2" },
   { action: "migrate", target: "vip" },
 ])("that is no wish: %o", (wish) => {
-  expect(readWish(wish)).toBeUndefined();
+  expect(readPageCommand(wish)).toBeUndefined();
 });
 
 test("only `preview: false` does something", () => {
   const wish = { action: "standby", target: "n1" };
-  expect(readWish(wish)).toMatchObject({ isPreview: true });
-  expect(readWish({ ...wish, preview: false })).toMatchObject({ isPreview: false });
+  expect(readPageCommand(wish)).toMatchObject({ isPreview: true });
+  expect(readPageCommand({ ...wish, preview: false })).toMatchObject({ isPreview: false });
 });
 
 test("what is on offer fits the things and what was set by hand", () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isWell } from "../../src/cli/common/health-verdict.ts";
+import { verifyHealthy } from "../../src/cli/common/health-verdict.ts";
 import { pageState } from "../../src/daemon/web/page-state.ts";
 import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { summaryOf } from "../../src/monitoring/availability.ts";
@@ -110,7 +110,7 @@ constraints:
   cluster.runFor(40_000);
   const failing = () =>
     ["a", "b", "c", "set", "banned"].filter(
-      (id) => isWell("well", id)(statusOf(cluster)) !== "well",
+      (id) => verifyHealthy("well", id)(statusOf(cluster)) !== "well",
     );
   expect(failing()).toEqual(["banned"]);
   asked(cluster, { method: "ticket", action: "grant", ticket: "site", author: "ann" });

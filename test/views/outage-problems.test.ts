@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isWell } from "../../src/cli/common/health-verdict.ts";
+import { verifyHealthy } from "../../src/cli/common/health-verdict.ts";
 import type { ResourceReport } from "../../src/model/reports/status-report.ts";
 import { findProblems } from "../../src/views/status/problems.ts";
 import { NOW, report, resource, STOPPED } from "../cli/report-fixture.ts";
@@ -48,5 +48,5 @@ test.each([
 ] as const)("a clone whose primary %s is an error, but does not fail --wait", (_, state) => {
   const rows = [resource("db:0", { ...REPLICA, ...state }), resource("db:1", REPLICA)];
   expect(worst(...rows)).toBe("error");
-  expect(isWell("done")(duringTransition(...rows))).toBe("done");
+  expect(verifyHealthy("done")(duringTransition(...rows))).toBe("done");
 });

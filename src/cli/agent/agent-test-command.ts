@@ -23,7 +23,7 @@ import {
   type TrialStep,
 } from "./agent-trial.ts";
 import { type TestedResource, testedResource } from "./tested-resource.ts";
-import { whileLeftAlone } from "./trial-guard.ts";
+import { withResourceInMaintenance } from "./trial-guard.ts";
 
 const HELPERS = fileURLToPath(new URL("../../../agents/helpers", import.meta.url));
 const OCF_ROOT = "/usr/lib/ocf";
@@ -68,7 +68,7 @@ export async function testAgent(
     const tested = await testedResource(context, resource, file);
     const params = { ...tested.params, ...readParams(words) };
     const use = () => tryOut(context, { ...tested, params });
-    return await whileLeftAlone(context, resource, yes, use);
+    return await withResourceInMaintenance(context, resource, yes, use);
   }
   const [given, ...written] = words;
   if (given === undefined || file !== undefined) {

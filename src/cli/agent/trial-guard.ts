@@ -17,7 +17,7 @@ const ALONE: ReadonlySet<string> = new Set(["NO_DAEMON", "NO_RUN_DIR"]);
  * Runs `use` while the resource is in maintenance. Refuses a resource that is active on any node: a
  * stop would interrupt the service, and a second start could damage its data.
  */
-export async function whileLeftAlone<Result>(
+export async function withResourceInMaintenance<Result>(
   context: CliContext,
   id: string,
   yes: boolean,

@@ -2,7 +2,7 @@ import type { WallTime } from "../../core/units.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import type { Paint } from "../../views/format/paint.ts";
 import { usageError } from "./cli-error.ts";
-import { patient } from "./retrying-client.ts";
+import { retryingClient } from "./retrying-client.ts";
 
 /** The process interface of the CLI, which lets tests run it in-process. */
 export interface CliProcess {
@@ -43,7 +43,7 @@ export async function withClient<Result>(
   context: CliContext,
   use: (client: ControlClient) => Promise<Result>,
 ): Promise<Result> {
-  const client = patient(await context.connect());
+  const client = retryingClient(await context.connect());
   try {
     return await use(client);
   } finally {

@@ -1,5 +1,5 @@
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
-import { decides, type Problem } from "../../views/status/problem.ts";
+import { canManageResources, type Problem } from "../../views/status/problem.ts";
 import { findProblems } from "../../views/status/problems.ts";
 import { CliError } from "./cli-error.ts";
 import type { Verify } from "./override-change.ts";
@@ -10,7 +10,7 @@ import { rowsOf } from "./report-names.ts";
  * gone. `target` limits this to one resource, group or clone. The error lists each problem with its
  * remedy.
  */
-export function isWell(words: string, target?: string): Verify {
+export function verifyHealthy(words: string, target?: string): Verify {
   return (report) => {
     const wrong = notWell(report, target);
     const [first, ...others] = wrong;
@@ -28,10 +28,10 @@ export function isWell(words: string, target?: string): Verify {
 }
 
 /** Extends `verify` by a check that the target is healthy. */
-export function andWell(target: string, verify: Verify): Verify {
+export function andVerifyHealthy(target: string, verify: Verify): Verify {
   return (report) => {
     const verdict = verify(report);
-    return typeof verdict === "string" ? isWell(verdict, target)(report) : verdict;
+    return typeof verdict === "string" ? verifyHealthy(verdict, target)(report) : verdict;
   };
 }
 
@@ -39,7 +39,8 @@ function notWell(report: StatusReport, target: string | undefined): readonly Pro
   const problems = findProblems(report);
   const errors = problems.filter(({ severity, isExpected }) => severity === "error" && !isExpected);
   // Without a DC, report that cause instead of each stopped resource.
-  if (!decides(report)) return errors.filter(({ rows }) => rows === undefined).slice(0, 1);
+  if (!canManageResources(report))
+    return errors.filter(({ rows }) => rows === undefined).slice(0, 1);
   const meant = new Set(target === undefined ? report.resources : rowsOf(report, target));
   const isAbout = ({ rows = [] }: Problem) => rows.some((row) => meant.has(row));
   // `status` only warns about a resource that is deliberately left running, but it still differs

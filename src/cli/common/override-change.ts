@@ -12,7 +12,7 @@ import { type OverrideOptions, waitMs } from "./program-options.ts";
 import { settleAndVerify } from "./settle.ts";
 
 /** The override that a command wants to set. */
-export interface Wish {
+export interface OverrideSpec {
   readonly kind: OverrideKind;
   readonly target: string;
   readonly node?: string;
@@ -29,7 +29,7 @@ const NOTHING_TO_VERIFY: Verify = () => "nothing is left to do";
 
 export function overrideFor(
   context: Pick<CliContext, "env" | "now">,
-  { kind, target, node, role }: Wish,
+  { kind, target, node, role }: OverrideSpec,
   options: Pick<OverrideOptions, "reason" | "expires">,
 ): Omit<Override, "at"> {
   return {
@@ -48,12 +48,12 @@ export function overrideFor(
 export async function setOverride(
   context: CliContext,
   client: ControlClient,
-  wish: Wish,
+  spec: OverrideSpec,
   options: OverrideOptions,
   verify: Verify = NOTHING_TO_VERIFY,
 ): Promise<ExitCode> {
-  const { kind } = wish;
-  const override = overrideFor(context, wish, options);
+  const { kind } = spec;
+  const override = overrideFor(context, spec, options);
   const result = await client.request({ method: "override-set", override });
   if (!context.json) {
     const until =

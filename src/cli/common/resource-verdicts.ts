@@ -2,7 +2,7 @@ import type { ResourceReport, StatusReport } from "../../model/reports/status-re
 import { blockedText } from "../../views/status/resource-problems.ts";
 import { stoppedText } from "../../views/status/stopped-problems.ts";
 import { CliError } from "./cli-error.ts";
-import { andWell, isWell } from "./health-verdict.ts";
+import { andVerifyHealthy, verifyHealthy } from "./health-verdict.ts";
 import type { Verify } from "./override-change.ts";
 import { activeNodes, rowsOf } from "./report-names.ts";
 
@@ -11,8 +11,8 @@ import { activeNodes, rowsOf } from "./report-names.ts";
  * effect.
  */
 
-export function isOn(target: string, node: string, role?: string): Verify {
-  return andWell(target, (report) => {
+export function verifyOnNode(target: string, node: string, role?: string): Verify {
+  return andVerifyHealthy(target, (report) => {
     const nodes = activeNodes(rowsOf(report, target), role);
     if (nodes.length === 1 && nodes[0] === node) return `${target} is on ${node}`;
     const where = nodes.length === 0 ? "nowhere" : `on ${nodes.join(", ")}`;
@@ -20,8 +20,8 @@ export function isOn(target: string, node: string, role?: string): Verify {
   });
 }
 
-export function isOff(target: string, node: string, role?: string): Verify {
-  return andWell(target, (report) => {
+export function verifyOffNode(target: string, node: string, role?: string): Verify {
+  return andVerifyHealthy(target, (report) => {
     const nodes = activeNodes(rowsOf(report, target), role);
     if (nodes.includes(node)) return failed(report, target, `${target} is still on ${node}`);
     if (nodes.length === 0) {
@@ -31,7 +31,7 @@ export function isOff(target: string, node: string, role?: string): Verify {
   });
 }
 
-export function isStopped(target: string): Verify {
+export function verifyStopped(target: string): Verify {
   return (report) => {
     const nodes = activeNodes(rowsOf(report, target));
     if (nodes.length === 0) return `${target} is stopped`;
@@ -39,8 +39,8 @@ export function isStopped(target: string): Verify {
   };
 }
 
-export function isStarted(target: string): Verify {
-  return andWell(target, (report) => {
+export function verifyStarted(target: string): Verify {
+  return andVerifyHealthy(target, (report) => {
     const rows = rowsOf(report, target);
     const nodes = activeNodes(rows);
     // Some instances of a clone may stay stopped, but every member of a group must run.
@@ -51,8 +51,8 @@ export function isStarted(target: string): Verify {
   });
 }
 
-export function isFine(target: string | undefined): Verify {
-  return isWell(target === undefined ? "no failures" : `${target} is fine`, target);
+export function verifyNoFailures(target: string | undefined): Verify {
+  return verifyHealthy(target === undefined ? "no failures" : `${target} is fine`, target);
 }
 
 function unmanagedReason({ id, managed }: ResourceReport): string | null {
@@ -71,7 +71,7 @@ function failed(report: StatusReport, target: string, message: string, explain =
 }
 
 /** Verifies that no managed resource runs on the node. */
-export function isEmpty(node: string): Verify {
+export function verifyNodeEmpty(node: string): Verify {
   return (report) => {
     const left = report.resources.filter((each) => each.managed && each.nodes.includes(node));
     if (left.length === 0) return `nothing runs on ${node}`;

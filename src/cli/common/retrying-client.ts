@@ -12,7 +12,7 @@ const AGAIN_MS = 200;
 const REPEATABLE: ReadonlySet<string> = new Set(["override-set", "override-remove", "cleanup"]);
 
 /** Wraps a client so that it retries idempotent requests while there is no DC. */
-export function patient(client: ControlClient): ControlClient {
+export function retryingClient(client: ControlClient): ControlClient {
   return {
     closed: client.closed,
     close: () => client.close(),

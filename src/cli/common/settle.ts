@@ -11,7 +11,7 @@ import { CliError, shownError } from "./cli-error.ts";
 const ANSWER_MARGIN_MS = 5_000;
 
 /** These errors occur while the DC changes, which the awaited change itself often causes. */
-const PASSING: ReadonlySet<string> = new Set(["NO_DC", "NOT_QUORATE"]);
+const TRANSIENT_CODES: ReadonlySet<string> = new Set(["NO_DC", "NOT_QUORATE"]);
 const RETRY_MS = 200;
 
 /**
@@ -31,7 +31,7 @@ export async function settle(client: ControlClient, timeoutMs: Millis): Promise<
       const { code } = shownError(error);
       leftMs -= performance.now() - started + RETRY_MS;
       const over = code === "TIMED_OUT" || code === "NO_ANSWER" || leftMs <= 0;
-      if (!over && !PASSING.has(code)) throw error;
+      if (!over && !TRANSIENT_CODES.has(code)) throw error;
       if (over) throw await notSettled(client, timeoutMs);
       await sleep(RETRY_MS);
     }
@@ -62,7 +62,7 @@ const CALM_MS: Millis = 10_000;
  * Like `settle`, but keeps waiting while a resource may be about to fail again. A service that
  * crashes every three seconds looks settled between crashes.
  */
-export async function settleCalmly(
+export async function settleUntilStable(
   client: ControlClient,
   timeoutMs: Millis,
 ): Promise<StatusReport> {
@@ -72,7 +72,7 @@ export async function settleCalmly(
     const report = await settle(client, leftMs);
     const passedMs = performance.now() - started;
     since ??= report.at - passedMs;
-    if (timeoutMs - passedMs < 2 * CALM_CHECK_MS || !isShaky(report, since)) return report;
+    if (timeoutMs - passedMs < 2 * CALM_CHECK_MS || !hasRecentFailure(report, since)) return report;
     await sleep(CALM_CHECK_MS);
   }
 }
@@ -83,7 +83,7 @@ const CALM_CHECK_MS: Millis = 1_000;
  * Whether a running resource failed recently. A flapping resource that has failed again since the
  * wait began is not waited for.
  */
-function isShaky({ resources, failures, at }: StatusReport, since: WallTime): boolean {
+function hasRecentFailure({ resources, failures, at }: StatusReport, since: WallTime): boolean {
   return resources.some(({ id, nodes, blocked, trouble }) => {
     if (nodes.length === 0 || blocked !== null) return false;
     if (trouble?.code === "FLAPPING") return trouble.last < since;
@@ -102,7 +102,7 @@ export async function settleAndVerify(
   verify: (report: StatusReport) => CliError | string,
 ): Promise<StatusReport> {
   const started = context.now();
-  const report = await settleCalmly(client, timeoutMs);
+  const report = await settleUntilStable(client, timeoutMs);
   const verdict = verify(report);
   if (verdict instanceof CliError) throw verdict;
   if (!context.json) {

@@ -21,7 +21,7 @@ import {
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { type CheckedSource, readDefinition } from "../common/definition-source.ts";
-import { isWell } from "../common/health-verdict.ts";
+import { verifyHealthy } from "../common/health-verdict.ts";
 import { type WaitOptions, waitMs, type YesOptions } from "../common/program-options.ts";
 import { settleAndVerify } from "../common/settle.ts";
 import { checkWithAgents } from "./agent-checks.ts";
@@ -236,7 +236,7 @@ async function carryOut(
     const timeoutMs = waitMs(options);
     if (timeoutMs !== undefined) {
       const words = "everything that should run is running, and what was removed is gone";
-      await settleAndVerify(context, client, timeoutMs, isWell(words));
+      await settleAndVerify(context, client, timeoutMs, verifyHealthy(words));
     }
     return EXIT.ok;
   });

@@ -93,7 +93,7 @@ async function prepare(
   const drill = drillOf(report, name);
   requireFeature(report, report.dc ?? "", hard ? "drill" : "what-if");
   if (!hard) {
-    const override = overrideFor(context, drill.wish, {});
+    const override = overrideFor(context, drill.spec, {});
     const { changes } = await client.request({ method: "what-if", override });
     refuseOutage(report, drill, changes);
     return { drill, changes, moves: cleanMoves(context, client, drill) };

@@ -27,7 +27,7 @@ const ANSWER_MS: Millis = 30_000;
 const TIMELINE_LIMIT = 500;
 
 /** Performs a move and measures it with the probes and the cluster's timeline. */
-export async function measured(
+export async function measureLeg(
   { client, probes }: Observers,
   interruption: Interruption,
   move: () => Promise<void>,

@@ -6,13 +6,13 @@ import type { StatusReport } from "../../model/reports/status-report.ts";
 import { overrideRemoval, overrideText } from "../../views/status/failures-and-overrides.ts";
 import { type CliContext, withClient } from "../common/cli-context.ts";
 import { CliError, shownError } from "../common/cli-error.ts";
-import { overrideFor, type Wish } from "../common/override-change.ts";
+import { type OverrideSpec, overrideFor } from "../common/override-change.ts";
 import { activeNodes, rowsOf } from "../common/report-names.ts";
 import { settle } from "../common/settle.ts";
 import type { Drill, Placed } from "./drill-target.ts";
 
 /** A drill's overrides expire after this time, in case the command is killed. */
-export const HELD_MS: Millis = 1_800_000;
+export const OVERRIDE_LIFETIME_MS: Millis = 1_800_000;
 
 /** Long enough for a slow database to stop. */
 export const SETTLE_MS: Millis = 600_000;
@@ -21,8 +21,11 @@ const INSIST_MS: Millis = 30_000;
 const AGAIN_MS: Millis = 500;
 
 /** Removes the drill's override, and moves back the resources that stickiness keeps away. */
-export async function putBack(context: CliContext, { wish, placed }: Drill): Promise<void> {
-  await takeBack(context, [wish]);
+export async function restorePlacement(
+  context: CliContext,
+  { spec, placed }: Drill,
+): Promise<void> {
+  await removeWithRetries(context, [spec]);
   const strays = await withClient(context, async (client) => {
     return straysOf(await settle(client, SETTLE_MS), placed);
   });
@@ -33,7 +36,7 @@ export async function putBack(context: CliContext, { wish, placed }: Drill): Pro
       for (const each of returns) await set(context, client, each);
       await settle(client, SETTLE_MS);
     } finally {
-      await takeBack(context, returns);
+      await removeWithRetries(context, returns);
     }
     return await settle(client, SETTLE_MS);
   });
@@ -50,14 +53,20 @@ function straysOf(report: StatusReport, placed: readonly Placed[]): Placed[] {
   );
 }
 
-async function set(context: CliContext, client: ControlClient, wish: Wish): Promise<void> {
-  const override = overrideFor(context, wish, { reason: "drill: back", expires: HELD_MS });
+async function set(context: CliContext, client: ControlClient, spec: OverrideSpec): Promise<void> {
+  const override = overrideFor(context, spec, {
+    reason: "drill: back",
+    expires: OVERRIDE_LIFETIME_MS,
+  });
   await client.request({ method: "override-set", override });
 }
 
 /** Uses a new connection, because a broken connection may be why the drill failed. */
-async function takeBack(context: CliContext, wishes: readonly Wish[]): Promise<void> {
-  const overrides = wishes.map((wish) => ({ ...overrideFor(context, wish, {}), at: 0 }));
+async function removeWithRetries(
+  context: CliContext,
+  specs: readonly OverrideSpec[],
+): Promise<void> {
+  const overrides = specs.map((spec) => ({ ...overrideFor(context, spec, {}), at: 0 }));
   const ids = overrides.map(({ id }) => id);
   for (const started = performance.now(); ; await sleep(AGAIN_MS)) {
     try {
@@ -68,7 +77,7 @@ async function takeBack(context: CliContext, wishes: readonly Wish[]): Promise<v
       const what = overrides.map(overrideText).join(", ");
       const message = `not moved back (${shownError(error).message}): ${what}`;
       const commands = [...new Set(overrides.map((each) => overrideRemoval(each)))].join("; ");
-      const hint = `${commands}; otherwise it ends by itself in ${spanText(HELD_MS)}`;
+      const hint = `${commands}; otherwise it ends by itself in ${spanText(OVERRIDE_LIFETIME_MS)}`;
       throw new CliError("NOT_PUT_BACK", message, hint);
     }
   }

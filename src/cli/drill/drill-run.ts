@@ -5,7 +5,7 @@ import type { DrillLeg } from "../../views/reports/drill-view.ts";
 import { authorOf, type CliContext, withClient } from "../common/cli-context.ts";
 import { shownError } from "../common/cli-error.ts";
 import { Interruption } from "../common/interruption.ts";
-import { measured, type Observers } from "./drill-leg.ts";
+import { measureLeg, type Observers } from "./drill-leg.ts";
 
 export interface DrillLegs {
   readonly away: DrillLeg;
@@ -27,14 +27,14 @@ export async function runDrill(
 ): Promise<DrillLegs> {
   const interruption = new Interruption();
   try {
-    const away = await measured(observers, interruption, () => moves.away(interruption)).catch(
+    const away = await measureLeg(observers, interruption, () => moves.away(interruption)).catch(
       async (error: unknown) => {
         await moves.back();
         context.err("the drill was ended, and everything is where it was\n");
         throw error;
       },
     );
-    return { away, back: await measured(observers, interruption, () => moves.back()) };
+    return { away, back: await measureLeg(observers, interruption, () => moves.back()) };
   } finally {
     interruption.end();
   }

@@ -2,10 +2,10 @@ import type { SummaryRow } from "../../model/reports/plan.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { findProblems } from "../../views/status/problems.ts";
 import { CliError } from "../common/cli-error.ts";
-import { isWell } from "../common/health-verdict.ts";
-import type { Verify, Wish } from "../common/override-change.ts";
+import { verifyHealthy } from "../common/health-verdict.ts";
+import type { OverrideSpec, Verify } from "../common/override-change.ts";
 import { activeNodes, knownRows, rowsOf } from "../common/report-names.ts";
-import { isEmpty, isOff } from "../common/resource-verdicts.ts";
+import { verifyNodeEmpty, verifyOffNode } from "../common/resource-verdicts.ts";
 
 /** A resource's placement before the drill, which is restored afterwards. */
 export interface Placed {
@@ -20,7 +20,7 @@ export interface Drill {
   /** The node that the resources move away from. */
   readonly node: string;
   /** The override that causes the move. */
-  readonly wish: Wish;
+  readonly spec: OverrideSpec;
   readonly placed: readonly Placed[];
   readonly verify: Verify;
 }
@@ -53,11 +53,11 @@ function drillOfNode(report: StatusReport, node: string): Drill {
     throw new CliError("NOT_ACTIVE", `nothing runs on ${node}: there is nothing to drill`);
   }
   const verify: Verify = (after) => {
-    const verdict = isEmpty(node)(after);
-    return typeof verdict === "string" ? isWell(verdict)(after) : verdict;
+    const verdict = verifyNodeEmpty(node)(after);
+    return typeof verdict === "string" ? verifyHealthy(verdict)(after) : verdict;
   };
-  const wish = { kind: "standby", target: node } as const;
-  return { name: node, node, wish, placed: placedIn(report), verify };
+  const spec = { kind: "standby", target: node } as const;
+  return { name: node, node, spec, placed: placedIn(report), verify };
 }
 
 /** A member of a group or clone selects the whole, which is the unit of failover. */
@@ -78,9 +78,9 @@ function drillOfResource(
     const message = `${target} runs on several nodes at once`;
     throw new CliError("SEVERAL", message, `drill one of them: paceline drill ${node}`);
   }
-  const wish = { kind: "ban", target, node, ...role } as const;
-  const verify = isOff(target, node, role.role);
-  return { name: target, node, wish, placed: placedIn(report), verify };
+  const spec = { kind: "ban", target, node, ...role } as const;
+  const verify = verifyOffNode(target, node, role.role);
+  return { name: target, node, spec, placed: placedIn(report), verify };
 }
 
 /**

@@ -7,7 +7,7 @@ import type { StatusReport } from "../../model/reports/status-report.ts";
 import { authorOf, type CliContext, withClient } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { settle } from "../common/settle.ts";
-import { putBack, SETTLE_MS } from "./drill-return.ts";
+import { restorePlacement, SETTLE_MS } from "./drill-return.ts";
 import type { DrillMoves } from "./drill-run.ts";
 import type { Drill } from "./drill-target.ts";
 
@@ -67,7 +67,7 @@ export function hardMoves(
     back: async () => {
       const isBack = (report: StatusReport): boolean => isOnline(report, node);
       await until(context, isBack, cutOff.forMs + RETURN_MS, `${node} did not rejoin the cluster`);
-      await putBack(context, drill);
+      await restorePlacement(context, drill);
     },
   };
 }

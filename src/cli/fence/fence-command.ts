@@ -200,8 +200,8 @@ async function ask(
   const author = authorOf(context);
   const report = await withClient(context, async (client) => {
     knownNode(await client.request({ method: "status" }), target);
-    const wish = { method: "fence", action, target, author } as const;
-    return await client.request(wish, { timeoutMs: FENCE_TIMEOUT_MS });
+    const request = { method: "fence", action, target, author } as const;
+    return await client.request(request, { timeoutMs: FENCE_TIMEOUT_MS });
   });
   if (context.json) printJson(context, report);
   const detail = report.detail === undefined ? "" : `: ${plain(report.detail)}`;

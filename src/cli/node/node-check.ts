@@ -202,8 +202,8 @@ async function tryOne(
   { node, link, address }: Pick<CheckedLink, "node" | "link" | "address">,
 ): Promise<Result> {
   const trial = await tryLink({ config, keys, peer: node, link });
-  const isDumb = trial.small.heard === undefined && trial.small.error === undefined;
-  const there = isDumb ? await isThere(address) : undefined;
+  const isUnanswered = trial.small.heard === undefined && trial.small.error === undefined;
+  const there = isUnanswered ? await isThere(address) : undefined;
   const [taken] = takenForOwn(ownInterfaces(), new Map([[node, [address]]]));
   const checked = {
     ...{ node, link, address, port: config.port + link, trial, isThere: there },

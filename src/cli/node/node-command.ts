@@ -18,7 +18,7 @@ import {
 } from "../common/override-change.ts";
 import type { OverrideOptions, YesOptions } from "../common/program-options.ts";
 import { knownNode } from "../common/report-names.ts";
-import { isEmpty } from "../common/resource-verdicts.ts";
+import { verifyNodeEmpty } from "../common/resource-verdicts.ts";
 
 /** A drain waits as long as slow databases need to stop. */
 const DRAIN_WAIT_MS = 600_000;
@@ -28,7 +28,7 @@ export async function standbyNode(
   name: string | undefined,
   options: OverrideOptions,
 ): Promise<ExitCode> {
-  return await setForNode(context, "standby", name, options, isEmpty);
+  return await setForNode(context, "standby", name, options, verifyNodeEmpty);
 }
 
 export async function drainNode(
@@ -37,7 +37,7 @@ export async function drainNode(
   options: OverrideOptions,
 ): Promise<ExitCode> {
   const drain = { reason: "drain", ...options, wait: options.wait ?? DRAIN_WAIT_MS };
-  return await setForNode(context, "standby", name, drain, isEmpty);
+  return await setForNode(context, "standby", name, drain, verifyNodeEmpty);
 }
 
 export async function maintainNode(
@@ -53,7 +53,7 @@ export async function onlineNode(
   name: string | undefined,
   options: OverrideOptions,
 ): Promise<ExitCode> {
-  return await takeBack(context, "standby", name, options);
+  return await removeForNode(context, "standby", name, options);
 }
 
 export async function readyNode(
@@ -61,7 +61,7 @@ export async function readyNode(
   name: string | undefined,
   options: OverrideOptions,
 ): Promise<ExitCode> {
-  return await takeBack(context, "maintenance", name, options);
+  return await removeForNode(context, "maintenance", name, options);
 }
 
 /** `paceline node recover`. */
@@ -94,7 +94,7 @@ async function setForNode(
   });
 }
 
-async function takeBack(
+async function removeForNode(
   context: CliContext,
   kind: OverrideKind,
   name: string | undefined,

@@ -6,7 +6,7 @@ import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { waitMs } from "../common/program-options.ts";
 import { knownNode, knownRows, requireFeature } from "../common/report-names.ts";
-import { isStarted } from "../common/resource-verdicts.ts";
+import { verifyStarted } from "../common/resource-verdicts.ts";
 import { settle } from "../common/settle.ts";
 import type { PlaceOptions } from "./resource-command.ts";
 
@@ -33,7 +33,7 @@ export async function failResource(
     const timeoutMs = waitMs(options);
     if (timeoutMs !== undefined) {
       // An injected failure does not recur, so there is no need to wait for stability.
-      const verdict = isStarted(resource)(await settle(client, timeoutMs));
+      const verdict = verifyStarted(resource)(await settle(client, timeoutMs));
       if (verdict instanceof CliError) throw verdict;
       if (!context.json) context.out(`${context.paint("green", "settled")}: ${verdict}\n`);
     }

@@ -5,7 +5,7 @@ import type { StatusReport } from "../../model/reports/status-report.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
-import { isWell } from "../common/health-verdict.ts";
+import { verifyHealthy } from "../common/health-verdict.ts";
 import {
   currentStatus,
   nothingToDo,
@@ -14,7 +14,13 @@ import {
 } from "../common/override-change.ts";
 import { type OverrideOptions, waitMs } from "../common/program-options.ts";
 import { activeNodes, knownNode, knownRows, rowsOf } from "../common/report-names.ts";
-import { isFine, isOff, isOn, isStarted, isStopped } from "../common/resource-verdicts.ts";
+import {
+  verifyNoFailures,
+  verifyOffNode,
+  verifyOnNode,
+  verifyStarted,
+  verifyStopped,
+} from "../common/resource-verdicts.ts";
 import { settleAndVerify } from "../common/settle.ts";
 
 export interface PlaceOptions extends OverrideOptions {
@@ -41,8 +47,8 @@ export async function migrate(
     const to = knownNode(report, node);
     const role = roleOf(options);
     await dropContradiction(context, client, report, { kind: "ban", target, node: to });
-    const wish = { kind: "migrate", target, node: to, ...role } as const;
-    return await setOverride(context, client, wish, options, isOn(target, to, role.role));
+    const spec = { kind: "migrate", target, node: to, ...role } as const;
+    return await setOverride(context, client, spec, options, verifyOnNode(target, to, role.role));
   });
 }
 
@@ -59,8 +65,14 @@ export async function ban(
     const from =
       node === undefined ? theNode(target, activeNodes(rows, role.role)) : knownNode(report, node);
     await dropContradiction(context, client, report, { kind: "migrate", target, node: from });
-    const wish = { kind: "ban", target, node: from, ...role } as const;
-    return await setOverride(context, client, wish, options, isOff(target, from, role.role));
+    const spec = { kind: "ban", target, node: from, ...role } as const;
+    return await setOverride(
+      context,
+      client,
+      spec,
+      options,
+      verifyOffNode(target, from, role.role),
+    );
   });
 }
 
@@ -74,7 +86,7 @@ export async function clear(context: CliContext, id: Id, options: PlaceOptions):
         (options.node === undefined || each.node === options.node),
     );
     if (found.length > 0) {
-      const verify = isWell("nothing is left to do", id);
+      const verify = verifyHealthy("nothing is left to do", id);
       return await removeOverrides(context, client, found, options, verify);
     }
     knownRows(report, id ?? "");
@@ -99,8 +111,8 @@ export async function stop(
     if (started.length > 0) {
       await client.request({ method: "override-remove", ids: started.map((each) => each.id) });
     }
-    const wish = { kind: "stop", target } as const;
-    return await setOverride(context, client, wish, options, isStopped(target));
+    const spec = { kind: "stop", target } as const;
+    return await setOverride(context, client, spec, options, verifyStopped(target));
   });
 }
 
@@ -120,7 +132,7 @@ export async function start(
       return await removeOverrides(context, client, own, {});
     }
     const rows = knownRows(report, target);
-    const verify = isStarted(target);
+    const verify = verifyStarted(target);
     if (own.length > 0) return await removeOverrides(context, client, own, options, verify);
     const above = stops.find((each) =>
       rows.every((row) => [row.group, row.clone].includes(each.target)),
@@ -155,10 +167,10 @@ export async function restart(
     }
     const stopOptions = { reason: "restart", expires: timeoutMs * 2, wait: timeoutMs };
     const quiet = { ...context, json: false, out: () => undefined };
-    const wish = { kind: "stop", target } as const;
+    const spec = { kind: "stop", target } as const;
     const stopId = overrideId("stop", target, undefined);
     try {
-      await setOverride(quiet, client, wish, stopOptions, isStopped(target));
+      await setOverride(quiet, client, spec, stopOptions, verifyStopped(target));
     } catch (error) {
       // The resource is meant to run, so a stop that failed now must not take effect later.
       await client.request({ method: "override-remove", ids: [stopId] }).catch(() => {
@@ -171,7 +183,7 @@ export async function restart(
     const now = await client.request({ method: "status" });
     const own = now.overrides.filter((each) => each.id === stopId);
     const startOptions = { wait: timeoutMs };
-    return await removeOverrides(context, client, own, startOptions, isStarted(target));
+    return await removeOverrides(context, client, own, startOptions, verifyStarted(target));
   });
 }
 
@@ -204,7 +216,7 @@ export async function manage(
       (each) => each.target === id && (each.kind === "unmanage" || each.kind === "maintenance"),
     );
     if (found.length > 0) {
-      const verify = isWell("nothing is left to do", id);
+      const verify = verifyHealthy("nothing is left to do", id);
       return await removeOverrides(context, client, found, options, verify);
     }
     const rows = knownRows(report, id ?? "");
@@ -240,7 +252,7 @@ export async function cleanup(
     }
     const timeoutMs = waitMs(options);
     if (timeoutMs !== undefined) {
-      await settleAndVerify(context, client, timeoutMs, isFine(id));
+      await settleAndVerify(context, client, timeoutMs, verifyNoFailures(id));
     }
     if (context.json) printJson(context, { ...result, settled: timeoutMs !== undefined });
     return EXIT.ok;

@@ -8,9 +8,9 @@ import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { DEFAULT_DEFINITION, readDefinition } from "../common/definition-source.ts";
 import type { YesOptions } from "../common/program-options.ts";
 import { bootDiagnostics } from "../config/boot-checks.ts";
-import { carryOutStep, type StepResult } from "./install-files.ts";
+import { applyStep, type StepResult } from "./install-files.ts";
 import { type InstallRole, installSteps, packageRoot, type Step } from "./install-steps.ts";
-import { carryOutTree } from "./install-tree.ts";
+import { applyTree } from "./install-tree.ts";
 import { hasSystemd, systemctl } from "./service-manager.ts";
 
 export interface InstallOptions extends YesOptions {
@@ -61,7 +61,7 @@ async function showBootServices(context: CliContext, root: string): Promise<void
 function carryOut(steps: readonly Step[], root: string, dryRun: boolean): StepResult[] {
   return asRoot("install", () =>
     steps.flatMap((step) =>
-      step.kind === "tree" ? carryOutTree(step, root, dryRun) : [carryOutStep(step, root, dryRun)],
+      step.kind === "tree" ? applyTree(step, root, dryRun) : [applyStep(step, root, dryRun)],
     ),
   );
 }

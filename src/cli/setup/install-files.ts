@@ -42,7 +42,7 @@ export interface StepResult {
 }
 
 /** Applies one step below `root`. A dry run only returns the outcome. */
-export function carryOutStep(step: InstallStep, root: string, dryRun: boolean): StepResult {
+export function applyStep(step: InstallStep, root: string, dryRun: boolean): StepResult {
   const at = join(root, step.path);
   switch (step.kind) {
     case "directory":

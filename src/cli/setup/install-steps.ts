@@ -7,7 +7,7 @@ import { CliError } from "../common/cli-error.ts";
 import { bashCompletion } from "./completion-script.ts";
 import type { InstallStep } from "./install-files.ts";
 import { type FileStep, isReleaseOf, type TreeStep } from "./install-tree.ts";
-import { launcherText, type ProgramName, startOf, unitText } from "./launch-command.ts";
+import { launchCommand, launcherText, type ProgramName, unitText } from "./launch-command.ts";
 
 /** Where Pacemaker and paceline look for OCF agents: resource.d/PROVIDER/TYPE. */
 export const AGENT_DIR = "/usr/lib/ocf/resource.d/paceline";
@@ -153,7 +153,7 @@ function commandStep(
 ): InstallStep {
   return home.includes("/node_modules/")
     ? { kind: "link", path, target: `${home}/dist/${program}/main.js` }
-    : { kind: "launcher", path, text: launcherText(startOf(program, source, home)) };
+    : { kind: "launcher", path, text: launcherText(launchCommand(program, source, home)) };
 }
 
 function unitStep(source: string, home: string, prefix: string, unit: string): InstallStep {

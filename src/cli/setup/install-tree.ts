@@ -9,7 +9,7 @@ import {
   symlinkSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { carryOutStep, type InstallStep, type StepResult } from "./install-files.ts";
+import { applyStep, type InstallStep, type StepResult } from "./install-files.ts";
 
 export type FileStep = Extract<InstallStep, { kind: "file" }>;
 
@@ -31,26 +31,26 @@ const KEPT = 2;
  * directory once that is complete. Node.js loads modules by their real path, so no process mixes
  * files of two releases.
  */
-export function carryOutTree(
+export function applyTree(
   { path: home, files }: TreeStep,
   root: string,
   dryRun: boolean,
 ): StepResult[] {
-  const results = files.map((step) => carryOutStep(step, root, true));
+  const results = files.map((step) => applyStep(step, root, true));
   const isRight = results.every(({ outcome }) => outcome === "unchanged");
   if (dryRun || isRight) return results;
   const link = join(root, home);
   const name = `${basename(home)}-${digestOf(files)}`;
   for (const step of files) {
     const path = join(dirname(home), name, step.path.slice(home.length));
-    carryOutStep({ ...step, path }, root, false);
+    applyStep({ ...step, path }, root, false);
   }
   pointTo(link, name);
   removeEarlier(link, name);
   return results;
 }
 
-/** Whether a directory is one that `carryOutTree` made for `home`. */
+/** Whether a directory is one that `applyTree` made for `home`. */
 export function isReleaseOf(home: string, directory: string): boolean {
   const start = `${basename(home)}-`;
   const name = basename(directory);

@@ -8,7 +8,7 @@ export type ProgramName = "cli" | "daemon";
  * The command line that starts a program in `home`: interpreter, flags and entry file. It names the
  * current interpreter, because a service's PATH may lead to a different Node.js or to none (nvm).
  */
-export function startOf(
+export function launchCommand(
   program: ProgramName,
   source: string,
   home: string,
@@ -44,7 +44,7 @@ export function unitText(
   interpreter: string = interpreterOf(source, home),
 ): string {
   return text
-    .replaceAll("/usr/local/bin/pacelined", startOf("daemon", source, home, interpreter))
-    .replaceAll("/usr/local/bin/paceline", startOf("cli", source, home, interpreter))
+    .replaceAll("/usr/local/bin/pacelined", launchCommand("daemon", source, home, interpreter))
+    .replaceAll("/usr/local/bin/paceline", launchCommand("cli", source, home, interpreter))
     .replaceAll("/usr/local/lib/paceline/", `${home}/`);
 }

@@ -28,7 +28,7 @@ export interface UninstallOptions extends YesOptions {
 const UNITS = [...NODE_UNITS, "paceline-arbiter.service"] as const;
 
 /** Configuration and state, which only --purge removes. */
-const PRECIOUS = [CONFIG_DIR, "/var/lib/paceline", "/var/lib/paceline-arbiter"];
+const USER_DATA = [CONFIG_DIR, "/var/lib/paceline", "/var/lib/paceline-arbiter"];
 
 /** `paceline uninstall`: stops the service and removes the files of `paceline install`. */
 export async function uninstallCommand(
@@ -38,7 +38,7 @@ export async function uninstallCommand(
   refuseForPackage("apt remove paceline, or dnf remove paceline");
   const { root = "/", prefix = "/usr/local", dryRun = false, purge = false } = options;
   const isThisMachine = options.root === undefined && hasSystemd();
-  const paths = [...installedPaths(root, prefix), ...(purge ? PRECIOUS : [])].filter(
+  const paths = [...installedPaths(root, prefix), ...(purge ? USER_DATA : [])].filter(
     (path) => lstatSync(join(root, path), { throwIfNoEntry: false }) !== undefined,
   );
   if (!dryRun) {
@@ -49,7 +49,7 @@ export async function uninstallCommand(
     });
     if (isThisMachine) await systemctl("daemon-reload");
   }
-  const kept = purge ? [] : PRECIOUS.filter((path) => existsSync(join(root, path)));
+  const kept = purge ? [] : USER_DATA.filter((path) => existsSync(join(root, path)));
   if (context.json) printJson(context, { dryRun, removed: paths, kept });
   else showRemoved(context, paths, kept, dryRun);
   return EXIT.ok;

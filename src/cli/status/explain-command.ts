@@ -1,5 +1,5 @@
 import { explainView } from "../../views/explain/explain-view.ts";
-import { serviceCalled, serviceExplanation } from "../../views/explain/service-explanation.ts";
+import { findService, serviceExplanation } from "../../views/explain/service-explanation.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
@@ -39,7 +39,7 @@ async function explainLive(
     const status = await client.request({ method: "status" });
     const only = node === undefined ? {} : { node: knownNode(status, node) };
     const isResource = rowsOf(status, resource).length > 0;
-    const service = isResource ? undefined : serviceCalled(status, resource);
+    const service = isResource ? undefined : findService(status, resource);
     const report = await client
       .request({ method: "explain", resource: service?.resource ?? resource, ...only })
       .catch((error: unknown) => {

@@ -42,7 +42,7 @@ export async function changeTicket(
   return await withClient(context, async (client) => {
     const request = { method: "ticket", action, ticket, author: authorOf(context) } as const;
     const plan = await client.request({ ...request, dryRun: true });
-    if (!plan.unchanged && !(await isMeant(context, action, plan, options))) {
+    if (!plan.unchanged && !(await confirmChange(context, action, plan, options))) {
       context.err("nothing was changed\n");
       return EXIT.failed;
     }
@@ -60,7 +60,7 @@ export async function changeTicket(
 }
 
 /** A cluster cannot see which tickets other sites hold, so the operator has to confirm it. */
-async function isMeant(
+async function confirmChange(
   context: CliContext,
   action: TicketAction,
   { ticket, changes }: TicketReport,

@@ -5,7 +5,12 @@ import { isToken, readPageToken } from "../../io/http/page-token.ts";
 import type { MonitoringSettings } from "../../model/definition/definition.ts";
 import type { ControlRequest, ManualChange } from "../../model/reports/control.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
-import { changeFor, type PageWish, readWish, wishWords } from "../../monitoring/page-commands.ts";
+import {
+  changeFor,
+  type PageCommand,
+  pageCommandText,
+  readPageCommand,
+} from "../../monitoring/page-commands.ts";
 import {
   type AskDaemon,
   type PageAnswer,
@@ -91,7 +96,7 @@ export class PageControl {
       response.setHeader("Connection", "close");
       return refusal;
     }
-    const wish = readWish(await readJson(request));
+    const wish = readPageCommand(await readJson(request));
     if (wish === undefined)
       return { ...refused({ message: "that action is not supported" }), status: 400 };
     const status = await this.#options.ask({ method: "status" });
@@ -133,7 +138,7 @@ export class PageControl {
     if (this.#paused.size > PAUSED_MAX && oldest !== undefined) this.#paused.delete(oldest);
   }
 
-  async #act(wish: PageWish, change: ManualChange, author: string): Promise<PageAnswer> {
+  async #act(wish: PageCommand, change: ManualChange, author: string): Promise<PageAnswer> {
     const { override, remove = [], cleanup } = change;
     const requests: readonly ControlRequest[] = [
       ...(remove.length > 0 ? [{ method: "override-remove", ids: remove } as const] : []),
@@ -144,8 +149,8 @@ export class PageControl {
       const reply = await this.#options.ask(request);
       if (!reply.ok) return refused(reply);
     }
-    this.#options.log("info", `${wishWords(wish)}, by ${author}`);
-    return { status: 200, body: { lines: [`done: ${wishWords(wish)}`] } };
+    this.#options.log("info", `${pageCommandText(wish)}, by ${author}`);
+    return { status: 200, body: { lines: [`done: ${pageCommandText(wish)}`] } };
   }
 }
 

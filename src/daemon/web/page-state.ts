@@ -7,14 +7,14 @@ import { placementWords } from "../../model/text/placement-words.ts";
 import { isUnreachable } from "../../model/text/status-words.ts";
 import { type Incident, incidentsOf } from "../../monitoring/incidents.ts";
 import { type HeardLinks, linkEnds } from "../../monitoring/link-ends.ts";
-import { type Observed, wholeReport } from "../../monitoring/observed.ts";
+import { clusterWideReport, type Observed } from "../../monitoring/observed.ts";
 import { movePlaces, pageOffers } from "../../monitoring/page-commands.ts";
 import type { AddressResource } from "../../policy/address-resources.ts";
 import { stateWords } from "../../views/explain/explain-view.ts";
 import { nodeDetail } from "../../views/status/node-problems.ts";
 import { isGone } from "../../views/status/problem.ts";
 import { findProblems } from "../../views/status/problems.ts";
-import { isQuiet, isUnconfirmed, shownRole } from "../../views/status/resource-view.ts";
+import { isStoppedOnPurpose, isUnconfirmed, shownRole } from "../../views/status/resource-view.ts";
 import { listenText, serverWords } from "../../views/status/service-view.ts";
 import { clusterFacts, summaryLine } from "../../views/status/status-view.ts";
 
@@ -39,14 +39,14 @@ export function pageState(source: PageSource, at: WallTime): object {
   // The report may be cached, or be the last one received a long time ago.
   const aged = report.isOwnView === true ? report : { ...report, ageMs: ageMs ?? 0 };
   const problems = findProblems(aged);
-  const resources = report.resources.filter((row) => !isGone(row) && !isQuiet(row));
+  const resources = report.resources.filter((row) => !isGone(row) && !isStoppedOnPurpose(row));
   const links = linkRows(source, report);
   const ends = linkEnds(source.places, links);
   return {
     ...{ self, version: source.version, at },
     ...{ cluster: report.cluster, headline: summaryLine(aged, problems) },
     // An isolated node knows only its own resources.
-    seesAll: wholeReport(source)?.resources.some(isUnconfirmed) === false,
+    seesAll: clusterWideReport(source)?.resources.some(isUnconfirmed) === false,
     isWell: !problems.some(({ severity }) => severity === "error"),
     worst: problems[0]?.severity ?? "info",
     facts: [`seen by ${self}`, ...clusterFacts(report)],

@@ -9,7 +9,7 @@ import {
   programFiles,
   treeSteps,
 } from "../../cli/setup/install-steps.ts";
-import { startOf, unitText } from "../../cli/setup/launch-command.ts";
+import { launchCommand, unitText } from "../../cli/setup/launch-command.ts";
 import { describeProgram, manualPages } from "./manual-pages.ts";
 import type { Runtime } from "./runtime.ts";
 
@@ -34,7 +34,11 @@ export function packagedFiles(source: string, runtime: Runtime, defaults: string
     content: Buffer.from(content),
   });
   const command = (path: string, program: "cli" | "daemon"): PackagedFile =>
-    text(path, `#!/bin/sh\nexec ${startOf(program, source, CURRENT, interpreter)} "$@"\n`, 0o755);
+    text(
+      path,
+      `#!/bin/sh\nexec ${launchCommand(program, source, CURRENT, interpreter)} "$@"\n`,
+      0o755,
+    );
   const unit = (name: string): PackagedFile => {
     const template = readFileSync(join(source, `systemd/${name}`), "utf8");
     const path = `/usr/lib/systemd/system/${name}`;

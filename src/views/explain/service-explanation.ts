@@ -10,7 +10,7 @@ import { type Paint, plain } from "../format/paint.ts";
 import { listenText, serverWords } from "../status/service-view.ts";
 
 /** Finds a service by its name or by the name of one of its servers. */
-export function serviceCalled(
+export function findService(
   { services = [] }: StatusReport,
   name: string,
 ): ServiceReport | undefined {

@@ -1,6 +1,6 @@
 import { lexer, type Token, type Tokens } from "marked";
 import type { Paint } from "./paint.ts";
-import { wrapped } from "./word-wrap.ts";
+import { wordWrap } from "./word-wrap.ts";
 
 const WIDTH = 80;
 /** A first column wider than this goes on a line of its own. */
@@ -18,7 +18,7 @@ function blockLines(token: Token, paint: Paint): string[] {
     case "heading":
       return [paint("bold", inlineText(token as Tokens.Heading)), ""];
     case "paragraph":
-      return [...wrapped(inlineText(token as Tokens.Paragraph), WIDTH), ""];
+      return [...wordWrap(inlineText(token as Tokens.Paragraph), WIDTH), ""];
     case "code":
       return [...(token as Tokens.Code).text.split("\n").map((line) => `    ${line}`), ""];
     case "list":
@@ -32,7 +32,7 @@ function blockLines(token: Token, paint: Paint): string[] {
 
 function itemLines(item: Tokens.ListItem): string[] {
   const text = item.tokens.map((token) => inlineText(token)).join(" ");
-  return wrapped(text, WIDTH - 4).map((line, i) => `${i === 0 ? "  - " : "    "}${line}`);
+  return wordWrap(text, WIDTH - 4).map((line, i) => `${i === 0 ? "  - " : "    "}${line}`);
 }
 
 /** Two columns are shown side by side. With more columns, each row becomes a block. */
@@ -41,7 +41,7 @@ function tableLines({ header, rows }: Tokens.Table): string[] {
   const cells = rows.map((row) => row.map((cell) => inlineText(cell)));
   if (heads.length > 2) {
     return cells.flatMap(([first = "", ...others]) => [
-      ...wrapped(first, WIDTH - 2).map((line) => `  ${line}`),
+      ...wordWrap(first, WIDTH - 2).map((line) => `  ${line}`),
       ...others.flatMap((text, i) => indented(`${heads[i + 1]}: ${text}`, 6)),
     ]);
   }
@@ -55,7 +55,7 @@ function tableLines({ header, rows }: Tokens.Table): string[] {
 }
 
 function indented(text: string, indent: number): string[] {
-  return wrapped(text, WIDTH - indent).map((line) => " ".repeat(indent) + line);
+  return wordWrap(text, WIDTH - indent).map((line) => " ".repeat(indent) + line);
 }
 
 /** Strips inline markup. A link to another page becomes the command that shows that page. */

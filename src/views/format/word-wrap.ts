@@ -1,5 +1,5 @@
 /** Wraps text at `width` characters. A longer word gets its own line. */
-export function wrapped(text: string, width: number): string[] {
+export function wordWrap(text: string, width: number): string[] {
   const lines: string[] = [];
   for (const word of text.split(/\s+/)) {
     const last = lines.at(-1);

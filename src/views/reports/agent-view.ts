@@ -1,7 +1,7 @@
 import type { AgentMetaData, AgentParameter } from "../../model/agents/agent-meta-data.ts";
 import { columns } from "../format/columns.ts";
 import { type Paint, plain } from "../format/paint.ts";
-import { wrapped } from "../format/word-wrap.ts";
+import { wordWrap } from "../format/word-wrap.ts";
 
 /** Renders an agent's meta-data and a sample resource definition. */
 export function agentView(
@@ -72,7 +72,7 @@ function paragraph(text: string, indent: string): string[] {
   return text
     .trim()
     .split(/\n\s*\n/)
-    .flatMap((part) => wrapped(plain(part).trim(), WIDTH - indent.length))
+    .flatMap((part) => wordWrap(plain(part).trim(), WIDTH - indent.length))
     .filter((line) => line !== "")
     .map((line) => indent + line);
 }

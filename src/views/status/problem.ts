@@ -24,7 +24,7 @@ export function problem(
 }
 
 /** The command that removes the unmanage or maintenance override affecting a resource. */
-export function managedAgain(row: ResourceReport, report: StatusReport): string | undefined {
+export function manageCommand(row: ResourceReport, report: StatusReport): string | undefined {
   const names = [row.id, row.resource, row.group, row.clone, ...row.nodes];
   const found = report.overrides.find(
     ({ kind, target }) => ["unmanage", "maintenance"].includes(kind) && names.includes(target),
@@ -39,20 +39,20 @@ export function isGone(resource: ResourceReport): boolean {
 }
 
 /** A state that lasts longer than this no longer counts as transient. */
-export const PATIENCE_MS: Millis = 30_000;
+export const TRANSIENT_MAX_MS: Millis = 30_000;
 
 /** Whether a transition is running and began recently, so that it may still resolve a problem. */
-export function isYoung({ transition, at }: StatusReport): boolean {
+export function isTransitionRecent({ transition, at }: StatusReport): boolean {
   if (transition.state !== "running") return false;
   // Actions started by an earlier transition continue in this one.
   const began = [transition.startedAt ?? at, ...transition.running.map((each) => each.since)];
-  return at - Math.min(...began) < PATIENCE_MS;
+  return at - Math.min(...began) < TRANSIENT_MAX_MS;
 }
 
 /**
  * Whether this partition manages resources. If not, status reports that instead of each stopped
  * resource.
  */
-export function decides(report: StatusReport): boolean {
+export function canManageResources(report: StatusReport): boolean {
   return report.dc !== null || (report.acting !== null && report.quorum.policy === "ignore");
 }

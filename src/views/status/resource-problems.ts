@@ -10,16 +10,16 @@ import { blockedWords, isUnknown } from "../../model/text/status-words.ts";
 import { clockText } from "../format/time-text.ts";
 import { failureResult } from "./failures-and-overrides.ts";
 import {
-  decides,
+  canManageResources,
   isGone,
-  isYoung,
-  managedAgain,
-  PATIENCE_MS,
+  isTransitionRecent,
+  manageCommand,
   type Problem,
   problem,
+  TRANSIENT_MAX_MS,
 } from "./problem.ts";
 import { isServing } from "./resource-view.ts";
-import { banCauses, missingTicket, oncePerReason, stoppedText } from "./stopped-problems.ts";
+import { banCauses, mergeByReason, missingTicket, stoppedText } from "./stopped-problems.ts";
 import { troubleProblem } from "./trouble-view.ts";
 
 /**
@@ -31,7 +31,7 @@ export function resourceProblems(report: StatusReport): Problem[] {
     .filter((row) => !isGone(row))
     .flatMap((row) => problemsOf(row, report).map((each): Problem => ({ ...each, rows: [row] })));
   return [
-    ...oncePerReason(found, report),
+    ...mergeByReason(found, report),
     ...unpromotedProblems(report),
     ...unknownProblems(report),
   ];
@@ -39,7 +39,7 @@ export function resourceProblems(report: StatusReport): Problem[] {
 
 /** An error, not a warning: a check must not pass for a resource that may be down. */
 function unknownProblems(report: StatusReport): Problem[] {
-  if (!decides(report)) return [];
+  if (!canManageResources(report)) return [];
   const unknown = report.resources.filter((row) => isUnknown(row) && !isGone(row));
   return [...new Set(unknown.map(stoppedText))].map((reason) => {
     const rows = unknown.filter((row) => stoppedText(row) === reason);
@@ -81,12 +81,13 @@ function stateProblem(
   if (trouble !== undefined) return trouble;
   if (failed) {
     const text = `${id} has failed${cause && `: ${cause}`}`;
-    const isRecovered = resource.managed && !resource.failcounts.some(isBarred) && isYoung(report);
+    const isRecovered =
+      resource.managed && !resource.failcounts.some(isBarred) && isTransitionRecent(report);
     return isRecovered
       ? transient(resource, report, `${text}; it is being recovered`)
       : problem("error", text, cleanupHelp(resource, report));
   }
-  if (!decides(report)) return undefined;
+  if (!canManageResources(report)) return undefined;
   if (resource.mayRunOn !== undefined && !resource.failcounts.some(isBarred)) {
     const text = `the state of ${id} is unknown: ${listed(resource.mayRunOn)} cannot be reached`;
     return { ...transient(resource, report, text), isExpected: false };
@@ -136,7 +137,7 @@ function stoppedProblem(
     ? cleanupHelp(resource, report)
     : (ticketHelp ?? `paceline explain ${resource.resource}`);
   // During a transition, most stopped resources are only waiting to be started.
-  const waits = isYoung(report) && !barred;
+  const waits = isTransitionRecent(report) && !barred;
   const reason = `${stopped}${barred && cause !== "" ? `; ${cause}` : ""}`;
   const text = `${resource.id} does not run: ${reason}`;
   return {
@@ -158,19 +159,19 @@ export function blockedText({ id, blocked }: ResourceReport): string | null {
 function orphanProblem(resource: ResourceReport, report: StatusReport): Problem {
   const { id, nodes, managed, blocked } = resource;
   const cleanup = `paceline resource cleanup ${resource.resource}`;
-  const help = (managed ? undefined : managedAgain(resource, report)) ?? cleanup;
+  const help = (managed ? undefined : manageCommand(resource, report)) ?? cleanup;
   if (nodes.length === 0) {
     return problem("warn", `${id} is no longer defined, and still known to a node`, help);
   }
   const text = `${id} is no longer defined, and still active on ${nodes.join(", ")}`;
   // With stop-orphan-resources: false it is left alone on purpose.
   const isMeant = !managed && blocked === null;
-  return problem(isMeant || isYoung(report) ? "warn" : "error", text, help);
+  return problem(isMeant || isTransitionRecent(report) ? "warn" : "error", text, help);
 }
 
 /** Promotable clones that run without a promoted instance. */
 function unpromotedProblems(report: StatusReport): Problem[] {
-  if (!decides(report) || !report.quorum.quorate) return [];
+  if (!canManageResources(report) || !report.quorum.quorate) return [];
   const clones = new Map<string, ResourceReport[]>();
   for (const row of report.resources) {
     if (row.clone === null || !row.promotable || isGone(row)) continue;
@@ -186,10 +187,12 @@ function unpromotedProblems(report: StatusReport): Problem[] {
     })
     .map(([id, rows]) => {
       // An instance that has just started may not have set its promotion score yet.
-      const isNew = rows.some(({ since }) => since !== null && report.at - since < PATIENCE_MS);
+      const isNew = rows.some(
+        ({ since }) => since !== null && report.at - since < TRANSIENT_MAX_MS,
+      );
       const text = `no instance of ${id} is promoted`;
       const ticketHelp = missingTicket(rows[0]!, report);
-      const isExpected = isNew || isYoung(report) || ticketHelp !== undefined;
+      const isExpected = isNew || isTransitionRecent(report) || ticketHelp !== undefined;
       return {
         ...problem("error", text, ticketHelp ?? `paceline explain ${id}`),
         rows,

@@ -78,10 +78,10 @@ function cloneLines(
     const rows = family.filter((each) => each.group === group);
     if (group !== null) lines.push(...groupLines(rows, group, 1, report, paint));
     else {
-      for (const row of rows.filter((each) => !isQuiet(each))) {
+      for (const row of rows.filter((each) => !isStoppedOnPurpose(each))) {
         lines.push({ depth: 1, cells: resourceCells(row, report, paint) });
       }
-      const quiet = rows.filter(isQuiet).length;
+      const quiet = rows.filter(isStoppedOnPurpose).length;
       const text = `${countText(quiet, "instance")} stopped`;
       if (quiet > 0) lines.push({ depth: 1, cells: [paint("dim", text)] });
     }
@@ -89,7 +89,7 @@ function cloneLines(
   return lines;
 }
 
-export function isQuiet(resource: ResourceReport): boolean {
+export function isStoppedOnPurpose(resource: ResourceReport): boolean {
   const { role, failed, blocked, stoppedReason, pending, missingOn } = resource;
   if (missingOn !== undefined) return false;
   return role === "Stopped" && !failed && !blocked && stoppedReason === null && pending === null;

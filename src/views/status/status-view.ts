@@ -8,7 +8,7 @@ import { failureRows, overrideRows, traceRows } from "./failures-and-overrides.t
 import { nodeDetail } from "./node-problems.ts";
 import { isGone, type Problem } from "./problem.ts";
 import { findProblems } from "./problems.ts";
-import { isQuiet, isServing, isUnconfirmed, resourceLines } from "./resource-view.ts";
+import { isServing, isStoppedOnPurpose, isUnconfirmed, resourceLines } from "./resource-view.ts";
 import { serviceRows } from "./service-view.ts";
 import { ticketRows } from "./ticket-rows.ts";
 
@@ -59,8 +59,8 @@ function resourceFacts({ resources }: StatusReport): string[] {
   const unknown = shown.filter(isUnconfirmed).length;
   const known = shown.filter((each) => !isUnconfirmed(each));
   const running = known.filter(isServing).length;
-  const meant = known.filter((each) => !isQuiet(each)).length;
-  const onPurpose = known.filter((each) => isQuiet(each) && each.clone === null).length;
+  const meant = known.filter((each) => !isStoppedOnPurpose(each)).length;
+  const onPurpose = known.filter((each) => isStoppedOnPurpose(each) && each.clone === null).length;
   const facts: string[] = [];
   if (meant > 0 || unknown === 0)
     facts.push(`${running} of ${countText(meant, "resource")} running`);

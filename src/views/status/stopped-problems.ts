@@ -34,7 +34,7 @@ export function missingTicket(resource: ResourceReport, report: StatusReport): s
  * Merges resources that are stopped for the same reason into one problem, at the position of the
  * first.
  */
-export function oncePerReason(found: readonly Problem[], report: StatusReport): Problem[] {
+export function mergeByReason(found: readonly Problem[], report: StatusReport): Problem[] {
   const keyOf = ({ severity, isExpected, stopped }: Problem) =>
     `${severity} ${isExpected} ${stopped?.reason}`;
   const alike = new Map<string, ResourceReport[]>();

@@ -2,7 +2,7 @@ import { spanText } from "../../core/span-text.ts";
 import type { ResourceTrouble } from "../../model/reports/status-codes.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { agoText } from "../format/time-text.ts";
-import { managedAgain, type Problem, problem } from "./problem.ts";
+import { manageCommand, type Problem, problem } from "./problem.ts";
 
 type Told<T> = (
   trouble: T,
@@ -26,7 +26,7 @@ const TROUBLES: {
     // Only a warning, because the resource is unmanaged on purpose.
     severity: "warn",
     text: `${row.id} still runs on ${row.nodes.join(", ")} as it was defined before: it is unmanaged`,
-    help: `to have it restarted: ${managedAgain(row, report) ?? "let the definition manage it"}`,
+    help: `to have it restarted: ${manageCommand(row, report) ?? "let the definition manage it"}`,
   }),
   FAILING: ({ node, operation }, { id, resource }) => ({
     text: `the ${operation} of ${id} on ${node} fails, and nothing is done about it`,
