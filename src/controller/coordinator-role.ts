@@ -17,7 +17,7 @@ import type { LeaveSequence } from "./leadership/leave-sequence.ts";
 import type { LinkTable } from "./peers/link-table.ts";
 import type { Announcing } from "./planning/announcing.ts";
 import type { Coordinator } from "./planning/coordinator.ts";
-import { type FailbackMemory, tellFailbacks } from "./planning/failback-memory.ts";
+import { type FailbackMemory, sendFailbacks } from "./planning/failback-memory.ts";
 import { noteSettled } from "./planning/left-ahead.ts";
 import type { RetryOutput } from "./retries/retry-ports.ts";
 import type { OrderExecutor } from "./state/order-executor.ts";
@@ -181,7 +181,7 @@ export function onSettled(
   }
   if (by.acting) return;
   dropExpired(node);
-  tellFailbacks(node, failbacks);
+  sendFailbacks(node, failbacks);
   noteSettled(node, coordinator);
   node.events.add("calm", { kind: "settled" });
 }

@@ -4,9 +4,13 @@ import type { Coordination, NodeMessage, NodeOrder } from "./contracts/node-mess
 import type { ThisNode } from "./contracts/this-node.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
 import { acceptLoss } from "./definition/state-recovery.ts";
-import { acceptUnfenced, unfenceHere } from "./fencing/node-unfencing.ts";
-import { acceptCondemned, condemned, mayStart } from "./fencing/watchdog-fencing.ts";
-import { type HostLoad, tellLoad } from "./host/node-load.ts";
+import { handleUnfenceReply, unfenceHere } from "./fencing/node-unfencing.ts";
+import {
+  handleSelfFenceOrder,
+  handleSelfFenceReply,
+  mayStart,
+} from "./fencing/watchdog-fencing.ts";
+import { type HostLoad, reportLoad } from "./host/node-load.ts";
 import { askToLeave } from "./leadership/clean-leave.ts";
 import { answerCollect, collectAgain } from "./leadership/coordinator-link.ts";
 import { releaseUnplanned } from "./leadership/leave-permission.ts";
@@ -17,9 +21,9 @@ import { notePeerClock } from "./peers/node-trust.ts";
 import { sendAwaitedNodes } from "./peers/restart-grace.ts";
 import type { Coordinator } from "./planning/coordinator.ts";
 import type { FailbackMemory } from "./planning/failback-memory.ts";
-import { answeredAlready, tellStandingResults } from "./standing/begun-starts.ts";
-import { standingOrdered, tellDueStarts } from "./standing/held-orders.ts";
-import { ordersHeld } from "./standing/issued-orders.ts";
+import { answeredAlready, sendStandingResults } from "./standing/begun-starts.ts";
+import { handleStandingOrders, reportDueStarts } from "./standing/held-orders.ts";
+import { handleOrdersHeld } from "./standing/issued-orders.ts";
 import type { OrderExecutor } from "./state/order-executor.ts";
 import type { TimelineSync } from "./timeline/timeline-sync.ts";
 
@@ -50,7 +54,7 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
       break;
     case "standing":
     case "standing-lease":
-      standingOrdered(node, executor, held, from, message);
+      handleStandingOrders(node, executor, held, from, message);
       break;
     case "ask":
       node.events.add("router", { kind: "ask", from, id: message.id, request: message.request });
@@ -69,7 +73,7 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
       node.events.add("restarts", restartInput(from, message));
       break;
     case "self-fence":
-      condemned(node, executor, fencing, from, message);
+      handleSelfFenceOrder(node, executor, fencing, from, message);
       break;
     case "clock":
       notePeerClock(node, peers.trust, from, message.wall);
@@ -114,12 +118,12 @@ function receiveCollect(parts: NodeParts, from: string, by: Coordination): void 
   const { executor } = parts.planning;
   const { held, begun } = parts.standing;
   sendAwaitedNodes(node, peers.restarts, from);
-  tellDueStarts(node, held, from, by);
+  reportDueStarts(node, held, from, by);
   answerCollect(node, attachment, fencing, from, by);
   // A new DC does not know the clocks of the members yet.
   peers.trust.clockDue = node.now;
   node.events.later(() => {
-    tellStandingResults(node, executor, begun, by);
+    sendStandingResults(node, executor, begun, by);
     resendLoadAndLeave(node, leave, parts.definition.active, executor, parts.host.load);
   });
 }
@@ -190,7 +194,7 @@ function resendLoadAndLeave(
   executor: OrderExecutor,
   load: HostLoad,
 ): void {
-  if (load.part !== 1) tellLoad(node, load);
+  if (load.part !== 1) reportLoad(node, load);
   if (leave.active) askToLeave(node, leave, activeDefinition, executor);
 }
 
@@ -256,13 +260,13 @@ function receiveReport(
       node.events.add("coordinator", { kind: "result", result: message.result });
       break;
     case "standing-held":
-      ordersHeld(node, parts.planning.coordinator, parts.standing.issued, from, message);
+      handleOrdersHeld(node, parts.planning.coordinator, parts.standing.issued, from, message);
       break;
     case "done": {
       const { key, ok } = message;
       if (
-        acceptCondemned(node, parts.fencing, key, ok) ||
-        acceptUnfenced(node, parts.fencing, from, message)
+        handleSelfFenceReply(node, parts.fencing, key, ok) ||
+        handleUnfenceReply(node, parts.fencing, from, message)
       )
         break;
       const detail = message.detail === undefined ? {} : { detail: message.detail };

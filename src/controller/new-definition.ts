@@ -20,7 +20,7 @@ import type { FencingState } from "./fencing/fencing-state.ts";
 import { type BootStarts, noteBootStarts } from "./host/boot-starts.ts";
 import { configureChecks } from "./host/host-checks.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { changeReason, changesByHand, definitionFact } from "./planning/replan-reasons.ts";
+import { changeReason, definitionFact, manualChanges } from "./planning/replan-reasons.ts";
 import { configureStops } from "./planning/stop-plan.ts";
 import { configureFencing } from "./settings/fencer-settings.ts";
 import { arbitrationSettings } from "./settings/quorum-policy.ts";
@@ -94,7 +94,7 @@ function cibChanged(
   settleDepartures(node, parts.planning.coordinator.status, parts.fencing);
   takeOutServers(node);
   if (isDc(node)) {
-    for (const { note: line, fact } of changesByHand(before, command, node.wall())) {
+    for (const { note: line, fact } of manualChanges(before, command, node.wall())) {
       node.out.push(line);
       node.incidents.byHand(fact, node.wall());
     }

@@ -5,7 +5,7 @@ import { toldFact } from "../model/text/timeline-words.ts";
 import type { NodeFacts } from "./contracts/node-facts.ts";
 import { updateOutdatedPeers } from "./definition/definition-gossip.ts";
 import { settleDepartures } from "./fencing/departures.ts";
-import { memberCame } from "./fencing/fencing-withdrawal.ts";
+import { withdrawForRejoined } from "./fencing/fencing-withdrawal.ts";
 import { peerGraceMs } from "./grace/grace-agreement.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { noteTakeovers } from "./peers/release-time.ts";
@@ -83,7 +83,7 @@ function newView(parts: NodeParts, view: View): void {
   }
   noteTakeovers(node, peers.takeovers, view);
   noteReunions(node, peers.reunions, status, executor.lastChangeAt, view);
-  memberCame(node, fencing, view.joined);
+  withdrawForRejoined(node, fencing, view.joined);
   for (const name of view.joined) fencing.joinedSince.add(name);
   settleRestarts(node, peers.restarts, view);
   settleDepartures(node, status, fencing);

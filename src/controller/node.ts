@@ -33,7 +33,7 @@ import { keepTimelineAtExit } from "./reports/timeline-rules.ts";
 import { makeRequests } from "./request-ports.ts";
 import { settleAddressRights } from "./settle-address-rights.ts";
 import { settleGrace } from "./settle-grace.ts";
-import { carryOut, carryOutRest } from "./standing/begun-starts.ts";
+import { beginFirstStart, beginRemainingStarts } from "./standing/begun-starts.ts";
 import { askForLease, mayActAlone } from "./standing/held-orders.ts";
 import { settleIssued } from "./standing/issued-orders.ts";
 import { takeEvent } from "./take-event.ts";
@@ -177,7 +177,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     const { executor, coordinator } = parts.planning;
     const activeDefinition = parts.definition.active;
     const { trust } = parts.peers;
-    carryOutRest(node, executor, parts.standing.begun);
+    beginRemainingStarts(node, executor, parts.standing.begun);
     this.#settle();
     this.#isUnsettled = false;
     settleFencing(node, parts.fencing, coordinator.plan);
@@ -294,7 +294,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     const activeDefinition = parts.definition.active;
     const { coordinator, executor } = parts.planning;
     this.#standingOrders();
-    carryOutRest(node, executor, parts.standing.begun);
+    beginRemainingStarts(node, executor, parts.standing.begun);
     this.#takeEvents();
     const { hasChanged, lost } = peers.viewNews;
     peers.viewNews = { hasChanged: false, lost: [] };
@@ -355,6 +355,6 @@ function obeyStandingOrders({
   const isHeard = node.view?.elsewhere.includes(held.due.lost) === true;
   if (!isCurrent || !mayActAlone(node, peers, leadership.leave, definition.active)) held.drop();
   else if (!isHeard && !awaitsLost(node, peers, planning.coordinator.status)) {
-    carryOut(node, planning.executor, begun, held.take()!, peers.lastContacts);
+    beginFirstStart(node, planning.executor, begun, held.take()!, peers.lastContacts);
   }
 }

@@ -7,11 +7,11 @@ import { statusQuestion, statusReport } from "./node-report.ts";
 import { lastRuns } from "./reports/last-runs.ts";
 import { coordinatorAttribute } from "./requests/attribute-requests.ts";
 import { cleanup } from "./requests/cleanup-requests.ts";
-import { drillByHand } from "./requests/drill-requests.ts";
-import { failByHand } from "./requests/fail-requests.ts";
-import { fenceByHand } from "./requests/fence-requests.ts";
+import { handleDrillRequest } from "./requests/drill-requests.ts";
+import { handleFailRequest } from "./requests/fail-requests.ts";
+import { handleFenceRequest } from "./requests/fence-requests.ts";
 import type { RequestPorts } from "./requests/handler-ports.ts";
-import { readAtOnce } from "./requests/local-reads.ts";
+import { readLocally } from "./requests/local-reads.ts";
 import { Requests } from "./requests/node-requests.ts";
 import type { RouterPorts } from "./requests/request-router.ts";
 import { whatIfQuestion } from "./requests/what-if-requests.ts";
@@ -89,10 +89,10 @@ export function requestPorts(parts: NodeParts): RequestPorts {
     propose: (command, done) => node.events.propose(command, done),
     cleanup: (resource, target) =>
       cleanup(node, activeDefinition, coordinator.status, resource, target),
-    fail: (request, respond) => failByHand(node, coordinator.status, request, respond),
-    drill: (request, respond) => drillByHand(node, coordinator.status, request, respond),
+    fail: (request, respond) => handleFailRequest(node, coordinator.status, request, respond),
+    drill: (request, respond) => handleDrillRequest(node, coordinator.status, request, respond),
     fence: (request, respond) =>
-      fenceByHand(node, coordinator.status, parts.fencing, request, respond),
+      handleFenceRequest(node, coordinator.status, parts.fencing, request, respond),
     attribute: (request, respond) =>
       coordinatorAttribute(node, coordinator.status, parts.planning.executor, request, respond),
   };
@@ -108,7 +108,7 @@ export function answerAlone(
     case "config-history":
     case "timeline":
     case "fence-history":
-      return readAtOnce(ports, request);
+      return readLocally(ports, request);
     case "status":
       return ok(ports.report(undefined));
     case "attribute": {

@@ -25,7 +25,7 @@ import {
 } from "./peers/restart-grace.ts";
 import { fromArbitration } from "./peers/tie-breaker-input.ts";
 import { stepCoordinator } from "./planning/coordinator-inputs.ts";
-import { keepCertain } from "./reports/timeline-rules.ts";
+import { saveConfirmedEntries } from "./reports/timeline-rules.ts";
 import { fromFailing } from "./requests/fail-requests.ts";
 import { withCause } from "./standing/begun-starts.ts";
 import { foreseeLosses } from "./standing/loss-foresight.ts";
@@ -128,7 +128,7 @@ function shareTimeline(
   for (const { to, ...history } of sharing.tick(now, coordinatorOf(node), node.members())) {
     node.send(to, { t: "history", ...history });
   }
-  keepCertain(node, sharing);
+  saveConfirmedEntries(node, sharing);
 }
 
 function stepRestarts(

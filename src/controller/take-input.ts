@@ -4,7 +4,7 @@ import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
 import { storeFailed } from "./cib-changes.ts";
 import type { NodeInput } from "./contracts/node-io.ts";
 import { decodeMessage } from "./contracts/node-message.ts";
-import { agentFacts, unfencedHere } from "./fencing/node-unfencing.ts";
+import { agentFacts, reportUnfenceResult } from "./fencing/node-unfencing.ts";
 import { watchdogState } from "./fencing/watchdog-fencing.ts";
 import { noteBootStarts } from "./host/boot-starts.ts";
 import { hostLoad } from "./host/node-load.ts";
@@ -12,7 +12,7 @@ import { beginLeave } from "./leadership/clean-leave.ts";
 import { receive } from "./message-dispatch.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { clockRead, noteWriteSuccess } from "./peers/node-trust.ts";
-import { asOf, ownAttribute } from "./requests/attribute-requests.ts";
+import { ownAttribute, withDefaultNode } from "./requests/attribute-requests.ts";
 import { isCutOff } from "./settle-grace.ts";
 import { peerEvent, peersLost } from "./view-changes.ts";
 
@@ -59,7 +59,7 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
       hostLoad(node, parts.host.load, input.perCore);
       break;
     case "device-done":
-      if (!unfencedHere(node, parts.fencing, input.runId, input.outcome))
+      if (!reportUnfenceResult(node, parts.fencing, input.runId, input.outcome))
         node.events.add("fencer", input);
       break;
     case "fence-agents":
@@ -129,6 +129,10 @@ function readRequest(parts: NodeParts, requestId: number, request: ControlReques
       : undefined;
   if (reply !== undefined) respond(reply);
   else {
-    node.events.add("router", { kind: "request", request: asOf(node.self, request), respond });
+    node.events.add("router", {
+      kind: "request",
+      request: withDefaultNode(node.self, request),
+      respond,
+    });
   }
 }

@@ -5,11 +5,11 @@ import type { ThisNode } from "./contracts/this-node.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
 import { peersWithNewerDefinition } from "./definition/definition-gossip.ts";
 import { startFencing } from "./fencing/cluster-fencing.ts";
-import { backOff, planDelay, untilSure } from "./fencing/fencing-delays.ts";
+import { backOff, listenDelay, planDelay } from "./fencing/fencing-delays.ts";
 import { doneUncommitted, failureKey } from "./fencing/fencing-log.ts";
 import { requesterOf } from "./fencing/fencing-records.ts";
 import type { FencingAnswer, FencingState } from "./fencing/fencing-state.ts";
-import { mayLetIn } from "./fencing/node-unfencing.ts";
+import { mayUnfence } from "./fencing/node-unfencing.ts";
 import { isSpared } from "./grace/silences.ts";
 import type { Peers } from "./peers/peers.ts";
 import { awaitsRestart } from "./peers/restart-grace.ts";
@@ -33,7 +33,7 @@ export function fenceForPlan(
   },
 ): void {
   const { key, delayMs = 0 } = wanted;
-  if (wanted.operation === "on" && !mayLetIn(node)) return;
+  if (wanted.operation === "on" && !mayUnfence(node)) return;
   const answer = ({ ok, detail }: FencingAnswer): void => {
     // A single failure may be transient, and a hanging stop would delay the next attempt.
     const failures = fencing.failures.get(failureKey(wanted))?.count ?? 0;
@@ -100,7 +100,7 @@ export function fenceForQuorum(
       timeoutMs: fencingTimeout(definition),
       delayMs: Math.max(
         delay + backOff(fencing, { target, operation: "off" }),
-        untilSure(node, fencing),
+        listenDelay(node, fencing),
       ),
       answer: () => undefined,
     });

@@ -52,7 +52,7 @@ import {
   prepare,
   StartFailure,
 } from "./preparation.ts";
-import { remembered } from "./previously-started.ts";
+import { previouslyStarted } from "./previously-started.ts";
 import { RealWorld } from "./real-world.ts";
 import { startMessaging } from "./start-messaging.ts";
 import { openTimeline, reportDowntime } from "./stored-timeline.ts";
@@ -81,7 +81,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
   logDamage(prepared, log);
   const guardian = makeGuardian(options, prepared.definition, log);
   const memory = new StartedMemory(options.runDir, (text) => log.warn({ event: "memory" }, text));
-  const leftHere = remembered(memory, prepared.definition);
+  const leftHere = previouslyStarted(memory, prepared.definition);
   const { timeline, kept } = openTimeline(options.stateDir, log);
   const notifier = createServiceNotifier(process.env);
   const promise = new ReturnPromise(options.runDir);

@@ -5,10 +5,13 @@ import { resourceIdOf } from "../model/definition/instance-id.ts";
 import { primitivesIn } from "../model/definition/policy-definition.ts";
 
 /**
- * What earlier daemons left running here. The guardian of an older release does not tell `service` from
- * the class that it came to, a unit or an init script: the definition does.
+ * The resources that earlier daemons left running here. The guardian of an older release records a `service` agent
+ * by its resolved class (unit or init script), so the class is restored from the definition.
  */
-export function remembered(memory: StartedMemory, { policy }: Definition): StartedResource[] {
+export function previouslyStarted(
+  memory: StartedMemory,
+  { policy }: Definition,
+): StartedResource[] {
   const agents = new Map(
     policy.resources.flatMap(primitivesIn).map(({ id, agent }) => [id, agent]),
   );

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { notOff } from "../../src/controller/fencing/not-off.ts";
+import { survivalNote } from "../../src/controller/fencing/not-off.ts";
 
 const FENCED = {
   id: "3-1",
@@ -12,14 +12,14 @@ const FENCED = {
 } as const;
 
 test("a node that is still heard after its fencing: the log says who was wrong, if anybody was", () => {
-  expect(notOff({ ...FENCED, device: "ipmi" })).toMatchObject({
+  expect(survivalNote({ ...FENCED, device: "ipmi" })).toMatchObject({
     level: "error",
     fields: { hint: expect.stringContaining("paceline fence test node2") },
   });
-  const spared = notOff({ ...FENCED, device: "watchdog" });
+  const spared = survivalNote({ ...FENCED, device: "watchdog" });
   expect(spared).toMatchObject({ level: "info", fields: { node: "node2" } });
   expect(spared.message).toContain("its watchdog spared it");
-  expect(notOff({ ...FENCED, outcome: "confirmed-by-operator" }).message).toContain(
+  expect(survivalNote({ ...FENCED, outcome: "confirmed-by-operator" }).message).toContain(
     "node2 was confirmed to be off",
   );
 });

@@ -4,7 +4,7 @@ import { unlessOwn } from "../../src/controller/planning/plan-text.ts";
 import {
   attributeReason,
   changeReason,
-  changesByHand,
+  manualChanges,
 } from "../../src/controller/planning/replan-reasons.ts";
 import { note } from "../../src/core/note.ts";
 import type { Cib, CibCommand, Override } from "../../src/model/cluster/cib.ts";
@@ -103,7 +103,7 @@ describe("why a plan is made", () => {
 describe("what is done by hand", () => {
   const cib = { overrides: [BAN] } as unknown as Cib;
   const words = (command: CibCommand | undefined, now = 0) =>
-    changesByHand(cib, command, now).map(({ note: { event, message } }) => `${event}: ${message}`);
+    manualChanges(cib, command, now).map(({ note: { event, message } }) => `${event}: ${message}`);
 
   test("is told with who, until when and why", () => {
     expect(words({ kind: "set-override", override: BAN })).toEqual([

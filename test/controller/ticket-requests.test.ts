@@ -111,7 +111,7 @@ test("a ticket that nothing needs is a slip of the hand", () => {
   expect(ask({ ticket: "site-b" }).answer).toEqual({
     ok: false,
     code: "UNKNOWN_TICKET",
-    message: "nothing needs a ticket site-b",
+    message: "no constraint uses a ticket named site-b",
     hint: "did you mean site-a?",
   });
 });

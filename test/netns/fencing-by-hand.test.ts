@@ -71,7 +71,7 @@ describe.skipIf(lacks(NAMESPACES, IPMI))("a person fences", { timeout: 180_000 }
     const { one, two } = await start();
     const { code, stderr } = await two.paceline("fence", "confirm", one.name, "--yes");
     expect(code).not.toBe(0);
-    expect(stderr).toContain(`${one.name} is a member of the cluster right now: it runs`);
+    expect(stderr).toContain(`${one.name} is a member of the cluster right now, so it is running`);
     expect(stderr).toContain(`paceline fence off ${one.name}`);
   });
 });

@@ -13,7 +13,7 @@ test("with two of three gone for good, confirming them answers at once, and its 
     left!.request(request, (reply) => replies.push(reply));
   }
   cluster.runFor(100);
-  const hint = expect.stringContaining("found the cluster anew");
+  const hint = expect.stringContaining("recreate the cluster");
   const refusal = { ok: false, code: "NOT_QUORATE", hint };
   expect(replies).toEqual([expect.objectContaining(refusal), expect.objectContaining(refusal)]);
 

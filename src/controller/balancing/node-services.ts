@@ -3,7 +3,7 @@ import { isServerOverride } from "../../model/cluster/cib.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 
-/** Takes over the services of the definition in force; a witness forwards nothing. */
+/** Passes the services of the active definition to the balancer. A witness forwards nothing. */
 export function configureServices(node: ThisNode): void {
   const { services = [], nodes } = node.definition;
   const role = nodes.find(({ name }) => name === node.self)?.role;
@@ -14,7 +14,7 @@ export function configureServices(node: ThisNode): void {
   takeOutServers(node);
 }
 
-/** Takes over which servers people have taken out. */
+/** Tells the balancer which servers operators have taken out of service. */
 export function takeOutServers(node: ThisNode): void {
   const { overrides } = node.cib;
   const wall = node.wall();
@@ -26,13 +26,13 @@ export function takeOutServers(node: ThisNode): void {
   node.events.add("balancer", { kind: "taken-out", servers });
 }
 
-/** Performs what the load balancing of this node asks for. */
+/** Performs the balancer's outputs. */
 export function fromBalancer(
   node: ThisNode,
   executor: OrderExecutor,
   outputs: readonly BalancerOutput[],
 ): void {
-  // One status for all: a new definition, or a kernel that can't forward, changes many at once.
+  // The changes are batched: a new definition, or a kernel that cannot forward, changes many at once.
   const changes = outputs.filter((output) => output.kind === "attribute");
   if (changes.length > 0) node.events.add("lrm", { kind: "set-attributes", changes });
   for (const output of outputs) {
@@ -44,9 +44,9 @@ export function fromBalancer(
         break;
       case "news": {
         node.out.push(output.note);
-        // All nodes see the same as a rule: who holds the address tells of it.
+        // All nodes usually see the same event, so only the holder of the address records it.
         if (!executor.activeResources().includes(output.resource)) break;
-        // Of the service as a whole the DC tells, for what follows from it is one incident: `noteServices`.
+        // The DC records the failure of a whole service, as one incident with its recovery (`noteServices`).
         if (output.note.event === "service") break;
         const where = { node: node.self, resource: output.resource };
         node.incidents.witnessed(output.fact, node.wall(), where);

@@ -11,9 +11,9 @@ import { serviceReports } from "../reports/service-reports.ts";
 import { placementsByPrimitive } from "../state/unfinished-work.ts";
 
 /**
- * Notes services that have too few servers where their address is as faults, once each; answers what does
- * not work. The node that has the address says so when the others have had the time to see the same: if one
- * of them reaches more servers, the address moves there, and that is part of the incident.
+ * Records a fault, once, for each service that has too few servers at the holder of its address, and returns these
+ * services. The holder reports that only after the other nodes have had time to notice it too. If one of them
+ * reaches more servers, the address moves there as part of the same incident.
  */
 export function noteServices(node: ThisNode, coordinator: Coordinator): Undone[] {
   if ((node.definition.services ?? []).length === 0) return [];
@@ -22,7 +22,7 @@ export function noteServices(node: ThisNode, coordinator: Coordinator): Undone[]
     if (node.incidents.timeline.tellsOf(service)) continue;
     const weight = quorumWeight === undefined ? {} : { weight: quorumWeight.working };
     const figures = { working, servers: servers.length, quorum, ...weight, isSorry };
-    // It went with the last change of a server, by the clock of the node that has the address.
+    // The service failed with the last change of a server, by the holder's clock.
     const wall = node.wall();
     const changed = Math.max(...servers.map(({ since }) => since ?? wall));
     const fact = { code: "SERVICE_FAILED", service, ...figures } as const;

@@ -86,7 +86,7 @@ interface Partition {
   readonly quorate: boolean;
 }
 
-/** This node takes the coordinator's role, keeps it in another view, or gives it up. */
+/** This node takes the DC role, keeps it in a new view, or gives it up. */
 export type DcRoleInput =
   | ({ readonly kind: "take" } & Partition)
   | ({
@@ -163,7 +163,6 @@ export type RetryInput =
   | { readonly kind: "tick" }
   /** The current plan is complete. */
   | { readonly kind: "settled" }
-  /** The result of an operation has arrived. */
   | { readonly kind: "result"; readonly result: OperationResult }
   /** The plan requested by `ask`; undefined if it cannot be computed. */
   | { readonly kind: "answer"; readonly plan: Plan | undefined; readonly take: TakePlan }

@@ -1,41 +1,41 @@
 import type { Millis } from "../../core/units.ts";
 import type { FencerOutput } from "../../fencing/fence-types.ts";
-import type { TimelineFact } from "../../model/reports/timeline-fact.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { configureFencing, watchdogWait } from "../settings/fencer-settings.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { dcRoleMoved, tickForSuccessor } from "./dc-handover.ts";
-import { hearSpared, settleDepartures } from "./departures.ts";
+import { readmitSurvivors, settleDepartures } from "./departures.ts";
 import { challengeFenced } from "./device-questions.ts";
 import {
-  askedFor,
   closePending,
   closeRecord,
   doneUncommitted,
   type Fenced,
   failureKey,
+  pendingFencing,
   pendingRecord,
   recordOf,
+  recordStep,
   withdrawPending,
 } from "./fencing-log.ts";
 import { recentFencings } from "./fencing-records.ts";
 import type {
-  AskedFencing,
   FencingAnswer,
+  FencingRequest,
   FencingState,
-  FencingWish,
+  PendingFencing,
   Uncommitted,
 } from "./fencing-state.ts";
 import { callOnTarget, recordUnfenced } from "./node-unfencing.ts";
 import { callWatchdog } from "./watchdog-fencing.ts";
 
-/** A result that could not be committed for the moment is proposed again. */
+/** The delay before a failed proposal is repeated. */
 const PROPOSE_AGAIN_MS: Millis = 500;
 
-// --- Becoming DC, and ceasing to be it.
+// --- Gaining and losing the DC role.
 
-/** This node has become the coordinator. */
+/** Called when this node becomes the DC. */
 export function beginFencingAsCoordinator(
   node: ThisNode,
   status: CollectedStatus,
@@ -52,27 +52,27 @@ export function beginFencingAsCoordinator(
 }
 
 /**
- * This node is no longer the coordinator: what is under way is given up, results that stand are kept. A node that is
- * being fenced and takes the quorum with it (one of two) must be fenced for that next: what was
- * ordered continues, under the same record.
+ * Called when this node loses the DC role. Abandons the fencings in progress and keeps finished results. If the
+ * target took the quorum with it (one of two nodes), it must be fenced to regain quorum, so that fencing continues
+ * under the same record.
  */
 export function endFencingAsCoordinator(node: ThisNode, fencing: FencingState): void {
   dcRoleMoved(node, fencing);
   const keep = node.view?.quorum.needsDismissal ?? [];
   node.events.add("fencer", { kind: "reset", keep });
-  node.events.later(() => dropWishes(node, fencing, keep));
+  node.events.later(() => dropRequests(node, fencing, keep));
 }
 
-/** What the fencer has not kept is given up. */
-function dropWishes(node: NodeFacts, fencing: FencingState, keep: readonly string[]): void {
+/** Drops the requests that the fencer has not kept. */
+function dropRequests(node: NodeFacts, fencing: FencingState, keep: readonly string[]): void {
   const busy = fencing.fencer.busy();
   const answer = { ok: false, confirmed: false, durationMs: 0 };
   const asked = [...fencing.asked.values()];
   const probes = [...fencing.probes, ...fencing.routineProbes];
   fencing.asked.clear();
-  for (const wish of asked) {
-    if (!keep.includes(wish.target) || !busy.includes(wish.target)) continue;
-    fencing.asked.set(wish.key, { ...wish, answer: () => undefined });
+  for (const request of asked) {
+    if (!keep.includes(request.target) || !busy.includes(request.target)) continue;
+    fencing.asked.set(request.key, { ...request, answer: () => undefined });
   }
   fencing.ending.clear();
   fencing.notBegun.length = 0;
@@ -84,9 +84,9 @@ function dropWishes(node: NodeFacts, fencing: FencingState, keep: readonly strin
     told({ kind: "probed", key, target: "", answers });
   }
   fencing.failures.clear();
-  for (const wish of asked) {
-    if (wish.byHand === true) {
-      wish.answer({ ...answer, detail });
+  for (const request of asked) {
+    if (request.byHand === true) {
+      request.answer({ ...answer, detail });
     }
   }
 }
@@ -98,23 +98,23 @@ export function tickFencing(node: ThisNode, status: CollectedStatus, fencing: Fe
     beginAgain(node, fencing);
   }
   tickForSuccessor(node, fencing);
-  hearSpared(node, fencing);
+  readmitSurvivors(node, fencing);
   if ((fencing.fencer.nextDeadline() ?? Number.POSITIVE_INFINITY) <= node.now) {
     node.events.add("fencer", { kind: "tick" });
   }
 }
 
-// --- A fencing begins.
+// --- Starting a fencing.
 
-/** Commits that it is to be done, then does it; a coordinator without quorum can only do it. */
-export function startFencing(node: ThisNode, fencing: FencingState, wish: FencingWish): void {
-  const asked = askedFor(node, fencing, wish);
-  fencing.asked.set(wish.key, asked);
+/** Commits the intent, then fences. An acting DC has no quorum and skips the commit. */
+export function startFencing(node: ThisNode, fencing: FencingState, request: FencingRequest): void {
+  const asked = pendingFencing(node, fencing, request);
+  fencing.asked.set(request.key, asked);
   if (isDc(node)) commitFencing(node, fencing, asked);
   else orderFencing(node, asked);
 }
 
-function commitFencing(node: ThisNode, fencing: FencingState, asked: AskedFencing): void {
+function commitFencing(node: ThisNode, fencing: FencingState, asked: PendingFencing): void {
   const { key, target, byHand = false } = asked;
   const wasAway = !node.members().has(target);
   const dropped = (why: string): void => {
@@ -131,15 +131,15 @@ function commitFencing(node: ThisNode, fencing: FencingState, asked: AskedFencin
       if (byHand || !isDoneMeanwhile(node, fencing, asked)) orderFencing(node, asked);
     } else if (byHand) dropped(result.message);
     else {
-      // Perhaps this node is about to stop being DC, and then the wish is dropped with it.
+      // If this node is about to lose the DC role, the request is dropped then.
       fencing.notBegun.push(asked);
       fencing.retryAt = node.now + PROPOSE_AGAIN_MS;
     }
   });
 }
 
-/** What a person ordered, say, was done while this was being committed: there is nothing more to order. */
-function isDoneMeanwhile(node: NodeFacts, fencing: FencingState, asked: AskedFencing): boolean {
+/** Attaches the request to a fencing, such as an operator's, that succeeded during the commit. */
+function isDoneMeanwhile(node: NodeFacts, fencing: FencingState, asked: PendingFencing): boolean {
   const done = doneUncommitted(node, fencing, asked);
   if (done === undefined) return false;
   fencing.asked.delete(asked.key);
@@ -153,7 +153,7 @@ function beginAgain(node: ThisNode, fencing: FencingState): void {
   }
 }
 
-function orderFencing(node: ThisNode, asked: AskedFencing): void {
+function orderFencing(node: ThisNode, asked: PendingFencing): void {
   const {
     key,
     target,
@@ -170,7 +170,7 @@ function orderFencing(node: ThisNode, asked: AskedFencing): void {
     target,
     operation,
     reason,
-    // Beside what the devices need, there must be time to wait for the node's own watchdog.
+    // The timeout must cover the wait for the node's watchdog as well as the devices.
     timeoutMs: timeoutMs + 2 * watchdogWait(node.definition),
     delayMs,
     byHand,
@@ -178,9 +178,9 @@ function orderFencing(node: ThisNode, asked: AskedFencing): void {
   });
 }
 
-// --- What comes of it.
+// --- Results.
 
-/** Does what the fencer asks for. */
+/** Performs the fencer's outputs. */
 export function fromFencer(
   node: ThisNode,
   status: CollectedStatus,
@@ -200,7 +200,7 @@ export function fromFencer(
   }
 }
 
-/** Calls that no process here carries out: waits for watchdogs, and what only a node itself can do. */
+/** Handles calls that need no local process: waits for watchdogs, and calls that the target must make itself. */
 function isElsewhere(
   node: ThisNode,
   fencing: FencingState,
@@ -222,21 +222,21 @@ function fenced(
   fencing: FencingState,
   result: Fenced,
 ): void {
-  const wishes = result.keys.flatMap((key) => {
-    const wish = fencing.asked.get(key);
+  const requests = result.keys.flatMap((key) => {
+    const request = fencing.asked.get(key);
     fencing.asked.delete(key);
-    return wish ?? [];
+    return request ?? [];
   });
-  const [first] = wishes;
+  const [first] = requests;
   if (first === undefined) return;
-  // What a person asks for as well is theirs: the fence-loop breaker begins anew with it.
-  const { requestedBy, reason } = wishes.find((wish) => wish.byHand) ?? first;
+  // If an operator also requested the fencing, it is attributed to them, which resets the fence-loop breaker.
+  const { requestedBy, reason } = requests.find((request) => request.byHand) ?? first;
   const asked = { ...first, requestedBy, reason };
   const answer = (ok: boolean, detail: string): void => {
     const { device, durationMs, confirmedBy } = result;
     const confirmed = confirmedBy !== undefined;
     const more = device === undefined ? {} : { device };
-    for (const wish of wishes) wish.answer({ ok, confirmed, detail, durationMs, ...more });
+    for (const request of requests) request.answer({ ok, confirmed, detail, durationMs, ...more });
   };
   if (result.withdrawn === true) {
     closeRecord(node, result, asked, "withdrawn");
@@ -252,33 +252,38 @@ function fenced(
     fencing.failures.delete(failureKey(asked));
     answer(true, result.detail);
   } else {
-    succeeded(node, status, fencing, { result, wish: asked, answer });
+    succeeded(node, status, fencing, { result, request: asked, answer });
   }
 }
 
-/** Since the order the node was heard of in a later incarnation, so it does run. */
-function isBack(node: NodeFacts, wish: AskedFencing): boolean {
-  return node.incarnations.get(wish.target) !== wish.incarnation;
+/** Whether the target was heard in a later incarnation since the order, and is therefore running. */
+function isBack(node: NodeFacts, request: PendingFencing): boolean {
+  return node.incarnations.get(request.target) !== request.incarnation;
 }
 
-function failed(node: ThisNode, fencing: FencingState, result: Fenced, wish: AskedFencing): void {
+function failed(
+  node: ThisNode,
+  fencing: FencingState,
+  result: Fenced,
+  request: PendingFencing,
+): void {
   const { failures } = fencing;
   const { target } = result;
-  const code = wish.unfence === true ? "UNFENCING_FAILED" : "FENCING_FAILED";
-  tell(node, { code, node: target, detail: result.detail });
+  const code = request.unfence === true ? "UNFENCING_FAILED" : "FENCING_FAILED";
+  recordStep(node, { code, node: target, detail: result.detail });
   fencing.checks.repeat(node, target);
-  const key = failureKey(wish);
+  const key = failureKey(request);
   const before = failures.get(key);
-  const { id, startedAt: since } = wish;
+  const { id, startedAt: since } = request;
   const count = (before?.count ?? 0) + 1;
   failures.set(key, { count, id, since, detail: result.detail });
   const detail = count === 1 ? result.detail : `attempt ${count}: ${result.detail}`;
-  closeRecord(node, { ...result, detail }, wish, "failed");
+  closeRecord(node, { ...result, detail }, request, "failed");
 }
 
 interface Success {
   readonly result: Fenced;
-  readonly wish: AskedFencing;
+  readonly request: PendingFencing;
   readonly answer: (ok: boolean, detail: string) => void;
 }
 
@@ -286,17 +291,23 @@ function succeeded(
   node: ThisNode,
   status: CollectedStatus,
   fencing: FencingState,
-  { result, wish, answer }: Success,
+  { result, request, answer }: Success,
 ): void {
   const { target, confirmedBy, operation } = result;
   const outcome = confirmedBy === undefined ? "succeeded" : "confirmed-by-operator";
-  fencing.failures.delete(failureKey(wish));
-  const record = recordOf(node, result, wish, outcome);
+  fencing.failures.delete(failureKey(request));
+  const record = recordOf(node, result, request, outcome);
   const alsoAsked: Uncommitted["alsoAsked"] = [];
   const confirmed = confirmedBy !== undefined;
   const { detail, durationMs } = result;
-  tell(node, { code: "FENCED", node: target, operation, isConfirmedByHand: confirmed, detail });
-  // With the power back on, nothing more is known of the node.
+  recordStep(node, {
+    code: "FENCED",
+    node: target,
+    operation,
+    isConfirmedByHand: confirmed,
+    detail,
+  });
+  // Switching a node on proves nothing about its state.
   if (operation !== "on") dismiss(node, target, confirmedBy === undefined ? "fenced" : "operator");
   fencing.uncommitted.push({
     record,
@@ -313,7 +324,7 @@ function succeeded(
     },
     done: () => {
       settleDepartures(node, status, fencing);
-      if (wish.unfence === true)
+      if (request.unfence === true)
         recordUnfenced(node, status, fencing, target, () => answer(true, detail));
       else answer(true, detail);
       for (const also of alsoAsked) also({ ok: true, confirmed, detail, durationMs });
@@ -330,7 +341,7 @@ function dismiss(node: ThisNode, target: string, why: "fenced" | "operator"): vo
   node.events.add("membership", { kind: "dismissed", node: target, why });
 }
 
-/** Proposes what has not been committed, while this node can. */
+/** Proposes the uncommitted results, if this node is the DC. */
 function commitResults(node: ThisNode, fencing: FencingState): void {
   fencing.retryAt = undefined;
   if (!isDc(node)) return;
@@ -343,7 +354,7 @@ function commitResults(node: ThisNode, fencing: FencingState): void {
         fencing.retryAt = node.now + PROPOSE_AGAIN_MS;
         return;
       }
-      // Until the view is without that node, its record must not look like one of a node that is back.
+      // The entry stays until the target has left the view; otherwise the target would appear to have returned.
       node.events.later(() => {
         const at = fencing.uncommitted.indexOf(entry);
         if (at >= 0) fencing.uncommitted.splice(at, 1);
@@ -354,25 +365,19 @@ function commitResults(node: ThisNode, fencing: FencingState): void {
   }
 }
 
-function tell(node: ThisNode, fact: Extract<TimelineFact, { node: string }>): void {
-  const where = { node: fact.node };
-  const entry = node.incidents.timeline.step(node.wall(), "fencing", fact, where);
-  node.out.push({ kind: "timeline", entry });
-}
-
 /** An operator confirms that a node is off: that ends any fencing of it that is under way. */
 export function confirmOff(
   node: ThisNode,
   status: CollectedStatus,
   fencing: FencingState,
-  wish: FencingWish,
+  request: FencingRequest,
 ): void {
-  const { target, key, requestedBy } = wish;
+  const { target, key, requestedBy } = request;
   const open = [...fencing.asked.values()].find((asked) => asked.target === target);
   if (open !== undefined && fencing.fencer.busy().includes(target)) {
     const answer = (said: FencingAnswer): void => {
       open.answer(said);
-      wish.answer(said);
+      request.answer(said);
     };
     fencing.asked.set(open.key, { ...open, answer });
     node.events.add("fencer", { kind: "confirm", target, author: requestedBy });
@@ -380,7 +385,7 @@ export function confirmOff(
   }
   // The operator may be working on the machine: an earlier reboot must not switch it on.
   node.events.add("fencer", { kind: "confirm", target, author: requestedBy });
-  fencing.asked.set(key, askedFor(node, fencing, wish));
+  fencing.asked.set(key, pendingFencing(node, fencing, request));
   fenced(node, status, fencing, {
     kind: "fenced",
     keys: [key],

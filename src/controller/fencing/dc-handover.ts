@@ -5,32 +5,32 @@ import { fail, type Respond } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { FencingState } from "./fencing-state.ts";
 
-/** So long a coordinator that is to be fenced waits for somebody to take over. */
+/** How long a DC that must be fenced waits for a successor. */
 export const HAND_OVER_MS: Millis = 3_000;
 
 /** Nodes of earlier releases know the code by this name. */
 const MOVED = "OFFICE_MOVED";
 
-/** Transfers the DC role to `to`, or to the member that is fittest. Does nothing if this node is not the DC. */
+/** Transfers the DC role to `to`, or to the best candidate. Does nothing if this node is not the DC. */
 export function handOver(node: ThisNode, to?: string): void {
   if (!isDc(node)) return;
   node.events.add("cib", { kind: "transfer", ...(to === undefined ? {} : { to }) });
 }
 
-/** The answer of a node that has not begun with a request, and is not the DC any more. */
+/** The reply of a node that gave up the DC role before it began to handle the request. */
 export function moved(self: string): ControlReply {
-  const message = `${self} has transferred the DC role to another node, which does it`;
+  const message = `${self} has transferred the DC role to another node, which handles this request`;
   return fail(MOVED, message, "try again");
 }
 
-/** The coordinator gave the DC role away rather than do it: to be asked of its successor. */
+/** Whether the reply says that the request must be sent to the next DC. */
 export function isMoved(reply: ControlReply): boolean {
   return !reply.ok && reply.code === MOVED;
 }
 
 /**
- * Cutting its own power a coordinator could not say what came of it, and its successor would give
- * the power back: so it hands the DC role over first. Where nobody takes it, `here` is called.
+ * Transfers the DC role before the DC itself is fenced. A DC that cut its own power could not record the result,
+ * and its successor would switch it on again. Calls `here` for other targets, or if no node takes over.
  */
 export function leaveToSuccessor(
   node: ThisNode,
@@ -52,7 +52,7 @@ export function leaveToSuccessor(
   handOver(node);
 }
 
-/** The DC role is another node's, or nobody's. */
+/** Redirects the waiting requests once this node has lost the DC role. */
 export function dcRoleMoved(node: NodeFacts, fencing: FencingState): void {
   for (const { respond } of fencing.forSuccessor.splice(0)) respond(moved(node.self));
 }

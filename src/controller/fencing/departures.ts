@@ -7,42 +7,39 @@ import type { PeerEvent } from "../../model/cluster/peer.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
-import { withOwnWord } from "../planning/left-active.ts";
+import { withSelfReported } from "../planning/left-active.ts";
 import { noteAhead, notedAhead } from "../planning/left-ahead.ts";
 import { staysActive } from "../planning/stays-active.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { countsAsFenced, fencingsOver } from "./fencing-records.ts";
 import type { FencingState } from "./fencing-state.ts";
-import { notOff } from "./not-off.ts";
+import { survivalNote } from "./not-off.ts";
 
-/** Records that could not be committed for the moment are proposed again. */
+/** The delay before a failed proposal is repeated. */
 const PROPOSE_AGAIN_MS: Millis = 500;
 
-/** What a node sent before it was fenced has arrived by then. */
+/** Frames that a node sent before it was fenced arrive within this time. */
 const ECHO_MS: Millis = 2_000;
 
-/** The failure detector needs a little more than three at most. */
+/** The failure detector needs at most slightly more than three intervals. */
 const MISSED_INTERVALS = 5;
 
 /**
- * How nodes went away, as the CIB remembers it.
+ * Keeps the CIB's records of how nodes departed.
  *
- * Theory of operation: a coordinator sees how a node goes (fenced, left cleanly, lost), and another
- * one may have to know it: after a restart it meets a node that it has never seen, and would fence
- * it. So each way of going that needs no fencing is a record in the CIB: of fencings in `fencing`,
- * of clean leaves in `departures`, each with the incarnation of the node that it is about.
- * 1. A clean leave is committed before the node is allowed to go; where nobody could commit
- *    it then, once the goodbye was heard and somebody can.
- *    What is not managed stops for nobody: the record says what the node leaves running, and that counts
- *    as active there (`left-active.ts`) until the record ends or the node was fenced or confirmed off.
- * 2. A record holds for a node outside the view of which no later incarnation was heard. A member that it is
- *    about wants to leave: no coordinator starts anything on it, whether it knows of that wish or not, for
- *    the record would hold when the node is lost before it goes.
- * 3. It ends when the node is a member again (after a fencing in whatever incarnation: a watchdog spares who
- *    has let go of everything; after a leave in a later one), and that is committed before anything is
- *    planned: else yet another coordinator, or the same one when the node is lost again, would take
- *    what was started on it since for stopped. Who has not met the node since forgets how it went, for
- *    it may become DC next.
+ * Theory of operation: the DC sees whether a node was fenced, left cleanly or was lost. A later DC needs that too,
+ * or after a restart it would fence a node that it has never seen. Every departure that needs no further fencing
+ * is therefore recorded with the node's incarnation: fencings in `fencing`, clean leaves in `departures`.
+ *
+ * 1. A clean leave is committed before the node may go or, if that is impossible, as soon as possible after its
+ *    goodbye. Unmanaged resources are not stopped. The record lists them, and they count as active there
+ *    (`left-active.ts`) until the record ends or the node is fenced or confirmed off.
+ * 2. A record applies to a node outside the view unless a later incarnation was heard. A member with such a record
+ *    is leaving. No DC starts anything on it, because the record would apply if the node were lost before it goes.
+ * 3. A record ends when the node is a member again: after a leave, in a later incarnation; after a fencing, in any
+ *    incarnation, because a watchdog spares a node that has stopped everything. The end is committed before
+ *    anything is planned. Otherwise, if the node were lost again, a DC would treat the resources started there
+ *    since as stopped. Nodes that have not seen it return also forget its departure, because they may become DC.
  */
 export function settleDepartures(
   node: ThisNode,
@@ -80,7 +77,7 @@ function readRecords(node: NodeFacts, status: CollectedStatus, fencing: FencingS
   }
 }
 
-/** Rule 3, as others see it: the record of a leave was taken back, for the node was a member again. */
+/** Rule 3 on other nodes: forgets a leave whose record has ended because the node rejoined. */
 function noteEnd(
   status: CollectedStatus,
   fencing: FencingState,
@@ -99,7 +96,7 @@ function noteEnd(
 /** Rule 3: nothing is planned while a record says that a member is away. */
 export function awaitsRecords(node: NodeFacts, fencing: FencingState): boolean {
   if (!isDc(node)) return false;
-  // Nor while one is about to say so: lost again, a node that is back must have run nothing since.
+  // The same applies to a record that is being committed: if lost again, the node must have run nothing since.
   if (fencing.uncommitted.some(({ isBack }) => isBack)) return true;
   return fencingsBack(node, fencing).length > 0 || departuresBack(node).length > 0;
 }
@@ -135,8 +132,8 @@ function endRecords(node: ThisNode, fencing: FencingState): void {
 }
 
 /**
- * Goodbyes that this node heard, and that nobody has recorded, or not with all that still runs there. Of
- * the incarnation that said it: a later one may be heard already, and of that nothing is known.
+ * Records the goodbyes that this node heard, if their record is missing or omits active resources. The record
+ * names the incarnation that said goodbye; a later one may already be running in an unknown state.
  */
 function recordGoodbyes(node: ThisNode, status: CollectedStatus, fencing: FencingState): void {
   for (const { name } of node.definition.nodes) {
@@ -145,7 +142,7 @@ function recordGoodbyes(node: ThisNode, status: CollectedStatus, fencing: Fencin
     const known = node.cib.departures?.find((each) => each.node === name);
     if (known !== undefined && known.incarnation > incarnation) continue;
     const recorded = known?.incarnation === incarnation ? (known.active ?? []) : [];
-    const active = withOwnWord(recorded, status.stays(name));
+    const active = withSelfReported(recorded, status.stays(name));
     if (known?.incarnation === incarnation && active === recorded) continue;
     const departure = { node: name, incarnation, at: node.wall(), ...activeField(active) };
     const id = `goodbye ${name}`;
@@ -155,8 +152,8 @@ function recordGoodbyes(node: ThisNode, status: CollectedStatus, fencing: Fencin
 }
 
 /**
- * Nothing is left to do on that member: commits that it leaves cleanly, then calls `then`, which tells it.
- * Where it cannot be committed the node may go all the same: its goodbye will be heard.
+ * Commits the clean leave of a member that has nothing left to stop, then calls `then` to release it. If the
+ * commit fails, the node may still go, because its goodbye will be recorded.
  */
 export function recordLeave(
   node: ThisNode,
@@ -175,17 +172,16 @@ export function recordLeave(
   node.events.propose({ kind: "record-departure", departure }, then);
 }
 
-/** Absent where it says nothing, so that the record reads as it always did. */
+/** An empty list is omitted, so that the record keeps its original format. */
 function activeField(active: readonly LeftActive[]): Pick<DepartureRecord, "active"> {
   return active.length === 0 ? {} : { active };
 }
 
 /**
- * The CIB says what has become of the fencing of a member. One that was fenced is dropped from the
- * view at once, on every node, for the failure detector may take its time. Until then a plan would
- * find it there, and a node that becomes DC would take it for one that is back, and fence it again
- * once it is lost. That it was fenced is no news to who hears of it later than the others: the member may
- * have been spared, or be back for long.
+ * Handles a committed fencing record. Every node drops a fenced member from its view at once, without waiting for
+ * the failure detector. Otherwise plans would still use the member, and a new DC would assume that it has returned
+ * and fence it again once it is lost. A record that arrives late is ignored, because the member may have been
+ * spared or have returned long ago.
  */
 export function noteFencing(
   node: ThisNode,
@@ -196,7 +192,7 @@ export function noteFencing(
 ): void {
   const { joinedSince } = fencing;
   if (record.outcome === "pending") joinedSince.delete(record.target);
-  // Else its watchdog has spared it, say, or it is in a later incarnation.
+  // A node that has joined since was spared by its watchdog, for example, or has restarted.
   else if (saysOff(record) && record.over !== true && !joinedSince.has(record.target)) {
     if (!isLate) dropFenced(node, membership, fencing, record);
   }
@@ -228,7 +224,7 @@ function dropFenced(
   node.events.add("membership", { kind: "peer", event });
 }
 
-/** Whether an event is of the incarnation of a node that was fenced a moment ago: it is an echo. */
+/** Whether an event is a delayed frame from an incarnation that was just fenced. */
 export function isOfFencedIncarnation(
   node: ThisNode,
   fencing: FencingState,
@@ -250,16 +246,16 @@ export function isOfFencedIncarnation(
     return true;
   }
   fencedIncarnations.delete(event.node);
-  if (isSame) node.out.push(notOff(fenced.record));
+  if (isSame) node.out.push(survivalNote(fenced.record));
   return false;
 }
 
-/** Who is still heard after that time was not switched off, and is a member like any other. */
-export function hearSpared(node: ThisNode, fencing: FencingState): void {
+/** Readmits fenced nodes that are still heard after `silentBy`, since they were not switched off. */
+export function readmitSurvivors(node: ThisNode, fencing: FencingState): void {
   for (const [name, { record, said, silentBy }] of fencing.fencedIncarnations) {
     if (said === undefined || node.now < silentBy) continue;
     fencing.fencedIncarnations.delete(name);
-    node.out.push(notOff(record));
+    node.out.push(survivalNote(record));
     node.events.add("membership", { kind: "peer", event: { ...said, at: node.now } });
   }
 }

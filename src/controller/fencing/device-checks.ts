@@ -19,7 +19,7 @@ import { askDevices, type DeviceAccess } from "./device-questions.ts";
 const NEVER: Instant = Number.POSITIVE_INFINITY;
 const TIMEOUT_MS: Millis = 60_000;
 
-/** Checks yield to a failover, and look again after this time. */
+/** Checks yield to a failover, and are tried again after this time. */
 const POSTPONE_MS: Millis = 1_000;
 
 /** The pause after a failure grows with its age, because BMCs lock an account after many bad logins. */
@@ -47,14 +47,14 @@ interface Subject {
  */
 export class DeviceChecks {
   #subjects = new Map<string, Subject>();
-  /** Devices with an open question. */
+  /** The devices with a query in progress. */
   readonly #asking = new Set<string>();
   #facts: readonly unknown[] = [];
   dueAt: Instant = NEVER;
   /** Changes with every answer. */
   revision = 0;
 
-  /** The answer that stands for a device: a failure, if there is one. */
+  /** The representative result of a device: a failure, if there is one. */
   last(device: string): DeviceCheck | undefined {
     const subjects = this.#of(device);
     const checks = subjects.flatMap(({ last }) => last ?? []).sort((a, b) => b.at - a.at);
@@ -82,7 +82,7 @@ export class DeviceChecks {
     this.dueAt = node.now;
   }
 
-  /** Returns the function that takes the answers to a question that is asked now. */
+  /** Returns the function that records the answers to a query that starts now. */
   recorder(node: ThisNode, target: string): (answers: readonly ProbeAnswer[]) => void {
     const subjects = [...this.#subjects.values()].filter(({ use }) => use.target === target);
     const incarnation = node.members().get(target);
@@ -133,7 +133,7 @@ export class DeviceChecks {
 
   #ask(node: ThisNode, fencing: DeviceAccess, subject: Subject): void {
     const [name, target] = [subject.use.device.name, subject.use.target];
-    // This stays if the call gives way to a fencing.
+    // This deadline applies if a fencing cancels the call.
     subject.dueAt = node.now + POSTPONE_MS;
     const record = this.recorder(node, target);
     const question = { key: `check ${name}`, target, devices: [name], timeoutMs: TIMEOUT_MS };
@@ -148,7 +148,7 @@ export class DeviceChecks {
     const { now } = node;
     const { device, ok, power } = answer;
     const wasFailing = this.last(device)?.ok === false;
-    // An "off" about a member that did not answer the challenge is not settled either.
+    // An "off" for a member that did not answer the challenge is retried like a failure.
     const isDoubtful =
       power === "off" && subject.incarnation !== undefined && switchesPower(subject.use.device);
     subject.last = { ...answer, at: now };

@@ -7,14 +7,14 @@ import { HAND_OVER_MS, handOver } from "./dc-handover.ts";
 import { failureKey } from "./fencing-log.ts";
 import type { FencingState } from "./fencing-state.ts";
 
-/** The first failure is followed by another attempt after so long, each next after twice as long. */
+/** The delay after the first failure. It doubles with each further failure. */
 const BACK_OFF_MS: Millis = 5_000;
 const BACK_OFF_MAX_MS: Millis = 60_000;
 
-/** A node that was never seen is given so long after our start before it counts as hanging. */
+/** A node that was never seen gets this long after our start to appear before it is fenced. */
 const START_UP_MS: Millis = 20_000;
 
-/** After a pause of its own a node hears for so many intervals how things are before it fences anybody. */
+/** After a local pause, a node listens for this many intervals before it fences another. */
 const LISTEN_INTERVALS = 5;
 const LISTEN_MIN_MS: Millis = 1_000;
 
@@ -23,7 +23,7 @@ interface Wanted {
   readonly operation: FenceOperation;
 }
 
-/** The plan wants it: how long to wait first, beside the delay of priority. */
+/** The delay before a planned fencing, in addition to the priority delay. */
 export function planDelay(
   node: ThisNode,
   status: CollectedStatus,
@@ -33,27 +33,24 @@ export function planDelay(
   if (wanted.operation === "on") return backOff(fencing, wanted);
   const wait =
     backOff(fencing, wanted) +
-    patience(node, status, fencing, wanted.target) +
+    startupDelay(node, status, fencing, wanted.target) +
     untilHandedOver(node, wanted);
-  return Math.max(wait, untilSure(node, fencing));
+  return Math.max(wait, listenDelay(node, fencing));
 }
 
-/**
- * This node did not run for a moment. The others missed it, and what they said meanwhile (that they do
- * not hear it) is read only now: they may hear it again already.
- */
+/** Delays fencing after a local pause. Queued reports that peers do not hear this node may already be outdated. */
 export function notePause(node: NodeFacts, fencing: FencingState): void {
   const { advertIntervalMs } = node.definition.messaging;
   const listenMs = Math.max(LISTEN_MIN_MS, LISTEN_INTERVALS * advertIntervalMs);
   fencing.unsureUntil = node.now + listenMs;
 }
 
-/** How long this node has to listen before it may judge others. */
-export function untilSure(node: NodeFacts, fencing: FencingState): Millis {
+/** The time that this node must still listen before it may fence. */
+export function listenDelay(node: NodeFacts, fencing: FencingState): Millis {
   return Math.max(0, fencing.unsureUntil - node.now);
 }
 
-/** After failures in a row. */
+/** The delay after consecutive failures. */
 export function backOff(fencing: FencingState, wanted: Wanted): Millis {
   const failed = fencing.failures.get(failureKey(wanted));
   if (failed === undefined) return 0;
@@ -61,9 +58,8 @@ export function backOff(fencing: FencingState, wanted: Wanted): Millis {
 }
 
 /**
- * A coordinator that is to be fenced itself could not tell whether it worked, nor give itself power
- * again: it hands the DC role over, and its successor fences it. Only where nobody takes over in time
- * it cuts its own power.
+ * A DC that fenced itself could neither verify the result nor restore its power. It transfers the DC role, so that
+ * its successor fences it, and cuts its own power only if no node takes over in time.
  */
 function untilHandedOver(node: ThisNode, { target }: Wanted): Millis {
   const isAlone = (node.view?.peers.length ?? 0) === 0;
@@ -73,7 +69,7 @@ function untilHandedOver(node: ThisNode, { target }: Wanted): Millis {
 }
 
 /** Nodes that boot together do not come up at the same moment. */
-function patience(
+function startupDelay(
   node: NodeFacts,
   status: CollectedStatus,
   fencing: FencingState,

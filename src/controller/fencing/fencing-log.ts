@@ -1,25 +1,30 @@
 import type { Millis } from "../../core/units.ts";
 import type { FenceOperation, FencerOutput } from "../../fencing/fence-types.ts";
 import type { FencingRecord } from "../../model/cluster/cib.ts";
+import type { TimelineFact } from "../../model/reports/timeline-fact.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import type { AskedFencing, FencingState, FencingWish, Uncommitted } from "./fencing-state.ts";
+import type { FencingRequest, FencingState, PendingFencing, Uncommitted } from "./fencing-state.ts";
 
 export type Fenced = Extract<FencerOutput, { kind: "fenced" }>;
 
 /** A node that is lost later than this after a failed `off` is not lost because of it. */
 const OPEN_OFF_MS: Millis = 120_000;
 
-/** A wish with the record that it will have: one for each request, and for all its attempts. */
-export function askedFor(node: NodeFacts, fencing: FencingState, wish: FencingWish): AskedFencing {
+/** Assigns a request its CIB record, which all its attempts share. */
+export function pendingFencing(
+  node: NodeFacts,
+  fencing: FencingState,
+  request: FencingRequest,
+): PendingFencing {
   const { asked, failures } = fencing;
-  const { target } = wish;
-  const key = failureKey(wish);
+  const { target } = request;
+  const key = failureKey(request);
   const underWay = [...asked.values()].find((each) => failureKey(each) === key);
   const before = failures.get(key);
   return {
-    ...wish,
-    ...(followsOpenOff(node, wish) && { operation: "off" }),
+    ...request,
+    ...(followsOpenOff(node, request) && { operation: "off" }),
     id: underWay?.id ?? before?.id ?? nextId(node, fencing),
     startedAt: underWay?.startedAt ?? before?.since ?? node.wall(),
     incarnation: node.incarnations.get(target),
@@ -30,7 +35,7 @@ export function askedFor(node: NodeFacts, fencing: FencingState, wish: FencingWi
  * The cluster fences a node again after an `off` that has no result, or that does not name the incarnation.
  * That fencing must not switch the node on.
  */
-function followsOpenOff(node: NodeFacts, { target, operation, byHand }: FencingWish): boolean {
+function followsOpenOff(node: NodeFacts, { target, operation, byHand }: FencingRequest): boolean {
   const last = node.cib.fencing.findLast((record) => record.target === target);
   if (operation !== "reboot" || byHand || last?.action !== "off") return false;
   const hasBooted =
@@ -40,7 +45,7 @@ function followsOpenOff(node: NodeFacts, { target, operation, byHand }: FencingW
   return last.outcome !== "failed" || isRecent;
 }
 
-/** Failures to let a node in say nothing of its fencing. */
+/** Unfencing failures are counted separately from fencing failures. */
 export function failureKey(of: { readonly target: string; readonly operation: string }): string {
   return of.operation === "on" ? `on ${of.target}` : of.target;
 }
@@ -48,11 +53,11 @@ export function failureKey(of: { readonly target: string; readonly operation: st
 export function recordOf(
   node: NodeFacts,
   result: Fenced,
-  wish: AskedFencing,
+  request: PendingFencing,
   outcome: FencingRecord["outcome"],
 ): FencingRecord {
   const { target, operation, device, detail, confirmedBy, powerOn } = result;
-  const { incarnation, reason, startedAt, id } = wish;
+  const { incarnation, reason, startedAt, id } = request;
   return {
     id,
     target,
@@ -60,7 +65,7 @@ export function recordOf(
     action: operation,
     ...(device === undefined ? {} : { device }),
     ...(powerOn === undefined ? {} : { powerOn }),
-    requestedBy: confirmedBy ?? wish.requestedBy,
+    requestedBy: confirmedBy ?? request.requestedBy,
     reason,
     startedAt,
     finishedAt: node.wall(),
@@ -69,22 +74,22 @@ export function recordOf(
   };
 }
 
-/** The record of a fencing that nothing is started on the strength of. */
+/** Records a result that does not permit any recovery. */
 export function closeRecord(
   node: ThisNode,
   result: Fenced,
-  wish: AskedFencing,
+  request: PendingFencing,
   outcome: "failed" | "succeeded" | "withdrawn",
 ): void {
   if (!isDc(node)) return;
-  const record = recordOf(node, result, wish, outcome);
+  const record = recordOf(node, result, request, outcome);
   const command = { kind: "record-fencing", record } as const;
   const over = outcome === "succeeded" ? { over: true as const } : {};
   node.events.propose({ ...command, record: { ...record, ...over } }, () => undefined);
 }
 
-/** That it is about to be done. */
-export function pendingRecord(asked: AskedFencing): FencingRecord {
+/** The record of the intent to fence. */
+export function pendingRecord(asked: PendingFencing): FencingRecord {
   const { id, target, incarnation, operation, requestedBy, reason, startedAt } = asked;
   return {
     ...{ id, target, action: operation, requestedBy, reason, startedAt, outcome: "pending" },
@@ -92,7 +97,7 @@ export function pendingRecord(asked: AskedFencing): FencingRecord {
   };
 }
 
-/** What a coordinator before this one had begun: nobody knows what came of it. */
+/** Marks the pending fencings of earlier DCs as failed, because their results are unknown. */
 export function closePending(node: ThisNode, fencing: FencingState): void {
   if (!isDc(node)) return;
   const own = openIds(fencing);
@@ -105,7 +110,11 @@ export function closePending(node: ThisNode, fencing: FencingState): void {
 }
 
 /** Closes the record of a fencing whose target joined while the record was being committed. */
-export function withdrawPending(node: ThisNode, fencing: FencingState, asked: AskedFencing): void {
+export function withdrawPending(
+  node: ThisNode,
+  fencing: FencingState,
+  asked: PendingFencing,
+): void {
   if (openIds(fencing).includes(asked.id)) return;
   const detail = `${asked.target} has joined before it was fenced`;
   const record = {
@@ -128,8 +137,8 @@ function nextId(node: NodeFacts, fencing: FencingState): string {
 }
 
 /**
- * What is wanted was done a moment ago, for quorum say, and is about to be committed. Only if nothing
- * was heard of a later incarnation of the target: that is another one to fence.
+ * Finds a successful fencing of the target, such as one for quorum, that is not committed yet. It does not count
+ * if a later incarnation of the target has been heard.
  */
 export function doneUncommitted(
   node: NodeFacts,
@@ -142,4 +151,11 @@ export function doneUncommitted(
     ({ record }) =>
       record.target === target && record.action !== "on" && record.incarnation === current,
   );
+}
+
+/** Adds a fencing step to the timeline. */
+export function recordStep(node: ThisNode, fact: Extract<TimelineFact, { node: string }>): void {
+  const where = { node: fact.node };
+  const entry = node.incidents.timeline.step(node.wall(), "fencing", fact, where);
+  node.out.push({ kind: "timeline", entry });
 }

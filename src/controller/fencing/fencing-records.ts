@@ -2,7 +2,7 @@ import { openFencing, saysOff } from "../../cib/away-nodes.ts";
 import type { Millis, WallTime } from "../../core/units.ts";
 import type { FencingRecord } from "../../model/cluster/cib.ts";
 
-/** How records name who asked, where no person did. */
+/** The prefix of `requestedBy` for fencings that the cluster requested itself. */
 const BY_CLUSTER = "paceline on ";
 
 export function requesterOf(node: string): string {
@@ -10,8 +10,8 @@ export function requesterOf(node: string): string {
 }
 
 /**
- * Whether a node that is not in the view counts as fenced: the cluster has recorded it, nobody has
- * recorded that it came back, and this node has heard of no later incarnation of it.
+ * Whether a node outside the view counts as fenced: its fencing is recorded, its return is not, and this node has
+ * not heard a later incarnation.
  */
 export function countsAsFenced(
   records: readonly FencingRecord[],
@@ -25,9 +25,9 @@ export function countsAsFenced(
 }
 
 /**
- * Records of nodes that are members all the same. That is in a later incarnation, as a rule; or in the one that
- * was fenced: its watchdog did not reset it, as it had stopped everything,
- * or a person confirmed in error that it was off.
+ * Returns the open fencing records of members, marked as over. Such a member has usually restarted. It is still
+ * the fenced incarnation if its watchdog spared it because it had stopped everything, or if an operator wrongly
+ * confirmed that it was off.
  */
 export function fencingsOver(
   records: readonly FencingRecord[],
@@ -39,7 +39,7 @@ export function fencingsOver(
   });
 }
 
-/** What the fence-loop breaker counts: what the cluster did by itself since a person last did. */
+/** The fencings that the fence-loop breaker counts: automatic ones since the last manual one of that target. */
 export function recentFencings(
   records: readonly FencingRecord[],
   wall: WallTime,

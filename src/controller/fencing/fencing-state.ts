@@ -26,7 +26,7 @@ export interface FencingAnswer {
   readonly durationMs: Millis;
 }
 
-export interface FencingWish {
+export interface FencingRequest {
   readonly key: string;
   readonly target: string;
   readonly operation: FenceOperation;
@@ -35,27 +35,27 @@ export interface FencingWish {
   readonly timeoutMs: Millis;
   readonly delayMs?: Millis;
   readonly byHand?: boolean;
-  /** With `on`: the plan wants the node let in. */
+  /** With `on`: the plan unfences the node. */
   readonly unfence?: boolean;
   readonly answer: (answer: FencingAnswer) => void;
 }
 
-export interface AskedFencing extends FencingWish {
-  /** Of its record in the CIB. */
+export interface PendingFencing extends FencingRequest {
+  /** The id of the record in the CIB. */
   readonly id: string;
   readonly startedAt: WallTime;
-  /** The incarnation of the target that was known then. */
+  /** The target's incarnation at the time of the request. */
   readonly incarnation: number | undefined;
 }
 
-/** A device run for the coordinator, which gets the result under that key. */
+/** A device call on behalf of the DC, which receives the result under `key`. */
 interface OwnRun {
   readonly from: string;
   readonly by: Coordination;
   readonly key: string;
 }
 
-/** An order to start something, and whose it is. */
+/** A delayed start order and its sender. */
 export interface HeldStart {
   readonly from: string;
   readonly message: Extract<NodeMessage, { t: "order" }>;
@@ -72,37 +72,40 @@ interface Failures {
 export interface Uncommitted {
   readonly record: FencingRecord;
   readonly done: () => void;
-  /** Instead of `done`: the node came back before, and what is committed says nothing of it now. */
+  /** Called instead of `done` if the node returned before the commit, which makes the result obsolete. */
   readonly dropped: () => void;
   proposed: boolean;
   isBack: boolean;
-  /** Plans that wanted the same before it was committed: they are answered with it. */
+  /** Requests for the same fencing that arrived before the commit and share its result. */
   readonly alsoAsked: ((answer: FencingAnswer) => void)[];
 }
 
-export type WordOfPeer = Extract<PeerEvent, { readonly kind: "peer-up" | "peer-advert" }>;
+export type PeerHeardEvent = Extract<PeerEvent, { readonly kind: "peer-up" | "peer-advert" }>;
 
-/** A member that was fenced, with the incarnation that is to have ended so. */
+/** The incarnation of a member that a fencing should have ended. */
 export interface FencedIncarnation {
   readonly incarnation: number;
   readonly record: FencingRecord;
-  /** What it sent before has arrived by then. */
+  /** Frames sent before the fencing have arrived by this time. */
   readonly echoUntil: Instant;
-  /** The failure detector has missed it by then, if it is off. */
+  /** If the node is off, the failure detector has noticed by this time. */
   readonly silentBy: Instant;
-  /** Its last word, unless it has fallen silent since. */
-  said: WordOfPeer | undefined;
+  /** The node's last event, unless it has fallen silent since. */
+  said: PeerHeardEvent | undefined;
 }
 
 /**
- * What a node knows of fencing as the coordinator. The rules are in the functions below.
+ * The fencing state of a node. The functions in this folder implement the rules.
  *
- * Theory of operation: nothing is switched before it is committed that it will be. That proves that a
- * quorum is still there *after* the loss: a coordinator that was cut off itself loses the others one
- * by one, and for a moment believes that it has quorum without the first. Nothing starts on the strength of a fencing before its record is committed;
- * a later coordinator reads there that the node is off. The record holds until the node is a member
- * again in a later incarnation, which is recorded as well (`over`). A survivor without quorum (two nodes)
- * fences first, then counts the other as absent, and so can be elected and commit the record.
+ * Theory of operation: the intent to fence is committed before any device is switched. This proves that the DC
+ * still has quorum *after* the loss: an isolated DC loses its peers one by one, and briefly believes that it has
+ * quorum without the first.
+ *
+ * No recovery starts until the result is committed, so a later DC also knows that the node is off. The record
+ * applies until the node is a member again in a later incarnation, which is recorded too (`over`).
+ *
+ * A survivor without quorum (two nodes) fences first and then counts the other node as absent, so that it can be
+ * elected and commit the record.
  */
 export class FencingState {
   readonly fencer: Fencer;
@@ -110,18 +113,18 @@ export class FencingState {
   readonly trust = new DeviceTrust();
   readonly liveness = new Liveness();
   readonly reboots = new UnfinishedReboots();
-  readonly asked = new Map<string, AskedFencing>();
+  readonly asked = new Map<string, PendingFencing>();
   readonly probes: PendingProbes = new Map();
-  /** Questions to devices for which no person waits. */
+  /** Device queries that no operator is waiting for. */
   readonly routineProbes: PendingProbes = new Map();
   readonly uncommitted: Uncommitted[] = [];
-  /** Requests by people to fence this node itself: the next DC carries them out. */
+  /** Operators' requests to fence this node, which the next DC carries out. */
   readonly forSuccessor: ForSuccessor[] = [];
-  /** Wishes that could not be committed for the moment. */
-  readonly notBegun: AskedFencing[] = [];
-  /** Failures in a row by target (`on TARGET`: of letting it in): how many, since when, and the id of their one record. */
+  /** Requests whose intent could not be committed yet. */
+  readonly notBegun: PendingFencing[] = [];
+  /** Consecutive failures by target (`on TARGET` for unfencing), with the id of their shared record. */
   readonly failures = new Map<string, Failures>();
-  /** This node was paused, and hears until then how things are. */
+  /** After a local pause, this node listens until this time before it fences. */
   unsureUntil: Instant = Number.NEGATIVE_INFINITY;
   /** Records whose end was proposed. */
   readonly ending = new Set<string>();
@@ -130,23 +133,23 @@ export class FencingState {
   /** Nodes that have joined since the last fencing of them began. */
   readonly joinedSince = new Set<string>();
   readonly fencedIncarnations = new Map<string, FencedIncarnation>();
-  /** This node's own watchdog: who feeds it, and what came of arming it. */
+  /** The machine that feeds this node's watchdog, and the result of arming it. */
   readonly selfFence = new SelfFence();
   watchdog: WatchdogState | undefined;
-  /** What is not started before that watchdog is armed. */
+  /** Starts that wait until the watchdog is armed. */
   heldStarts: HeldStart[] = [];
   /** Waits for the watchdogs of others, by device run. */
   readonly waits = new Map<number, WatchdogWait>();
   readonly told = new Set<string>();
-  /** What the metadata of the fence agents says, as far as it is known. */
+  /** The metadata of the fence agents, as far as it has been read. */
   agentFacts: ReadonlyMap<string, FenceAgentFacts> = new Map();
-  /** Calls that the node itself was asked to carry out, and those that were asked of this node. */
+  /** Device calls delegated to their targets, and those delegated to this node. */
   readonly onTarget = new Map<number, string>();
   readonly ownRuns = new Map<number, OwnRun>();
-  /** Nodes whose watchdogs the fencer counts on, as it was last told. */
+  /** The nodes with a usable watchdog, as last passed to the fencer. */
   watchdogTargets = "";
   readonly startedAt: Instant;
-  /** Which boot of the machine this is. */
+  /** The boot id of this host. */
   readonly boot: string;
   count = 0;
   retryAt: Instant | undefined;
@@ -191,10 +194,10 @@ export function makeFencingState(node: NodeFacts, boot: string): FencingState {
   return new FencingState(node, seed, boot);
 }
 
-/** A request that a successor is to answer. */
+/** A request that is left to the next DC. */
 export interface ForSuccessor {
   readonly respond: Respond;
-  /** Nobody took over: it is done here after all. */
+  /** Handles the request on this node if no successor takes over. */
   readonly here: () => void;
   readonly until: Instant;
 }
@@ -202,10 +205,10 @@ export interface ForSuccessor {
 /** The wait for one node to have been reset by its own watchdog. */
 export interface WatchdogWait {
   readonly target: string;
-  /** The incarnation that is to end, where it was a member when the wait was asked for. */
+  /** The incarnation to end, if the target was a member when the wait was requested. */
   readonly incarnation: number | undefined;
-  /** Since when it is certain not to be fed. */
+  /** The time since which the watchdog has certainly not been fed. */
   since: Instant | undefined;
-  /** It has answered that it will not feed its watchdog any more. */
+  /** The target has confirmed that it stopped feeding its watchdog. */
   condemned: boolean;
 }

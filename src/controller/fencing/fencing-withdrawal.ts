@@ -6,10 +6,14 @@ import { withAgentFacts } from "../settings/fencer-settings.ts";
 import type { FencingState } from "./fencing-state.ts";
 
 /**
- * A node is a member again: fencings of it that only wait are not wanted any more. In a later incarnation than
- * the one that was to be ended, no others either: they would end what has just come.
+ * Withdraws the waiting fencings of nodes that have rejoined. If a node has restarted, fencings in progress are
+ * withdrawn too, because they would end the new incarnation.
  */
-export function memberCame(node: ThisNode, fencing: FencingState, names: readonly string[]): void {
+export function withdrawForRejoined(
+  node: ThisNode,
+  fencing: FencingState,
+  names: readonly string[],
+): void {
   for (const target of names) {
     distrustIfSurvived(node, fencing, target);
     const why = `${target} has joined before it was fenced`;
@@ -22,7 +26,7 @@ export function memberCame(node: ThisNode, fencing: FencingState, names: readonl
     const { uncommitted } = fencing;
     for (let at = uncommitted.length - 1; at >= 0; at--) {
       const entry = uncommitted[at];
-      // A result that could not be delivered says nothing of what has happened.
+      // An uncommitted result no longer describes a node that has returned.
       if (entry?.record.target !== target) continue;
       if (entry.proposed) {
         entry.isBack = entry.record.action !== "on";
@@ -51,26 +55,26 @@ function distrustIfSurvived(node: ThisNode, fencing: FencingState, target: strin
   });
 }
 
-/** The newest plan does not want these any more, of which some may only wait; who else wants one gets it. */
+/** Withdraws fencings that the newest plan no longer needs, unless another request has the same target. */
 export function dropUnwanted(node: ThisNode, fencing: FencingState, keys: readonly string[]): void {
-  const wishes = [...fencing.asked.values()];
-  const unwanted = (wish: { readonly key: string }) => keys.includes(wish.key);
-  for (const target of new Set(wishes.filter(unwanted).map((wish) => wish.target))) {
-    if (!wishes.filter((wish) => wish.target === target).every(unwanted)) continue;
+  const requests = [...fencing.asked.values()];
+  const unwanted = (request: { readonly key: string }) => keys.includes(request.key);
+  for (const target of new Set(requests.filter(unwanted).map((request) => request.target))) {
+    if (!requests.filter((request) => request.target === target).every(unwanted)) continue;
     const why = `the fencing of ${target} is no longer needed`;
     node.events.add("fencer", { kind: "withdraw", target, why });
   }
 }
 
-/** Others may have left this node out, and serve: none is wanted but what a person asked for. */
+/** Withdraws all waiting fencings except manual ones, because the other nodes may be serving without this one. */
 export function dropAllWaiting(node: ThisNode, fencing: FencingState): void {
-  const wishes = [...fencing.asked.values()].filter((wish) => wish.byHand !== true);
-  const keys = wishes.map(({ key }) => key);
+  const requests = [...fencing.asked.values()].filter((request) => request.byHand !== true);
+  const keys = requests.map(({ key }) => key);
   dropUnwanted(node, fencing, keys);
 }
 
 function hasOutlived(node: NodeFacts, fencing: FencingState, target: string): boolean {
   const current = node.members().get(target) ?? 0;
-  const wishes = [...fencing.asked.values()].filter((asked) => asked.target === target);
-  return wishes.every(({ incarnation }) => incarnation !== undefined && incarnation < current);
+  const requests = [...fencing.asked.values()].filter((asked) => asked.target === target);
+  return requests.every(({ incarnation }) => incarnation !== undefined && incarnation < current);
 }

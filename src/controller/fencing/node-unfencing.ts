@@ -14,31 +14,31 @@ import type { OrderExecutor } from "../state/order-executor.ts";
 import type { FencingState } from "./fencing-state.ts";
 
 /**
- * Unfencing: devices that cut a node off from something shared must let it in again before anything
- * that needs it starts there.
+ * Unfencing: a device that cuts a node off from shared storage or networks must restore the access before any
+ * resource that needs it starts there.
  *
- * Theory of operation: the policy engine wants `on` of a node that lacks the attribute
- * `#node-unfenced`, as Pacemaker's does. The DC has every device that provides unfencing say `on`
- * (some can only be asked by the node itself), and commits what was done: in which boot of the node,
- * after which fencing of it, by which devices with which parameters. While all of that is as it was,
- * the engine is given the attribute: so a restarted daemon, or another DC, need not cut anybody off
- * from what runs; and a reboot or a fencing makes it void by itself. A changed device does not shut the node
- * out, but has it let in again. Without quorum nobody is let in: it may be this side that the others
- * have cut off.
+ * Theory of operation: as in Pacemaker, the policy engine plans `on` for a node that lacks the attribute
+ * `#node-unfenced`. The DC calls `on` for every device that provides unfencing (some must be called on the node
+ * itself). It then commits the node's boot id, its last fencing, and the devices with their parameters. The engine
+ * sees the attribute while these are unchanged. A restarted daemon or a new DC therefore disturbs no running
+ * resource, and a reboot or fencing invalidates the record automatically. A changed device does not exclude the
+ * node, but causes another unfencing.
+ *
+ * No node is unfenced without quorum, because the other side may have fenced this one.
  */
 
-/** Of a node, in the CIB: what let it in. */
+/** The permanent node attribute that records the last unfencing. */
 const RECORD = "#unfenced";
-/** Transient: the boot of the machine that a node runs in. */
+/** The transient attribute with the node's boot id. */
 const BOOT = "#boot";
-/** As Pacemaker calls it; the seconds at which the node was let in. */
+/** Pacemaker's attribute for the time of the unfencing, in seconds. */
 const UNFENCED = "#node-unfenced";
-/** Names devices that are new, or not what they were then: it must be let in again. */
+/** Lists the devices that were added or changed since, and require another unfencing. */
 const CHANGED = "#devices-changed";
 
 const DONE = "unfence:";
 
-/** What the agents' metadata says was read, or read anew. */
+/** Applies newly read metadata of the fence agents. */
 export function agentFacts(
   node: ThisNode,
   activeDefinition: ActiveDefinition,
@@ -66,11 +66,11 @@ export function settleUnfencing(
   }
   for (const [runId, target] of fencing.onTarget) {
     if (!node.members().has(target))
-      answer(node, fencing, runId, { ok: false, detail: "it went away" });
+      answer(node, fencing, runId, { ok: false, detail: "the node is no longer a member" });
   }
 }
 
-/** The attribute of a node by which the policy engine knows it as let in. */
+/** The attributes that tell the policy engine that a node is unfenced. */
 export function unfencedAttributes(
   node: NodeFacts,
   activeDefinition: ActiveDefinition,
@@ -92,7 +92,7 @@ export function unfencedAttributes(
   return { [UNFENCED]: seconds, ...again };
 }
 
-/** All that an unfencing depends on; undefined: the boot of that node is not known. */
+/** The facts that an unfencing depends on; undefined if the node's boot id is unknown. */
 function circumstancesOf(
   node: NodeFacts,
   status: CollectedStatus,
@@ -107,18 +107,18 @@ function circumstancesOf(
   return [boot, lastId, ...digests];
 }
 
-/** Of everything that makes a difference to whom it lets in; a changed password makes none. */
+/** A digest of the settings that affect unfencing. Passwords are excluded. */
 function digestOfDevice({ name, agent, params }: FencingDevice, plug: string): string {
   const open = new Map([...params].filter(([param]) => !isSecretName(param)));
   return `${name}:${digestOf(open.set("agent", agent).set("plug", plug))}`;
 }
 
-/** Where not, what wants it waits unanswered, and is planned anew with the quorum. */
-export function mayLetIn(node: NodeFacts): boolean {
+/** If this is false, the request stays unanswered and is planned again when quorum returns. */
+export function mayUnfence(node: NodeFacts): boolean {
   return isDc(node) || node.definition.choices.noQuorumPolicy === "ignore";
 }
 
-/** It was let in: commits that, then calls `then`. */
+/** Commits a successful unfencing, then calls `then`. */
 export function recordUnfenced(
   node: ThisNode,
   status: CollectedStatus,
@@ -136,9 +136,9 @@ export function recordUnfenced(
   node.events.propose(command, (result) => then(result.ok));
 }
 
-// --- Devices that only the node itself can ask.
+// --- Devices that must be called on the target itself.
 
-/** A call that another node must carry out; true: it was one. */
+/** Delegates a device call to its target; returns false if the call is local. */
 export function callOnTarget(
   node: ThisNode,
   fencing: FencingState,
@@ -152,7 +152,7 @@ export function callOnTarget(
   return true;
 }
 
-/** The coordinator asks this node to let itself in. */
+/** Handles the DC's request that this node unfence itself. */
 export function unfenceHere(
   node: ThisNode,
   executor: OrderExecutor,
@@ -187,8 +187,8 @@ export function unfenceHere(
   });
 }
 
-/** What came of it on this node; true: it was such a run. */
-export function unfencedHere(
+/** Reports the result of a delegated device call to the DC; returns false for other runs. */
+export function reportUnfenceResult(
   node: ThisNode,
   fencing: FencingState,
   runId: number,
@@ -209,8 +209,8 @@ function tellDone(
   node.send(from, { t: "done", by, key, ok, detail });
 }
 
-/** Answers of nodes to that; true: it was one. */
-export function acceptUnfenced(
+/** Handles an unfence reply; returns false for other messages. */
+export function handleUnfenceReply(
   node: ThisNode,
   fencing: FencingState,
   from: string,

@@ -2,8 +2,8 @@ import { type Note, note } from "../../core/note.ts";
 import type { FencingRecord } from "../../model/cluster/cib.ts";
 import { WATCHDOG } from "../settings/fencer-settings.ts";
 
-/** What the log says of a node that counted as off and is still heard in the same incarnation. */
-export function notOff({ target, device, outcome }: FencingRecord): Note {
+/** The log entry for a node that counted as off but is still heard in the same incarnation. */
+export function survivalNote({ target, device, outcome }: FencingRecord): Note {
   if (device === WATCHDOG) {
     const message = `${target} did not restart: its watchdog spared it, because everything there had stopped in time`;
     return note("info", "watchdog-spared", message, { node: target });

@@ -4,7 +4,7 @@ import type { ThisNode } from "../contracts/this-node.ts";
 import { failureKey } from "./fencing-log.ts";
 import type { FencingState } from "./fencing-state.ts";
 
-/** Runs the work around fencings that no request waits for. Called at the end of each step. */
+/** Runs the background work of fencing. Called at the end of each step. */
 export function settleFencing(node: ThisNode, fencing: FencingState, plan: Plan | undefined): void {
   fencing.liveness.settle(node);
   fencing.trust.settle(node);
@@ -16,7 +16,7 @@ export function settleFencing(node: ThisNode, fencing: FencingState, plan: Plan 
 /** A failure is a problem while the fencing is needed. After that, the checks report a broken device. */
 function forgetFailures(fencing: FencingState, plan: Plan): void {
   for (const key of fencing.failures.keys()) {
-    const isAsked = [...fencing.asked.values()].some((wish) => failureKey(wish) === key);
+    const isAsked = [...fencing.asked.values()].some((request) => failureKey(request) === key);
     const isPlanned = plan.actions.some(
       ({ kind, node: target = "", operation }) =>
         kind === "fence" && failureKey({ target, operation }) === key,

@@ -84,7 +84,7 @@ function mayPowerOn(node: ThisNode, fencing: OpenFencings, target: string): bool
   return countsAsFenced(node.cib.fencing, target, node.incarnations.get(target));
 }
 
-/** The reboot that still owes a node its power. A later `off` ends that, even one that failed. */
+/** The reboot that has not switched a node on again yet. A later `off` cancels it, even one that failed. */
 export function unfinishedReboot(cib: Cib, target: string): FencingRecord | undefined {
   const record = openFencing(cib.fencing, target);
   if (record?.powerOn === undefined) return undefined;

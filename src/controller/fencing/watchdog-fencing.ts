@@ -53,8 +53,8 @@ export function settleWatchdog(
 }
 
 /**
- * Whether something may be started here: the others count on this node's watchdog by what an earlier
- * incarnation said of it, so nothing runs in this incarnation before it is armed, or they know that it can't be.
+ * Whether resources may start here. The other nodes rely on the watchdog that an earlier incarnation reported, so
+ * nothing starts until it is armed or they know that it is unavailable.
  */
 export function mayStart(node: NodeFacts, fencing: FencingState): boolean {
   const { definition } = node;
@@ -66,7 +66,7 @@ export function mayStart(node: NodeFacts, fencing: FencingState): boolean {
   return watchdog.proves ? selfFence.state !== "off" : !watchdogTargets(node).includes(node.self);
 }
 
-/** The result of arming it: the others learn it from an attribute. */
+/** Stores the result of arming the watchdog, and publishes it as an attribute. */
 export function watchdogState(node: ThisNode, fencing: FencingState, state: WatchdogState): void {
   fencing.watchdog = state;
   const value = String(state.proves ? state.fireMs : 0);
@@ -76,8 +76,8 @@ export function watchdogState(node: ThisNode, fencing: FencingState, state: Watc
   node.out.push({ kind: "note", level, event: "watchdog", message }, { kind: "changed" });
 }
 
-/** The coordinator wants this node reset: it stops feeding its watchdog, and confirms that. */
-export function condemned(
+/** Handles the DC's order to self-fence: stops feeding the watchdog and confirms that. */
+export function handleSelfFenceOrder(
   node: ThisNode,
   executor: OrderExecutor,
   fencing: FencingState,
@@ -92,7 +92,7 @@ export function condemned(
   });
 }
 
-/** What `status` says of watchdogs; nothing where there are none. */
+/** The watchdog section of `status`; empty if watchdogs are not used. */
 export function watchdogReport(
   node: NodeFacts,
   fencing: FencingState,
@@ -111,7 +111,7 @@ export function watchdogReport(
 
 // --- The watchdogs of others.
 
-/** Which nodes have one is in the CIB, so that a later coordinator knows it of nodes it never saw. */
+/** Records each member's watchdog in the CIB, for later DCs that have never seen the node. */
 function recordWatchdogs(node: ThisNode, status: CollectedStatus, fencing: FencingState): void {
   for (const name of node.members().keys()) {
     const said = status.get(name)?.attributes[WATCHDOG_ATTRIBUTE];
@@ -133,7 +133,7 @@ function reconfigure(node: ThisNode, fencing: FencingState): void {
   if (watchdogTargets(node).join(" ") !== fencing.watchdogTargets) configureFencing(node, fencing);
 }
 
-/** A call of the device that is no device; true: it was one. */
+/** Handles a call of the watchdog pseudo-device; returns false for real devices. */
 export function callWatchdog(
   node: ThisNode,
   fencing: FencingState,
@@ -145,7 +145,7 @@ export function callWatchdog(
   const waiting: WatchdogWait = { target, incarnation, since: undefined, condemned: false };
   fencing.waits.set(runId, waiting);
   if (action !== "off") {
-    const detail = `a watchdog can only end its own node`;
+    const detail = `a watchdog can only reset its own node`;
     end(node, fencing, runId, { ok: false, permanent: true, detail });
   } else if (target === node.self) {
     node.events.add("selfFence", {
@@ -156,7 +156,7 @@ export function callWatchdog(
   return true;
 }
 
-/** A wait begins when the node is out of the view, or has said that it will not feed any more. */
+/** A wait begins when the node leaves the view or confirms that it stopped feeding its watchdog. */
 function settleWait(
   node: ThisNode,
   fencing: FencingState,
@@ -167,7 +167,7 @@ function settleWait(
   const wait = watchdogWait(node.definition);
   const member = node.members().get(target);
   if (target === node.self) return;
-  // Who has lost the others instead of they him waits in vain: theirs are fed.
+  // Waiting proves nothing without quorum: the other side may have it and keep feeding its watchdogs.
   if (!isQuorate(node)) {
     const detail = `this side has no quorum: the watchdog of ${target} is fed`;
     end(node, fencing, runId, { ok: false, permanent: true, detail });
@@ -184,12 +184,12 @@ function settleWait(
     end(node, fencing, runId, {
       ok: false,
       permanent: true,
-      detail: `${target} came back before that`,
+      detail: `${target} came back before its watchdog expired`,
     });
   } else condemn(node, fencing, runId, target);
 }
 
-/** A member that is to be fenced: it is informed, once. */
+/** Orders a member to self-fence, once. */
 function condemn(node: ThisNode, fencing: FencingState, runId: number, target: string): void {
   const by = node.by;
   const key = `${ACK}${runId}`;
@@ -198,8 +198,8 @@ function condemn(node: ThisNode, fencing: FencingState, runId: number, target: s
   node.send(target, { t: "self-fence", by, key, reason: `${node.self} fences it` });
 }
 
-/** Answers to that; true: it was one. */
-export function acceptCondemned(
+/** Handles a self-fence reply; returns false for other messages. */
+export function handleSelfFenceReply(
   node: ThisNode,
   fencing: FencingState,
   key: string,
@@ -213,7 +213,7 @@ export function acceptCondemned(
   else
     end(node, fencing, runId, {
       ok: false,
-      detail: `${waiting.target} has no watchdog that is armed`,
+      detail: `${waiting.target} has no armed watchdog`,
     });
   return true;
 }

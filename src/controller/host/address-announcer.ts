@@ -52,7 +52,7 @@ const DECISION_MS: Millis = 1_000;
  *
  * 1. A node without the right announces nothing. Requests wait until the right returns.
  * 2. After a join, a pause or a regained right, another node may hold the address. Announcements then wait for the
- *    coordinator's order, or until the DC has had time to stop one copy.
+ *    DC's order, or until the DC has had time to stop one copy.
  * 3. Addresses are announced periodically.
  * 4. A foreign claim starts rounds at a fixed pace, however many claims arrive. Each round probes, and with quorum
  *    announces. The first is delayed, because the claimant may be the successor of a node that has not yet noticed
@@ -79,7 +79,7 @@ export class AddressAnnouncer {
     return this.#next === NEVER ? undefined : this.#next;
   }
 
-  /** `order`: the coordinator has settled. `link`: a carrier has returned. `join`: a node has joined. */
+  /** `order`: the cluster has settled. `link`: a carrier has returned. `join`: a node has joined. */
   request(now: Instant, cause: "order" | "link" | "join"): void {
     this.#wanted = cause === "join" ? (this.#wanted ?? "once") : "burst";
     if (cause === "order") this.#quietUntil = now;

@@ -3,21 +3,21 @@ import type { InterfaceFault } from "../../model/network/interface-fault.ts";
 import { parseIp } from "../../model/network/ip-literal.ts";
 import type { NetworkState } from "../../model/network/network-state.ts";
 import type { AddressResource } from "../../policy/address-resources.ts";
-import { RouteIndex, type Way } from "./route-index.ts";
+import { type RouteEntry, RouteIndex } from "./route-index.ts";
 
-/** An address as it is on an interface, with its prefix length. */
+/** An address on an interface, with its prefix length. */
 export interface AddressPlace {
   readonly interface: string;
   readonly address: string;
   readonly isLocal?: boolean;
 }
 
-/** Hosts may have hundreds of addresses, and each is looked for after every change. */
+/** An index, because a host may have hundreds of addresses and each is looked up after every change. */
 const PLACES = new WeakMap<NetworkState, ReadonlyMap<string, readonly AddressPlace[]>>();
 
 /**
- * Where an address is now. `nic`: where it belongs; a link-local address on another interface is another
- * address. One that no other host reaches is that of a real server, on lo or a dummy, unless it belongs there.
+ * Finds the interfaces that have an address. `nic` is its configured interface. On any other interface, a
+ * link-local address is a different address, and one on lo or a dummy belongs to a real server.
  */
 export function placesOf(
   state: NetworkState,
@@ -49,9 +49,10 @@ function allPlaces({ interfaces }: NetworkState): ReadonlyMap<string, readonly A
 }
 
 /**
- * Whether an address can be served here, by the rules of its agent: `nic` where it is given; else
- * where the address is already; else the interface of the narrowest route to it (`ip route get` in vip,
- * `ip route list match … scope link` in IPaddr2's findif.sh). `last`: where it was up before, if it is active here.
+ * Returns the reason why an address cannot be served here, if any. The interface is chosen as by the agent: `nic`
+ * if given, otherwise the one that has the address, otherwise that of the most specific route (`ip route get` in
+ * vip, `ip route list match … scope link` in IPaddr2's findif.sh). `last` is the previous interface of an address
+ * that is active here.
  */
 export function interfaceFault(
   state: NetworkState,
@@ -74,7 +75,7 @@ function addressFault(
   const here = placesOf(state, address, nic)[0]?.interface;
   const before = state.interfaces.find((each) => each.name === last)?.name;
   const name = nic ?? here ?? before ?? interfaceTo(state, resource);
-  // Where the routes are not known, one may lead to it.
+  // If the routes are unknown, a suitable one may exist.
   if (name === undefined) return state.routes === undefined ? undefined : { code: "no-route" };
   const found = state.interfaces.find((each) => each.name === name);
   if (found === undefined) return { code: "missing", interface: name };
@@ -88,17 +89,17 @@ function interfaceTo(state: NetworkState, resource: AddressResource): string | u
   const index = ROUTES.get(state) ?? new RouteIndex(state);
   ROUTES.set(state, index);
   const own = addressKey(resource.address);
-  const isUsable = ({ to, isLocal, hasGateway }: Way): boolean =>
+  const isUsable = ({ to, isLocal, hasGateway }: RouteEntry): boolean =>
     !(isLocal === true && addressKey(to.split("/")[0]!) === own) &&
     !(resource.onLinkOnly && hasGateway === true);
   return index.narrowest(resource.address, isUsable)?.interface;
 }
 
-/** Each address is asked for again and again. */
+/** A cache, because the same addresses are parsed repeatedly. */
 const KEYS = new Map<string, string | undefined>();
 const KEYS_MAX = 10_000;
 
-/** The same for every way to write an address; undefined for anything else. */
+/** The canonical form of an address; undefined if the text is not an address. */
 export function addressKey(address: string): string | undefined {
   const known = KEYS.get(address);
   if (known !== undefined) return known;

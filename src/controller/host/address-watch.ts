@@ -23,23 +23,23 @@ export interface AddressFacts {
 }
 
 export type AddressOutput =
-  /** Of this node, transient; undefined: it goes. */
+  /** Sets a transient attribute of this node, or deletes it if the value is undefined. */
   | { readonly kind: "attribute"; readonly name: string; readonly value: string | undefined }
-  /** Somebody has taken the address of this instance away: its agent is to put it up again. */
+  /** The instance's address was removed outside the cluster, and its agent must add it again. */
   | { readonly kind: "restore"; readonly resource: string; readonly address: string }
   /** The address is up here, and the cluster did not put it there. */
   | { readonly kind: "found"; readonly resource: string; readonly address: string }
-  /** A link is back, and the neighbours may have learned of another place meanwhile. */
+  /** A link has returned, and neighbours may have cached another node's MAC address meanwhile. */
   | { readonly kind: "announce" }
-  /** Routes change unnoticed, and one is missing. */
+  /** A route is missing. Routes are polled, because their changes cause no event. */
   | { readonly kind: "read-routes" }
   | Note;
 
 /**
- * A switch that restarts takes the links of all nodes away, and gives them back, but not in the same
- * instant. So the node that has the address waits a little before it says that its link is gone, and
- * the others wait before they say that theirs is back: the address stays, unless another node is the
- * better place for longer than that. Addresses alone move easily; a database beside one does not.
+ * A restarting switch drops and restores the links of all nodes, but not simultaneously. The holder of an address
+ * therefore delays reporting a lost link, and the other nodes delay reporting a restored one. The address moves
+ * only if another node is better for longer than that. The delays are longer if other resources, such as a
+ * database, would move with it.
  */
 const LOSS_MS: Millis = 300;
 const LOSS_WITH_COMPANY_MS: Millis = 500;
@@ -47,22 +47,22 @@ const RETURN_MS: Millis = 300;
 const RETURN_WITH_COMPANY_MS: Millis = 2_000;
 
 /**
- * A link that is lost again so soon after it came back is unsteady, each time for longer: addresses
- * must not fly to and fro.
+ * A link that fails again within this time counts as unsteady, for longer each time, so that addresses do not
+ * flap.
  */
 const FLAP_MS: Millis = 60_000;
 const UNSTEADY_MS: Millis = 1_000;
 const UNSTEADY_MAX_MS: Millis = 30_000;
 
-/** Pauses between two tries to put an address up again, and between two looks for a route. */
+/** The back-off for restoring an address and for polling the routes. */
 const PAUSE_MS: Millis = 100;
 const PAUSE_MAX_MS: Millis = 5_000;
 
-interface Standing {
+interface FaultState {
   fault: InterfaceFault | undefined;
-  /** The fault before, where there is none now. */
+  /** The previous fault, if there is none now. */
   last: InterfaceFault | undefined;
-  /** Since when the fault is what it is. */
+  /** When the fault last changed. */
   since: Instant;
   told: string | undefined;
   /** How often in a row the link was lost soon after it had come back. */
@@ -78,12 +78,12 @@ interface Missing {
 /**
  * Compares the addresses of the definition with the interfaces of this node.
  *
- * 1. Where an address can't be served here (no interface for it, no link) an attribute of the node says
- *    so (model/network/interface-fault.ts): the policy engine looks for another node.
- * 2. Where an address that is active here has gone from its interface, it is put up again.
+ * 1. If an address cannot be served here (no interface or no link), a node attribute reports that
+ *    (model/network/interface-fault.ts), and the policy engine chooses another node.
+ * 2. If an active address disappears from its interface, it is restored.
  */
 export class AddressWatch {
-  readonly #standings = new Map<string, Standing>();
+  readonly #faults = new Map<string, FaultState>();
   readonly #missing = new Map<string, Missing>();
   /** Where each address of an active instance was last seen. */
   readonly #places = new Map<string, string>();
@@ -95,7 +95,7 @@ export class AddressWatch {
     return Number.isFinite(this.#next) ? this.#next : undefined;
   }
 
-  /** Takes in how things are now; to be called again whenever that changes, and when it is due. */
+  /** Evaluates the current facts. Must be called whenever they change and at the next deadline. */
   look(now: Instant, facts: AddressFacts): AddressOutput[] {
     this.#next = Number.POSITIVE_INFINITY;
     const outputs = [...this.#forget(facts)];
@@ -107,7 +107,7 @@ export class AddressWatch {
     const judged = facts.resources.flatMap((resource) =>
       this.#judge(now, facts, resource, holders.get(resource.id)),
     );
-    // One announcement is for all addresses.
+    // One announcement covers all addresses.
     const announce = judged.find(({ kind }) => kind === "announce");
     outputs.push(...judged.filter((each) => each.kind !== "announce" || each === announce));
     outputs.push(...this.#lookForMissing(now, facts), ...this.#lookForRoutes(now));
@@ -118,22 +118,22 @@ export class AddressWatch {
     this.#next = Math.min(this.#next, at);
   }
 
-  /** What is no longer defined has no attribute; what is not active has no place. */
+  /** Deletes the attributes of removed resources and the state of inactive addresses. */
   #forget({ resources, active }: AddressFacts): AddressOutput[] {
     const known = new Set(active.map(keyOf));
     for (const table of [this.#places, this.#missing]) {
       for (const key of table.keys()) if (!known.has(key)) table.delete(key);
     }
     const defined = new Set(resources.map(({ id }) => id));
-    const gone = [...this.#standings.keys()].filter((id) => !defined.has(id));
+    const gone = [...this.#faults.keys()].filter((id) => !defined.has(id));
     return gone.flatMap((id) => {
-      const { told } = this.#standings.get(id)!;
-      this.#standings.delete(id);
+      const { told } = this.#faults.get(id)!;
+      this.#faults.delete(id);
       return told === undefined ? [] : [attribute(id, undefined)];
     });
   }
 
-  /** `holder`: what is active of the resource here. */
+  /** `holder` is the resource's active instance on this node, if any. */
   #judge(
     now: Instant,
     { state, graceMs }: AddressFacts,
@@ -150,8 +150,8 @@ export class AddressWatch {
       holder !== undefined,
     );
     if (expiry !== undefined) this.#wakeAt(expiry);
-    const wasFaulty = this.#standings.get(resource.id)?.fault !== undefined;
-    const standing = this.#standing(now, resource.id, fault);
+    const wasFaulty = this.#faults.get(resource.id)?.fault !== undefined;
+    const standing = this.#updateFault(now, resource.id, fault);
     const isBack = wasFaulty && fault === undefined && holder !== undefined;
     const outputs: AddressOutput[] = isBack ? [{ kind: "announce" }] : [];
     const { told, until } = verdict(
@@ -169,14 +169,14 @@ export class AddressWatch {
     return [...outputs, attribute(resource.id, text), changeNote(resource, told, before)];
   }
 
-  #standing(now: Instant, id: string, fault: InterfaceFault | undefined): Standing {
-    const known = this.#standings.get(id);
+  #updateFault(now: Instant, id: string, fault: InterfaceFault | undefined): FaultState {
+    const known = this.#faults.get(id);
     if (known === undefined) {
-      // The first word of a node that has just started: nobody relies on it yet.
+      // The first report after startup needs no delay, because nothing relies on this node yet.
       const never = Number.NEGATIVE_INFINITY;
       const none = { last: undefined, told: undefined, flaps: 0, returnedAt: never };
       const standing = { fault, since: never, ...none };
-      this.#standings.set(id, standing);
+      this.#faults.set(id, standing);
       return standing;
     }
     if (known.fault === fault || JSON.stringify(known.fault) === JSON.stringify(fault))
@@ -193,13 +193,13 @@ export class AddressWatch {
 
   #lookForMissing(now: Instant, { state, active, resources }: AddressFacts): AddressOutput[] {
     const byId = new Map(resources.map((each) => [each.id, each]));
-    // One start puts all addresses of a resource up again.
+    // One start restores all addresses of a resource.
     const restored = new Set<string>();
     return active.flatMap((each) => {
       const { resource, address, isChanging } = each;
       const key = keyOf(each);
       if (isChanging) {
-        // Where it is afterwards remains to be seen: a stop that fails may have taken it away.
+        // The location is unknown after the operation: even a failed stop may have removed the address.
         this.#places.delete(key);
         return [];
       }
@@ -212,14 +212,14 @@ export class AddressWatch {
         this.#missing.delete(key);
         return [];
       }
-      // Never seen: its agent has other ideas of where it is.
+      // If the address was never seen, its agent puts it somewhere that is not watched.
       const was = this.#places.get(key);
       if (was === undefined || defined?.isManaged !== true) return [];
-      const fault = this.#standings.get(defined.id)?.fault;
+      const fault = this.#faults.get(defined.id)?.fault;
       if (fault?.code === "missing" || fault?.code === "no-route") return [];
       const due = this.#missing.get(key);
       if (each.isRestoring && due !== undefined) {
-        // The pause begins when the agent has ended: what it did is seen a moment later.
+        // The pause begins when the agent ends, because its effect is observed slightly later.
         this.#missing.set(key, { ...due, retryAt: now + due.pause });
         this.#wakeAt(now + due.pause);
         return [];
@@ -238,7 +238,7 @@ export class AddressWatch {
   }
 
   #lookForRoutes(now: Instant): AddressOutput[] {
-    const isWanted = [...this.#standings.values()].some(({ fault }) => fault?.code === "no-route");
+    const isWanted = [...this.#faults.values()].some(({ fault }) => fault?.code === "no-route");
     if (!isWanted) this.#routes = undefined;
     else if (this.#routes === undefined || now >= this.#routes.retryAt) {
       const isFirst = this.#routes === undefined;
@@ -255,10 +255,10 @@ function later(now: Instant, before: Missing | undefined): Missing {
   return { retryAt: now + pause, pause };
 }
 
-/** What the cluster is to hear of an interface now, and until when if nothing happens. */
+/** The fault to report now, and the time at which that changes without further events. */
 function verdict(
   now: Instant,
-  { fault, last, since, told, flaps }: Standing,
+  { fault, last, since, told, flaps }: FaultState,
   { hasCompany }: AddressResource,
   isHolder: boolean,
   graceMs: Millis = 0,
@@ -269,7 +269,7 @@ function verdict(
     const isEarly = isHolder && said === undefined && now < heardAt;
     return isEarly ? { told: undefined, until: heardAt } : { told: fault };
   }
-  // Of all faults only a lost carrier leaves the address somewhere, whoever has it.
+  // Only a lost carrier needs the delay: it is the one fault with which the holder keeps the address.
   if (isHolder || last?.code !== "no-carrier") return { told: undefined };
   const backAt = since + (hasCompany ? RETURN_WITH_COMPANY_MS : RETURN_MS);
   if (said?.code === "no-carrier" && now < backAt) return { told: said, until: backAt };

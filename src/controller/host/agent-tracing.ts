@@ -4,7 +4,7 @@ import type { CibCommand } from "../../model/cluster/cib.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 
-/** Says with an agent run whether somebody wants to see what it does. */
+/** Marks an agent command for tracing if an operator has requested that. */
 export function asTraced(node: NodeFacts, command: AgentCommand): AgentCommand {
   const { attributes } = node.cib;
   if (attributes === undefined || command.action === "meta-data") return command;
@@ -14,7 +14,7 @@ export function asTraced(node: NodeFacts, command: AgentCommand): AgentCommand {
   return tracesIn(attributes, node.wall()).some(isMeant) ? { ...command, trace: true } : command;
 }
 
-/** What takes those out of the CIB whose time is over. */
+/** The commands that delete expired traces from the CIB. */
 export function expiredTraces(node: NodeFacts): CibCommand[] {
   const { attributes } = node.cib;
   const now = node.wall();

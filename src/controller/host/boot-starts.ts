@@ -13,13 +13,12 @@ import type { CollectedStatus } from "../state/collected-status.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 
 /**
- * Services that a machine starts by itself when it boots although the cluster decides where they run: a
- * second copy, until this node has joined and got the order to stop it. It is a fact about each node, which
- * a transient attribute tells the DC: status has it of all nodes, on any of them, and the policy engine
- * has these probed before anything else.
+ * Detects managed services that a host also starts at boot. Such a service runs twice until the node joins and is
+ * ordered to stop it. Each node reports these services in a transient attribute, so that status shows them
+ * everywhere and the policy engine probes them first.
  */
 
-/** What the machine starts by itself when it boots. */
+/** The services that this host starts at boot. */
 export class BootStarts {
   services: BootServices = new Map();
 }

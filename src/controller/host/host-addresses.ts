@@ -16,25 +16,25 @@ import { type AddressOutput, AddressWatch } from "./address-watch.ts";
 import { StrayAddresses } from "./stray-addresses.ts";
 
 /**
- * A look goes through all addresses, and each that moves would cause several. With more than a few, looks are apart by
- * this time for each address.
+ * A scan covers all addresses, and each address that moves would cause several scans. With many addresses, scans
+ * are separated by this time per address.
  */
 const REST_MS: Millis = 0.2;
 const FEW_ADDRESSES = 50;
 
-/** What this node knows of its own interfaces, and what it makes of it. */
+/** The state of this node's interfaces, and the machines that watch its addresses. */
 export class HostAddresses {
   readonly watch = new AddressWatch();
-  /** Undefined: nobody watches them here, and nothing follows from them. */
+  /** Undefined if the interfaces are not watched on this node. */
   state: NetworkState | undefined;
   /** The policy that `resources` were read from. */
   policy: PolicyDefinition | undefined;
   resources: readonly AddressResource[] = [];
-  /** What the last look went by. */
+  /** The inputs of the last scan. */
   looked: { readonly state: NetworkState; readonly activeText: string } | undefined;
-  /** Before this time only a change of the links or the policy, or a deadline, causes a look … */
+  /** Until this time, only a deadline or a change of the links or the policy causes a scan. */
   restsUntil: Instant = Number.NEGATIVE_INFINITY;
-  /** … and something else has happened. */
+  /** Whether a scan was postponed until `restsUntil`. */
   isPutOff = false;
 
   readonly strays = new StrayAddresses();
@@ -50,7 +50,7 @@ export class HostAddresses {
     ]);
   }
 
-  /** When a look is needed though nothing changes. */
+  /** When the next scan is due if nothing changes. */
   lookDueAt(): Instant | undefined {
     return earliest([this.watch.nextDeadline(), this.strays.nextDeadline()]);
   }
@@ -107,7 +107,7 @@ function carryOut(
   announcer: AddressAnnouncer,
   outputs: readonly AddressOutput[],
 ): void {
-  // Together: each change of the status is a message to the DC.
+  // The changes are batched, because each status update is a message to the DC.
   const changes = outputs.filter((output) => output.kind === "attribute");
   if (changes.length > 0) node.events.add("lrm", { kind: "set-attributes", changes });
   for (const output of outputs) {
@@ -129,7 +129,7 @@ function carryOut(
   }
 }
 
-/** Reads the addresses anew where the policy has changed; true: it has. */
+/** Reads the addresses again if the policy has changed, and returns whether it has. */
 function readPolicy(
   node: NodeFacts,
   activeDefinition: ActiveDefinition,

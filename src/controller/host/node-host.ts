@@ -5,7 +5,7 @@ import { BootStarts } from "./boot-starts.ts";
 import { HostAddresses } from "./host-addresses.ts";
 import { HostLoad } from "./node-load.ts";
 
-/** The machine that this node runs on: its interfaces, checks and load, and what it starts by itself. */
+/** This node's host: its interfaces, checks, load and boot services. */
 export class Host {
   readonly addresses = new HostAddresses();
   readonly boots = new BootStarts();

@@ -2,7 +2,7 @@ import { networkKey, parseIp } from "../../model/network/ip-literal.ts";
 import type { NetworkState } from "../../model/network/network-state.ts";
 
 /** A subnet of an interface, or a route. */
-export interface Way {
+export interface RouteEntry {
   readonly to: string;
   readonly interface: string;
   /** An address that no other host reaches. */
@@ -10,9 +10,9 @@ export interface Way {
   readonly hasGateway?: boolean;
 }
 
-/** The ways of a host by their networks: each of a thousand addresses is looked up among as many. */
+/** Indexes a host's routes by network, since a thousand addresses may be looked up in as many routes. */
 export class RouteIndex {
-  readonly #ways = new Map<string, Way[]>();
+  readonly #routes = new Map<string, RouteEntry[]>();
   /** Longest first. */
   readonly #prefixes: readonly number[];
 
@@ -28,19 +28,19 @@ export class RouteIndex {
       if (bytes === undefined) continue;
       prefixes.add(Number(length));
       const key = networkKey(bytes, Number(length));
-      const known = this.#ways.get(key);
-      if (known === undefined) this.#ways.set(key, [way]);
+      const known = this.#routes.get(key);
+      if (known === undefined) this.#routes.set(key, [way]);
       else known.push(way);
     }
     this.#prefixes = [...prefixes].sort((a, b) => b - a);
   }
 
-  /** Of equally narrow ones, subnets go before routes. */
-  narrowest(address: string, isUsable: (way: Way) => boolean): Way | undefined {
+  /** Finds the longest matching prefix. In a tie, subnets take precedence over routes. */
+  narrowest(address: string, isUsable: (way: RouteEntry) => boolean): RouteEntry | undefined {
     const bytes = parseIp(address)?.bytes;
     if (bytes === undefined) return undefined;
     for (const prefix of this.#prefixes) {
-      const way = this.#ways.get(networkKey(bytes, prefix))?.find(isUsable);
+      const way = this.#routes.get(networkKey(bytes, prefix))?.find(isUsable);
       if (way !== undefined) return way;
     }
     return undefined;

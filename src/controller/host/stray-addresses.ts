@@ -3,25 +3,25 @@ import { strayAddressName, strayAddressText } from "../../model/network/stray-ad
 import { addressKey, placesOf } from "./address-place.ts";
 import type { AddressFacts, AddressOutput } from "./address-watch.ts";
 
-/** An address that was taken down is seen for a moment longer; after this somebody else put it up. */
+/** A removed address remains visible briefly. After this time, it must have been added outside the cluster. */
 const LOOK_MS: Millis = 1_000;
 
-/** What the cluster does about it has had its effect by then. */
+/** The cluster's reaction has taken effect after this time. */
 const SETTLE_MS: Millis = 3_000;
 
 interface Stray {
   readonly since: Instant;
-  /** The cluster was asked to look whether the resource runs here. */
+  /** Whether a probe of the resource was requested. */
   isAsked: boolean;
 }
 
 /**
- * Finds addresses of the definition that are up here though the cluster does not run them here: somebody
- * set them, or they were left behind.
+ * Finds addresses of the definition that are up here although the cluster does not run them here, because they
+ * were added manually or left behind.
  *
- * 1. The cluster looks whether the resource runs here, and ends what is active twice.
- * 2. What stays all the same (its agent looks at another interface, or nobody manages it) an attribute of
- *    the node tells, and status shows it.
+ * 1. The cluster probes the resource here, and resolves it if it is multiply active.
+ * 2. If the address remains (its agent uses another interface, or it is unmanaged), a node attribute reports it
+ *    for status.
  */
 export class StrayAddresses {
   readonly #strays = new Map<string, Stray>();
@@ -33,7 +33,7 @@ export class StrayAddresses {
   }
 
   look(now: Instant, { state, resources, active }: AddressFacts): AddressOutput[] {
-    // Undefined: it is too early to tell.
+    // The value is undefined while it is too early to report the address.
     const found = new Map<string, string | undefined>();
     const outputs: AddressOutput[] = [];
     this.#next = undefined;

@@ -4,7 +4,7 @@ import { type KeptResource, keptBy } from "../contracts/kept-resources.ts";
 /** Addresses are announced again once all has settled, if a node has joined. */
 export class Announcing {
   #isDue = false;
-  /** What was active several times since all was settled, and its one place. */
+  /** The resources that were multiply active since the cluster last settled, with the node that keeps each. */
   readonly #kept = new Map<string, KeptResource>();
 
   joined(): void {
@@ -15,7 +15,7 @@ export class Announcing {
     for (const kept of keptBy(plan)) this.#kept.set(kept.resource, kept);
   }
 
-  /** All has settled: what was kept where since the last time; undefined: nothing is to be announced. */
+  /** Called when the cluster settles. Returns the kept resources, or undefined if no announcement is due. */
   take(): KeptResource[] | undefined {
     if (!this.#isDue) return undefined;
     this.#isDue = false;

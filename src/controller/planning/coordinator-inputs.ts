@@ -3,7 +3,6 @@ import type { CoordinatorInput, CoordinatorOutput } from "../contracts/coordinat
 import type { DcRoleInput } from "../contracts/machine-inputs.ts";
 import type { Coordinator } from "./coordinator.ts";
 
-/** Hands the coordinator one input. */
 export function stepCoordinator(
   coordinator: Coordinator,
   now: Instant,

@@ -37,16 +37,15 @@ import { attributeReason, viewReason } from "./replan-reasons.ts";
 const TIMERS = ["collect", "recheck", "pace", "dampen", "slice"] as const;
 
 /**
- * What the coordinator does: it collects the status of every member, has the policy engine plan,
- * and walks the plan with the transition runner.
+ * The DC's planning loop: collects every member's status, runs the policy engine, and executes the plan.
  *
  * Theory of operation:
- * 1. It acts only between `activate` and `deactivate`, and says in every message in which term.
- * 2. It plans only when the status of every member of the view has arrived: unknown is not stopped.
- * 3. Whatever could change the plan marks it stale; a stale plan is made anew at once. What is in
- *    flight meanwhile is shown to the engine as pending and carried over by the runner. A large
- *    plan is made in slices; it is begun anew if anything changes before it is made.
- * 4. A transition that ends is followed by another plan, until a plan has nothing to do: settled.
+ * 1. It acts only between `activate` and `deactivate`, and every message carries its term.
+ * 2. It plans only when the status of every member has arrived: unknown is not stopped.
+ * 3. Any input that could change the plan marks it stale, and a stale plan is replaced at once. The engine sees
+ *    actions in flight as pending, and the runner carries them over. A large plan is computed in slices, and
+ *    restarts if anything changes meanwhile.
+ * 4. Each finished transition is followed by another plan. When a plan is empty, the cluster has settled.
  */
 export class Coordinator {
   readonly status = new CollectedStatus();
@@ -78,11 +77,10 @@ export class Coordinator {
   get plan(): Plan | undefined {
     return this.#plan;
   }
-  /** Why no plan can be made at present; undefined: one can. */
+  /** The reason why planning currently fails, if it does. */
   get planProblem(): PlanProblem | undefined {
     return this.#by === undefined ? undefined : this.#making.problem;
   }
-  /** A plan is in the making. */
   get isPlanning(): boolean {
     return this.#making.underWay;
   }
@@ -97,7 +95,7 @@ export class Coordinator {
     return earliest([this.runner.nextDeadline(), this.#timers.next()]);
   }
 
-  /** This node coordinates: asks every member for its status. */
+  /** Takes the DC role and asks every member for its status. */
   activate(
     now: Instant,
     by: Coordination,
@@ -117,7 +115,7 @@ export class Coordinator {
     return [...this.#collect(now), { kind: "changed" }];
   }
 
-  /** This node no longer coordinates: nothing more is sent. */
+  /** Gives up the DC role; nothing more is sent. */
   deactivate(now: Instant): CoordinatorOutput[] {
     if (this.#by === undefined) return [];
     this.#by = undefined;
@@ -129,7 +127,7 @@ export class Coordinator {
     return [{ kind: "changed" }];
   }
 
-  /** The view changed while it is DC. */
+  /** Handles a view change while this node is the DC. */
   setView(
     now: Instant,
     by: Coordination,
@@ -146,14 +144,14 @@ export class Coordinator {
     return [...outputs, ...this.#collect(now), ...this.#proceed(now)];
   }
 
-  /** Anything outside the statuses that may change the plan: definition, override, fencing. */
+  /** Plans again after a change outside the statuses, such as a definition, override or fencing. */
   replan(now: Instant, reason: string): CoordinatorOutput[] {
     if (this.#by === undefined) return [];
     this.#want(reason);
     return this.#proceed(now);
   }
 
-  /** What is known of a member is void: nothing is planned until it has reported anew. */
+  /** Discards a member's status. Nothing is planned until it has reported again. */
   collectAnew(now: Instant, node: string): CoordinatorOutput[] {
     if (this.#by === undefined) return [];
     this.status.forget(node);
@@ -165,7 +163,7 @@ export class Coordinator {
     const before = this.status.get(status.node);
     if (this.#by === undefined || !this.status.accept(status)) return [];
     this.#want(`status of ${status.node}`);
-    // A member names its features once it obeys. The plans that it has refused must not delay its stops.
+    // A member lists its features once it accepts orders. The plans that it refused must not delay its stops.
     if (before && !before.features && status.features) this.#pacer.forget();
     const lost = this.status.lostAnswers(status, this.runner.inFlight());
     return [...lost.flatMap((answer) => this.#run(now, answer)), ...this.#proceed(now)];
@@ -195,7 +193,7 @@ export class Coordinator {
     return [...this.#run(now, { kind: "result", result }), ...this.#proceed(now)];
   }
 
-  /** Answers of nodes and of fencing to orders that are no agent runs. */
+  /** Handles the results of fencings and of orders that run no agent. */
   acceptAnswer(
     now: Instant,
     input: Extract<RunnerInput, { kind: "done" | "fence-result" }>,
@@ -203,7 +201,7 @@ export class Coordinator {
     if (this.#by === undefined) return [];
     if (this.#making.underWay) this.#want("an answer came while planning");
     const outputs = this.#run(now, input);
-    // A member that refuses an order serves somebody else, or did: it is asked again.
+    // A member that refuses an order follows, or followed, another DC, so its status is requested again.
     if (input.kind === "done" && !input.ok) outputs.push(...this.#askOnce(now, input.node));
     return [...outputs, ...this.#proceed(now)];
   }
@@ -213,11 +211,11 @@ export class Coordinator {
     const expired = this.#timers.takeExpired(now);
     const outputs = this.#run(now, { kind: "tick" });
     if (expired.includes("collect")) outputs.push(...this.#collect(now));
-    if (expired.includes("recheck")) this.#want("time passed that rules or expiries depend on");
+    if (expired.includes("recheck")) this.#want("a time-based rule or an expiry is due");
     return [...outputs, ...this.#proceed(now)];
   }
 
-  /** What a plan would be made from; undefined while not all that it needs is known. */
+  /** The planner's arguments; undefined while any of them is unknown. */
   inputFor(question: Question): Parameters<Planner> | undefined {
     if (this.#by === undefined) return undefined;
     return planInput(this.#context, question, {
@@ -242,7 +240,7 @@ export class Coordinator {
     this.#settled = false;
   }
 
-  /** A node says which part of the usual work it can take. */
+  /** Handles a node's report of the fraction of the usual work that it can take. */
   loadTold(now: Instant, node: string, part: number): CoordinatorOutput[] {
     this.limits.told(node, part);
     return this.#run(now, { kind: "limits", limits: this.limits.current() });
@@ -258,7 +256,7 @@ export class Coordinator {
       this.#making.drop();
       return [];
     }
-    // All that waits is taken first: else each of hundreds of answers would begin the plan anew.
+    // Queued inputs are processed first; otherwise each of hundreds of results would restart the plan.
     if (this.#making.underWay && this.#timers.isSet("slice")) return [];
     const before = this.#making.problem;
     const foreseen = this.foreseen.take();
@@ -272,10 +270,7 @@ export class Coordinator {
     return this.#making.problem === before ? [] : this.#cannotPlan(now, before);
   }
 
-  /**
-   * The engine has a defect that shows here. What the last plan began goes on, and every further
-   * input is another try, at the pacer's pace.
-   */
+  /** Handles a bug in the engine. The last transition continues, and each input retries, subject to the pacer. */
   #cannotPlan(now: Instant, before: PlanProblem | undefined): CoordinatorOutput[] {
     const problem = this.#making.problem;
     this.#stale = true;
@@ -284,7 +279,7 @@ export class Coordinator {
     return [note("error", "plan-failed", planFailure(problem), { where: problem.where })];
   }
 
-  /** Begins to plan from what is known now; false if it is too early. */
+  /** Begins to plan from the current state; returns false if it is too early. */
   #begin(now: Instant): boolean {
     const wait = this.#making.underWay ? 0 : this.#pacer.wait(now);
     if (wait > 0) {
@@ -314,7 +309,7 @@ export class Coordinator {
       !this.runner.isWalking &&
       !plan.actions.some((action) => isEffective(action, this.status))
     ) {
-      // What earlier plans left in flight may change that: see `#run`.
+      // Actions in flight from earlier plans may require another plan; see `#run`.
       return this.runner.isIdle && plan === whole ? this.#settle() : unwanted;
     }
     this.#transitionId += 1;
@@ -381,7 +376,7 @@ export class Coordinator {
     return missing.flatMap((node) => this.#ask(now, node));
   }
 
-  /** One status answers for hundreds of refused orders, and may be a megabyte. */
+  /** Asks only once: one status covers hundreds of refused orders, and may be a megabyte. */
   #askOnce(now: Instant, node: string): CoordinatorOutput[] {
     return this.status.isAsked(node, now - COLLECT_RETRY_MS) ? [] : this.#ask(now, node);
   }

@@ -6,14 +6,13 @@ import { UTC } from "../../policy/rules/time-zone.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 
-/** The wall clock may be set meanwhile. */
-const LOOK_EVERY_MS: Millis = 600_000;
+/** The longest wait between checks, because the wall clock may be changed. */
+const CHECK_INTERVAL_MS: Millis = 600_000;
 
 /**
- * The drills of the definition, which the DC begins.
- *
- * Before it begins one, the time is committed as an attribute of the cluster. So of all DCs one begins it, once
- * in each time in which its schedule holds; and if that one fails just then, it is left out.
+ * Schedules the definition's drills on the DC. The start time is committed as a cluster attribute first, so a
+ * drill runs once per scheduled window even if the DC changes. If the DC fails at that moment, the drill is
+ * skipped.
  */
 export class DrillSchedule {
   #lookAt: Instant = Number.NEGATIVE_INFINITY;
@@ -25,7 +24,7 @@ export class DrillSchedule {
     this.timeZone = timeZone;
   }
 
-  /** When to look at the clock; at once after a change of the definition. */
+  /** When to check the schedules next; at once after the definition has changed. */
   lookAt(definition: Definition, now: Instant): Instant {
     return this.#for === definition ? Math.max(now, this.#lookAt) : now;
   }
@@ -35,26 +34,26 @@ export class DrillSchedule {
     this.#lookAt = next;
   }
 
-  /** Another DC sees to it. */
+  /** Resets the schedule while this node is not responsible for any drill. */
   forget(): void {
     this.#for = undefined;
   }
 }
 
-export function nextDrillLook(node: NodeFacts, drills: DrillSchedule): Instant | undefined {
+export function nextDrillCheck(node: NodeFacts, drills: DrillSchedule): Instant | undefined {
   const { definition } = node;
   if (!isDc(node) || (definition.drills ?? []).length === 0) return undefined;
   return drills.lookAt(definition, node.now);
 }
 
 export function tickDrills(node: ThisNode, drills: DrillSchedule): void {
-  const lookAt = nextDrillLook(node, drills);
+  const lookAt = nextDrillCheck(node, drills);
   if (lookAt === undefined) drills.forget();
   if (lookAt === undefined || lookAt > node.now) return;
   const { definition } = node;
   const timeZone = drills.timeZone();
   const seconds = Math.floor(node.wall() / 1_000);
-  let next = seconds + LOOK_EVERY_MS / 1_000;
+  let next = seconds + CHECK_INTERVAL_MS / 1_000;
   for (const drill of definition.drills ?? []) {
     const found = holdingAt(drill.schedule, seconds, timeZone);
     next = Math.min(next, found.next);

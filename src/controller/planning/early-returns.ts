@@ -10,7 +10,7 @@ import { isStopOrDemote, runningStops } from "./running-stops.ts";
 const BEGINNING: readonly string[] = ["start", "promote"];
 
 /**
- * Delays the return of resources to a node that is still stopping them on an earlier coordinator's order, as after a
+ * Delays the return of resources to a node that is still stopping them on an earlier DC's order, as after a
  * loss of quorum. The working copies would otherwise stop now, and their start would wait for as long as that stop hangs.
  * The same applies to a restart that is caused only by the copies which that node has yet to stop. Recovery from a
  * failure, and a stop with no start to follow, do not wait.

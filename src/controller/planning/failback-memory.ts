@@ -4,12 +4,13 @@ import type { SharedFailback } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 
 /**
- * What goes back to a better node after a while (`failback: after`), and since when that node has been fit. Every
- * plan continues from the one before it. The DC informs the members, so that its successor does not begin to wait anew.
+ * Tracks the resources that will return to a preferred node (`failback: after`), and since when that node has been
+ * healthy. Each plan continues from the previous one. The DC informs the members, so that its successor does not
+ * restart the wait.
  */
 export class FailbackMemory {
   #known: ReadonlyMap<string, Failback> = new Map();
-  /** Members may know of some. */
+  /** Whether members may hold entries. */
   #isShared = false;
   #told = "";
 
@@ -18,7 +19,7 @@ export class FailbackMemory {
     return this.#known;
   }
 
-  /** This node coordinates, and has made a plan. */
+  /** Takes the entries from a plan that this node made as the DC. */
   follow({ placements }: Pick<Plan, "placements">): void {
     const found = placements.flatMap(({ resource, failback }) => {
       return failback === undefined ? [] : [[resource, failback] as const];
@@ -26,20 +27,20 @@ export class FailbackMemory {
     this.#known = new Map(found);
   }
 
-  /** The DC tells this node. */
+  /** Takes the entries that the DC has sent. */
   hear(told: readonly SharedFailback[]): void {
     this.#known = new Map(told.map(({ resource, ...failback }) => [resource, failback]));
     this.#isShared ||= told.length > 0;
     this.#told = "";
   }
 
-  /** Nodes fell out of the view, and are not fit; who has no quorum does not know what the others see. */
+  /** Drops the entries for lost nodes. Without quorum it drops all, since the other side's view is unknown. */
   viewed(lost: readonly string[], isQuorate: boolean): void {
     const kept = [...this.#known].filter(([, { node }]) => isQuorate && !lost.includes(node));
     this.#known = new Map(kept);
   }
 
-  /** What these members do not know yet; undefined: nothing. */
+  /** The entries to send; undefined if these members already have them. */
   news(members: ReadonlyMap<string, number>): readonly SharedFailback[] | undefined {
     if (this.#known.size === 0 && !this.#isShared) return undefined;
     const all = [...this.#known].map(([resource, failback]) => ({ resource, ...failback }));
@@ -51,8 +52,8 @@ export class FailbackMemory {
   }
 }
 
-/** The DC tells the other members what waits, if that has changed. */
-export function tellFailbacks(node: ThisNode, failbacks: FailbackMemory): void {
+/** Sends the pending failbacks to the other members, if they have changed. */
+export function sendFailbacks(node: ThisNode, failbacks: FailbackMemory): void {
   const members = node.members();
   const waiting = failbacks.news(members);
   if (waiting === undefined) return;

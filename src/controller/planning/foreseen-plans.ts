@@ -2,51 +2,50 @@ import type { Plan } from "../../model/reports/plan.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 
 /**
- * The plans that the loss of each other node would lead to, made while all was calm. A plan is a function of what is
- * known: as long as nothing of that changes, the one made beforehand is the one that would be made, and
- * a thousand resources need not be planned for while the client waits.
+ * The plans for the loss of each node, computed while the cluster is idle. Planning is deterministic, so a
+ * precomputed plan is valid until its inputs change. A failover then need not wait for a large plan.
  */
 export class ForeseenPlans {
   readonly #plans = new Map<string, Plan>();
   #state = 0;
-  /** The plan for what has just happened. */
+  /** The plan for the loss that has just occurred. */
   next: Plan | undefined;
 
-  /** Another number stands for another state of what plans are made from. */
+  /** A counter that changes whenever the planner's inputs do. */
   get state(): number {
     return this.#state;
   }
 
-  /** By the node that is lost. */
+  /** The plans by lost node. */
   get plans(): ReadonlyMap<string, Plan> {
     return this.#plans;
   }
 
-  /** Something has changed: none of them holds any more. */
+  /** Invalidates all plans. */
   outdate(): void {
     this.#state += 1;
     this.#plans.clear();
     this.next = undefined;
   }
 
-  /** What the loss of that node leads to, made from what was known in that state. */
+  /** Stores the plan for the loss of a node, unless the inputs have changed since `state`. */
   keep(node: string, plan: Plan, state: number): void {
     if (state === this.#state) this.#plans.set(node, plan);
   }
 
-  /** The plan for the view that has lost and gained these; undefined: it is another case. */
+  /** The plan for this view change; undefined if none was precomputed for it. */
   without(
     [lost, ...more]: readonly string[],
     joined: readonly string[],
     status: Pick<CollectedStatus, "departure">,
   ): Plan | undefined {
     if (more.length + joined.length > 0) return undefined;
-    // Only what members hear has changed.
+    // Only the connectivity between members has changed.
     if (lost === undefined) return this.next;
     return status.departure(lost) === "lost" ? this.#plans.get(lost) : undefined;
   }
 
-  /** The next plan, where it is known; once. */
+  /** Returns and clears `next`. */
   take(): Plan | undefined {
     const plan = this.next;
     this.next = undefined;

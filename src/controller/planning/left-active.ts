@@ -5,7 +5,7 @@ import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { notedAhead } from "./left-ahead.ts";
 
-/** What still runs on a node that left: as recorded, and as it said itself. */
+/** The resources that still run on a node that left, according to the CIB and the node's own report. */
 export function leftActiveOn(
   node: NodeFacts,
   status: CollectedStatus,
@@ -18,15 +18,14 @@ export function leftActiveOn(
   if (!isRecorded) return own;
   if (openFencing(node.cib.fencing, name) !== undefined) return [];
   if (record === undefined) return notedAhead(node, name);
-  return withOwnWord(leftActive(node.cib, name), own);
+  return withSelfReported(leftActive(node.cib, name), own);
 }
 
 /**
- * The coordinator records what it knows, which is too much where probes failed, and too little where
- * something may be active on several nodes. Who leaves knows what it has not stopped; an instance of an
- * anonymous clone has no number there.
+ * Adds the departing node's own list of active resources to the DC's. The DC's list has too many if probes failed,
+ * and too few if a resource may be multiply active. The node lists instances of anonymous clones without a number.
  */
-export function withOwnWord(
+export function withSelfReported(
   recorded: readonly LeftActive[],
   own: readonly LeftActive[],
 ): readonly LeftActive[] {

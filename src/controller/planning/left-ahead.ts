@@ -6,17 +6,19 @@ import type { Coordinator } from "./coordinator.ts";
 import { staysActive } from "./stays-active.ts";
 
 /**
- * What may not be stopped (unmanaged, in maintenance) keeps running when its node leaves. Without a
- * quorum, because the others have left or died before, nobody records that, and whoever is started again
- * first would start it beside that node. So the DC notes it ahead, whenever all is settled and before it lets
- * a member go which takes the quorum with it: as a permanent attribute of the node, for earlier releases keep
- * attributes too. It counts where nothing newer is known of the node: until it has left in the ordinary way,
- * or is a member of a cluster with quorum again. With fencing a node that was not seen since the start is
- * fenced instead.
+ * Resources that must not be stopped (unmanaged or in maintenance) keep running when their node leaves. If the
+ * other nodes are already gone, there is no quorum to record that, and the first nodes to restart would start a
+ * second copy.
+ *
+ * The DC therefore records these resources in advance: whenever the cluster settles, and before it releases a
+ * member whose departure ends the quorum. It uses a permanent node attribute, which earlier releases preserve too.
+ * The attribute applies until the node leaves normally or is a member of a quorate cluster again.
+ *
+ * With fencing, a node that has not been seen since startup is fenced instead.
  */
 const NOTED = "#left-active";
 
-/** That member is about to go. */
+/** Updates the attributes of the remaining members if the departure of `leaver` ends the quorum. */
 export function noteAhead(node: ThisNode, coordinator: Coordinator, leaver: string): void {
   const { view } = node;
   if (view === undefined || node.definition.choices.fencingEnabled) return;
@@ -36,7 +38,7 @@ export function noteAhead(node: ThisNode, coordinator: Coordinator, leaver: stri
   }
 }
 
-/** What is managed is stopped by who leaves, with a quorum or without. */
+/** A leaving node stops its managed resources, with or without quorum. */
 function withoutManaged(
   coordinator: Coordinator,
   active: readonly LeftActive[],
@@ -48,8 +50,8 @@ function withoutManaged(
 }
 
 /**
- * All is settled, with quorum. Of a node that these members have lost the note goes: it is treated like any
- * other that was lost, and what it ran may start elsewhere once it is managed again.
+ * Updates the attributes when the cluster has settled with quorum. A lost node's attribute is deleted, so that it
+ * is treated like any other lost node: its resources may start elsewhere once they are managed again.
  */
 export function noteSettled(node: ThisNode, coordinator: Coordinator): void {
   const { status } = coordinator;
@@ -60,12 +62,12 @@ export function noteSettled(node: ThisNode, coordinator: Coordinator): void {
     keep(node, name, isFenced ? [] : withoutManaged(coordinator, staysActive(coordinator, name)));
   }
   for (const { name } of node.definition.nodes) {
-    // One that was never met since this daemon runs is another matter: of that only the note is known.
+    // A node that this daemon has never seen keeps its attribute, which is all that is known about it.
     if (status.departure(name) === "lost" && node.incarnations.has(name)) keep(node, name, []);
   }
 }
 
-/** What was noted of a node that has not been heard since. */
+/** The resources recorded in advance for a node that has not been heard since. */
 export function notedAhead(node: NodeFacts, name: string): readonly LeftActive[] {
   return read(noted(node.cib.attributes, name));
 }

@@ -5,11 +5,11 @@ import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 import { Announcing } from "./announcing.ts";
 import { Coordinator } from "./coordinator.ts";
-import { DrillSchedule, nextDrillLook } from "./drill-schedule.ts";
+import { DrillSchedule, nextDrillCheck } from "./drill-schedule.ts";
 import { FailbackMemory } from "./failback-memory.ts";
 import { WhatIfPlans } from "./what-if-plans.ts";
 
-/** What is to run where: the plans of a coordinator, and how this node carries out its orders. */
+/** The parts that plan on the DC and execute its orders on this node. */
 export class Planning {
   readonly coordinator: Coordinator;
   readonly questions: WhatIfPlans;
@@ -37,7 +37,7 @@ export class Planning {
       this.coordinator.nextDeadline(),
       this.questions.nextDeadline(),
       this.executor.nextDeadline(),
-      nextDrillLook(node, this.drills),
+      nextDrillCheck(node, this.drills),
     ]);
   }
 }

@@ -6,7 +6,7 @@ import type { CoordinatorContext, Planner, Question } from "../contracts/coordin
 import { type CollectedStatus, newNodes, ticketsOf } from "../state/collected-status.ts";
 import { promotedBy } from "./plan-text.ts";
 
-/** What a coordinator knows at one moment. */
+/** A snapshot of the DC's state. */
 interface Known {
   readonly status: CollectedStatus;
   readonly inFlight: readonly InFlightAction[];

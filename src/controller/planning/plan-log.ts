@@ -3,18 +3,17 @@ import type { Plan } from "../../model/reports/plan.ts";
 import { changesWords, firstChanges } from "../../model/text/change-words.ts";
 
 /**
- * The plans of a DC for the log: what each does and why, what the policy engine says beside, and
- * that all is done. Plans follow one another as things happen; what one does as the one before it did,
- * or says the same, is logged once. Probes and monitors alone are not logged.
+ * Logs the DC's plans: their changes and causes, the policy engine's notices, and their completion. Changes and
+ * notices that consecutive plans repeat are logged once. Plans with only probes and monitors are not logged.
  */
 export class PlanLog {
   #notices: ReadonlySet<string> = new Set();
   #changes = "";
-  /** A plan was logged, and not yet that all is done. */
+  /** A plan was logged, but its completion was not yet. */
   #isOpen = false;
   #hasBlocked = false;
 
-  /** A new DC reports everything anew. */
+  /** Resets the log, because a new DC reports everything again. */
   forget(): void {
     this.#notices = new Set();
     this.#changes = "";
@@ -26,7 +25,7 @@ export class PlanLog {
     this.#isOpen = true;
   }
 
-  /** Nothing is left to do; the same again is another matter. */
+  /** Logs the completion. After that, the same changes are logged again. */
   settled(transition: number): Note[] {
     const isNews = this.#isOpen;
     this.#changes = "";
@@ -35,7 +34,7 @@ export class PlanLog {
     return isNews ? [note("info", "settled", told, { transition })] : [];
   }
 
-  /** What the engine says of a plan: that a resource is blocked until somebody cleans it up, say. */
+  /** The engine's new notices, for example that a resource is blocked until it is cleaned up. */
   notices(plan: Plan): Note[] {
     const before = this.#notices;
     this.#notices = new Set(plan.notices.map(({ message }) => message));
@@ -48,14 +47,14 @@ export class PlanLog {
     });
   }
 
-  /** A plan is carried out from now on, and why it was made. */
+  /** The log entry for the start of a transition, with its cause. */
   begun(plan: Plan, transition: number, because: string): Note {
     const changes = changesWords(firstChanges(plan.summary));
     const isNews = changes !== "" && changes !== this.#changes;
     this.#changes = changes;
     this.#isOpen ||= isNews;
     this.#hasBlocked = plan.summary.some((row) => row.blocked === true);
-    const told = changes === "" ? "what runs where does not change" : changes;
+    const told = changes === "" ? "no change in placement" : changes;
     const fields = { transition, actions: plan.actions.length };
     const message = `transition ${transition} (${because}): ${told}`;
     return note(isNews ? "info" : "debug", "plan", message, fields);

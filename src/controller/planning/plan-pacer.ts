@@ -1,31 +1,31 @@
 import type { Instant, Millis, WallTime } from "../../core/units.ts";
 
 /**
- * A changed attribute waits so long for what belongs to it: an agent sets its promotion score within
- * an action whose result follows, and a failure arrives as a fail count and a result. One plan then
- * answers all. (Pacemaker's attribute manager calls it dampening.)
+ * The delay that lets one plan cover an attribute change and its related events. An agent sets its promotion score
+ * during an action whose result follows, and a failure arrives as a fail count and a result. Pacemaker's attribute
+ * manager calls this dampening.
  */
 export const DAMPEN_MS: Millis = 10;
 
-/** Statuses are asked for again after so long without an answer. */
+/** The delay before an unanswered status request is repeated. */
 export const COLLECT_RETRY_MS: Millis = 1_000;
 
-/** A plan that could not be made is tried again after so long, if nothing happens before. */
+/** The delay before failed planning is retried, unless an input arrives first. */
 export const PLAN_RETRY_MS: Millis = 10_000;
 
-/** So many plans may follow one another freely; a healthy recovery needs a handful. */
+/** The number of consecutive plans without a delay. A normal recovery needs a handful. */
 const FREE_PLANS = 20;
 
-/** Beyond that, plans come no closer than this. */
+/** The minimum interval between further plans. */
 const PACE_MS: Millis = 1_000;
 
-/** Without planning for so long, the count starts anew. */
+/** The count is reset after this time without a plan. */
 const FORGET_MS: Millis = 10_000;
 
-/** Rules with dates and expiries are looked at again at least so often (cluster-recheck-interval). */
+/** Date rules and expiries are evaluated at least this often (cluster-recheck-interval). */
 const RECHECK_MS: Millis = 15 * 60_000;
 
-/** When to plan anew though nothing happens: by the plan (seconds), and for the next expiry. */
+/** The time until the next scheduled plan, given the plan's `recheckAt` (in seconds) and the next expiry. */
 export function untilRecheck(
   wall: WallTime,
   recheckAt: number | undefined,
@@ -38,14 +38,14 @@ export function untilRecheck(
 }
 
 /**
- * Keeps a plan that fails at once, again and again, from spinning the cluster: the first plans
- * after a quiet time are made at once, further ones at a steady pace.
+ * Rate-limits planning, so that a transition that keeps failing does not cause a busy loop. The first plans after
+ * a quiet period are made at once, later ones at a fixed interval.
  */
 export class PlanPacer {
   #count = 0;
   #last: Instant = Number.NEGATIVE_INFINITY;
 
-  /** How long to wait before the next plan; 0: plan now, and it is counted. */
+  /** Returns the delay before the next plan. If it is 0, the plan is counted. */
   wait(now: Instant): Millis {
     if (now - this.#last > FORGET_MS) this.#count = 0;
     if (this.#count >= FREE_PLANS) {
@@ -57,12 +57,12 @@ export class PlanPacer {
     return 0;
   }
 
-  /** Something happened that must not wait, such as the loss of a node: the count starts anew. */
+  /** Resets the count after an urgent event, such as the loss of a node. */
   forget(): void {
     this.#count = 0;
   }
 
-  /** A plan had nothing to do: whatever was wrong is over. */
+  /** Lowers the count after an empty plan, which shows that the problem has ended. */
   settled(): void {
     this.#count = Math.max(0, this.#count - 2);
   }

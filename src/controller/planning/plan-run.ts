@@ -6,10 +6,10 @@ import type { CoordinatorContext, Planner } from "../contracts/coordinator-ports
 
 type Planners = Pick<CoordinatorContext, "planner" | "slicedPlanner">;
 
-/** How much of a defect's stack is reported. */
+/** The number of stack lines reported for an exception. */
 const STACK_LINES = 6;
 
-/** The engine threw instead of making a plan: what it said, since when, and how often by now. */
+/** An exception from the policy engine, with its first occurrence and its count. */
 export interface PlanProblem {
   readonly message: string;
   readonly where: readonly string[];
@@ -18,13 +18,12 @@ export interface PlanProblem {
 }
 
 /**
- * A plan in the making, slice by slice: with a thousand resources it takes some hundred
- * milliseconds, and requests and other members' messages are not to wait for so long. A small
- * cluster's plan is made in the first slice. One that is disturbed and begun anew has slices twice as
- * long as before, or it would never be made where much happens.
+ * Computes a plan in slices. With a thousand resources, planning takes several hundred milliseconds, which must
+ * not delay requests and messages. A small cluster needs one slice. Each restart doubles the slice length, so that
+ * planning finishes even on a busy cluster.
  *
- * A defect of the engine must not take the daemon down, nor its resources: whatever it throws ends
- * here. There is no plan then, and `problem` says why, until one is made again.
+ * A bug in the engine must not take down the daemon or its resources, so all exceptions are caught here. `problem`
+ * describes the last one until a plan succeeds.
  */
 export class PlanRun {
   #work: Work<Plan> | undefined;
@@ -36,24 +35,24 @@ export class PlanRun {
     return this.#work !== undefined;
   }
 
-  /** Why the last plan could not be made; undefined: it was made. */
+  /** The reason why the last plan failed, if it did. */
   get problem(): PlanProblem | undefined {
     return this.#problem;
   }
 
-  /** Begins a plan; one under way is given up, for it started from what is no longer so. */
+  /** Begins a plan and abandons any in progress, whose inputs are outdated. */
   begin({ planner, slicedPlanner }: Planners, input: Parameters<Planner>): void {
     this.#disturbances = this.underWay ? this.#disturbances + 1 : 0;
     this.#wall = input[2];
     this.#work = this.#guarded(() => slicedPlanner?.(...input) ?? inOneGo(() => planner(...input)));
   }
 
-  /** Gives up the plan under way. */
+  /** Abandons the plan in progress. */
   drop(): void {
     this.#work = undefined;
   }
 
-  /** Does the next slice; answers with the plan once it is made. */
+  /** Runs the next slice; returns the plan once it is complete. */
   proceed(): Plan | undefined {
     const work = this.#work;
     if (work === undefined) return undefined;

@@ -5,16 +5,15 @@ import { foundRunning } from "../../transition/outcome.ts";
 import type { RunnerOutput } from "../../transition/transition-events.ts";
 import type { PlanProblem } from "./plan-run.ts";
 
-/** For the log: no plan can be made, and what that means. */
+/** The log message for failed planning. */
 export function planFailure(problem: PlanProblem): string {
   const { times, message: detail } = problem;
   return warning("PLAN_FAILED", "error", { times, detail }).message;
 }
 
 /**
- * Promotable clone to the nodes on which a plan promotes it. While the plan is carried out its word
- * counts among instances that deserve promotion equally: a replica that has just started and says
- * the same score as the one that served all along must not take the promotion from it.
+ * The nodes on which a plan promotes each promotable clone. This breaks ties while the plan runs: a replica that
+ * has just started must not take the promotion from a long-running instance with the same score.
  */
 export function promotedBy(plan: Plan | undefined): ReadonlyMap<string, readonly string[]> {
   const nodes = new Map<string, string[]>();
@@ -25,14 +24,14 @@ export function promotedBy(plan: Plan | undefined): ReadonlyMap<string, readonly
   return nodes;
 }
 
-/** A node owes an answer. */
+/** The log entry for an overdue result. */
 export function silentNote({ node, action, key }: Extract<RunnerOutput, { kind: "unanswered" }>) {
   const what = `${action.operation} of ${action.resource ?? "?"}`;
-  const message = `${node} did not answer for ${what} in time`;
+  const message = `${node} did not report the result of ${what} in time`;
   return note("error", "lrm-silent", message, { node, key });
 }
 
-/** A run that failed on this node is in its log already. */
+/** Lowers the log level of a failure on this node, which is already in its log. */
 export function unlessOwn(told: Note, self: string): Note {
   const { event, fields } = told;
   return event === "action-failed" && fields?.["node"] === self
@@ -40,12 +39,12 @@ export function unlessOwn(told: Note, self: string): Note {
     : told;
 }
 
-/** What came of a transition, for us. That a probe finds something running is no failure. */
+/** The debug entry for a finished transition. A probe that finds an active resource is not a failure. */
 export function finishedNote(output: Extract<RunnerOutput, { kind: "finished" }>): Note {
   const { transitionId: transition, outcome, failed } = output;
   const failures = failed.filter((action) => !foundRunning(action, action.rc));
   const isFinding = outcome === "failed" && failed.length > 0 && failures.length === 0;
-  const words = isFinding ? "a new plan is made for what was found running" : outcome;
+  const words = isFinding ? "planning again, because probes found active resources" : outcome;
   return note("debug", "transition-finished", `transition ${transition}: ${words}`, {
     transition,
     failed: failures.map(

@@ -5,11 +5,11 @@ import type { HandFact } from "../../model/reports/timeline-fact.ts";
 import { overrideWords } from "../../model/text/override-words.ts";
 import { type ToldFact, ticketWords, toldFact } from "../../model/text/timeline-words.ts";
 
-/** Why a plan is made, as its line in the log says it; and what people did by hand. */
+/** Describes the causes of plans for the log, and operators' changes for the timeline. */
 
-/** An attribute of a node has changed; null: it is gone. A failure shows as its count. */
+/** Describes a changed attribute, or a deleted one (null). A fail count is described as a failure. */
 export function attributeReason(node: string, name: string, value: string | null): string {
-  if (name.startsWith("retry-")) return `what failed on ${node} is tried again`;
+  if (name.startsWith("retry-")) return `retrying failed resources on ${node}`;
   const failure = /^(?:fail-count|last-failure)-(.+)#(\w+)_\d+$/.exec(name);
   if (failure === null) return `${name} of ${node} changed`;
   const [, resource, operation] = failure;
@@ -23,7 +23,7 @@ export function viewReason(lost: readonly string[], joined: readonly string[]): 
   return joined.length > 0 ? `${joined.join(", ")} joined` : "view changed";
 }
 
-/** What was committed; undefined: more than one thing, as a snapshot. */
+/** Describes a committed command. `command` is undefined for several changes at once, as in a snapshot. */
 export function changeReason(command: CibCommand | undefined): string {
   switch (command?.kind) {
     case "apply-definition":
@@ -49,8 +49,8 @@ export function changeReason(command: CibCommand | undefined): string {
   }
 }
 
-/** What somebody did by hand, or what of it has ended by itself. */
-export function changesByHand(
+/** The facts for an operator's change or its expiry. */
+export function manualChanges(
   before: Cib,
   command: CibCommand | undefined,
   now: WallTime,
@@ -96,7 +96,7 @@ function traceChange({ name, value }: SetAttribute): ToldFact<HandFact> {
   return toldFact("info", "trace", fact, { resource });
 }
 
-/** That another definition is in force, by whom and what for. */
+/** The fact for a newly applied definition. */
 export function definitionFact({ version, author, comment }: DefinitionVersion): HandFact {
   const why = comment === undefined ? {} : { comment };
   return { code: "DEFINITION_APPLIED", version, author, ...why };

@@ -10,22 +10,21 @@ import type { ReplicatedCib } from "../definition/replicated-cib.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { PlanRun } from "./plan-run.ts";
 
-/** What a question is asked of. */
 export interface QuestionPorts extends Pick<CoordinatorContext, "planner" | "slicedPlanner"> {
-  /** A plan that counts is in the making. */
+  /** Whether the DC is computing a real plan. */
   readonly isPlanning: boolean;
 }
 
-/** Who asked is to be given this plan. */
+/** A finished plan with the callback that receives it. */
 export interface QuestionAnswer extends Pick<PlanQuery, "answer"> {
   readonly plan: Plan | undefined;
 }
 
 /**
- * Plans that are only looked at: as things are, or as they would be. Nothing waits for them longer
- * than for a slice (PlanRun); they are made one after the other, while no plan is that counts. That
- * of a small cluster is there at once. The plan is of the moment at which it was asked for; where
- * none can be made the answer is undefined, for the plan that counts fails as well, which is reported.
+ * Computes plans that are only displayed, for the current or a hypothetical state. They run one at a time in
+ * slices (`PlanRun`) and yield to real plans; a small cluster gets its answer at once. Each plan reflects the
+ * state at the time of the query. If planning fails, the answer is undefined; the real plan then fails too and
+ * reports the error.
  */
 export class WhatIfPlans {
   readonly #ports: QuestionPorts;
@@ -72,7 +71,7 @@ export class WhatIfPlans {
   }
 }
 
-/** Whether the others have quorum once that node is gone, and fenced; a tie-breaker is on their side. */
+/** Whether the other nodes have quorum once `lost` is gone and fenced, assuming that they win any tie-break. */
 export function isQuorateWithout(
   node: NodeFacts,
   store: ReplicatedCib,
@@ -97,9 +96,9 @@ export function isQuorateWithout(
   }).quorate;
 }
 
-/** The status as it would be then. */
+/** The cluster status after the loss of a node. */
 export function withoutNode(status: ClusterStatus, lost: string, quorate: boolean): ClusterStatus {
-  // Another node coordinates then.
+  // If the lost node is the DC, another node takes that role.
   const { dcNode, ...others } = applyWhatIfs(status, [{ kind: "node-fail", node: lost }], 0);
   return { ...others, quorate, ...(dcNode !== undefined && dcNode !== lost && { dcNode }) };
 }

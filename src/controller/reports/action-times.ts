@@ -14,7 +14,7 @@ export interface ActionTimes {
   readonly unmeasured: readonly UnmeasuredAction[];
 }
 
-/** How long the actions of a plan took when they went well last: there, or else on another node. */
+/** The duration of each action's last successful run, on the same node if possible, otherwise on another. */
 export function actionTimes(
   node: NodeFacts,
   status: CollectedStatus,
@@ -38,7 +38,7 @@ export function actionTimes(
   return { times, unmeasured };
 }
 
-/** By operation and resource, and with the node; of several the newest. */
+/** The latest durations, keyed by operation and resource, both with and without the node. */
 function timesOfRuns(newestFirst: readonly RunReport[]): Map<string, Millis> {
   const times = new Map<string, Millis>();
   for (const { resource, node, operation, failed, tookMs } of newestFirst) {

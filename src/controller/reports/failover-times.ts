@@ -15,13 +15,13 @@ import { watchdogWait } from "../settings/fencer-settings.ts";
 import { fencingTimeout } from "../settings/fencing-priority.ts";
 import { releaseDelayMs } from "../settings/release-delay.ts";
 
-/** What is known beside the definition; nothing of it where a file is only checked. */
+/** Measurements from the running cluster. There are none when a file is checked offline. */
 export interface MeasuredTimes {
-  /** The longest that an operation has taken that went well, by `OPERATION RESOURCE`. */
+  /** The longest successful run of each operation, by `OPERATION RESOURCE`. */
   readonly operations: ReadonlyMap<string, Millis>;
   /** The longest fencing that succeeded. */
   readonly fencingMs?: Millis;
-  /** What agents ask for. */
+  /** The timeouts that agents advertise. */
   readonly timeouts?: AgentTimeouts;
 }
 
@@ -35,12 +35,13 @@ type Span = Pick<FailoverPart, "ms" | "isMeasured">;
 const NOTHING: Span = { ms: 0, isMeasured: true };
 
 /**
- * How long each resource may be gone when its node dies or it fails, by its id in the definition:
+ * Estimates the outage of each resource, by its id in the definition:
  *
- *     node lost    detection, grace period and fencing where they apply, start of what it needs and of itself
- *     failed       interval and duration of its monitor, stop of what needs it and of itself, start
+ *     node lost   detection, grace period and fencing if they apply, start of it and its prerequisites
+ *     failed      interval and duration of its monitor, stop of it and its dependents, start
  *
- * What was measured counts; where nothing was, the timeout. Clones are left out: others serve meanwhile.
+ * Measured times are used if available, otherwise timeouts. Clones that are not promotable are omitted, because
+ * their other instances keep serving.
  */
 export function failoverTimes(
   definition: Definition,
@@ -108,7 +109,7 @@ function operationSpan(
   return { ms: Math.max(timeoutMs, asked ?? 0) };
 }
 
-/** It may fail right after a monitor, and the next one may take as long as it is allowed to. */
+/** In the worst case, the resource fails right after a monitor and the next monitor takes its full time. */
 function monitorSpan(
   id: string,
   { intervalMs, timeoutMs }: NonNullable<PrimitiveLimits["monitor"]>,
@@ -134,13 +135,13 @@ function fencingSpan(
   if (!definition.choices.fencingEnabled || !needsFencing) return NOTHING;
   if (fencingMs !== undefined) return { ms: fencingMs, isMeasured: true };
   const { devices } = definition.fencing;
-  // No definition has neither a device nor a watchdog to wait for.
+  // With fencing enabled, a definition without devices always has a watchdog.
   if (devices.length === 0) return { ms: watchdogWait(definition) };
   const needed = devices.map((device) => timeNeeded(device, "off"));
   return { ms: Math.max(fencingTimeout(definition), ...needed) };
 }
 
-/** What it takes until one is through that waits for others, which wait for others. */
+/** Returns a function for the time of a resource plus that of the longest chain that it waits for. */
 function longestChain(
   waitsFor: ReadonlyMap<string, ReadonlySet<string>>,
   own: (id: string) => Span,
@@ -149,7 +150,7 @@ function longestChain(
   const chain = (id: string): Span => {
     const before = known.get(id);
     if (before !== undefined) return before;
-    // Orders in a circle end here.
+    // This ends the recursion if the orderings form a cycle.
     known.set(id, NOTHING);
     const longest = [...(waitsFor.get(id) ?? [])]
       .map(chain)

@@ -16,7 +16,7 @@ import { reasonNotToFence } from "../settings/fencing-priority.ts";
 
 type FencingReport = StatusReport["fencing"];
 
-/** So far back fencings are looked at for loops that are too slow for the window. */
+/** The period that is searched for fencing loops too slow for the breaker's window. */
 const LOOK_BACK_MS: Millis = 24 * 3_600_000;
 
 /** The part of `status` that is about fencing. */
@@ -48,7 +48,7 @@ function lastCheck(
   return { at: node.wall() - (node.now - check.at), ok: check.ok, detail: check.detail };
 }
 
-/** What failed, and loops that nothing holds up. What is held back is in the report itself. */
+/** Warnings about failures and about unchecked fencing loops. Held fencings are in the report itself. */
 export function fencingWarnings(node: NodeFacts, fencing: FencingState): StatusWarning[] {
   const held = fencing.fencer.held(node.now);
   const failed = [...fencing.failures].flatMap(([key, { count, detail }]) => {
@@ -57,7 +57,7 @@ export function fencingWarnings(node: NodeFacts, fencing: FencingState): StatusW
       return [warning("UNFENCING_FAILED", "error", { target: key.slice(3), ...failure })];
     }
     if (held.has(key)) return [];
-    // The cluster needs its vote, so no device was asked.
+    // If the cluster needs the target's vote, no device was called.
     const isSpared = reasonNotToFence(node.definition, node.view, key, []) !== undefined;
     return [warning("FENCING_FAILED", "error", { target: key, ...failure, isSpared })];
   });
@@ -140,8 +140,8 @@ function leftOff(node: NodeFacts, { reboots }: FencingState): StatusWarning[] {
 }
 
 /**
- * Nodes that are fenced again and again by the cluster itself, further apart than the window can see:
- * a server that takes ten minutes to boot would repeat this forever without anyone noticing.
+ * Warns of nodes that the cluster fences repeatedly, at intervals longer than the breaker's window. A server that
+ * takes ten minutes to boot could otherwise loop unnoticed forever.
  */
 function slowLoops(node: NodeFacts, held: ReadonlyMap<string, unknown>): StatusWarning[] {
   const { limit } = fenceLoopLimits(node.definition.policy.properties);

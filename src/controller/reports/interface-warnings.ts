@@ -7,8 +7,8 @@ import type { ReportSource } from "./report-source.ts";
 type Source = Pick<ReportSource, "collected" | "members" | "plan">;
 
 /**
- * Interfaces that addresses need and that don't serve them, node by node: also on a node that has
- * none of them now, before it is needed. An error where such an address is up and reaches nobody.
+ * Warns of each node's faulty interfaces, even if the node holds none of the affected addresses. The severity is
+ * `error` if such an address is active there.
  */
 export function interfaceWarnings(source: Source): StatusWarning[] {
   return [...source.members.keys()].sort().flatMap((node) => {

@@ -1,7 +1,7 @@
 import type { LastDrill } from "../../model/definition/drill-result.ts";
 import type { TimelineEntry } from "../../model/reports/control.ts";
 
-/** The last drill of each resource that began. */
+/** The last drill of each resource, ignoring skipped ones. */
 export function lastDrills(timeline: readonly TimelineEntry[]): ReadonlyMap<string, LastDrill> {
   const last = new Map<string, LastDrill>();
   for (const { at, drill } of timeline) {

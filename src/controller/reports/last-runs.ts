@@ -3,7 +3,7 @@ import type { LocalStatus } from "../../model/agents/operation.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { RunReport } from "../../model/reports/control.ts";
 
-/** What the agents of these instances said last on each node, newest first. */
+/** The latest agent results for these instances on each node, newest first. */
 export function lastRuns(
   statuses: { memberNames(): string[]; get(node: string): LocalStatus | undefined },
   instances: readonly string[],

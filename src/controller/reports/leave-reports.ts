@@ -8,8 +8,8 @@ import { leftActiveOn } from "../planning/left-active.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 
 /**
- * Members that want to leave and cannot yet, for what runs there stops only after the fencing of
- * another node, which may fail forever: the person who stops the service sees nothing meanwhile.
+ * Warns of members that cannot leave yet, because their resources stop only after another node is fenced. That
+ * fencing may fail indefinitely, and the operator who stops the service would see no explanation.
  */
 export function leaveWarnings(
   node: NodeFacts,
@@ -27,7 +27,7 @@ export function leaveWarnings(
   });
 }
 
-/** Nodes that left and went on running something: a person may know better than the cluster. */
+/** Warns of nodes that left with active resources. An operator may know that these have stopped since. */
 export function leftActiveWarnings(node: NodeFacts, status: CollectedStatus): StatusWarning[] {
   return node.definition.nodes.flatMap(({ name }) => {
     const resources = leftActiveOn(node, status, name).map(({ resource }) => resource);

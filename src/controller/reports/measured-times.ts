@@ -4,7 +4,7 @@ import type { FencingRecord } from "../../model/cluster/cib.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { MeasuredTimes } from "./failover-times.ts";
 
-/** What operations and fencings have taken, as far as the nodes and the CIB remember it. */
+/** The durations of operations and fencings, as recorded by the nodes and the CIB. */
 export function measuredTimes(
   statuses: readonly LocalStatus[],
   fencings: readonly FencingRecord[],

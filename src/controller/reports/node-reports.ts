@@ -3,7 +3,7 @@ import type { NodeOptions } from "../contracts/node-start.ts";
 import { IncidentRecorder } from "../timeline/incident-recorder.ts";
 import { TimelineSync } from "../timeline/timeline-sync.ts";
 
-/** What this node tells of itself and of the cluster. */
+/** The parts that record and replicate this node's timeline. */
 export class Reports {
   readonly version: string;
   readonly incidents: IncidentRecorder;

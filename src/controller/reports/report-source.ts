@@ -16,14 +16,14 @@ import type {
 import type { CollectedStatus } from "../state/collected-status.ts";
 import type { TroubleSource } from "./resource-troubles.ts";
 
-/** What a report is made from. Everything is this node's own view of things. */
+/** The inputs of a status report, all from this node's own view. */
 export interface ReportSource {
   readonly self: string;
   readonly version: string;
   readonly wall: WallTime;
   readonly now: Instant;
   readonly definition: Definition;
-  /** The definition's policy with what was set by hand. */
+  /** The definition's policy with the overrides applied. */
   readonly policy: PolicyDefinition;
   readonly cib: Cib;
   readonly dc: string | null;
@@ -33,30 +33,30 @@ export interface ReportSource {
   /** Node to incarnation. */
   readonly members: ReadonlyMap<string, number>;
   readonly links: ReadonlyMap<string, readonly LinkReport[]>;
-  /** Nodes that restart their daemons, and until when they are waited for. */
+  /** The nodes whose daemons are restarting, with their deadlines. */
   readonly awaited: ReadonlyMap<string, { readonly until: Instant }>;
   readonly collected: CollectedStatus | undefined;
-  /** Attributes of a node beside those of its status. */
+  /** A node's attributes in addition to those in its status. */
   readonly attributes: (node: string) => Readonly<Record<string, string>>;
-  /** What is heard of a node that is no member; `isBack`: after it had left or was fenced. */
+  /** The contact with a non-member. `isBack` means that it was heard after it left or was fenced. */
   readonly contact: (node: string) => { readonly contact: Contact; readonly isBack: boolean };
-  /** Why resources are moved away from a member; undefined: they are not. */
+  /** The reason why resources are moved away from a member, if any. */
   readonly distrust: (node: string) => Distrust | undefined;
   readonly plan: Plan | undefined;
-  /** Nodes that may run something of which this node has not been told. */
+  /** Nodes that may run resources but have not reported their status. */
   readonly untold?: readonly string[];
   /** The instances of each primitive in the last plan that this DC made from all statuses. */
   readonly lastPlaced?: ReadonlyMap<string, readonly Placement[]>;
-  /** What this node knows to be active here: all that it can report without a coordinator. */
+  /** The resources active on this node, which are all that it can report without a DC. */
   readonly activeHere: readonly string[];
-  /** When a primitive that failed is tried again; undefined: it is not. */
+  /** The time of the next retry of a failed primitive, if one is scheduled. */
   readonly nextTry?: (primitive: string) => WallTime | undefined;
   readonly transition: TransitionReport;
   readonly timeline: TroubleSource["timeline"];
   /** By resource. */
   readonly drills?: ReadonlyMap<string, LastDrill>;
   readonly longest: TroubleSource["longest"];
-  /** By the ids of primitives; absent without a coordinator. */
+  /** By primitive id; absent without a DC. */
   readonly failovers?: ReadonlyMap<string, FailoverTimes>;
   readonly worstFailovers?: ReadonlyMap<string, FailoverTimes>;
   readonly warnings: readonly StatusWarning[];

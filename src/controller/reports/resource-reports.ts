@@ -84,15 +84,15 @@ function withUnsupported(
 
 /** The other instances of the same primitive. */
 interface Siblings {
-  /** No node is left for this instance, and none is missing it. */
+  /** The clone has more instances than eligible nodes, and this one is surplus. */
   readonly spare: boolean;
   /** Nodes on which an instance is active. */
   readonly taken: ReadonlySet<string>;
 }
 
 /**
- * Nodes record instances of anonymous clones without their number. What is recorded where none is
- * active belongs to the one that is missing.
+ * Nodes record instances of anonymous clones without their number. The history on a node with no active instance
+ * is attributed to the stopped one.
  */
 function namesOn(
   id: string,
@@ -165,7 +165,7 @@ function row(
   return trouble === undefined ? report : { ...report, trouble };
 }
 
-/** What is on its way, or kept by something that waits for longer, says no time. */
+/** No time is reported for a resource that is already moving, or whose failback is overdue. */
 function failbackOf(
   placement: Placement | undefined,
   wall: WallTime,
@@ -184,7 +184,7 @@ const ENTERED_BY: Readonly<Record<Role, readonly string[]>> = {
   Promoted: ["promote"],
 };
 
-/** When it came into its role: the last such operation that went well; null where none is on record. */
+/** The time of the last successful operation that put the instance into its role; null if none is recorded. */
 function sinceOf(
   source: ResourceSource,
   recordedAs: (node: string) => readonly string[],
@@ -205,7 +205,7 @@ function sinceOf(
   return latest === 0 ? null : latest * 1000;
 }
 
-/** What it is wanted to be by the definition and what was set by hand, if they say so. */
+/** The target role from the definition and overrides, if they set one. */
 function targetRoleOf(source: ResourceSource, id: string): Role | null {
   const value = metaValue(source.policy, id, "target-role")?.toLowerCase();
   return ROLES.find((role) => role.toLowerCase() === value) ?? null;
@@ -224,7 +224,7 @@ function agentText(source: ResourceSource, primitive: PrimitiveDefinition | unde
 
 type RunningOperation = TransitionReport["running"][number];
 
-/** A plan may number the instances of an anonymous clone anew, so it is the node that tells them apart. */
+/** A plan may renumber the instances of an anonymous clone, so they are identified by their node. */
 function instanceOn(
   id: string,
   base: string,
@@ -251,7 +251,7 @@ function blockedReport(plan: Plan | undefined, id: string, base: string): Blocke
   const notice = plan?.notices.find((entry) => entry.resource === id || entry.resource === base);
   return {
     code: notice?.code ?? "BLOCKED",
-    reason: notice?.message ?? "a failure that a person must look at first",
+    reason: notice?.message ?? "a failure that needs an operator's attention",
     ...(notice?.blocked === undefined ? {} : { why: notice.blocked }),
     command: commandAgainst(notice?.blocked, base),
   };
@@ -263,7 +263,7 @@ function commandAgainst(why: BlockedReason | undefined, resource: string): strin
     : `paceline resource cleanup ${resource}`;
 }
 
-/** Why an instance is not seen to run; undefined: it is not missed. */
+/** Why an instance is not running; undefined if it is not expected to run. */
 function stoppedReason(
   source: ResourceSource,
   primitive: string,

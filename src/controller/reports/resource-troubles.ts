@@ -9,9 +9,9 @@ import type { ResourceTrouble } from "../../model/reports/status-codes.ts";
 import type { ResourceReport } from "../../model/reports/status-report.ts";
 
 /*
- * What is not well with a resource though it is where it should be: it keeps failing, its monitor
- * fails and nothing is done about it, an operation hangs. What keeps it from its place is reported by
- * `whyStopped` and `blocked`. One entry in CHECKS for each kind; `views/status/trouble-view.ts` words it.
+ * Problems of a resource that runs in the right place: repeated failures, an ignored monitor failure, a hanging
+ * operation. `whyStopped` and `blocked` report why a resource does not run. CHECKS has one entry for each kind of
+ * problem, and `views/status/trouble-view.ts` has the messages.
  */
 
 export interface TroubleSource {
@@ -32,11 +32,11 @@ type Row = Pick<
 
 type Check = (row: Row, source: TroubleSource) => ResourceTrouble | undefined;
 
-/** The first that finds something speaks: what is so now comes before what keeps happening. */
+/** The first match is reported. Current conditions take precedence over recurring ones. */
 const CHECKS: readonly Check[] = [strayAddress, addressConflict, failing, former, slow, flapping];
 
 export function troubleOf(row: Row, source: TroubleSource): ResourceTrouble | undefined {
-  // Nothing more happens to it until a person acts, which another message says.
+  // A blocked resource waits for an operator, which another message reports.
   if (row.blocked !== null) return undefined;
   for (const check of CHECKS) {
     const found = check(row, source);
@@ -73,10 +73,10 @@ function addressConflict(
   return undefined;
 }
 
-/** So many failures within this time are more than an accident. */
+/** This many failures within the window count as flapping. */
 const FLAPS = 3;
 const FLAP_WINDOW_MS: Millis = 10 * 60_000;
-/** It is over when it has been well for twice the longest pause between failures, within these. */
+/** Flapping ends after twice the longest gap between failures, clamped to this range. */
 const CALM_MS = { least: 10_000, most: 5 * 60_000 };
 
 function flapping(row: Row, { wall, timeline }: TroubleSource): ResourceTrouble | undefined {
@@ -96,7 +96,7 @@ function flapping(row: Row, { wall, timeline }: TroubleSource): ResourceTrouble 
   return { code: "FLAPPING", times: faults.length, since: first, last, calmAt };
 }
 
-/** It runs, and its agent has a remark. */
+/** Whether the agent reported that the resource runs in a degraded state. */
 function isDegraded({ fact }: TimelineEntry): boolean {
   return fact?.code === "OPERATION_FAILED" && isDegradedCode(fact.rc);
 }
@@ -108,7 +108,7 @@ function isOf({ id, resource, clone, nodes }: Row, entry: TimelineEntry): boolea
   return clone === null || nodes.includes(entry.node ?? "");
 }
 
-/** Its last monitor failed, and nothing comes of it: on-fail is `ignore`, or it is not managed. */
+/** Detects a failed monitor that causes no recovery: on-fail is `ignore`, or the resource is unmanaged. */
 function failing(row: Row, { collected }: TroubleSource): ResourceTrouble | undefined {
   if (row.failed || row.pending !== null) return undefined;
   for (const node of row.nodes) {
@@ -123,7 +123,7 @@ function failing(row: Row, { collected }: TroubleSource): ResourceTrouble | unde
       (each) =>
         each !== failure &&
         each.status === 0 &&
-        // A restart, or the same monitor that went well later.
+        // A restart, or a later success of the same monitor.
         (each.callId > failure.callId ||
           (each.operationKey === failure.operationKey &&
             (each.lastRun ?? 0) > (failure.lastRun ?? 0))),
@@ -137,10 +137,10 @@ function former({ isOutdated }: Row): ResourceTrouble | undefined {
   return isOutdated === true ? { code: "FORMER_DEFINITION" } : undefined;
 }
 
-/** Operations shorter than this never hang. */
+/** Shorter operations are never reported as slow. */
 const SLOW_MS: Millis = 10_000;
 
-/** Four times as long as ever; where that is not known, half of its timeout. */
+/** An operation is slow after four times its longest run or, if that is unknown, half of its timeout. */
 function slow({ id, pending }: Row, { wall, longest }: TroubleSource): ResourceTrouble | undefined {
   if (pending === null) return undefined;
   const { operation, node, since, timeoutMs } = pending;

@@ -10,7 +10,6 @@ import {
 import type { ServerStanding, ServiceStanding } from "../../model/network/service-health.ts";
 import type { ServerReport, ServiceReport } from "../../model/reports/service-report.ts";
 
-/** What reports of services are made from. */
 export interface ServiceSource {
   readonly definition: Definition;
   readonly cib: Cib;
@@ -19,7 +18,7 @@ export interface ServiceSource {
   readonly collected: { get(node: string): LocalStatus | undefined } | undefined;
 }
 
-/** All services, each as the node sees it on which its address is up. */
+/** Reports each service as seen by the node that holds its address. */
 export function serviceReports(
   source: ServiceSource,
   holderOf: (resource: string) => string | undefined,
@@ -85,7 +84,7 @@ function reportOf(
   };
 }
 
-/** How the servers' weight compares with the quorum, where that is one. */
+/** Compares the servers' total weight with the quorum, if the quorum is given as a weight. */
 function weightOf(
   settings: ServiceSettings,
   servers: readonly ServerReport[],

@@ -22,7 +22,7 @@ import type { ReportSource } from "./report-source.ts";
 import { resourceReports } from "./resource-reports.ts";
 import { serviceReports } from "./service-reports.ts";
 
-/** The whole report of the coordinator, or what a node can say of itself where there is none. */
+/** Builds the DC's full report or, without a DC, a node's report of itself. */
 export function buildReport(source: ReportSource): StatusReport {
   const { cib, definition } = source;
   const nodes = definition.nodes.map((node) => nodeReport(source, node.name));
@@ -54,7 +54,7 @@ export function buildReport(source: ReportSource): StatusReport {
             author: cib.definition.author,
             at: cib.definition.at,
             behind: source.behind,
-            // The outer layer looks at the file, and says so of the node that answers.
+            // The daemon of the answering node checks its file and sets this.
             localFileDiffers: false,
           },
     quorum: source.quorum,
@@ -136,7 +136,7 @@ function nodeState(
     : { state: mode, why: { code: "ATTRIBUTE", name: mode } };
 }
 
-/** Those about something that the definition no longer has are kept until somebody takes them back. */
+/** Overrides whose target is no longer defined are marked as stale, and kept until an operator removes them. */
 function overrideReports({ cib, definition, wall }: ReportSource): readonly ListedOverride[] {
   if (cib.overrides.length === 0) return cib.overrides;
   const { stale } = applyOverrides(definition.policy, cib.overrides, wall);
@@ -146,7 +146,7 @@ function overrideReports({ cib, definition, wall }: ReportSource): readonly List
   return cib.overrides.map((each) => (ids.has(each.id) ? { ...each, isStale: true } : each));
 }
 
-/** How a node left the members, or that it has never been one. */
+/** The state of a non-member, according to how it left or whether it was ever seen. */
 function absentState(source: ReportSource, name: string): { state: NodeState; why: NodeReason } {
   const { collected, dc, cib, definition } = source;
   const { contact, isBack } = source.contact(name);
@@ -175,7 +175,7 @@ function absentState(source: ReportSource, name: string): { state: NodeState; wh
 /** Set by the definition's attributes of the node, or by an agent. */
 const MODES = ["standby", "maintenance"] as const;
 
-/** How every check stands on every member, by the attribute that carries it. */
+/** The result of every check on every member, read from the check's attribute. */
 function checkReports(source: ReportSource): StatusReport["checks"] {
   const nodes = source.definition.nodes.filter((node) => node.role !== "witness");
   return source.definition.checks.flatMap((check) =>

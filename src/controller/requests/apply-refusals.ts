@@ -15,11 +15,11 @@ import type { RequestPorts } from "./handler-ports.ts";
 
 const CONFLICT_HINT = "see the difference: `paceline config diff`; then apply again";
 const PRESENT_HINT =
-  "stop paceline there first (what runs there moves away), or, if it is off for good: paceline fence confirm NODE";
+  "stop paceline there first (its resources move away), or, if it is permanently off: paceline fence confirm NODE";
 const FORGOTTEN_HINT =
   "keep it in the definition until paceline runs on that node again, or, if the node is off: paceline fence confirm NODE";
 
-/** What of a definition an earlier release can't read, and what a daemon says that can. */
+/** The parts of a definition that earlier releases cannot read, each with the feature that it requires. */
 function laterParts({ services, drills, notify, policy }: Definition): [string, Feature][] {
   const hasRequires = policy.constraints.some((each) => {
     return each.kind === "location" && each.setting === "requires";
@@ -41,7 +41,7 @@ function laterParts({ services, drills, notify, policy }: Definition): [string, 
   return parts.filter(([, , isThere]) => isThere).map(([part, feature]) => [part, feature]);
 }
 
-/** What the CIB refused, and what to do about it. */
+/** Adds a hint to a refusal by the CIB. */
 export function withHint(refusal: ControlFailure): ControlFailure {
   const { code, message } = refusal;
   if (code === "VERSION_CONFLICT") return fail("CONFLICT", message, CONFLICT_HINT);
@@ -49,8 +49,8 @@ export function withHint(refusal: ControlFailure): ControlFailure {
 }
 
 /**
- * Why a definition is not to be applied. Which version is in force is judged here for a dry run only:
- * our copy may be old.
+ * Returns the reason to refuse a definition, if any. The base version is checked here only for a dry run, because
+ * the local CIB may be outdated.
  */
 export function refuseApply(
   ports: RequestPorts,
@@ -78,11 +78,11 @@ export function refuseApply(
   }
   const before = resourcesOf(ports.definition());
   const forgotten = forgottenActive(ports.cib(), resourcesOf(definition))
-    // What the one in force has forgotten already is no matter of the next.
+    // Resources that the active definition already omits do not block the next one.
     .filter(({ resource }) => before.has(resource));
   if (forgotten.length > 0) {
     const named = forgotten.map(({ resource, node }) => `${resource} (on ${node})`).join(", ");
-    const message = `the definition leaves out what a node that left still runs: ${named}`;
+    const message = `the definition omits resources that still run on a node that has left: ${named}`;
     return fail("STILL_ACTIVE", message, FORGOTTEN_HINT);
   }
   if (definition.cluster !== ports.definition().cluster) {

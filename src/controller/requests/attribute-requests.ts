@@ -16,15 +16,15 @@ import type { OrderExecutor } from "../state/order-executor.ts";
 const NAME_MAX = 255;
 const VALUE_MAX = 16_384;
 
-/** A request to be passed on: "this node" is said by name. */
-export function asOf(self: string, request: ControlRequest): ControlRequest {
+/** Fills in this node's name as the default, so that the request can be forwarded. */
+export function withDefaultNode(self: string, request: ControlRequest): ControlRequest {
   if (request.method !== "attribute" || request.scope === "cluster") return request;
   return { ...request, node: request.node ?? self };
 }
 
 /**
- * A node's own transient attributes are its own business, with a coordinator or without: an agent
- * must be able to withdraw its promotion score at any time. undefined: the coordinator's to answer.
+ * Handles a request for this node's transient attributes, even without a DC: an agent must be able to withdraw its
+ * promotion score at any time. Returns undefined if the DC must answer.
  */
 export function ownAttribute(
   node: ThisNode,
@@ -43,7 +43,7 @@ export function ownAttribute(
   return answer(request, node.self, executor.attributes()[name]);
 }
 
-/** Answers for other nodes, and for what the CIB keeps. */
+/** Handles requests for the attributes of other nodes and for those in the CIB. */
 export function coordinatorAttribute(
   node: ThisNode,
   status: CollectedStatus,
@@ -56,14 +56,15 @@ export function coordinatorAttribute(
   if (refusal !== undefined) respond(refusal);
   else if (request.scope === "transient")
     respond(transient(node, status, executor, request, target ?? node.self));
-  else if (request.action === "get") respond(answer(request, target, kept(node, request, target)));
+  else if (request.action === "get")
+    respond(answer(request, target, permanentValue(node, request, target)));
   else change(node, request, target, respond);
 }
 
 function refuse(request: AttributeRequest): ControlFailure | undefined {
   const { name, value = "" } = request;
   if (name === "" || name.length > NAME_MAX || /\p{Cc}/u.test(name)) {
-    return fail("BAD_REQUEST", "an attribute has a name of up to 255 characters");
+    return fail("BAD_REQUEST", "an attribute name must have 1 to 255 printable characters");
   }
   if (value.length > VALUE_MAX) return fail("BAD_REQUEST", `the value of ${name} is too long`);
   return request.action === "set" && request.value === undefined
@@ -94,16 +95,16 @@ function transient(
   const { name, action } = request;
   const { by } = node;
   if (action === "get") {
-    // Those of a lost node are gone with it (attrd_peer_remove): an agent that still found a promotion score
-    // there would wait for it instead of electing another.
+    // A lost node loses its transient attributes (attrd_peer_remove). An agent that still found a promotion score
+    // there would wait for that node instead of electing another.
     const value = status.isMember(target) ? status.get(target)?.attributes[name] : undefined;
     return answer(request, target, value);
   }
   if (by === undefined || !status.isMember(target)) {
-    // It will come back without any: to delete is done, to set is in vain.
+    // The node will return without attributes, so a delete succeeds and a set fails.
     return action === "delete"
       ? answer(request, target, undefined)
-      : fail("NODE_OFFLINE", `${target} is not there: its transient attributes are gone with it`);
+      : fail("NODE_OFFLINE", `${target} is offline, so it has no transient attributes`);
   }
   const value = action === "set" ? (request.value ?? null) : null;
   const order = { kind: "set-attribute", term: by.term, name, value } as const;
@@ -111,8 +112,8 @@ function transient(
   return answer(request, target, value ?? undefined);
 }
 
-/** What agents set goes before what the definition says. */
-function kept(
+/** A value set by an agent takes precedence over the definition. */
+function permanentValue(
   node: NodeFacts,
   request: AttributeRequest,
   target: string | undefined,

@@ -3,19 +3,19 @@ import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 
-/** What a node remembers of a resource. */
-export interface Remembered {
+/** Identifies the operation history of a resource on a node. */
+export interface HistoryRef {
   readonly resource: string;
   readonly node: string;
 }
 
-/** Where something is remembered of a resource and its members, or of all; on one node, or on every one. */
-export function rememberedOf(
+/** Finds the histories of a resource and its members on a node. An undefined resource or node matches all. */
+export function findHistories(
   activeDefinition: ActiveDefinition,
   status: CollectedStatus,
   resource: string | undefined,
   where: string | undefined,
-): Remembered[] {
+): HistoryRef[] {
   const wanted = resource === undefined ? undefined : activeDefinition.expand(resource);
   return status
     .memberNames()
@@ -30,18 +30,18 @@ export function rememberedOf(
     );
 }
 
-/** Forgets failures and histories, so that the resources are looked at anew. */
+/** Clears failures and histories, so that the resources are probed again. */
 export function cleanup(
   node: ThisNode,
   activeDefinition: ActiveDefinition,
   status: CollectedStatus,
   resource: string | undefined,
   where: string | undefined,
-): Remembered[] {
+): HistoryRef[] {
   const { by } = node;
   if (by === undefined) return [];
   node.events.add("retries", { kind: "cleaned-up" });
-  const cleaned = rememberedOf(activeDefinition, status, resource, where);
+  const cleaned = findHistories(activeDefinition, status, resource, where);
   for (const { resource: name, node: member } of cleaned) {
     const order = { kind: "forget", key: "cleanup", term: by.term, resource: name } as const;
     node.send(member, { t: "order", by, order });

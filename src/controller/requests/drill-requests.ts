@@ -7,8 +7,8 @@ import type { CollectedStatus } from "../state/collected-status.ts";
 
 type CutOffRequest = Extract<DrillRequest, { action: "cut-off" }>;
 
-/** Has a node cut off from the others, or keeps the result of a drill, as the DC. */
-export function drillByHand(
+/** Handles a drill request on the DC: isolates a node, or records the result of a drill. */
+export function handleDrillRequest(
   node: ThisNode,
   status: CollectedStatus,
   request: DrillRequest,
@@ -35,13 +35,13 @@ function cutOff(node: ThisNode, { node: target, forMs, author }: CutOffRequest):
   const { by } = node;
   if (by === undefined) return;
   const fact = { code: "DRILL_CUT_OFF", node: target, forMs, author } as const;
-  // If it is this node, nobody else hears of it before all is over.
+  // If the target is this node, the others learn of the drill only after it has ended.
   node.incidents.witnessed(fact, node.wall(), { node: target });
   const key = `cut-off-${node.self}-${node.incarnation}-${node.now}`;
   node.send(target, { t: "order", by, order: { kind: "cut-off", key, term: by.term, forMs } });
 }
 
-/** Whatever the person has been told: a drill must not hurt more than the one node. */
+/** Refuses a drill that would affect more than its target, regardless of the CLI's own checks. */
 function refuseCutOff(
   node: NodeFacts,
   status: CollectedStatus,
@@ -50,7 +50,7 @@ function refuseCutOff(
   const { by } = node;
   const { node: target, forMs, mayFence } = request;
   if (target === undefined || !(forMs > 0)) {
-    return fail("BAD_REQUEST", "drill: a node and a time are missing");
+    return fail("BAD_REQUEST", "drill: a node and a duration are required");
   }
   if (by?.acting !== false) return notQuorate();
   const known = status.isMember(target) ? status.get(target) : undefined;

@@ -26,7 +26,7 @@ export class FailureRequests {
     return this.#timers.next();
   }
 
-  /** False: the result is of something else. */
+  /** Whether the result answers one of these requests. */
   awaits({ key, node }: OperationResult): boolean {
     return this.#waiting.get(key)?.node === node;
   }
@@ -71,7 +71,7 @@ export class FailureRequests {
   }
 }
 
-/** Performs what the requests for failures ask for. */
+/** Performs the outputs of `FailureRequests`. */
 export function fromFailing(node: ThisNode, outputs: readonly FailureOutput[]): void {
   for (const output of outputs) {
     if (output.kind === "tell") node.send(output.node, output.message);
@@ -79,8 +79,8 @@ export function fromFailing(node: ThisNode, outputs: readonly FailureOutput[]): 
   }
 }
 
-/** Has a node report something active there as failed; what follows is the policy's business. */
-export function failByHand(
+/** Orders a node to report an active resource as failed. The policy engine decides on the recovery. */
+export function handleFailRequest(
   node: ThisNode,
   status: CollectedStatus,
   request: Extract<ControlRequest, { method: "fail" }>,
@@ -94,7 +94,7 @@ export function failByHand(
   const name = names.find((each) => known?.history.some((entry) => entry.resource === each));
   if (by?.acting !== false) respond(notQuorate());
   else if (known === undefined) {
-    respond(fail("NODE_OFFLINE", `${target} is not online: nothing can fail there`));
+    respond(fail("NODE_OFFLINE", `${target} is not online, so a resource cannot be failed there`));
   } else if (known.features?.includes("fail") !== true) {
     const message = `the daemon on ${target} runs an earlier release, which cannot fail a resource`;
     respond(fail("UNSUPPORTED", message, `upgrade paceline on ${target} and restart its daemon`));

@@ -11,11 +11,11 @@ import type { CollectedStatus } from "../state/collected-status.ts";
 
 type FenceRequest = Extract<ControlRequest, { method: "fence" }>;
 
-/** With the key of the fencing that comes of it. */
+/** A request with the key of the resulting fencing. */
 type KeyedRequest = FenceRequest & { readonly key: string };
 
-/** A person asks for a fencing, at the coordinator. Answered once the result is committed. */
-export function fenceByHand(
+/** Handles an operator's fencing request on the DC. The reply is sent once the result is committed. */
+export function handleFenceRequest(
   node: ThisNode,
   status: CollectedStatus,
   fencing: FencingState,
@@ -63,7 +63,9 @@ function confirm(
   const { key, target, author } = request;
   if (target === node.self || node.view?.members.includes(target) === true) {
     const hint = `to cut its power: paceline fence off ${target}`;
-    respond(fail("NODE_ALIVE", `${target} is a member of the cluster right now: it runs`, hint));
+    respond(
+      fail("NODE_ALIVE", `${target} is a member of the cluster right now, so it is running`, hint),
+    );
     return;
   }
   let isAnswered = false;
@@ -75,7 +77,7 @@ function confirm(
     key,
     target,
     operation: "off",
-    reason: `${author} looked`,
+    reason: `${author} confirmed it`,
     requestedBy: author,
     timeoutMs: 0,
     byHand: true,
@@ -84,7 +86,7 @@ function confirm(
   node.events.atLast(() => {
     const { view } = node;
     if (view === undefined || isQuorate(node)) return;
-    // It is committed once there is a quorum, which may be never.
+    // The confirmation is committed only with quorum, which may never return.
     const { votes, needed } = view.quorum;
     const message = `${target} counts as off for ${node.self}, but this side still has no quorum: ${votes} votes, ${needed} needed`;
     answerOnce(fail("NOT_QUORATE", message, STILL_NOT_QUORATE));
@@ -92,7 +94,7 @@ function confirm(
 }
 
 const STILL_NOT_QUORATE =
-  "bring others back, or confirm those that are off as well; if more than half of the votes are gone for good, found the cluster anew: take these nodes out of cluster.yaml on each node that is left, and there: systemctl stop paceline; rm -r /var/lib/paceline; systemctl start paceline";
+  "bring other nodes back, or confirm that they are off too; if more than half of the votes are permanently lost, recreate the cluster: on each remaining node, remove the lost nodes from cluster.yaml and run: systemctl stop paceline; rm -r /var/lib/paceline; systemctl start paceline";
 
 function reportOf(target: string, action: string, answer: FencingAnswer): FenceReport {
   const { device, detail, durationMs } = answer;
@@ -107,7 +109,7 @@ function reportOf(target: string, action: string, answer: FencingAnswer): FenceR
   };
 }
 
-/** `status`: some device answers; `test`: all do. */
+/** Queries the devices. `status` succeeds if any device answers, `test` only if all do. */
 function probe(
   node: ThisNode,
   fencing: FencingState,

@@ -18,28 +18,28 @@ import type { Respond } from "../contracts/replies.ts";
 import type { Timeline } from "../timeline/timeline.ts";
 import type { WhatIfQuestion } from "./what-if-requests.ts";
 
-/** What the handler may look at and ask for. It changes nothing by itself but through these. */
+/** The handler's only access to the rest of the node. */
 export interface RequestPorts {
-  /** True: a quorum is behind this coordinator, so the CIB may be changed. */
+  /** Whether this DC has quorum and may change the CIB. */
   readonly quorate: boolean;
   wall(): WallTime;
   cib(): Cib;
   definition(): Definition;
   report(plan: Plan | undefined): StatusReport;
-  /** The question whose plan a status is made from. */
+  /** The planner query for a status report. */
   statusQuestion(): Question;
   timeline(): Timeline;
-  /** Answers, at once or later, with the plan as things are now, or with another policy or tickets. */
+  /** Calls `answer`, now or later, with the plan for the current state or for a hypothetical one. */
   whatIf(question: Question, answer: (plan: Plan | undefined) => void): void;
   dropQuestions(): void;
-  /** What a what-if request asks; or why it can't be answered. */
+  /** Translates a what-if request into a planner query, or refuses it. */
   whatIfQuestion(request: WhatIfRequest): WhatIfQuestion | ControlFailure;
   withOverride(override: Override): PolicyDefinition;
   withDefinition(definition: Definition): PolicyDefinition;
-  /** Members that can't do that. */
+  /** The members that lack a feature. */
   nodesWithout(feature: Feature): readonly string[];
   settled(): boolean;
-  /** What the agents of these instances said last. */
+  /** The latest agent results for these instances. */
   lastRuns(instances: readonly string[]): readonly RunReport[];
   propose(command: CibCommand, done: (result: CibResult) => void): void;
   cleanup(
@@ -49,14 +49,14 @@ export interface RequestPorts {
   fail(request: Extract<ControlRequest, { method: "fail" }>, respond: Respond): void;
   drill(request: DrillRequest, respond: Respond): void;
   fence(request: Extract<ControlRequest, { method: "fence" }>, respond: Respond): void;
-  /** Of other nodes, and those that the CIB keeps. */
+  /** Handles the attributes of other nodes and those in the CIB. */
   attribute(request: AttributeRequest, respond: Respond): void;
 }
 
-/** What a change takes that is shown with its consequences before it is committed. */
+/** The operations needed to preview a change and then commit it. */
 export interface PlannedChanges {
   readonly ports: RequestPorts;
-  /** Answers `then` with a plan as it would be, or the one who asks with a refusal. */
+  /** Calls `then` with the hypothetical plan, or `respond` with a refusal. */
   whatIf(question: Question, respond: Respond, then: (plan: Plan | undefined) => void): void;
   commit(
     command: CibCommand,

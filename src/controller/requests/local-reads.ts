@@ -4,8 +4,8 @@ import { fail, ok } from "../contracts/replies.ts";
 import { fencingHistory } from "../fencing/unfinished-reboots.ts";
 import type { RequestPorts } from "./handler-ports.ts";
 
-/** What any node can answer from what it knows itself. */
-export function readAtOnce(
+/** Answers the requests that any node can serve from its local state. */
+export function readLocally(
   ports: Pick<RequestPorts, "cib" | "timeline">,
   request: Extract<
     ControlRequest,

@@ -3,10 +3,10 @@ import type { LogInput } from "../contracts/machine-inputs.ts";
 import type { NodeOutput } from "../contracts/node-io.ts";
 import { fail, ok, type Respond } from "../contracts/replies.ts";
 
-/** Each may hold a megabyte, and have a program search the journal. */
+/** Each request may hold a megabyte and start a search of the journal. */
 const WAITING_MAX = 8;
 
-/** Those who want to read what this node's daemon has logged: the outer layer keeps it. */
+/** Pending requests for this node's log, which the daemon reads. */
 export class LogRequests {
   readonly #waiting = new Map<number, Respond>();
   #count = 0;

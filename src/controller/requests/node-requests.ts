@@ -6,7 +6,7 @@ import { LogRequests } from "./log-requests.ts";
 import { RequestHandler } from "./request-handler.ts";
 import { RequestRouter, type RouterPorts } from "./request-router.ts";
 
-/** What people and agents ask of the cluster, from where they ask to where it is answered. */
+/** The parts that route and answer the control requests of operators and agents. */
 export class Requests {
   readonly router: RequestRouter;
   readonly handler: RequestHandler;

@@ -20,20 +20,20 @@ import type { RequestInput } from "../contracts/machine-inputs.ts";
 import { fail, notQuorate, ok, type Respond } from "../contracts/replies.ts";
 import { DefinitionRequests } from "./definition-requests.ts";
 import type { PlannedChanges, RequestPorts } from "./handler-ports.ts";
-import { readAtOnce } from "./local-reads.ts";
+import { readLocally } from "./local-reads.ts";
 import { TicketRequests } from "./ticket-requests.ts";
 
 /** Requests that wait for a plan; more are refused. */
 const QUESTIONS_MAX = 100;
 
 /**
- * Answers control requests at the coordinator. Reads are answered at once; writes when the change
- * is committed on a quorum; `wait` when the cluster has settled.
+ * Answers control requests on the DC: reads at once, writes when a quorum has committed them, and `wait` when the
+ * cluster has settled.
  */
 export class RequestHandler {
   readonly #ports: RequestPorts;
   readonly #waits = new Map<string, Respond>();
-  /** Those who wait for a plan. */
+  /** The requests that wait for a plan. */
   readonly #questions = new Set<Respond>();
   readonly #timers = new Timers();
   readonly #definitions: DefinitionRequests;
@@ -55,7 +55,7 @@ export class RequestHandler {
     return this.#timers.next();
   }
 
-  /** Somebody wants to know when the cluster has settled. */
+  /** Whether a `wait` request is pending. */
   get isWaitedFor(): boolean {
     return this.#waits.size > 0;
   }
@@ -87,7 +87,7 @@ export class RequestHandler {
       case "config-history":
       case "timeline":
       case "fence-history":
-        respond(readAtOnce(ports, request));
+        respond(readLocally(ports, request));
         break;
       case "config-apply":
         this.#definitions.apply(request, respond);
@@ -134,7 +134,7 @@ export class RequestHandler {
         respond(fail("INTERNAL", "a daemon answers `leave` itself"));
         break;
       default:
-        // Passed on by the node of a later release: it must not wait for an answer in vain.
+        // A node of a later release forwarded this request, and must not be left waiting.
         respond(
           fail("UNSUPPORTED", "the DC runs an earlier release, which does not know that request"),
         );
@@ -155,7 +155,7 @@ export class RequestHandler {
         fail(
           "TIMED_OUT",
           "the cluster has not settled in that time",
-          "see `paceline status`: it says what is still running or what is waited for",
+          "see `paceline status`: it shows the operations that are running or waiting",
         ),
       );
       this.#waits.delete(name);
@@ -176,7 +176,7 @@ export class RequestHandler {
 
   #whatIf(question: Question, respond: Respond, then: (plan: Plan | undefined) => void): void {
     if (this.#questions.size >= QUESTIONS_MAX) {
-      respond(fail("BUSY", "too many requests wait for a plan", "try again soon"));
+      respond(fail("BUSY", "too many requests are waiting for a plan", "try again soon"));
       return;
     }
     this.#questions.add(respond);
@@ -225,7 +225,7 @@ export class RequestHandler {
     else this.#whatIf({ policy: ports.withOverride(override) }, respond, commit);
   }
 
-  /** That there is nothing to remove is said on a quorum's word only: our copy may be old. */
+  /** Even "nothing to remove" needs a commit, because the local CIB may be outdated. */
   #removeOverrides(ids: readonly string[], respond: Respond): void {
     const answer: Respond = (reply) => {
       const none = !reply.ok && reply.code === "UNKNOWN_OVERRIDE";
@@ -265,5 +265,5 @@ function explanation(
 }
 
 function notReady(): ControlFailure {
-  return fail("NOT_READY", "the status of all members has not arrived yet", "try again soon");
+  return fail("NOT_READY", "not all members have reported their status yet", "try again soon");
 }

@@ -7,19 +7,19 @@ import type { NodeMessage } from "../contracts/node-message.ts";
 import { fail, type Respond } from "../contracts/replies.ts";
 import { isMoved, moved } from "../fencing/dc-handover.ts";
 
-/** Where requests can go from here. */
+/** The destinations of requests. */
 export interface RouterPorts {
-  /** The coordinator this node follows; itself, another node, or none. */
+  /** The DC that this node follows, which may be the node itself. */
   coordinator(): string | undefined;
   readonly self: string;
   now(): Instant;
-  /** In a moment it can be answered better than now: the DC changes, or has just asked for statuses. */
+  /** Whether the request should wait briefly, because the DC is changing or is still collecting statuses. */
   isEarlyFor(request: ControlRequest): boolean;
-  /** Has the request answered here, at the coordinator. */
+  /** Handles the request on this node, which is the DC. */
   handle(request: ControlRequest, respond: Respond): void;
-  /** What this node can answer by itself, whoever the coordinator is; undefined: nothing. */
+  /** Answers without the DC, or returns undefined if that is impossible. */
   alone(request: ControlRequest): ControlReply | undefined;
-  /** Answers what each node can only say of itself. */
+  /** Answers a request for this node's log. */
   readLog(request: LogRequest, respond: Respond): void;
   /** Answers `recover`, which is needed only where no DC can be elected. */
   recover(author: string): ControlReply;
@@ -27,29 +27,29 @@ export interface RouterPorts {
   send(node: string, message: NodeMessage): void;
 }
 
-/** How long a coordinator may take to answer before the asker is told so. */
+/** The timeout for the DC's answer. */
 const ANSWER_MS: Millis = 10_000;
 
 /** A node may have to search the journal of its host. */
 const LOG_ANSWER_MS: Millis = 20_000;
 
-/** A status that does not come soon is answered from what this node knows itself. */
+/** After this time, a status request is answered from the local view. */
 const STATUS_ANSWER_MS: Millis = 1_500;
 
-/** A coordinator gives the DC role away first: its successor is looked for so often, and so long. */
+/** After a transfer of the DC role: the polling interval and the timeout for finding the successor. */
 const AGAIN_MS: Millis = 200;
 const MOVED_MS: Millis = 5_000;
 const AGAIN = "again";
 
-/** So long a request waits that came too early; less than its asker waits for a status. */
+/** The longest delay of an early request. It is shorter than the sender's timeout for a status. */
 const EARLY_MS: Millis = 700;
 const EARLY_AGAIN_MS: Millis = 20;
 const EARLY = "early";
 
-/** What changes nothing is asked again if the coordinator gave up before it answered. */
-const QUESTIONS: ReadonlySet<string> = new Set(["status", "explain", "what-if"]);
+/** Read-only requests, which are repeated if the DC steps down before it answers. */
+const READ_ONLY: ReadonlySet<string> = new Set(["status", "explain", "what-if"]);
 
-/** Requests on their way to the coordinator; more are refused. */
+/** The most forwarded requests that may be pending; more are refused. */
 const FORWARDED_MAX = 1_000;
 
 interface Forwarded {
@@ -58,21 +58,21 @@ interface Forwarded {
   readonly respond: Respond;
 }
 
-/** A request that nobody has begun with. */
+/** A delayed request that no node has begun to handle. */
 interface Early {
   readonly request: ControlRequest;
   readonly until: Instant;
   readonly go: (now: Instant) => void;
 }
 
-/** A request that waits for the successor of a coordinator. */
+/** A request that waits for the next DC. */
 interface Moved extends Forwarded {
   readonly until: Instant;
 }
 
 /**
- * Brings each control request to where it can be answered: every node takes every command, and
- * what only the coordinator can do is passed on to it. That the DC role moves is no reason to refuse one.
+ * Routes control requests. Every node accepts every command and forwards those that need the DC. A request is not
+ * refused merely because the DC role is moving.
  */
 export class RequestRouter {
   readonly #ports: RouterPorts;
@@ -120,10 +120,10 @@ export class RequestRouter {
       return;
     }
     const go = (at: Instant): void => this.#toCoordinator(at, request, respond);
-    this.#whenItIsTime(now, { request, until: now + EARLY_MS, go });
+    this.#whenReady(now, { request, until: now + EARLY_MS, go });
   }
 
-  #whenItIsTime(now: Instant, early: Early): void {
+  #whenReady(now: Instant, early: Early): void {
     const mayWait = now < early.until && this.#early.length < FORWARDED_MAX;
     if (!mayWait || !this.#ports.isEarlyFor(early.request)) {
       early.go(now);
@@ -148,7 +148,7 @@ export class RequestRouter {
     this.#forward(now, coordinator, request, respond);
   }
 
-  /** Whoever coordinates: a log is wanted most where nobody does. */
+  /** Log requests bypass the DC, because logs are needed most when there is none. */
   #handleLog(now: Instant, request: LogRequest, respond: Respond): void {
     const { self, isMember, readLog } = this.#ports;
     const { node: to = self } = request;
@@ -159,13 +159,13 @@ export class RequestRouter {
 
   #forward(now: Instant, to: string, request: ControlRequest, respond: Respond): void {
     if (this.#forwarded.size >= FORWARDED_MAX) {
-      respond(fail("BUSY", "too many requests wait for other nodes", "try again soon"));
+      respond(fail("BUSY", "too many requests are waiting for other nodes", "try again soon"));
       return;
     }
     this.#counter += 1;
     const id = this.#counter;
     this.#forwarded.set(String(id), { request, to, respond });
-    this.#timers.set(String(id), now + patience(request));
+    this.#timers.set(String(id), now + timeoutFor(request));
     this.#ports.send(to, { t: "ask", id, request });
   }
 
@@ -181,7 +181,7 @@ export class RequestRouter {
       if (coordinator === ports.self) ports.handle(request, respond);
       else respond(coordinator === undefined ? noCoordinator() : moved(ports.self));
     };
-    this.#whenItIsTime(now, { request, until: now + EARLY_MS, go });
+    this.#whenReady(now, { request, until: now + EARLY_MS, go });
   }
 
   #answer(from: string, id: number, reply: ControlReply): void {
@@ -205,7 +205,7 @@ export class RequestRouter {
   #tick(now: Instant): void {
     for (const id of this.#timers.takeExpired(now)) {
       if (id === AGAIN) this.#lookForSuccessor(now);
-      if (id === EARLY) for (const each of this.#early.splice(0)) this.#whenItIsTime(now, each);
+      if (id === EARLY) for (const each of this.#early.splice(0)) this.#whenReady(now, each);
       const forwarded = this.#forwarded.get(id);
       if (forwarded === undefined) continue;
       const reply = fail(
@@ -231,13 +231,13 @@ export class RequestRouter {
 
   #answered(forwarded: Forwarded, reply: ControlReply): void {
     const { request } = forwarded;
-    const isDropped = !reply.ok && reply.code === "NO_DC" && QUESTIONS.has(request.method);
+    const isDropped = !reply.ok && reply.code === "NO_DC" && READ_ONLY.has(request.method);
     if (!isMoved(reply) && !isDropped) {
       forwarded.respond(reply);
       return;
     }
     const now = this.#ports.now();
-    this.#moved.push({ ...forwarded, until: now + Math.min(MOVED_MS, patience(request)) });
+    this.#moved.push({ ...forwarded, until: now + Math.min(MOVED_MS, timeoutFor(request)) });
     if (!this.#timers.isSet(AGAIN)) this.#timers.set(AGAIN, now + AGAIN_MS);
   }
 
@@ -253,7 +253,7 @@ export class RequestRouter {
   }
 }
 
-function patience(request: ControlRequest): Millis {
+function timeoutFor(request: ControlRequest): Millis {
   if (request.method === "status") return STATUS_ANSWER_MS;
   if (request.method === "wait") return request.timeoutMs + ANSWER_MS;
   if (request.method === "fence") return 10 * 60_000;
@@ -265,6 +265,6 @@ function noCoordinator(): ControlReply {
   return fail(
     "NO_DC",
     "there is no DC at the moment: nothing can be decided or changed",
-    "an election takes well under a second; if this stays, `paceline status` says what is missing",
+    "an election takes well under a second; if this persists, `paceline status` shows what is missing",
   );
 }

@@ -12,7 +12,7 @@ import { fail, notQuorate, ok, type Respond } from "../contracts/replies.ts";
 import { ticketsKnown } from "../state/collected-status.ts";
 import type { PlannedChanges } from "./handler-ports.ts";
 
-/** Grants, revokes and the like. */
+/** Grants and revokes tickets, and changes their standby state. */
 export class TicketRequests {
   readonly #requests: PlannedChanges;
   #isCommitting = false;
@@ -21,41 +21,41 @@ export class TicketRequests {
     this.#requests = requests;
   }
 
-  /** This node is the coordinator no longer: what it has proposed is not waited for. */
+  /** Stops waiting for a proposal, because this node is no longer the DC. */
   close(): void {
     this.#isCommitting = false;
   }
 
   change(request: TicketRequest, respond: Respond): void {
-    const wish = this.#wish(request);
-    if ("ok" in wish) {
-      respond(wish);
+    const change = this.#preview(request);
+    if ("ok" in change) {
+      respond(change);
       return;
     }
-    // Without a quorum our copy may be old: even that a ticket is revoked already may be wrong.
+    // Without quorum the local CIB may be outdated, so even "already revoked" may be wrong.
     if (!this.#requests.ports.quorate) {
       respond(notQuorate());
       return;
     }
-    this.#requests.whatIf({ tickets: wish.tickets }, respond, (plan) => {
+    this.#requests.whatIf({ tickets: change.tickets }, respond, (plan) => {
       const changes = plan?.summary ?? [];
-      const { ticket, unchanged } = wish;
+      const { ticket, unchanged } = change;
       if (request.dryRun === true) respond(ok({ ticket, unchanged, changes }));
       else this.#commit(request, changes, respond);
     });
   }
 
   /**
-   * The ticket is looked at again, for others may have changed it while the plan was made; and one
-   * change is made at a time, as each writes all of a ticket. That nothing changes takes a quorum, too.
+   * Reads the ticket again, because it may have changed during planning. Changes are made one at a time, since
+   * each writes the whole ticket. A request that changes nothing also needs a quorum.
    */
   #commit(request: TicketRequest, changes: TicketReport["changes"], respond: Respond): void {
-    const wish = this.#isCommitting ? busy() : this.#wish(request);
-    if ("ok" in wish) {
-      respond(wish);
+    const change = this.#isCommitting ? busy() : this.#preview(request);
+    if ("ok" in change) {
+      respond(change);
       return;
     }
-    const { ticket, unchanged } = wish;
+    const { ticket, unchanged } = change;
     const { author } = request;
     const answer = (reply: ControlReply): void => {
       this.#isCommitting = false;
@@ -69,8 +69,8 @@ export class TicketRequests {
     );
   }
 
-  /** What the request makes of the tickets as they are now. */
-  #wish({ action, ticket: name }: TicketRequest): TicketWish | ControlFailure {
+  /** Computes the effect of the request on the current tickets. */
+  #preview({ action, ticket: name }: TicketRequest): TicketChange | ControlFailure {
     const { ports } = this.#requests;
     const known = ticketsKnown(ports.cib(), ports.definition().policy);
     const ticket = changedTicket(known, name, action, ports.wall());
@@ -80,10 +80,10 @@ export class TicketRequests {
   }
 }
 
-interface TicketWish {
+interface TicketChange {
   readonly ticket: TicketRecord;
   readonly unchanged: boolean;
-  /** All of them, if it were so. */
+  /** All tickets after the change. */
   readonly tickets: readonly TicketRecord[];
 }
 
@@ -91,7 +91,7 @@ function busy(): ControlFailure {
   return fail("BUSY", "another ticket is being changed", "try again");
 }
 
-/** The ticket as it would be; or why there is no such ticket. */
+/** Returns the ticket after the action, or a failure if it is unknown. */
 export function changedTicket(
   known: readonly TicketRecord[],
   name: string,
@@ -101,8 +101,14 @@ export function changedTicket(
   const ticket = known.find((each) => each.id === name);
   if (ticket === undefined) {
     const ids = known.map(({ id }) => id);
-    const hint = didYouMean(name, ids) ?? "constraints: ticket: of the definition names them";
-    return { ok: false, code: "UNKNOWN_TICKET", message: `nothing needs a ticket ${name}`, hint };
+    const hint =
+      didYouMean(name, ids) ?? "tickets are named by the ticket constraints of the definition";
+    return {
+      ok: false,
+      code: "UNKNOWN_TICKET",
+      message: `no constraint uses a ticket named ${name}`,
+      hint,
+    };
   }
   switch (action) {
     case "grant":

@@ -24,15 +24,15 @@ import { isQuorateWithout, withoutNode } from "../planning/what-if-plans.ts";
 import { actionTimes } from "../reports/action-times.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { withoutFailures } from "../state/forgotten-failures.ts";
-import { rememberedOf } from "./cleanup-requests.ts";
+import { findHistories } from "./cleanup-requests.ts";
 
-/** What a what-if request asks of the planner, and what the answer is with that plan. */
+/** The planner query for a what-if request, and the function that turns the plan into the report. */
 export interface WhatIfQuestion {
   readonly question: Question;
   readonly report: (plan: Plan) => WhatIfReport;
 }
 
-/** Silence after which a node is down, whatever others say (`BOUND_INTERVALS` of the failure detector). */
+/** The silence after which a node is down regardless of other nodes (`BOUND_INTERVALS` of the detector). */
 const DETECTION_INTERVALS = 3;
 
 export function whatIfQuestion(
@@ -122,7 +122,7 @@ function cleanedUp(
   const { plan } = coordinator;
   if (plan === undefined) return status;
   const unknown = { operation: "", intervalMs: 0, at: 0 };
-  const failures = rememberedOf(activeDefinition, coordinator.status, resource, where).map(
+  const failures = findHistories(activeDefinition, coordinator.status, resource, where).map(
     (each) => ({
       ...each,
       ...unknown,

@@ -19,39 +19,37 @@ import { RetryRoutine } from "./retry-routine.ts";
 import { type RetryNews, RetrySchedule } from "./retry-schedule.ts";
 import { isBetter, type Surroundings, surroundingsOf } from "./retry-surroundings.ts";
 
-/** Orders that nobody awaits an answer to. */
+/** The key of orders whose answers are ignored. */
 const KEY = "retry";
 
-/** Stops have pauses of their own: `web#stop`. */
+/** Stops have their own schedule, under a name such as `web#stop`. */
 const STOP = "#stop";
 
 /**
- * Tries again what only its failures keep off, without a person. The coordinator does that beside its
- * plans, which stay Pacemaker's.
+ * Automatically retries resources that are stopped only because of their failures. The DC does this outside the
+ * policy engine, whose plans remain the same as Pacemaker's.
  *
- * 1. Once nothing is left to do, it asks the policy engine what would run if the failures of a
- *    resource were forgotten. If more of it would, and nothing that is active would be touched, the
- *    resource is held off by its failures alone, and is tried when its pause is over.
- * 2. To try is to have one node forget the failures: everything after that is the policy engine's
- *    decision. What fails again is where it was, so nothing else moves.
- *    While it lasts, what is active stays put: no resource is moved to make room for one that may
- *    fail again. Once it runs, a plan without that rule follows.
- * 3. A stop that failed is planned again. Nothing starts elsewhere before it has succeeded.
- * 4. Each try is noted in an attribute of its node, for the next coordinator to go on from.
+ * 1. When the cluster has settled, the DC plans as if a resource's failures were cleared. If more instances would
+ *    run and no active resource would be disturbed, the resource is "held off", and is retried after its back-off.
+ * 2. A retry clears the failures on one node, and the policy engine decides the rest. Another failure restores the
+ *    previous state. During the retry, no active resource moves to make room for one that may fail again. Once it
+ *    runs, a plan without that restriction follows.
+ * 3. A failed stop is planned again. Nothing starts elsewhere until it succeeds.
+ * 4. Each retry is recorded in a node attribute, so that the next DC continues the back-off.
  */
 export class FailureRetries {
   readonly #ports: RetryPorts;
   readonly #schedule = new RetrySchedule();
   readonly routine = new RetryRoutine();
-  /** All has settled, and what is held off has not been looked for since. */
+  /** The cluster has settled since the last search for held-off resources. */
   #isNews = false;
   #judge: RetryJudge | undefined;
-  /** Failures by the schedule's names, as they were when all had settled. */
+  /** The failures when the cluster last settled, by their names in the schedule. */
   #failures = new Map<string, readonly RememberedFailure[]>();
   /** Failed stops that are being tried again. */
   #stops: readonly RememberedFailure[] = [];
   #surroundings: Surroundings | undefined;
-  /** What is being tried: nothing is to move for it. */
+  /** The failures being retried. No resource may move for them. */
   #tried: readonly RememberedFailure[] = [];
 
   constructor(ports: RetryPorts) {
@@ -95,9 +93,10 @@ export class FailureRetries {
     if (this.#isNews) {
       this.#isNews = false;
       if (this.#endStops()) {
-        return [{ kind: "replan", reason: "a failed stop was not to be tried again" }];
+        return [{ kind: "replan", reason: "the retry of a failed stop was not planned" }];
       }
-      if (this.#endTry(plan)) return [{ kind: "replan", reason: "what failed runs again" }];
+      if (this.#endTry(plan))
+        return [{ kind: "replan", reason: "a failed resource is running again" }];
       outputs.push(...this.#look());
       this.#findHeldOff(plan);
     }
@@ -124,13 +123,13 @@ export class FailureRetries {
     this.routine.began(this.#stops);
   }
 
-  /** What the policy engine gets instead of the status as collected. */
+  /** Adjusts the collected status for the policy engine while a retry is in progress. */
   prepared(status: ClusterStatus): ClusterStatus {
     const prepared = withStopsWanted(status, this.#stops);
     return this.#tried.length > 0 ? { ...prepared, staysPut: true } : prepared;
   }
 
-  /** When a primitive is tried again; undefined: its failures hold it off nowhere. */
+  /** The time of a primitive's next retry; undefined if it is not held off. */
   nextTry(primitive: string): WallTime | undefined {
     const { now, wall } = this.#ports;
     const dues = [...this.#failures].flatMap(([name, failures]) => {
@@ -151,7 +150,7 @@ export class FailureRetries {
     this.#surroundings = undefined;
   }
 
-  /** True: what was tried runs, so that others may make room for it. */
+  /** Ends the retry. Returns true if the resource runs, so that others may now move for it. */
   #endTry({ placements }: Plan): boolean {
     const names = new Set(this.#tried.map(({ resource }) => resourceIdOf(resource)));
     this.#tried = [];
@@ -160,7 +159,7 @@ export class FailureRetries {
     );
   }
 
-  /** True: a stop was to be tried and was not planned; what is planned must be so without it. */
+  /** Ends the retry of stops. Returns true if one was not planned, so that a plan without the retry is needed. */
   #endStops(): boolean {
     const tried = this.#stops;
     this.#stops = [];
@@ -173,7 +172,7 @@ export class FailureRetries {
     });
   }
 
-  /** Begins the pauses anew where something has changed that may have been the cause. */
+  /** Resets the back-off after a change that may have removed the cause of the failures. */
   #look(): RetryOutput[] {
     const { now, wall, statuses, definitionVersion } = this.#ports;
     const surroundings = surroundingsOf(statuses, definitionVersion);
@@ -236,7 +235,7 @@ export class FailureRetries {
     }
     if (stops.length === 0) return outputs;
     this.#stops = stops;
-    return [...outputs, { kind: "replan", reason: "a stop that failed is tried again" }];
+    return [...outputs, { kind: "replan", reason: "retrying a failed stop" }];
   }
 }
 
@@ -250,7 +249,7 @@ function newsNote({ resource: name, tries }: RetryNews) {
   return note("warn", "retry", message, { resource, tries });
 }
 
-/** What is known of something inactive is forgotten as a whole, so that a probe looks first. */
+/** The whole history of an inactive resource is cleared, so that it is probed first. */
 function forget({ node, resource }: RememberedFailure, active: boolean): RetryOutput {
   const kind = active ? "clear-failcount" : "forget";
   return { kind: "order", node, order: { kind, key: KEY, resource } };
@@ -272,7 +271,7 @@ function blockedStops(
   return found;
 }
 
-/** One of several failures of the same resource on the same node. */
+/** Keeps one failure per resource and node. */
 function distinct(failures: readonly RememberedFailure[]): RememberedFailure[] {
   const known = new Map(failures.map((each) => [`${each.node} ${each.resource}`, each]));
   return [...known.values()];

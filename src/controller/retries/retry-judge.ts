@@ -6,20 +6,20 @@ import { disturbs, gainedNodes, withoutFailures } from "../state/forgotten-failu
 import type { RetryPorts } from "./retry-ports.ts";
 import type { RetrySchedule } from "./retry-schedule.ts";
 
-/** A resource whose failures are forgotten on paper, on some of the nodes that remember any. */
+/** A simulation in which a resource's failures are cleared on some of the nodes. */
 interface Trial {
   readonly id: string;
   readonly failures: readonly RememberedFailure[];
-  /** All nodes that remember a failure, and not only those still to be tried in this round. */
+  /** Whether the trial covers all nodes with a failure, not only those untried in this round. */
   readonly isWhole: boolean;
 }
 
-/** So many plans are made at most to find out what may be tried; what is left waits for the next time. */
+/** The most plans in one search. The remaining resources wait for the next search. */
 const QUESTIONS_MAX = 64;
 
 /**
- * Asks the policy engine which failures hold off a resource that could run otherwise, without touching
- * anything active. Several resources are tried on paper at once, and apart only if that disturbs.
+ * Uses the policy engine to find the resources that could run without their failures and without disturbing any
+ * active resource. Resources are simulated together, and separately only if that causes a disturbance.
  */
 export class RetryJudge {
   readonly #ports: Pick<RetryPorts, "now" | "wall" | "input" | "ask">;
@@ -62,7 +62,7 @@ export class RetryJudge {
     this.#close();
   }
 
-  /** Its answers are not wanted any more. */
+  /** Ignores all outstanding answers. */
   drop(): void {
     this.#isDropped = true;
   }
@@ -102,7 +102,7 @@ export class RetryJudge {
     }
   }
 
-  /** An answer has been dealt with; after the last one those nodes come again that were tried before. */
+  /** Completes a query. After the last one, the nodes that were already tried are considered again. */
   #close(): void {
     this.#open -= 1;
     if (this.#open > 0) return;
@@ -120,13 +120,13 @@ export class RetryJudge {
   }
 }
 
-/** Where something failed, and how long ago last. */
+/** The nodes with failures, and the age of the latest failure. */
 export function summaryOf(failures: readonly RememberedFailure[], wall: WallTime) {
   const nodes = [...new Set(failures.map(({ node }) => node))];
   return { nodes, ageMs: wall - 1_000 * Math.max(...failures.map(({ at }) => at)) };
 }
 
-/** Half of the resources each; one alone on each of its nodes. Nothing where it can't be less. */
+/** Splits the trials in half, or a single trial by node. Returns nothing if they cannot be split. */
 function smaller(trials: readonly Trial[]): Trial[][] {
   const [first, second] = trials;
   if (first === undefined) return [];

@@ -1,8 +1,8 @@
 import type { Millis, WallTime } from "../../core/units.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
-import { FORGIVEN_MS, type RetryMemory } from "./retry-schedule.ts";
+import { BACK_OFF_RESET_MS, type RetryMemory } from "./retry-schedule.ts";
 
-/** `retry-web`: how often `web` was tried again, and when last; kept on the node of that try. */
+/** `retry-web` holds the number of retry rounds of `web` and the time of the last, on the node of that retry. */
 const PREFIX = "retry-";
 
 const VALUE = /^(\d{1,4}) (\d{1,15})$/;
@@ -12,13 +12,13 @@ interface NotedTry extends RetryMemory {
   readonly name: string;
 }
 
-/** The order that notes a try. */
+/** The order that records a retry. */
 export function writeMemory(name: string, round: number, wall: WallTime) {
   const value = `${Math.min(round, 9_999)} ${wall}`;
   return { kind: "set-attribute", name: PREFIX + name, value } as const;
 }
 
-/** The last try of a resource that any node remembers. */
+/** The latest retry of a resource that any node has recorded. */
 export function latestMemory(
   statuses: CollectedStatus,
   name: string,
@@ -28,9 +28,9 @@ export function latestMemory(
   return noted.sort((a, b) => a.ageMs - b.ageMs)[0];
 }
 
-/** Memories that are of no use any more. */
+/** The retry records that have expired. */
 export function outdatedMemories(statuses: CollectedStatus, wall: WallTime): NotedTry[] {
-  return notedTries(statuses, wall).filter(({ ageMs }) => ageMs > FORGIVEN_MS);
+  return notedTries(statuses, wall).filter(({ ageMs }) => ageMs > BACK_OFF_RESET_MS);
 }
 
 function notedTries(statuses: CollectedStatus, wall: WallTime): NotedTry[] {
@@ -38,7 +38,7 @@ function notedTries(statuses: CollectedStatus, wall: WallTime): NotedTry[] {
     Object.entries(statuses.get(node)?.attributes ?? {}).flatMap(([name, value]) => {
       const found = name.startsWith(PREFIX) ? VALUE.exec(value) : null;
       if (found === null) return [];
-      // The clocks of two coordinators may differ.
+      // The clocks of two DCs may differ.
       const ageMs: Millis = Math.max(0, wall - Number(found[2]));
       return [{ node, name, round: Number(found[1]), ageMs }];
     }),

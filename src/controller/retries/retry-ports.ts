@@ -10,16 +10,16 @@ import type { ActiveDefinition } from "../definition/active-definition.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 
-/** What the retries may look at and ask for. */
+/** The access of `FailureRetries` to the rest of the node. */
 export interface RetryPorts {
   readonly now: Instant;
   readonly wall: WallTime;
   readonly statuses: CollectedStatus;
   readonly definitionVersion: number;
-  /** The plan in force, if nothing is left to do by it. */
+  /** The current plan, if the cluster has settled. */
   settledPlan(): Plan | undefined;
   policy(): PolicyDefinition;
-  /** What a plan would be made from now. */
+  /** The planner's current arguments. */
   input(): Parameters<Planner> | undefined;
   /** `take` is called within a later step, for an `answer`. */
   ask(input: Parameters<Planner>, take: TakePlan): void;

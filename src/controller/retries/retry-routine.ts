@@ -4,20 +4,20 @@ import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { Plan, SummaryRow } from "../../model/reports/plan.ts";
 import type { RememberedFailure } from "../state/failed-resources.ts";
 
-/** Notes of a coordinator about the plan under way. */
+/** The DC's log events about the current plan. */
 const ABOUT_PLAN: ReadonlySet<string> = new Set(["plan", "settled", "action-failed"]);
 
-/** These rows of a plan begin something: what waits for the resource that is tried. */
+/** The actions of resources that were waiting for the retried one. */
 const BEGINNING: ReadonlySet<string> = new Set(["start", "promote"]);
 
 /**
- * Which events belong to a try that was made before. They are not worth a line: of a resource that fails for
- * days the log, the timeline and alerts tell that it is tried again, and that it runs.
+ * Identifies the events of a retry, so that they can be suppressed. If a resource fails for days, the log, the
+ * timeline and alerts report only that it is being retried and that it finally runs.
  */
 export class RetryRoutine {
-  /** `web node1`: it is tried there at present. */
+  /** The retries in progress, as `RESOURCE NODE`. */
   #tried: ReadonlySet<string> = new Set();
-  /** The plan under way is no more than a try of something that failed before. */
+  /** Whether the current plan consists only of a retry. */
   #isTry = false;
 
   began(failures: readonly RememberedFailure[]): void {
@@ -28,18 +28,18 @@ export class RetryRoutine {
     this.#tried = new Set();
   }
 
-  /** An operation of a resource that is tried. */
+  /** Whether the resource is being retried on that node. */
   covers(resource: string, node: string): boolean {
     return this.#tried.size > 0 && this.#tried.has(key(resource, node));
   }
 
-  /** A result that tells nothing new. That it has started is news. */
+  /** Whether a result can be suppressed. A successful start is always reported. */
   isRoutine({ resource, node, record }: OperationResult): boolean {
     const started = record.operation === "start" && record.rc === 0 && record.status === 0;
     return !started && this.covers(resource, node);
   }
 
-  /** A plan begins; true: it is no more than a try. */
+  /** Notes the start of a plan, and returns whether it consists only of a retry. */
   begins(plan: Plan): boolean {
     this.#isTry = this.#isTryOnly(plan);
     return this.#isTry;
@@ -52,7 +52,7 @@ export class RetryRoutine {
     return summary.some(isTry) && rest.every(({ action }) => BEGINNING.has(action));
   }
 
-  /** A note as it is to be logged. */
+  /** Lowers the level of a note that belongs to a retry. */
   told(note: Note): Note {
     const { event, fields } = note;
     const { resource } = fields ?? {};

@@ -1,25 +1,24 @@
 import type { Instant, Millis } from "../../core/units.ts";
 
-/** The first pause after everything has failed; every further one is twice as long. */
+/** The first pause after a resource has failed everywhere. It doubles with each round. */
 const FIRST_PAUSE_MS: Millis = 2_000;
 
 /**
- * No pause is longer: a cause that ends unseen (a name server, a mount) keeps a resource down for so
- * long at most, and a start that fails twice a minute is no load. What can be seen to change
- * (`changed`) ends the pause at once.
+ * The longest pause. It bounds the outage after an unobservable cause (a name server, a mount) ends, and two
+ * failed starts a minute add little load. An observable change (`changed`) ends the pause at once.
  */
 export const LONGEST_PAUSE_MS: Millis = 30_000;
 
-/** Without a failure for so long the pauses begin anew. */
-export const FORGIVEN_MS: Millis = 10 * LONGEST_PAUSE_MS;
+/** The back-off is reset after this time without a failure. */
+export const BACK_OFF_RESET_MS: Millis = 10 * LONGEST_PAUSE_MS;
 
-/** That a resource still fails is logged again after so long. */
-const TOLD_AGAIN_MS: Millis = 60 * 60_000;
+/** The interval at which a persistent failure is logged again. */
+const LOG_AGAIN_MS: Millis = 60 * 60_000;
 
-/** So many resources are tried at once; the others follow when these have been. */
+/** The most resources that are retried at once. */
 const TRIED_AT_ONCE = 8;
 
-/** What a DC remembers of the tries, in a form that the next one can go on from. */
+/** The back-off state that is passed on to the next DC. */
 export interface RetryMemory {
   readonly round: number;
   /** How long ago the last try was. */
@@ -27,26 +26,26 @@ export interface RetryMemory {
 }
 
 interface Entry {
-  /** How often all nodes have been tried. */
+  /** The number of completed rounds over all nodes. */
   round: number;
   /** The nodes that were tried in this round. */
   readonly tried: Set<string>;
   lastTry: Instant;
-  /** When to try again; undefined: it is not held off at present. */
+  /** The time of the next retry; undefined while the resource is not held off. */
   due: Instant | undefined;
-  /** It is tried at present. */
+  /** Whether a retry is in progress. */
   isTried: boolean;
-  /** Where the next try would start it. */
+  /** The nodes of the next retry. */
   nodes: readonly string[];
   tries: number;
-  /** When it was last told that it is tried again. */
+  /** When the retries were last logged. */
   toldAt: Instant;
 }
 
-/** Something to tell: a resource is held off from now on, or still. */
+/** A report that a resource is newly or still held off. */
 export interface RetryNews {
   readonly resource: string;
-  /** 0: it has not been tried yet. */
+  /** 0 before the first retry. */
   readonly tries: number;
 }
 
@@ -57,8 +56,8 @@ export interface DueRetry {
 }
 
 /**
- * When a resource that only its failures keep off is tried again. A round tries every node once,
- * one right after the other; then comes a pause, which doubles with every round.
+ * Schedules the retries of held-off resources. A round tries every node once without delay. The pause between
+ * rounds doubles each time.
  */
 export class RetrySchedule {
   readonly #entries = new Map<string, Entry>();
@@ -73,10 +72,10 @@ export class RetrySchedule {
     return this.#entries.has(resource);
   }
 
-  /** Goes on where another DC was. */
+  /** Continues the back-off of a previous DC. */
   resume(now: Instant, resource: string, { round, ageMs }: RetryMemory): void {
     const age = Math.max(0, ageMs);
-    if (age > FORGIVEN_MS) return;
+    if (age > BACK_OFF_RESET_MS) return;
     const lastTry = now - Math.min(age, pauseAfter(round));
     const entry = { round, tried: new Set<string>(), lastTry, due: undefined, nodes: [] };
     this.#entries.set(resource, { ...entry, tries: 0, toldAt: now, isTried: false });
@@ -91,8 +90,8 @@ export class RetrySchedule {
   }
 
   /**
-   * Only its failures keep this resource off these nodes, the last of which is so old. Where that is
-   * long ago (it ran elsewhere until now) there is no reason for a pause.
+   * Schedules a retry on these nodes. `ageMs` is the age of the latest failure. An old failure (the resource ran
+   * elsewhere until now) needs no pause.
    */
   heldOff(now: Instant, resource: string, nodes: readonly string[], ageMs: Millis): void {
     const known = this.#entries.get(resource);
@@ -109,29 +108,29 @@ export class RetrySchedule {
     known.due = Math.max(now, known.lastTry + pause);
   }
 
-  /** These and no others are held off. */
+  /** Cancels the retries of all other resources. */
   keepOnly(now: Instant, heldOff: ReadonlySet<string>): void {
     for (const [resource, entry] of this.#entries) {
       if (heldOff.has(resource)) continue;
       entry.due = undefined;
       entry.isTried = false;
-      if (now - entry.lastTry > FORGIVEN_MS) this.#entries.delete(resource);
+      if (now - entry.lastTry > BACK_OFF_RESET_MS) this.#entries.delete(resource);
     }
   }
 
-  /** Something changed that may have been the cause: all are tried at once, and the pauses begin anew. */
+  /** Resets the back-off and makes all retries due, after a change that may have removed the cause. */
   changed(now: Instant): void {
     for (const entry of this.#entries.values()) {
       entry.round = 0;
       entry.tried.clear();
-      // Not at once after a try: what changes all the time must not make it one long try.
+      // The first pause still applies, so that constant changes do not cause constant retries.
       const soonest = entry.lastTry + FIRST_PAUSE_MS;
       entry.lastTry = Math.max(now, soonest) - FIRST_PAUSE_MS;
       if (entry.due !== undefined) entry.due = Math.max(now, soonest);
     }
   }
 
-  /** What is to be tried now. It counts as tried once it is taken. */
+  /** Returns the due retries and counts them as attempted. */
   takeDue(now: Instant): DueRetry[] {
     const due = [...this.#entries]
       .filter(([, entry]) => entry.due !== undefined && entry.due <= now)
@@ -143,24 +142,24 @@ export class RetrySchedule {
       entry.lastTry = now;
       entry.tries += 1;
       entry.isTried = true;
-      if (now - entry.toldAt >= TOLD_AGAIN_MS) {
+      if (now - entry.toldAt >= LOG_AGAIN_MS) {
         entry.toldAt = now;
         this.#news.push({ resource, tries: entry.tries });
       }
-      // Should nothing come of the try, not even a failure, it is made again.
+      // The retry is repeated if it produces no result at all.
       entry.due = now + LONGEST_PAUSE_MS;
       return { resource, nodes, round };
     });
   }
 
-  /** What is to be logged since the last call. */
+  /** Returns the reports to log since the last call. */
   takeNews(): RetryNews[] {
     const news = this.#news;
     this.#news = [];
     return news;
   }
 
-  /** When it is tried next; undefined: it is not held off, or it is tried at present. */
+  /** The time of the next retry; undefined if the resource is not held off or is being retried. */
   nextTry(resource: string): Instant | undefined {
     const entry = this.#entries.get(resource);
     return entry?.isTried === false ? entry.due : undefined;

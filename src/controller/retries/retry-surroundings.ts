@@ -1,20 +1,20 @@
 import type { CollectedStatus } from "../state/collected-status.ts";
 
-/** What can be seen to change, and may have been why something failed. */
+/** The observable conditions that may have caused a failure. */
 export interface Surroundings {
   /** Members with their incarnations. */
   readonly members: ReadonlySet<string>;
   readonly definitionVersion: number;
   /** Interfaces that can't serve an address at present: `node1 interface-fault-vip`. */
   readonly faults: ReadonlySet<string>;
-  /** Nodes, each with the time at which the agent of something that failed there changed last. */
+  /** For each node, the time at which the agent of a failed resource last changed. */
   readonly agentChanges: ReadonlySet<string>;
 }
 
-/** A node notes it where the address of a resource can't be served there. */
+/** The prefix of the attribute that a node sets if it cannot serve a resource's address. */
 const FAULT = "interface-fault-";
 
-/** When the file of an agent that had failed was found changed; set by the daemon of that node. */
+/** The attribute in which a daemon records when the file of a failed agent changed. */
 export const AGENT_CHANGED = "agent-changed";
 
 export function surroundingsOf(statuses: CollectedStatus, definitionVersion: number): Surroundings {
@@ -33,7 +33,7 @@ export function surroundingsOf(statuses: CollectedStatus, definitionVersion: num
   return { members, definitionVersion, faults, agentChanges };
 }
 
-/** A node joined, an interface is back, an agent was mended, or the definition is another one. */
+/** Whether a node joined, an interface recovered, or an agent or the definition changed. */
 export function isBetter(now: Surroundings, before: Surroundings): boolean {
   if (now.definitionVersion !== before.definitionVersion) return true;
   if ([...now.members].some((member) => !before.members.has(member))) return true;

@@ -13,7 +13,7 @@ interface BegunStart {
   readonly key: string;
   readonly lost: string;
   readonly at: Instant;
-  /** A coordinator was told its result. */
+  /** Whether the result was sent to a DC. */
   isTold: boolean;
 }
 
@@ -21,7 +21,7 @@ interface StartsForLoss extends Pick<AllowedStarts, "lost" | "starts"> {
   readonly missedAt: WallTime;
 }
 
-/** What this node has started by standing orders. */
+/** The starts that this node has begun under standing orders. */
 export class BegunStarts {
   /** By resource, for the last loss. */
   readonly starts = new Map<string, BegunStart>();
@@ -34,8 +34,8 @@ export class BegunStarts {
   rest: (StartsForLoss & AllowedStarts) | undefined;
 }
 
-/** Begins the first of what is due. Its outputs are to be carried out before `carryOutRest` is called. */
-export function carryOut(
+/** Begins the first due start. Its outputs must be performed before the remaining starts begin. */
+export function beginFirstStart(
   node: ThisNode,
   executor: OrderExecutor,
   begun: BegunStarts,
@@ -51,8 +51,12 @@ export function carryOut(
   begun.rest = { lost, missedAt, allowedUntil, starts: due.slice(1) };
 }
 
-/** The others are written down together. If the lease has run out meanwhile, they are left to the DC. */
-export function carryOutRest(node: ThisNode, executor: OrderExecutor, begun: BegunStarts): void {
+/** Begins the remaining starts as one batch. If the lease has expired meanwhile, they are left to the DC. */
+export function beginRemainingStarts(
+  node: ThisNode,
+  executor: OrderExecutor,
+  begun: BegunStarts,
+): void {
   const { rest } = begun;
   begun.rest = undefined;
   if (rest !== undefined && node.now < rest.allowedUntil) begin(node, executor, begun, rest);
@@ -76,7 +80,9 @@ function begin(
   }
 }
 
-/** The result of a start by a standing order says so, for the timeline; other messages stay as they are. */
+/**
+ * Adds the cause to the result of a start under a standing order, for the timeline. Other messages are unchanged.
+ */
 export function withCause(
   node: NodeFacts,
   executor: OrderExecutor,
@@ -94,7 +100,7 @@ export function withCause(
   return { ...message, standing: { lost: start.lost, agoMs, tookMs } };
 }
 
-/** The DC orders a start that this node has carried out by itself: it gets the result of that one. */
+/** Answers the DC's start order with the result of the same start under a standing order, if that succeeded. */
 export function answeredAlready(
   node: ThisNode,
   executor: OrderExecutor,
@@ -117,7 +123,7 @@ export function answeredAlready(
   return true;
 }
 
-/** What came of a start; undefined: it has not ended, or something else was done since. */
+/** The result of a start; undefined if it is still running or another operation has followed. */
 function resultOf(
   node: NodeFacts,
   executor: OrderExecutor,
@@ -131,8 +137,8 @@ function resultOf(
   return { key, term: executor.term, node: node.self, resource, record };
 }
 
-/** The new DC learns what was started before it was there. */
-export function tellStandingResults(
+/** Sends a new DC the results of the starts that preceded its election. */
+export function sendStandingResults(
   node: ThisNode,
   executor: OrderExecutor,
   begun: BegunStarts,

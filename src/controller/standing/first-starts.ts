@@ -2,12 +2,12 @@ import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import { isLight, LIGHT_PER_HEAVY } from "../../transition/light-action.ts";
 import type { TransitionLimits } from "../../transition/transition-events.ts";
 
-/** Starts that one member holds for one loss, whatever the limits allow. */
+/** The most starts that one member holds for one loss, regardless of other limits. */
 const STARTS_MAX = 200;
 
 /**
- * What the plan for the loss of a node starts first, by node: of what ran there and nowhere else, the starts
- * that wait for no other agent, be it directly or through marks in the graph.
+ * The first starts in the plan for the loss of a node, by target node. They start resources that ran only on the
+ * lost node, and depend on no other agent run, directly or through pseudo-actions.
  */
 export function firstStarts(
   lost: string,
@@ -23,7 +23,7 @@ export function firstStarts(
   const isFirst = startsFirst(then.actions);
   for (const action of then.actions) {
     const { node, operation, resource = "", recordedAs } = action;
-    // Which instance of a clone runs where is for the DC to say.
+    // Only the DC places clone instances.
     if (operation !== "start" || node === undefined || node === lost) continue;
     if ((recordedAs ?? resource) !== resource || !ranThere.has(resource)) continue;
     if (isFirst(action)) found.set(node, [...(found.get(node) ?? []), action]);
@@ -32,8 +32,8 @@ export function firstStarts(
 }
 
 /**
- * No more of them than a transition would begin at once. Those beyond wait for the DC's next plan, which costs more than
- * light starts do: so the load of a node does not hold these back.
+ * Limits the starts to as many as a transition would begin at once. The rest wait for the DC's next plan. That
+ * costs more than light starts do, so a node's load does not limit those.
  */
 export function withinLimits(
   starts: ReadonlyMap<string, readonly PlanAction[]>,
@@ -52,7 +52,7 @@ export function withinLimits(
   return allowed;
 }
 
-/** Whether no agent must have run before an action, neither directly nor through marks in the graph. */
+/** Returns a test for actions that depend on no agent run, directly or through pseudo-actions. */
 function startsFirst(actions: readonly PlanAction[]): (action: PlanAction) => boolean {
   const byId = new Map(actions.map((action) => [action.id, action]));
   const known = new Map<number, boolean>();
@@ -63,7 +63,7 @@ function startsFirst(actions: readonly PlanAction[]): (action: PlanAction) => bo
   const isFirst = (action: PlanAction): boolean => {
     const before = known.get(action.id);
     if (before !== undefined) return before;
-    // A graph has no circles; one that had would not be free.
+    // Graphs are acyclic, but an action on a cycle would not count as first.
     known.set(action.id, false);
     const result = action.after.every(isFree);
     known.set(action.id, result);

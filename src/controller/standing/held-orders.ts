@@ -12,9 +12,9 @@ import type { Peers } from "../peers/peers.ts";
 import { noQuorumPolicyOf } from "../peers/planning-gate.ts";
 import { isPlainMajority } from "../settings/quorum-policy.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
-import { ASK_MS, goesOnAlone, leaseMs, UNKNOWN_ID } from "./standing-order.ts";
+import { ASK_MS, continuesAlone, leaseMs, UNKNOWN_ID } from "./standing-order.ts";
 
-/** The event of the note by which a node says what it would start. */
+/** The log event that lists a node's standing orders. */
 export const ORDERS_HELD = "standing-orders-held";
 
 interface Held {
@@ -22,18 +22,18 @@ interface Held {
   readonly orders: StandingOrders;
 }
 
-/** Exactly what the orders foresee has happened. */
+/** The starts for a loss that matches the orders exactly. */
 export interface DueStarts extends Pick<StandingOrders, "cibIndex" | "revision"> {
   readonly lost: string;
   readonly starts: readonly OperationRequest[];
 }
 
-/** … and they may be begun until then. */
+/** Due starts with the end of the lease that permits them. */
 export interface AllowedStarts extends Pick<DueStarts, "lost" | "starts"> {
   readonly allowedUntil: Instant;
 }
 
-/** The standing orders that this node holds, and what it has done by them. */
+/** The standing orders that this node holds, and their lease. */
 export class HeldOrders {
   #held: Held | undefined;
   #leaseUntil: Instant = Number.NEGATIVE_INFINITY;
@@ -44,7 +44,7 @@ export class HeldOrders {
     return this.#due;
   }
 
-  /** By the node that is lost. */
+  /** The starts by lost node. */
   get starts(): StandingOrders["starts"] {
     return this.#held?.orders.starts ?? {};
   }
@@ -54,12 +54,11 @@ export class HeldOrders {
     this.#held = held;
   }
 
-  /** What is held is void. */
   drop(): void {
     this.#clear();
   }
 
-  /** This node did not run for a while: it acts only once the DC has confirmed its orders again. */
+  /** Ends the lease after a local pause. The DC must confirm the orders again. */
   paused(): void {
     this.#due = undefined;
     this.#leaseUntil = Number.NEGATIVE_INFINITY;
@@ -73,8 +72,8 @@ export class HeldOrders {
   }
 
   /**
-   * A coordinator asks for the status: it is another one, or has lost sight of this node, and may not know what
-   * is held here. What is due remains until a DC says otherwise.
+   * Drops the orders when a DC requests the status. That DC is new or had lost this node, and may not know of
+   * them. Due starts remain until a DC withdraws them.
    */
   collected(by: Coordination): void {
     this.#held = undefined;
@@ -82,7 +81,7 @@ export class HeldOrders {
     if (by.acting) this.#clear();
   }
 
-  /** Asks the DC whether the orders still hold; returns their id. */
+  /** Schedules the next lease request, and returns the id of the orders to renew. */
   ask(now: Instant): number | undefined {
     this.#askAt = this.#held === undefined ? undefined : now + ASK_MS;
     return this.#held?.id;
@@ -101,8 +100,8 @@ export class HeldOrders {
   }
 
   /**
-   * The view has changed. Any change but the one that the orders foresee makes them void; so does the next one
-   * before they are carried out.
+   * Handles a view change. Any change other than the expected loss invalidates the orders, as does a second change
+   * before they are executed.
    */
   viewed(view: View): void {
     const held = this.#held;
@@ -120,14 +119,14 @@ export class HeldOrders {
     this.#due = { lost: name, starts, cibIndex, revision };
   }
 
-  /** Whether what is due may still be done, with the CIB and this node's status as they are now. */
+  /** Whether the due starts are still valid, given the lease, the CIB and this node's status. */
   isCurrent(now: Instant, cibIndex: number, revision: number): boolean {
     return (
       this.isAllowed(now) && this.#due?.cibIndex === cibIndex && this.#due.revision === revision
     );
   }
 
-  /** What is to be started now; once. */
+  /** Returns the due starts and clears the orders. */
   take(): AllowedStarts | undefined {
     const due = this.#due && { ...this.#due, allowedUntil: this.#leaseUntil };
     this.#clear();
@@ -139,7 +138,7 @@ export class HeldOrders {
   }
 }
 
-/** One node has fallen silent, and all else is as it was. */
+/** Whether exactly one node has fallen silent and nothing else has changed. */
 function isForeseen(
   { members }: StandingOrders,
   { joined, lost, peers, members: names }: View,
@@ -151,8 +150,8 @@ function isForeseen(
   return peers.every(({ name, incarnation }) => members[name] === incarnation);
 }
 
-/** Takes what the DC says of standing orders. */
-export function standingOrdered(
+/** Handles standing orders and leases from the DC. */
+export function handleStandingOrders(
   node: ThisNode,
   executor: OrderExecutor,
   held: HeldOrders,
@@ -160,22 +159,22 @@ export function standingOrdered(
   message: Extract<StandingMessage, { t: "standing" | "standing-lease" }>,
 ): void {
   const { by, id } = message;
-  // It will say so again once this node serves it.
+  // The DC repeats the message once this node follows it.
   if (executor.coordinator !== from || by.acting || by.term < executor.term) return;
   if (message.t === "standing-lease") {
     const isFirst = !held.isAllowed(node.now);
     held.allowed(id, message.at + leaseMs(node));
-    if (isFirst) tellHeld(node, held);
+    if (isFirst) logHeld(node, held);
     return;
   }
   if (message.orders === undefined) held.drop();
   else held.hold({ id, orders: message.orders });
   held.ask(node.now);
-  // What was begun before is in the status that goes first.
+  // The status is sent first, so that the DC sees the starts that have already begun.
   node.events.later(() => node.send(from, { t: "standing-held", by, id, at: node.now }));
 }
 
-function tellHeld(node: ThisNode, held: HeldOrders): void {
+function logHeld(node: ThisNode, held: HeldOrders): void {
   const orders = Object.entries(held.starts).map(([lost, requests]) => {
     return `${requests.map(({ resource }) => resource).join(", ")} if ${lost} is lost`;
   });
@@ -183,8 +182,8 @@ function tellHeld(node: ThisNode, held: HeldOrders): void {
   node.out.push(note("debug", ORDERS_HELD, `this node would start ${orders.join("; ")}`));
 }
 
-/** A coordinator is about to ask for the status: first it learns that this node may start something by itself. */
-export function tellDueStarts(
+/** Tells a DC that requests the status that this node may still start resources under standing orders. */
+export function reportDueStarts(
   node: ThisNode,
   held: HeldOrders,
   from: string,
@@ -195,7 +194,7 @@ export function tellDueStarts(
   node.send(from, { t: "standing-held", by, id: UNKNOWN_ID, at: node.now });
 }
 
-/** As the member that it is now; what it holds is another matter. */
+/** Whether this node's membership permits it to execute standing orders. The orders themselves are not checked. */
 export function mayActAlone(
   node: NodeFacts,
   { membership, links, cutOff }: Peers,
@@ -212,12 +211,12 @@ export function mayActAlone(
     return false;
   if (view.quorum.quorate) return isPlainMajority(node, view.members);
   return (
-    goesOnAlone(node, view.members) &&
+    continuesAlone(node, view.members) &&
     noQuorumPolicyOf(node, membership, links, cutOff, activeDefinition) === "ignore"
   );
 }
 
-/** To be called after every step: asks whether what is held still holds. */
+/** Requests a renewal of the lease when it is due. Called after every step. */
 export function askForLease(node: ThisNode, executor: OrderExecutor, held: HeldOrders): void {
   const { now } = node;
   const dc = executor.coordinator;

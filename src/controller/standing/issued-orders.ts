@@ -20,7 +20,7 @@ import { propertyOf } from "../settings/cluster-properties.ts";
 import { isPlainMajority } from "../settings/quorum-policy.ts";
 import { firstStarts, withinLimits } from "./first-starts.ts";
 import {
-  goesOnAlone,
+  continuesAlone,
   STANDING,
   UNKNOWN_ID,
   waitMs,
@@ -29,15 +29,15 @@ import {
 
 interface Issued {
   readonly id: number;
-  /** What it was given, and in which state of the foreseen plans. */
+  /** The member's orders, and the state of the precomputed plans that they came from. */
   readonly given?: { readonly orders: StandingOrders; readonly state: number };
-  /** Until then the member may act by what it holds; absent: it has never been allowed to. */
+  /** The end of the member's lease; absent if it never had one. */
   readonly until?: Instant;
-  /** It was last told then that its orders are void. */
+  /** When the withdrawal was last sent. */
   readonly withdrawnAt?: Instant;
 }
 
-/** What the DC knows of the standing orders that members hold. */
+/** The DC's record of the standing orders that members hold. */
 export class IssuedOrders {
   readonly #issued = new Map<string, Issued>();
   #lastId = UNKNOWN_ID;
@@ -67,12 +67,12 @@ export class IssuedOrders {
     return this.#issued.size === 0;
   }
 
-  /** Who holds orders, or may do so. */
+  /** The members that hold orders or may still hold them. */
   holders(): readonly string[] {
     return [...this.#issued.keys()];
   }
 
-  /** Until when somebody may act by itself; undefined: nobody may. */
+  /** The end of the last lease; undefined if all have expired. */
   until(now: Instant): Instant | undefined {
     let last = now;
     for (const { until = now } of this.#issued.values()) last = Math.max(last, until);
@@ -80,7 +80,7 @@ export class IssuedOrders {
   }
 }
 
-/** All is calm, and the plan for each single loss is known: tells each member what it would start first. */
+/** Sends each member its first starts, once the cluster has settled and each single loss is planned. */
 export function issueOrders(
   node: ThisNode,
   coordinator: Coordinator,
@@ -90,13 +90,13 @@ export function issueOrders(
   const { status, plan } = coordinator;
   if (plan === undefined || !coordinator.settled || !wantsStandingOrders(node)) return;
   const members = status.memberNames();
-  // An older daemon would act on less evidence, or, as DC, not ask who is about to act by itself.
+  // An older daemon would act on less evidence or, as DC, ignore members that are about to act.
   if (!members.every((name) => status.get(name)?.features?.includes(STANDING))) return;
   const limits = coordinator.limits.follow(node.definition.policy);
   const starts = new Map<string, Record<string, readonly OperationRequest[]>>();
   for (const [lost, then] of plans) {
     const others = members.filter((name) => name !== lost);
-    if (!isPlainMajority(node, others) && !goesOnAlone(node, others)) continue;
+    if (!isPlainMajority(node, others) && !continuesAlone(node, others)) continue;
     for (const [name, actions] of withinLimits(firstStarts(lost, plan, then), limits)) {
       const requests = actions
         .filter((action) => startsOnSilence(node, lost, action))
@@ -170,8 +170,8 @@ function withdraw(node: ThisNode, issued: IssuedOrders, name: string): void {
   node.send(name, { t: "standing", by, id });
 }
 
-/** A member says what it holds: it may act by that if it still holds good, or has nothing to act by any more. */
-export function ordersHeld(
+/** Handles a member's report of its orders: renews the lease if they are valid, or completes their withdrawal. */
+export function handleOrdersHeld(
   node: ThisNode,
   coordinator: Coordinator,
   issued: IssuedOrders,
@@ -191,7 +191,7 @@ export function ordersHeld(
   } else if (coordinator.settled && known.given?.state === coordinator.foreseen.state) {
     const { cibIndex, revision, starts } = known.given.orders;
     if (cibIndex !== node.cib.index || revision !== coordinator.status.get(from)?.revision) {
-      // Rule 6: a change that needed no plan has made them void.
+      // Rule 6: a change that needed no plan has invalidated the orders.
       issue(node, coordinator, issued, from, starts);
       return;
     }
@@ -200,7 +200,7 @@ export function ordersHeld(
   }
 }
 
-/** Rule 3: the DC wants to plan, and somebody may still act by itself. */
+/** Rule 3: whether a member's lease keeps the DC from planning. */
 export function awaitsStandingOrders(
   node: NodeFacts,
   coordinator: Coordinator,
@@ -210,7 +210,7 @@ export function awaitsStandingOrders(
   return isDc(node) && !coordinator.settled && issued.until(now) !== undefined;
 }
 
-/** To be called after every step: nothing but the members' orders keeps the DC from planning. */
+/** Withdraws the orders once they are all that keeps the DC from planning. Called after every step. */
 export function settleIssued(
   node: ThisNode,
   peers: Peers,
@@ -224,7 +224,7 @@ export function settleIssued(
     return;
   }
   for (const name of issued.holders()) {
-    // Like all that it runs, its orders are void once it has had its time to let go.
+    // A lost node's orders end with its release time, like its resources.
     if (!coordinator.status.isMember(name)) issued.delete(name);
   }
   if (coordinator.settled) return;
@@ -232,14 +232,14 @@ export function settleIssued(
   const { advertIntervalMs } = node.definition.messaging;
   for (const name of issued.holders()) {
     const { withdrawnAt, given } = issued.get(name)!;
-    // They wait for the lost node as the DC does, and stand unless the DC knows that more has happened.
+    // Holders wait for the lost node as the DC does. Their orders stand unless something else has changed.
     if (waits && (given === undefined || coordinator.foreseen.next !== undefined)) continue;
     if (withdrawnAt === undefined || now >= withdrawnAt + advertIntervalMs)
       withdraw(node, issued, name);
   }
 }
 
-/** When the DC tells somebody once more, or waits no longer. */
+/** When the DC repeats a withdrawal, or the last lease ends. */
 export function nextIssuedDeadline(
   node: NodeFacts,
   coordinator: Coordinator,
@@ -250,7 +250,7 @@ export function nextIssuedDeadline(
   const again = issued.holders().flatMap((name) => {
     const { withdrawnAt = Number.NEGATIVE_INFINITY } = issued.get(name) ?? {};
     const at = withdrawnAt + advertIntervalMs;
-    // What is overdue waits for a lost node, as the next plan does.
+    // An overdue withdrawal waits for a lost node, as the next plan does.
     return at > node.now ? [at] : [];
   });
   return earliest([issued.until(node.now), ...again]);

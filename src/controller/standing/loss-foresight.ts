@@ -8,12 +8,12 @@ import type { Coordinator } from "../planning/coordinator.ts";
 import { leftActiveOn } from "../planning/left-active.ts";
 import { isQuorateWithout, withoutNode } from "../planning/what-if-plans.ts";
 import { type IssuedOrders, issueOrders } from "./issued-orders.ts";
-import { goesOnAlone, wantsStandingOrders } from "./standing-order.ts";
+import { continuesAlone, wantsStandingOrders } from "./standing-order.ts";
 
-/** What follows a transition at once, such as announcements and first checks, has arrived by then. */
+/** The immediate effects of a transition, such as announcements and first checks, arrive within this time. */
 const CALM_MS: Millis = 200;
 
-/** Says when all has been calm for long enough to look ahead. */
+/** Signals when the cluster has been idle for long enough to precompute plans. */
 export class Foresight {
   #dueAt: Instant | undefined;
 
@@ -31,14 +31,13 @@ export class Foresight {
 
 interface Loss {
   readonly name: string;
-  /** The others have quorum then. */
+  /** Whether the remaining nodes have quorum. */
   readonly quorate: boolean;
 }
 
 /**
- * All is calm: the DC works out what the loss of each node that runs something would lead to, one after the
- * other and only as long as nothing changes. Where nodes are fenced the power controller takes longer than
- * any plan.
+ * Precomputes the plan for the loss of each node that runs resources, one at a time, until anything changes. This
+ * is skipped with fencing, which takes longer than any plan.
  */
 export function foreseeLosses(
   node: ThisNode,
@@ -53,12 +52,12 @@ export function foreseeLosses(
   const members = status.memberNames();
   const givesOrders = wantsStandingOrders(node);
   const losses = members.flatMap((name) => {
-    // Its own loss is for the others to see to, by their standing orders.
+    // The plan for the DC's own loss is useful only for standing orders.
     if (name === node.self && !givesOrders) return [];
     if (!busy.has(name) || leftActiveOn(node, status, name).length > 0) return [];
     const quorate = isQuorateWithout(node, store, status, name);
     const others = members.filter((other) => other !== name);
-    return quorate || (givesOrders && goesOnAlone(node, others)) ? [{ name, quorate }] : [];
+    return quorate || (givesOrders && continuesAlone(node, others)) ? [{ name, quorate }] : [];
   });
   foreseeNext(node, coordinator, issued, losses, foreseen.state);
 }
@@ -83,7 +82,7 @@ function foreseeNext(
     coordinator.foreseen.keep(lost.name, plan, state);
     foreseeNext(node, coordinator, issued, more, state);
   };
-  // Without quorum the plan is that of an acting coordinator.
+  // Without quorum, the plan is that of an acting DC.
   const input: typeof asked = [
     policy,
     withoutNode(status, lost.name, lost.quorate),

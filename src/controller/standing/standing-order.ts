@@ -6,12 +6,12 @@ import { propertyOf } from "../settings/cluster-properties.ts";
 import { arbitrationSettings } from "../settings/quorum-policy.ts";
 
 /*
- * Standing orders: what a member is to start by itself when exactly one other member is lost.
+ * Standing orders: the starts that a member executes without the DC when exactly one other member is lost.
  *
  * Theory of operation:
  *
  *     DC                                             member
- *      │ all is calm: what each single loss leads to    │
+ *      │ idle: computes a plan for each single loss     │
  *      ├── standing (id, orders) ──────────────────────►│ holds them, may not act yet
  *      │◄────────────────────────── standing-held (id) ─┤ every second
  *      ├── standing-lease (id) ────────────────────────►│ may act for the length of the lease
@@ -20,17 +20,17 @@ import { arbitrationSettings } from "../settings/quorum-policy.ts";
  *      │◄────────────────────── standing-held (id + 1) ─┤
  *      │ plans                                          │
  *
- * 1. An order says what the plan for that loss starts first on that member (`first-starts.ts`). It holds for one
- *    view, one CIB, one term and one revision of the member's own status; any other makes it void.
- * 2. A member acts by it only in a view that is that of the order without the lost node, with a majority of all
- *    votes or as the last one of a cluster that ignores quorum. It waits until no member hears the lost node, and
- *    until that has had its time to let go, by the rules that hold for the DC. Rule 1 holds during that wait too.
- * 3. The DC plans nothing as long as a member may act by itself. So it never starts elsewhere what a member
- *    is about to start, and what a member has started is in the status that the next plan is made from.
- * 4. A member that does not answer is waited for until its lease is over. The member counts it from before
- *    it asked, the DC from when it answered, so the DC's end is the later one.
- * 5. A member tells a DC that has just been elected of orders that it is about to carry out, before it tells its status.
- * 6. Orders that became void by a change that needed no plan are given anew when their holder asks.
+ * 1. An order lists the member's first starts in the plan for that loss (`first-starts.ts`). It is valid for one
+ *    view, one CIB, one term and one revision of the member's status.
+ * 2. A member executes it only if its view is the order's view minus the lost node, and it has a majority of all
+ *    votes or is the last node of a cluster that ignores quorum. Like the DC, it waits until no member hears the
+ *    lost node and that node's release time has passed. Rule 1 also applies during that wait.
+ * 3. The DC does not plan while a member has a lease. It therefore never starts a resource that a member is about
+ *    to start, and the next plan sees the member's starts in its status.
+ * 4. The DC waits for an unresponsive member until its lease ends. The member counts the lease from its request
+ *    and the DC from its reply, so the lease ends later on the DC.
+ * 5. A member reports the orders that it is about to execute to a new DC before it sends its status.
+ * 6. Orders invalidated by a change that needed no plan are issued again at the next lease request.
  */
 
 export const STANDING: Feature = "standing-checked";
@@ -38,16 +38,16 @@ export const STANDING: Feature = "standing-checked";
 /** The id of orders that another DC gave. */
 export const UNKNOWN_ID = 0;
 
-/** A member asks so often whether its orders still hold. */
+/** The interval at which a member renews its lease. */
 export const ASK_MS: Millis = 1_000;
 
 /**
- * The DC may be lost right after it has answered, or right before it would: what is left of the lease then must do
- * for detection (four intervals at most) and for the time to let go (two and a half at most).
+ * The DC may be lost just before a renewal. The rest of the lease must then cover detection (at most four
+ * intervals) and the release time (at most two and a half).
  */
 const LEASE_INTERVALS = 8;
 
-/** Two clocks never drift apart by more than that share. */
+/** The assumed maximum relative drift between two clocks. */
 const DRIFT = 0.1;
 
 /** How long a member may act after it has asked. */
@@ -60,7 +60,7 @@ export function waitMs(node: NodeFacts): Millis {
   return leaseMs(node) * (1 + DRIFT);
 }
 
-/** Whether the definition wants standing orders. Fencing takes longer than what they save. */
+/** Whether standing orders are enabled. With fencing they are not, because it takes longer than they save. */
 export function wantsStandingOrders(node: NodeFacts): boolean {
   const { policy, choices } = node.definition;
   const text = propertyOf(policy, "standing-orders");
@@ -68,10 +68,10 @@ export function wantsStandingOrders(node: NodeFacts): boolean {
 }
 
 /**
- * Whether the one node that is left continues without quorum and without asking a tie-breaker. It coordinates itself
- * then, so nobody plans beside its orders.
+ * Whether a single remaining node continues without quorum or a tie-breaker. It then acts as its own DC, so no
+ * other plan competes with its orders.
  */
-export function goesOnAlone({ definition }: NodeFacts, members: readonly string[]): boolean {
+export function continuesAlone({ definition }: NodeFacts, members: readonly string[]): boolean {
   const isIgnored = definition.choices.noQuorumPolicy === "ignore";
   return members.length === 1 && isIgnored && arbitrationSettings(definition).means === undefined;
 }

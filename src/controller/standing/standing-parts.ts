@@ -7,14 +7,13 @@ import { HeldOrders } from "./held-orders.ts";
 import { awaitsStandingOrders, IssuedOrders, nextIssuedDeadline } from "./issued-orders.ts";
 import { Foresight } from "./loss-foresight.ts";
 
-/** The standing orders of a node: those that it holds, what it did by them, and, while it is DC, those that it gave. */
+/** A node's standing orders: those that it holds, has begun and, as the DC, has issued. */
 export class StandingParts {
   readonly held = new HeldOrders();
   readonly begun = new BegunStarts();
   readonly issued = new IssuedOrders();
   readonly foresight = new Foresight();
 
-  /** Nothing may be planned now. */
   delaysPlans(node: NodeFacts, coordinator: Coordinator): boolean {
     return this.begun.justAt !== undefined || awaitsStandingOrders(node, coordinator, this.issued);
   }

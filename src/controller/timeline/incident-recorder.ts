@@ -16,16 +16,16 @@ import { OperationTimes } from "./operation-times.ts";
 import { StayingCopies } from "./staying-copies.ts";
 import { Timeline } from "./timeline.ts";
 
-/** OCF: a probe that finds nothing running answers 7, and one that finds it running 0 or 8. */
+/** Pacemaker's execution status of a cancelled operation. */
 const STATUS_CANCELLED = 1;
 
-/** Turns what happens into the timeline of incidents: fault, detection, decision, recovery, stable. */
+/** Records the phases of incidents in the timeline: fault, detection, decision, recovery, stable. */
 export class IncidentRecorder {
   readonly timeline: Timeline;
   readonly times = new OperationTimes();
   readonly #publish: (entry: TimelineEntry) => void;
   #startedAt: WallTime | undefined;
-  /** The last decision, until something follows from it: the same decision again is not recorded. */
+  /** The last decision, kept until it has a result, so that a repetition is not recorded. */
   #decided: string | undefined;
   #detectedAt: WallTime = 0;
   /** The last wait for a release. It is recorded only if a decision follows. */
@@ -39,7 +39,7 @@ export class IncidentRecorder {
     this.#publish = publish;
   }
 
-  /** When the transition in force was decided, if this node decided it. */
+  /** When the current transition was planned, if this node planned it. */
   get startedAt(): WallTime | undefined {
     return this.#startedAt;
   }
@@ -56,7 +56,7 @@ export class IncidentRecorder {
     const { node, reason } = lost;
     this.#staying?.lost(node);
     if (reason === "left") {
-      // Its own entry may be here before it is out of the view: that is the one to publish then.
+      // The node's own entry may arrive before it leaves the view, and is then published instead.
       const own = this.timeline.leaveOf(node, lost.incarnation);
       const fact = { code: "NODE_LEFT", node, active } as const;
       this.#publish(own ?? this.timeline.seen(wall, "note", fact, { node }));
@@ -69,25 +69,25 @@ export class IncidentRecorder {
     this.#publish(this.timeline.seen(wall, "detection", fact, { node }));
   }
 
-  /** That node is out of the view, as it had announced. One witness keeps that for the case that it returns as DC. */
+  /** Records an announced restart. One observer keeps the entry in case the node returns as DC. */
   restarts(node: string, wall: WallTime, isFirstWitness: boolean): void {
     const fact = { code: "NODE_RESTARTS", node } as const;
     if (isFirstWitness) this.#publish(this.timeline.seenOnBehalf(wall, fact, node));
     else this.#publish(this.timeline.seen(wall, "note", fact, { node }));
   }
 
-  /** This node leaves: if all leave at once, nobody else is there to record it. */
+  /** Records this node's departure. If all nodes leave at once, no other node can record it. */
   leaves(node: string, wall: WallTime, active: readonly string[]): void {
     const fact = { code: "NODE_LEFT", node, active } as const;
     this.#publish(this.timeline.witnessed(wall, fact, { node }));
   }
 
-  /** Records what a person changed: it explains what the cluster does next. */
+  /** Records an operator's change, which explains the cluster's next actions. */
   byHand(fact: HandFact, wall: WallTime): void {
     this.#publish(this.timeline.note(wall, fact));
   }
 
-  /** Records what only this node can know, whether or not it coordinates. */
+  /** Records a fact that only this node can observe, whether or not it is the DC. */
   witnessed(fact: TimelineFact, wall: WallTime, where: { node: string; resource?: string }): void {
     this.#publish(this.timeline.witnessed(wall, fact, where));
   }
@@ -127,7 +127,7 @@ export class IncidentRecorder {
   planned(plan: Plan, transitionId: number, wall: WallTime): void {
     this.#startedAt = wall;
     this.#staying = new StayingCopies(plan);
-    // What is wanted and cannot be done, for want of quorum say, is not decided.
+    // Blocked changes, such as those that lack quorum, are not recorded as decisions.
     const doable = plan.summary.filter((row) => row.blocked !== true);
     if (doable.length === 0) return;
     const changes = firstChanges(doable);
@@ -157,7 +157,7 @@ export class IncidentRecorder {
   result(result: OperationResult, wall: WallTime): void {
     const { record, resource, node, refused } = result;
     if (this.#startedAlone.has(record.transitionKey ?? "")) return;
-    // Nothing was run, for somebody decides anew: that says nothing of the resource.
+    // The order was superseded and never ran, so the result says nothing about the resource.
     if (refused !== undefined && refused !== "queue-full") return;
     if (record.status === STATUS_CANCELLED) return;
     this.times.note(result);
@@ -184,7 +184,7 @@ export class IncidentRecorder {
     this.#publish(this.timeline.fault(wall, fact, where));
   }
 
-  /** `left`: what should run and does not, or is blocked, though nothing more can be done. */
+  /** Ends the incident. `left` lists the resources that remain stopped or blocked. */
   settled(wall: WallTime, left: readonly Undone[]): void {
     this.#decided = undefined;
     this.#staying = undefined;
@@ -193,7 +193,7 @@ export class IncidentRecorder {
   }
 }
 
-/** A start was begun by a standing order, so long ago. */
+/** The cause and timing of a start under a standing order. */
 export interface StandingCause {
   readonly lost: string;
   readonly agoMs: Millis;

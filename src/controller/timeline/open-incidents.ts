@@ -1,14 +1,13 @@
 import type { TimelineEntry } from "../../model/reports/control.ts";
 
 /**
- * Incidents whose end is not in the timeline: they left something, or the node that dealt with them stopped
- * coordinating. If nobody dealt with an incident, nobody was told of it, and its end is not told either.
- *
- * Counted entry by entry: every takeover asks, and the timeline may hold thousands of entries.
+ * The incidents whose end is not in the timeline, because recovery was incomplete or the DC changed. An incident
+ * that no DC handled was never reported, so its end is not reported either. The set is updated per entry, because
+ * every takeover reads it and the timeline may hold thousands of entries.
  */
 export class OpenIncidents {
   readonly #origin: string;
-  /** Dealt with and not over; true: this daemon dealt with it too. */
+  /** Handled incidents that have not ended; the value is true if this daemon took part. */
   readonly #open = new Map<string, boolean>();
   readonly #over = new Set<string>();
 
@@ -22,12 +21,12 @@ export class OpenIncidents {
     if (ends !== undefined) this.#end(ends);
     if (incident === undefined) return;
     if (phase === "stable" && left !== true) this.#end(incident);
-    else if (isDealtWith(entry) && !this.#over.has(incident)) {
+    else if (isHandled(entry) && !this.#over.has(incident)) {
       this.#open.set(incident, this.#open.get(incident) === true || origin === this.#origin);
     }
   }
 
-  /** `own`: only those that this daemon dealt with. */
+  /** With `own`, lists only the incidents that this daemon handled. */
   list(own: boolean): string[] {
     return [...this.#open].filter(([, isOwn]) => isOwn || !own).map(([incident]) => incident);
   }
@@ -38,7 +37,7 @@ export class OpenIncidents {
   }
 }
 
-/** It is a step of an incident after which people were told of it. */
-export function isDealtWith({ incident, phase }: TimelineEntry): boolean {
+/** Whether the entry shows that a DC handled its incident, which has therefore been reported. */
+export function isHandled({ incident, phase }: TimelineEntry): boolean {
   return incident !== undefined && phase !== "fault" && phase !== "detection";
 }

@@ -4,7 +4,7 @@ import type { OperationResult } from "../../model/agents/operation.ts";
 /** Enough for a thousand resources; the oldest go first. */
 const KEPT = 4_000;
 
-/** How long operations took that went well, so that one that hangs is noticed before its timeout. */
+/** The durations of successful operations, used to detect one that hangs before its timeout. */
 export class OperationTimes {
   readonly #longest = new Map<string, Millis>();
 
@@ -25,7 +25,7 @@ export class OperationTimes {
     }
   }
 
-  /** The longest that this operation has taken; undefined: none has ended since this node coordinates. */
+  /** The longest run of this operation; undefined if none has ended while this node was the DC. */
   longest(resource: string, operation: string): Millis | undefined {
     return this.#longest.get(`${operation} ${resource}`);
   }

@@ -5,8 +5,8 @@ import type { Placement, Plan } from "../../model/reports/plan.ts";
 type Ending = "stop" | "demote";
 
 /**
- * Where a plan leaves a resource serving while it stops or demotes it elsewhere. No start tells of a copy that
- * outlasted the loss of its node, so the timeline could not know of it otherwise.
+ * Tracks where a plan leaves a resource serving while it stops or demotes it elsewhere. A copy that survived the
+ * loss of its node is not started again, so the timeline would not otherwise know of it.
  */
 export class StayingCopies {
   readonly #plan: Plan;
@@ -28,7 +28,7 @@ export class StayingCopies {
     this.#failed.add(keyOf(resource, node));
   }
 
-  /** A node that has what this operation has ended on `node`; of a clone, any instance counts. */
+  /** Returns a node that still serves after this operation on `node`. For a clone, any instance counts. */
   after(operation: string, resource: string, node: string): string | undefined {
     if (operation !== "stop" && operation !== "demote") return undefined;
     this.#nodes ??= stayingNodes(this.#plan);
@@ -61,10 +61,10 @@ function stayingNodes({ actions, placements }: Plan): Map<string, string[]> {
   return staying;
 }
 
-/** The operations that would end its service; none where it is not known to serve. */
+/** The operations that would end the instance's service; none if it is not known to serve. */
 function endingsOf({ current, next, managed, blocked, failed }: Placement): Ending[] {
   if (blocked || !managed) return [];
-  // Of several copies the plan stops those that have failed, but does not tell which are promoted.
+  // With several copies, the plan stops the failed ones but does not show which are promoted.
   if (current.nodes.length > 1) return ["stop"];
   if (failed) return [];
   return current.role === "Promoted" && next.role === "Promoted" ? ["stop", "demote"] : ["stop"];

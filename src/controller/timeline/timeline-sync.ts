@@ -5,48 +5,48 @@ import type { TimelineEntry } from "../../model/reports/control.ts";
 import { readEntries } from "../../model/reports/timeline-reader.ts";
 import type { ArrivedEntry, Timeline } from "./timeline.ts";
 
-/** Well after what is urgent at a takeover; entries of that time go together. */
+/** Entries are batched for this time, which keeps them out of the urgent phase of a takeover. */
 const FLUSH_MS: Millis = 500;
 
-/** A node that joins reports in this time what it has; earlier releases never do. */
+/** The time for a joining node to report its newest entries. Earlier releases never do. */
 const REPORT_MS: Millis = 2 * FLUSH_MS;
 
 /** Entries in one message. */
 const BATCH = 200;
 
-/** Nodes that are remembered, in each of their incarnations. */
+/** The most node incarnations whose progress is tracked. */
 const READERS = 256;
 
 /** Entries to send to another node. */
 export interface TimelineBatch {
   readonly to: string;
   readonly entries: readonly TimelineEntry[];
-  /** The newest entry that this node has, by origin: the other node answers with what is missing. */
+  /** The number of this node's newest entry, by origin. The receiver answers with the missing entries. */
   readonly known?: Readonly<Record<string, number>>;
 }
 
-/** What another node has received. */
+/** The replication progress of another node. */
 interface Reader {
-  /** It has every entry that arrived here up to this one. */
+  /** The node has every entry up to this arrival number. */
   readonly told: number;
-  /** The newest entry that it has, by origin; absent: it has not reported this, as earlier releases never do. */
+  /** The node's newest entry, by origin. Absent until it reports; earlier releases never do. */
   readonly has?: Map<string, number>;
-  /** It has just joined: until then its report is awaited. */
+  /** The deadline for the report of a node that has just joined. */
   readonly reportBy?: Instant;
 }
 
 /**
  * Replicates the timeline to every node, so that it survives the loss of the DC and of any disk.
  *
- * 1. The coordinator sends new entries to the members, and a member sends its coordinator what it recorded
- *    while it coordinated a partition of its own.
- * 2. After every change of the view, a member reports the newest entry that it has of each origin. The coordinator
- *    answers with what is missing there and, if it lacks entries itself, with its own newest ones: then the
- *    member answers likewise. So entries that only one disk has kept reach all nodes. Entries of an origin are sent in
- *    the order of their numbers, so having the newest one means having all. What was sent to a node that was then lost
- *    may not have arrived: when it joins again, it is asked anew.
- * 3. If two nodes record the same event, one entry remains: a node that does not coordinate drops its drafts.
- * 4. Entries that are certain are written to disk (`takeCertain`).
+ * 1. The DC sends new entries to the members. A member sends the DC the entries that it recorded as the DC of
+ *    another partition.
+ * 2. After every view change, a member reports its newest entry of each origin. The DC answers with the missing
+ *    entries. If the DC lacks entries itself, it adds its own report, which the member answers in the same way.
+ *    Entries that only one disk has kept thus reach all nodes. The entries of an origin are sent in order, so
+ *    having the newest means having all. Entries sent to a node that was then lost may not have arrived, so it
+ *    reports again when it rejoins.
+ * 3. If two nodes record the same event, one entry remains: a node that is not the DC drops its drafts.
+ * 4. Confirmed entries are written to disk (`takeCertain`).
  */
 export class TimelineSync {
   readonly #self: string;
@@ -96,12 +96,12 @@ export class TimelineSync {
     this.#arm(now);
   }
 
-  /** What the others lack is sent with the next tick. */
+  /** Sends pending entries with the next tick. */
   hurry(now: Instant): void {
     this.#timers.set("flush", now);
   }
 
-  /** Takes what another node has sent. */
+  /** Merges a batch from another node. */
   heard(now: Instant, from: string, incarnation: number, told: unknown): void {
     if (!isFields(told)) return;
     const entries = readEntries(told["entries"]);
@@ -120,7 +120,7 @@ export class TimelineSync {
     if (reader?.has !== undefined) advance(reader.has, entries);
   }
 
-  /** What to send now, and to whom. `members`: name to incarnation, this node included. */
+  /** Returns the batches that are due. `members` maps names to incarnations and includes this node. */
   tick(
     now: Instant,
     coordinator: string | undefined,
@@ -147,12 +147,12 @@ export class TimelineSync {
     return batches.filter(({ entries, known }) => entries.length > 0 || known !== undefined);
   }
 
-  /** The daemon ends; if it coordinates, its drafts become certain, and otherwise others record the same. */
+  /** Called at exit. The DC confirms its drafts; any other node drops them, since the DC records the same events. */
   end(coordinator: string | undefined): void {
     this.#settle(coordinator);
   }
 
-  /** Entries that have become certain since the last call. */
+  /** Returns the entries that were confirmed since the last call. */
   takeCertain(): TimelineEntry[] {
     if (this.#kept === this.#certain) return [];
     const news = this.#timeline.after(this.#kept);

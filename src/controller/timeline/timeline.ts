@@ -3,20 +3,20 @@ import type { TimelineEntry } from "../../model/reports/control.ts";
 import { onsetOf } from "../../model/reports/incident-times.ts";
 import type { TimelineFact, Undone } from "../../model/reports/timeline-fact.ts";
 import { timelineWords } from "../../model/text/timeline-words.ts";
-import { isDealtWith, OpenIncidents } from "./open-incidents.ts";
+import { isHandled, OpenIncidents } from "./open-incidents.ts";
 
 /** Entries kept: enough for months if little happens. The oldest by their time are dropped first. */
 export const TIMELINE_KEPT = 4_000;
 
-/** Entries above that number are dropped only once there are this many, not one by one. */
+/** Excess entries are dropped in batches of this size. */
 const SLACK = 400;
 
-/** As many things left undone as one entry names. */
+/** The most unresolved items that one entry lists. */
 const UNDONE_SHOWN = 5;
 
 type Where = Pick<TimelineEntry, "node" | "resource" | "operation" | "downSince" | "drill">;
 
-/** An entry before it has its words and its number. */
+/** An entry without its message and number. */
 type NewEntry = Omit<TimelineEntry, "message" | "fact"> & { readonly fact: TimelineFact };
 
 /** An entry with its place in the order of arrival here. */
@@ -25,17 +25,17 @@ export interface ArrivedEntry {
   readonly entry: TimelineEntry;
   /** No other node records it, so it is never a draft. */
   readonly isWitnessed?: boolean;
-  /** A draft that stays if that node coordinates next. */
+  /** The draft is kept if the named node becomes the next DC. */
   readonly unseenBy?: string;
 }
 
 /**
- * What happened, in order, for the person who reads it the next morning. An incident opens with a
- * fault and ends when the cluster has settled; its entries share an id.
+ * The cluster's events in order, for later analysis. An incident opens with a fault and ends when the cluster has
+ * settled; its entries share an id.
  *
- * Every member sees a peer go, so what it records of that is a draft (`seen`): of these, only the entries of
- * the coordinator remain. Whatever else is recorded is certain at once. A coordinator records it, and
- * people may be told of it; so the drafts that it builds on are certain too.
+ * Every member observes the loss of a peer, so such entries are drafts (`seen`), and only the DC's remain. Other
+ * entries are confirmed at once, because the DC records them and alerts may report them. This also confirms the
+ * drafts that precede them.
  */
 export class Timeline {
   readonly #origin: string;
@@ -51,7 +51,7 @@ export class Timeline {
   #openedAt: WallTime = 0;
   #open: OpenIncidents;
   readonly #newest = new Map<string, number>();
-  /** There may be incidents whose end is still to be told, whoever coordinated then. */
+  /** Whether the end of an incident, under this or an earlier DC, may still have to be reported. */
   #mayBeUnsolved = false;
   #incidents = 0;
   /** This node is in a partition without quorum. */
@@ -74,7 +74,7 @@ export class Timeline {
     return this.#incident !== undefined && this.#openedAt <= at;
   }
 
-  /** A step of the open incident; a change or note where there is none. */
+  /** Records a step of the open incident, or a plain change if none is open. */
   step(
     at: WallTime,
     phase: "detection" | "decision" | "fencing" | "recovery",
@@ -90,7 +90,7 @@ export class Timeline {
     return this.#certain({ at, phase: "note", fact, ...where });
   }
 
-  /** A node was lost or has left, as every member sees it. */
+  /** Records a draft of an event that every member observes: the loss or departure of a node. */
   seen(
     at: WallTime,
     phase: "fault" | "detection" | "note",
@@ -101,7 +101,7 @@ export class Timeline {
     return this.#record({ at, incident: this.#incidentAt(at), phase, fact, ...where });
   }
 
-  /** A note of something that no other node sees, whoever coordinates. */
+  /** Records a note that no other node can observe. It is kept even if this node is not the DC. */
   witnessed(at: WallTime, fact: TimelineFact, where: Where): TimelineEntry {
     const entry = this.#record({ at, phase: "note", fact, ...where });
     const last = this.#entries.pop()!;
@@ -109,7 +109,7 @@ export class Timeline {
     return entry;
   }
 
-  /** A note that a node is away, which that node lacks if it is back as the coordinator before a draft is final. */
+  /** Records a node's absence. That node would lack the entry if it returned as DC before the draft is confirmed. */
   seenOnBehalf(at: WallTime, fact: TimelineFact, node: string): TimelineEntry {
     const entry = this.#record({ at, phase: "note", fact, node });
     const last = this.#entries.pop()!;
@@ -133,7 +133,7 @@ export class Timeline {
     return [entry, ...this.#solved(at, left)];
   }
 
-  /** Nothing is left now: neither of what this node could not solve, nor of what an earlier coordinator could not. */
+  /** Once nothing is left undone, ends the incidents that this or an earlier DC could not resolve. */
   #solved(at: WallTime, left: readonly Undone[]): TimelineEntry[] {
     if (!this.#mayBeUnsolved || left.length > 0) return [];
     const unsolved = this.#unsolved();
@@ -143,12 +143,12 @@ export class Timeline {
     );
   }
 
-  /** Incidents that are not over, except for the one under way. Without quorum nobody knows how things are elsewhere. */
+  /** The unresolved incidents except the current one. Without quorum, this node can judge only its own. */
   #unsolved(): string[] {
     return this.#open.list(this.lacksQuorum).filter((incident) => incident !== this.#incident);
   }
 
-  /** Whether an incident that is not over, or left something, tells that this service has failed. */
+  /** Whether the current incident or an unresolved one records a failure of this service. */
   tellsOf(service: string): boolean {
     const unsolved = this.#unsolved();
     return this.#entries.some(({ entry: { fact, incident = "" } }) => {
@@ -157,7 +157,7 @@ export class Timeline {
     });
   }
 
-  /** What that node has recorded itself of its leaving, if that has arrived here. */
+  /** A node's own record of its departure, if it has arrived here. */
   leaveOf(node: string, incarnation: number): TimelineEntry | undefined {
     const origin = `${node}/${incarnation}`;
     const isIt = ({ entry }: ArrivedEntry) =>
@@ -184,7 +184,7 @@ export class Timeline {
     );
   }
 
-  /** Of each daemon that recorded something, the number of its newest entry that is certain. */
+  /** The number of the newest confirmed entry of each origin. */
   newest(): ReadonlyMap<string, number> {
     return this.#newest;
   }
@@ -193,13 +193,13 @@ export class Timeline {
     return entry.origin === this.#origin;
   }
 
-  /** This node coordinates, so its drafts are final. */
+  /** Confirms the drafts, because this node is the DC. */
   confirmDrafts(): void {
     for (const each of this.#since(this.#confirmed)) this.#count(each);
     this.#confirmed = this.#arrivals;
   }
 
-  /** Another node coordinates: its entries remain, and the drafts of this node are dropped. */
+  /** Drops this node's drafts in favour of the DC's entries. */
   dropDrafts(coordinator: string | undefined): void {
     const news = this.#since(this.#confirmed);
     const isOnlyRecord = ({ unseenBy, entry }: ArrivedEntry): boolean =>
@@ -210,7 +210,7 @@ export class Timeline {
     if (kept.length < news.length) {
       this.#entries.splice(-news.length, news.length, ...kept);
       const dropped = news.filter((each) => !kept.includes(each));
-      if (dropped.some(({ entry }) => isDealtWith(entry) || entry.ends !== undefined)) {
+      if (dropped.some(({ entry }) => isHandled(entry) || entry.ends !== undefined)) {
         this.#open = new OpenIncidents(this.#origin, this.#all());
       }
     }
@@ -218,7 +218,7 @@ export class Timeline {
     this.#incident = undefined;
   }
 
-  /** There may be incidents that are over by now, and nobody has told: see `stable`. */
+  /** Whether an incident may have ended without being reported; see `stable`. */
   get mayBeUnsolved(): boolean {
     return this.#mayBeUnsolved;
   }
@@ -234,7 +234,7 @@ export class Timeline {
     }
   }
 
-  /** The incident in progress: a new one where there is none. */
+  /** Returns the open incident, opening one if necessary. */
   #incidentAt(at: WallTime): string {
     if (this.#incident === undefined) {
       this.#incidents += 1;
@@ -264,7 +264,7 @@ export class Timeline {
 
   #keep(entry: TimelineEntry): void {
     this.#arrivals += 1;
-    this.#mayBeUnsolved ||= isDealtWith(entry);
+    this.#mayBeUnsolved ||= isHandled(entry);
     const arrived = { arrival: this.#arrivals, entry };
     this.#entries.push(arrived);
     this.#open.add(entry);
@@ -272,7 +272,7 @@ export class Timeline {
     if (this.#entries.length > TIMELINE_KEPT + SLACK) this.#dropOldest();
   }
 
-  /** It is certain. */
+  /** Accounts for a confirmed entry. */
   #count({ entry: { origin = "", number = 0 } }: ArrivedEntry): void {
     this.#newest.set(origin, Math.max(number, this.#newest.get(origin) ?? 0));
   }

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { EventQueue } from "../../../src/controller/contracts/node-events.ts";
 import {
   BegunStarts,
-  carryOut,
-  carryOutRest,
+  beginFirstStart,
+  beginRemainingStarts,
 } from "../../../src/controller/standing/begun-starts.ts";
 
 const ALLOWED_UNTIL = 1_000;
@@ -25,10 +25,10 @@ test.each([
   };
   const starts = ["active", "a", "b", "c"].map((resource) => ({ resource, key: resource }));
   const due = { lost: "node2", starts, allowedUntil: ALLOWED_UNTIL } as never;
-  carryOut(node as never, member, begun, due, { down: () => undefined } as never);
+  beginFirstStart(node as never, member, begun, due, { down: () => undefined } as never);
   expect(asked()).toEqual(["a"]);
   node.now = now;
-  carryOutRest(node as never, member, begun);
+  beginRemainingStarts(node as never, member, begun);
   expect(asked()).toEqual(following);
   expect([...begun.starts.keys()]).toEqual(["a", ...following]);
 });
