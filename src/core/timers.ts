@@ -43,10 +43,7 @@ export class Timers<Name extends string = string> {
   next(): Instant | undefined {
     if (!this.#hasChanged) return this.#next;
     this.#hasChanged = false;
-    this.#next = undefined;
-    for (const at of this.#deadlines.values()) {
-      if (this.#next === undefined || at < this.#next) this.#next = at;
-    }
+    this.#next = earliest(this.#deadlines.values());
     return this.#next;
   }
 

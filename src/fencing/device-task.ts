@@ -17,7 +17,7 @@ export interface DeviceCaller {
   call(now: Instant, use: DeviceUse, action: DeviceAction, latest: Instant): number;
   kill(runId: number): void;
   /** Whether to read the state before the order. */
-  readonly looksFirst?: boolean;
+  readonly readsStateFirst?: boolean;
 }
 
 export interface TaskResult {
@@ -30,7 +30,7 @@ type Step = "check" | "first-look" | "order" | "look";
 const PAUSE_MS: Millis = 1_000;
 
 /** The number of status polls after which the order is repeated. */
-const LOOKS_PER_ORDER = 20;
+const POLLS_PER_ORDER = 20;
 
 /**
  * Brings a node to a power state with one device.
@@ -58,9 +58,9 @@ export class DeviceTask {
   #ordered = false;
   #mayOrder = true;
   #retriesLeft: number;
-  #looks = 0;
-  #blindLooks = 0;
-  #said = "";
+  #polls = 0;
+  #failedPolls = 0;
+  #lastDetail = "";
   /** The time at which the device reported the goal state. */
   #verifiedAt: Instant | undefined;
   result: TaskResult | undefined;
@@ -88,7 +88,7 @@ export class DeviceTask {
   tick(now: Instant): void {
     if (this.result !== undefined) return;
     if (now >= this.#deadline) {
-      const said = this.#said === "" ? "it did not answer" : this.#said;
+      const said = this.#lastDetail === "" ? "it did not answer" : this.#lastDetail;
       this.#finish(false, `not ${this.#goal} in time: ${said}`);
     } else if (this.#wakeAt !== undefined && now >= this.#wakeAt) {
       this.#wakeAt = undefined;
@@ -113,11 +113,11 @@ export class DeviceTask {
   }
 
   /** Polls the state again, and repeats the order if it has changed. */
-  lookAgain(now: Instant): void {
+  verifyAgain(now: Instant): void {
     this.result = undefined;
     this.#startVerifying(now);
     this.#run(now, "look");
-    this.#looks = LOOKS_PER_ORDER;
+    this.#polls = POLLS_PER_ORDER;
   }
 
   cancel(): void {
@@ -136,7 +136,7 @@ export class DeviceTask {
 
   #firstStep(): Step {
     const canLook = proofOf(this.#use.device) !== "none";
-    return canLook && this.#caller.looksFirst ? "first-look" : "order";
+    return canLook && this.#caller.readsStateFirst ? "first-look" : "order";
   }
 
   #lookedFirst(now: Instant, { ok, power, detail }: DeviceOutcome): void {
@@ -151,7 +151,7 @@ export class DeviceTask {
       return;
     }
     this.#running = what;
-    if (what === "order") this.#looks = 0;
+    if (what === "order") this.#polls = 0;
     this.#runId = this.#caller.call(now, this.#use, this.#actionOf(what), this.#deadline);
   }
 
@@ -167,7 +167,7 @@ export class DeviceTask {
   }
 
   #unverified(outcome: DeviceOutcome): string {
-    if (this.#isTargetsWord()) return `done on ${this.#use.target}`;
+    if (this.#runsOnTarget()) return `done on ${this.#use.target}`;
     const isWait = this.#use.device.agent === "watchdog";
     return isWait ? outcome.detail : "not verified: it cannot tell";
   }
@@ -176,7 +176,7 @@ export class DeviceTask {
   #checked(now: Instant, outcome: DeviceOutcome): void {
     const { device, target } = this.#use;
     const check = hostCheckOf(device);
-    this.#said = outcome.detail;
+    this.#lastDetail = outcome.detail;
     if (outcome.permanent === true) this.#finish(false, outcome.detail);
     else if (check === "list-if-known" && outcome.unsupported === true)
       this.#run(now, this.#firstStep());
@@ -195,17 +195,17 @@ export class DeviceTask {
 
   #orderDone(now: Instant, outcome: DeviceOutcome): void {
     const proof = proofOf(this.#use.device);
-    this.#said = outcome.detail;
+    this.#lastDetail = outcome.detail;
     if (outcome.ok && !this.#ordered) this.#startVerifying(now);
     if (outcome.permanent === true) this.#finish(false, outcome.detail);
-    else if (outcome.ok && (proof === "none" || this.#isTargetsWord()))
+    else if (outcome.ok && (proof === "none" || this.#runsOnTarget()))
       this.#finish(true, this.#unverified(outcome));
     else if (outcome.ok || proof === "state") this.#run(now, "look");
     else this.#retry(now);
   }
 
   /** The target runs the order itself. Other nodes may see a different device state, so they cannot verify it. */
-  #isTargetsWord(): boolean {
+  #runsOnTarget(): boolean {
     return this.#goal === "on" && isOnTarget(this.#use.device);
   }
 
@@ -224,18 +224,18 @@ export class DeviceTask {
     if (outcome.permanent === true) {
       this.#finish(false, outcome.detail);
     } else if (outcome.power === undefined) {
-      this.#blindLooks += 1;
+      this.#failedPolls += 1;
       if (!this.#ordered) this.#retry(now);
-      else if (this.#blindLooks <= retriesOf(this.#use.device)) this.#later(now, "look");
+      else if (this.#failedPolls <= retriesOf(this.#use.device)) this.#later(now, "look");
       else this.#finish(false, `the order was given but cannot be verified: ${outcome.detail}`);
     } else if (!this.#ordered) {
       this.#retry(now);
     } else if (now >= this.#verifyUntil) {
       this.#finish(false, `it accepted the order but still reports ${outcome.power}`);
     } else {
-      this.#said = `it still reports ${outcome.power}`;
-      this.#looks += 1;
-      this.#later(now, this.#looks >= LOOKS_PER_ORDER ? "order" : "look");
+      this.#lastDetail = `it still reports ${outcome.power}`;
+      this.#polls += 1;
+      this.#later(now, this.#polls >= POLLS_PER_ORDER ? "order" : "look");
     }
   }
 
@@ -246,7 +246,7 @@ export class DeviceTask {
 
   #retry(now: Instant, what: Step = "order"): void {
     if (this.#retriesLeft <= 0) {
-      this.#finish(false, this.#said);
+      this.#finish(false, this.#lastDetail);
       return;
     }
     this.#retriesLeft -= 1;

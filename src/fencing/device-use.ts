@@ -149,17 +149,17 @@ export function namesOf(
  * minutes. The built-in agents answer quickly or not at all, so retrying them is better.
  */
 export function runTimeout(device: FencingDevice, action: DeviceAction): Millis {
-  const said = saidTimeout(device, action);
+  const said = configuredTimeout(device, action);
   if (said !== undefined) return said;
   const budget = deviceBudget(device);
   const isOurs = device.agent === "ipmi" || device.agent === "ssh";
   return isOurs
     ? Math.min(budget ?? RUN_TIMEOUT_MS, RUN_TIMEOUT_MS)
-    : (budget ?? ownPatience(device, action));
+    : (budget ?? defaultTimeout(device, action));
 }
 
 /** A reboot consists of `off` and `on`, so the reboot timeout applies to each. */
-function saidTimeout(device: FencingDevice, action: DeviceAction): Millis | undefined {
+function configuredTimeout(device: FencingDevice, action: DeviceAction): Millis | undefined {
   const own = durationOf(device, `${action}-timeout`);
   const isPartOfReboot = action === "off" || action === "on";
   return own ?? (isPartOfReboot ? durationOf(device, "reboot-timeout") : undefined);
@@ -169,7 +169,7 @@ function saidTimeout(device: FencingDevice, action: DeviceAction): Millis | unde
  * A fence agent switches and then polls for up to `power_timeout` (fence-agents 4.12,
  * lib/fencing.py.py, fence_action). Logging in takes additional time.
  */
-function ownPatience(device: FencingDevice, action: DeviceAction): Millis {
+function defaultTimeout(device: FencingDevice, action: DeviceAction): Millis {
   if (!device.agent.startsWith("fence_")) return RUN_TIMEOUT_MS;
   const switches = action !== "status" && action !== "list";
   return RUN_TIMEOUT_MS + (switches ? powerTimeout(device) : POWER_TIMEOUT_MS);
@@ -189,7 +189,7 @@ function powerTimeout({ params, options }: FencingDevice): Millis {
 export function timeNeeded(device: FencingDevice, goal: "off" | "on"): Millis {
   const action = goal === "on" ? "on" : offAction(device);
   const isSlow = device.agent.startsWith("fence_") && powerTimeout(device) > POWER_TIMEOUT_MS;
-  const isKnown = isSlow || saidTimeout(device, action) !== undefined;
+  const isKnown = isSlow || configuredTimeout(device, action) !== undefined;
   const calls = isKnown ? runTimeout(device, action) + runTimeout(device, "status") : 0;
   return deviceBudget(device) ?? calls;
 }

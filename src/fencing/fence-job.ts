@@ -71,7 +71,7 @@ export class FenceJob {
   readonly #problems: string[] = [];
   #phase: "delay" | "work" | "challenge" | "hold" | "power-on" | "over" = "delay";
   #level = -1;
-  #hasLookedAgain = false;
+  #hasVerifiedAgain = false;
   #tasks: DeviceTask[] = [];
   /** The power devices that have switched the node off, including those of levels that failed. */
   readonly #switched = new Map<string, DeviceUse>();
@@ -199,7 +199,7 @@ export class FenceJob {
 
   #nextLevel(now: Instant): JobEvent[] {
     this.#level += 1;
-    this.#hasLookedAgain = false;
+    this.#hasVerifiedAgain = false;
     const { levels, operation } = this.settings;
     const level = levels[this.#level];
     if (level === undefined || now >= this.#deadline) {
@@ -269,7 +269,7 @@ export class FenceJob {
       this.#begin(now, level, goal, until);
       return this.#judge(now);
     }
-    if (this.#lookAgain(now)) return [];
+    if (this.#verifyAgain(now)) return [];
     const devices = this.#verifiedPower();
     if (goal === "on" || devices.length === 0 || !this.#io.isMember()) return this.#succeed(now);
     this.#phase = "challenge";
@@ -285,12 +285,12 @@ export class FenceJob {
   }
 
   /** Verifies stale results again, at most once per level. Returns true if it began to do so. */
-  #lookAgain(now: Instant): boolean {
-    if (this.#hasLookedAgain || this.settings.operation === "on") return false;
+  #verifyAgain(now: Instant): boolean {
+    if (this.#hasVerifiedAgain || this.settings.operation === "on") return false;
     const stale = this.#tasks.filter((task) => task.isVerifiedBefore(now - STALE_MS));
-    for (const task of stale) task.lookAgain(now);
-    this.#hasLookedAgain = stale.length > 0;
-    return this.#hasLookedAgain;
+    for (const task of stale) task.verifyAgain(now);
+    this.#hasVerifiedAgain = stale.length > 0;
+    return this.#hasVerifiedAgain;
   }
 
   #succeed(now: Instant): JobEvent[] {

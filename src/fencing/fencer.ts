@@ -353,7 +353,7 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
       ...this.#callerFor("fence"),
       isMember: () => isMember?.(target) === true,
       isDistrusted: (use) => isDistrusted?.(use) === true,
-      looksFirst: isResumed,
+      readsStateFirst: isResumed,
     };
   }
 

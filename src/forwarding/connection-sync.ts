@@ -37,13 +37,13 @@ export function syncSteps(
 ): SyncSteps {
   const undo = STATES.map((state) => `ipvsadm --stop-daemon ${state}`);
   const isOurs = undo.some((line) => undone.includes(line));
-  const standing = [...running.matchAll(/^(\w+) sync daemon \(mcast=([^,]+), syncid=(\d+)/gm)];
-  if (!isOurs && standing.length > 0) return { calls: [], undo: [] };
+  const current = [...running.matchAll(/^(\w+) sync daemon \(mcast=([^,]+), syncid=(\d+)/gm)];
+  if (!isOurs && current.length > 0) return { calls: [], undo: [] };
   const id = wanted === undefined ? "" : String(syncId(wanted.cluster));
   const isAsWanted = ([, , place, number]: RegExpExecArray): boolean =>
     place === wanted?.interface && number === id;
-  const kept = standing.filter(isAsWanted).map(([, state]) => state);
-  const stops = standing
+  const kept = current.filter(isAsWanted).map(([, state]) => state);
+  const stops = current
     .filter((each) => !isAsWanted(each))
     .map(([, state]) => `--stop-daemon ${state}`);
   if (wanted === undefined) return { calls: stops, undo: [] };

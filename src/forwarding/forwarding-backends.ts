@@ -5,7 +5,7 @@ import type {
   ServiceForwarding,
 } from "../model/network/forwarding.ts";
 
-export interface Means {
+export interface AvailableBackends {
   readonly nftables: boolean;
   readonly ipvs: boolean;
 }
@@ -26,8 +26,8 @@ export function wantsIpvs({ services }: ForwardingTable): boolean {
  * Assigns each service to a backend. nftables is preferred: its tables are private and updated
  * atomically, and connections survive the loss of a director. IPVS handles the rest.
  */
-export function divide({ services }: ForwardingTable, means: Means): DividedTable {
-  const parts = services.map((service) => ({ service, by: forwarderOf(service, means) }));
+export function divide({ services }: ForwardingTable, backends: AvailableBackends): DividedTable {
+  const parts = services.map((service) => ({ service, by: forwarderOf(service, backends) }));
   const only = (wanted: (typeof parts)[number]["by"], isDirect: boolean | undefined) => ({
     services: parts
       .filter(({ by }) => by === wanted)
@@ -41,14 +41,14 @@ export function divide({ services }: ForwardingTable, means: Means): DividedTabl
     forwarding: parts.map(({ service, by }) => ({
       name: service.name,
       by,
-      remarks: remarksFor(service, by, means),
+      remarks: remarksFor(service, by, backends),
     })),
   };
 }
 
 function forwarderOf(
   service: ForwardedService,
-  { nftables, ipvs }: Means,
+  { nftables, ipvs }: AvailableBackends,
 ): ServiceForwarding["by"] {
   if (ipvs && isBetterByIpvs(service)) return "ipvs";
   if (ipvs && !nftables && service.mode !== "masquerade") return "ipvs";
@@ -69,7 +69,7 @@ function remarksWithout({ mode, scheduler }: ForwardedService): ForwardingRemark
 function remarksFor(
   service: ForwardedService,
   by: ServiceForwarding["by"],
-  { nftables }: Means,
+  { nftables }: AvailableBackends,
 ): ForwardingRemark[] {
   if (by === "ipvs") return [];
   if (!nftables && service.mode !== "tunnel") return [{ code: "NO_NFTABLES" }];

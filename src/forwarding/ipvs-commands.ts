@@ -15,10 +15,10 @@ import { socketAddress } from "./nft-names.ts";
  */
 export function ipvsCommands(
   table: ForwardingTable,
-  standing: string,
+  current: string,
   ours: readonly string[],
 ): string {
-  const known = readStanding(standing);
+  const known = readSavedServices(current);
   const wanted = table.services.map(serviceKey);
   const gone = ours.filter((key) => known.has(key) && !wanted.includes(key));
   const lines = table.services.flatMap((service) => {
@@ -52,15 +52,15 @@ function serviceOptions({ scheduler, persistence }: ForwardedService): string {
   return `-s ${schedulers[scheduler]}${stay}`;
 }
 
-function serverLines(service: ForwardedService, standing: readonly string[]): string[] {
+function serverLines(service: ForwardedService, current: readonly string[]): string[] {
   const key = serviceKey(service);
   const wanted = service.servers.map((server) => serverAddress(service, server));
   return [
     ...service.servers.map((server, index) => {
-      const verb = standing.includes(wanted[index]!) ? "-e" : "-a";
+      const verb = current.includes(wanted[index]!) ? "-e" : "-a";
       return `${verb} ${key} -r ${wanted[index]} ${method(service)} -w ${server.weight}`;
     }),
-    ...standing.filter((each) => !wanted.includes(each)).map((each) => `-d ${key} -r ${each}`),
+    ...current.filter((each) => !wanted.includes(each)).map((each) => `-d ${key} -r ${each}`),
   ];
 }
 
@@ -80,7 +80,7 @@ function method({ mode }: ForwardedService): string {
 }
 
 /** Servers by service, from lines such as `-a -t 10.0.0.100:80 -r 10.0.0.11:80 -m -w 1`. */
-function readStanding(text: string): Map<string, string[]> {
+function readSavedServices(text: string): Map<string, string[]> {
   const services = new Map<string, string[]>();
   for (const line of text.split("\n")) {
     const [verb, kind, address, , server] = line.trim().split(/\s+/);

@@ -2,7 +2,7 @@ import { textHash } from "../core/text-hash.ts";
 import type { ForwardedServer, ForwardedService } from "../model/network/forwarding.ts";
 import { addressType, familyOf, nftName, socketAddress } from "./nft-names.ts";
 import { dynamicSet, type Named, type NftSet, staticSet } from "./nft-table.ts";
-import { hashedSlots, robinSlots } from "./server-slots.ts";
+import { hashedSlots, roundRobinSlots } from "./server-slots.ts";
 
 /**
  * Holds a computed number for a lookup in a named set, because nft before 0.9.4 cannot declare a set of plain
@@ -34,7 +34,7 @@ export function choiceOf(service: ForwardedService): Choice {
   const open = openServers(service);
   if (open.length === 0) return { rules: service.isPaused ? ["drop"] : [], sets: [], again: [] };
   const weighted = open.map((server) => ({ id: socketAddress(server), weight: server.weight }));
-  const slots = takesTurns(service) ? robinSlots(weighted) : hashedSlots(weighted);
+  const slots = takesTurns(service) ? roundRobinSlots(weighted) : hashedSlots(weighted);
   const chains = open.map((server) => serverChain(service, server));
   const map = nftName("slots", service.name);
   const elements = slots.map((server, slot) => `${slot} : jump ${chains[server]}`);

@@ -39,7 +39,7 @@ export function hashedSlots(servers: readonly Weighted[], size = HASH_SLOTS): nu
 }
 
 /** One cycle of nginx's smooth weighted round robin, which interleaves the servers. */
-export function robinSlots(servers: readonly Weighted[]): number[] {
+export function roundRobinSlots(servers: readonly Weighted[]): number[] {
   const weights = reduced(servers.map(({ weight }) => weight));
   const total = weights.reduce((sum, weight) => sum + weight, 0);
   const credits = weights.map(() => 0);

@@ -28,10 +28,10 @@ export interface ActiveAddress {
 export class ActiveResources {
   readonly #active = new Map<string, StartedResource>();
   /** Resources whose stored record is out of date. */
-  readonly #news = new Set<string>();
+  readonly #unsaved = new Set<string>();
   readonly #inactive = new Set<string>();
   /** Inactive resources that have not been reported to the guardian. */
-  readonly #untold = new Set<string>();
+  readonly #unreported = new Set<string>();
   /** The cached stop order. */
   #stopOrder: readonly Active[] | undefined;
   #names: readonly string[] | undefined;
@@ -92,7 +92,7 @@ export class ActiveResources {
   }
 
   /** Builds a probe with the agent and parameters of the start. */
-  look(resource: string, term: number): OperationRequest | undefined {
+  probeRequest(resource: string, term: number): OperationRequest | undefined {
     const started = this.requestOf(resource);
     if (started === undefined) return undefined;
     // Expect the same code as a DC's probe, so that the result is recorded as a probe.
@@ -137,7 +137,7 @@ export class ActiveResources {
    * count as stopped (OCF_ERR_INSTALLED in Pacemaker's unpack_rsc_op_failure), but a service can
    * keep running after its files are removed.
    */
-  believed(request: OperationRequest, outcome: RecordedOutcome): RecordedOutcome {
+  trustedOutcome(request: OperationRequest, outcome: RecordedOutcome): RecordedOutcome {
     const isProbe = request.operation === "monitor" && request.intervalMs === 0;
     if (!isProbe || outcome.rc !== OCF.notInstalled || !this.has(request.resource)) return outcome;
     const exitReason =
@@ -146,20 +146,20 @@ export class ActiveResources {
   }
 
   /** Returns the guardian's full list if it changed, and the changed records for the next daemon. */
-  takeNews(environment: AgentEnvironment): LocalOutput[] {
+  takeChanges(environment: AgentEnvironment): LocalOutput[] {
     const outputs: LocalOutput[] = [];
     const isOutdated = this.#guardEntries.expire(environment) && this.#active.size > 0;
     if (this.#changed || isOutdated) {
       const resources = this.#sorted().map(({ started }) => started);
       const entries = this.#guardEntries.of(resources, environment);
-      outputs.push({ kind: "guard", entries, inactive: [...this.#untold].sort() });
-      this.#untold.clear();
+      outputs.push({ kind: "guard", entries, inactive: [...this.#unreported].sort() });
+      this.#unreported.clear();
     }
-    for (const resource of [...this.#news].sort()) {
+    for (const resource of [...this.#unsaved].sort()) {
       outputs.push({ kind: "remember", resource, started: this.#active.get(resource) });
     }
     this.#changed = false;
-    this.#news.clear();
+    this.#unsaved.clear();
     return outputs;
   }
 
@@ -182,17 +182,17 @@ export class ActiveResources {
       promoted: earlier?.promoted ?? false,
     });
     this.#inactive.delete(request.resource);
-    this.#untold.delete(request.resource);
-    this.#news.add(request.resource);
+    this.#unreported.delete(request.resource);
+    this.#unsaved.add(request.resource);
     this.#changed ||= earlier === undefined || earlier.request.digest !== request.digest;
   }
 
   #deactivate(resource: string): void {
     const known = this.#active.delete(resource);
     this.#orderChanged();
-    if (known) this.#news.add(resource);
+    if (known) this.#unsaved.add(resource);
     this.#changed ||= known || !this.#inactive.has(resource);
-    if (!this.#inactive.has(resource)) this.#untold.add(resource);
+    if (!this.#inactive.has(resource)) this.#unreported.add(resource);
     this.#inactive.add(resource);
   }
 
@@ -200,7 +200,7 @@ export class ActiveResources {
     const active = this.#active.get(resource);
     if (active === undefined || active.promoted === promoted) return;
     this.#set(resource, { ...active, promoted });
-    this.#news.add(resource);
+    this.#unsaved.add(resource);
     this.#changed = true;
   }
 
@@ -258,6 +258,6 @@ function claimSame(a: OperationRequest, b: OperationRequest): boolean {
   if (claimedAddresses(a).some((each) => others.includes(each))) return true;
   // OCF agents without parameters may distinguish instances by name, while a systemd unit exists only
   // once.
-  const isTold = Object.keys(a.params).length > 0 || a.agent.class !== "ocf";
-  return isTold && !hasChanged(a, b);
+  const isIdentifiable = Object.keys(a.params).length > 0 || a.agent.class !== "ocf";
+  return isIdentifiable && !hasChanged(a, b);
 }

@@ -1,3 +1,4 @@
+import { isSameAgent } from "../model/agents/agent-name.ts";
 import { OCF } from "../model/agents/exit-code.ts";
 import type { OperationRequest } from "../model/agents/operation.ts";
 
@@ -35,7 +36,7 @@ export function asStarted(asked: OperationRequest, started: OperationRequest): O
     agent: started.agent,
     params: {
       ...withoutOwn(started),
-      ...(isSameAgent(asked, started) ? ownOf(asked) : {}),
+      ...(isSameAgent(asked.agent, started.agent) ? ownOf(asked) : {}),
     },
     meta: {
       ...withoutRunMeta(started.meta),
@@ -67,7 +68,7 @@ export function ownRequest(
 
 /** Whether the agent or the parameters have changed since the start. */
 export function hasChanged(asked: OperationRequest, started: OperationRequest): boolean {
-  if (!isSameAgent(asked, started)) return true;
+  if (!isSameAgent(asked.agent, started.agent)) return true;
   const left = new Set([...ownNames(asked), ...ownNames(started)]);
   const names = new Set([...Object.keys(asked.params), ...Object.keys(started.params)]);
   return [...names].some((name) => !left.has(name) && asked.params[name] !== started.params[name]);
@@ -82,10 +83,6 @@ function sameInstance(asked: OperationRequest, started: OperationRequest): Opera
   const [now, then] = [asked.meta[INSTANCE_META], started.meta[INSTANCE_META]];
   if (now === undefined || then === undefined || now === then) return asked;
   return { ...asked, meta: { ...asked.meta, [INSTANCE_META]: then } };
-}
-
-function isSameAgent({ agent: a }: OperationRequest, { agent: b }: OperationRequest): boolean {
-  return a.class === b.class && a.type === b.type && (a.provider ?? "") === (b.provider ?? "");
 }
 
 function ownNames({ ownParams }: OperationRequest): readonly string[] {

@@ -1,8 +1,8 @@
 import type { Millis } from "../core/units.ts";
+import { INFINITY_SCORE } from "../model/definition/score.ts";
 
 /** Pacemaker's INFINITY, as a failcount attribute spells it. */
 const INFINITY_TEXT = "INFINITY";
-const INFINITY_VALUE = 1_000_000;
 
 /** `fail-count-web#monitor_10000`: one failcount per operation and interval (since Pacemaker 1.1.17). */
 export function failcountName(resource: string, operation: string, intervalMs: Millis): string {
@@ -35,7 +35,7 @@ const COUNTED_ONCE: ReadonlySet<string> = new Set([
 export function incremented(value: string | undefined, fatal: boolean): string {
   if (fatal || value === INFINITY_TEXT) return INFINITY_TEXT;
   const count = /^\d{1,7}$/.test(value ?? "") ? Number(value) : 0;
-  return count + 1 >= INFINITY_VALUE ? INFINITY_TEXT : String(count + 1);
+  return count + 1 >= INFINITY_SCORE ? INFINITY_TEXT : String(count + 1);
 }
 
 /** The attributes of a resource's failures, or of one operation's. */

@@ -7,7 +7,7 @@ import type { InstanceTable } from "./instance-table.ts";
 import type { LocalInput } from "./local-events.ts";
 import type { LocalRecords } from "./local-records.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
-import { type Answerer, DONE } from "./operation-replies.ts";
+import { DONE, type OperationReplies } from "./operation-replies.ts";
 import type { RecurringMonitors } from "./recurring-monitors.ts";
 import type { StepOutputs } from "./step-outputs.ts";
 
@@ -22,7 +22,7 @@ interface Parts {
   readonly instances: InstanceTable;
   readonly monitors: RecurringMonitors;
   readonly records: LocalRecords;
-  readonly answers: Answerer;
+  readonly answers: OperationReplies;
   readonly outputs: StepOutputs;
 }
 

@@ -51,7 +51,7 @@ interface CheckState {
 }
 
 /** The state of a check, for `status`. */
-export interface CheckStanding {
+export interface CheckStatus {
   readonly name: string;
   readonly ok: boolean;
   readonly value: string;
@@ -71,7 +71,7 @@ export class HealthChecks {
     return this.#timers.next();
   }
 
-  standing(): CheckStanding[] {
+  standing(): CheckStatus[] {
     return [...this.#states.values()].map((state) => ({
       name: state.settings.name,
       ok: [...state.targets.values()].every((target) => target.up) && state.targets.size > 0,

@@ -8,8 +8,8 @@ import { EXIT_REASON, isAboutLogging, type RecordedOutcome } from "./ocf-outcome
  * The number of trailing characters kept per stream. They are sent to the DC with every change of
  * the resource, so only a trace keeps the full output.
  */
-const SAID_MAX = 1_000;
-const SAID_MAX_FAILED = 2_000;
+const OUTPUT_MAX = 1_000;
+const OUTPUT_MAX_FAILED = 2_000;
 
 /** Summarizes a finished operation for display. */
 export function lastRun(
@@ -21,7 +21,7 @@ export function lastRun(
   // A probe that finds something running has not failed.
   const isProbe = operation === "monitor" && intervalMs === 0;
   const failed = isUnexpected && !(isProbe && isActiveCode(rc));
-  const max = failed ? SAID_MAX_FAILED : SAID_MAX;
+  const max = failed ? OUTPUT_MAX_FAILED : OUTPUT_MAX;
   const { durationMs } = run ?? {};
   const stdout = maskSecrets(run?.stdout ?? "", params);
   const stderr = maskSecrets(told(run?.stderr ?? ""), params);

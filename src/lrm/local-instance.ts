@@ -11,7 +11,7 @@ export interface QueuedOperation {
   /** The node issued the request itself, as in an emergency stop, so no reply is sent. */
   readonly own: boolean;
   /** See `LocalProbes`. */
-  readonly isLook?: boolean;
+  readonly isLocalProbe?: boolean;
 }
 
 /** A recurring operation between and during its runs. */
@@ -36,7 +36,7 @@ export interface NextRun {
   /** Set for a run of a recurring operation. */
   readonly monitor: RecurringMonitor | undefined;
   readonly own: boolean;
-  readonly isLook?: boolean;
+  readonly isLocalProbe?: boolean;
 }
 
 /** The agent run in progress. */
@@ -59,7 +59,7 @@ export class LocalInstance {
   readonly monitors = new Map<string, RecurringMonitor>();
   run: AgentRun | undefined;
   /** Its history is removed once the local probe has finished. */
-  isToForget = false;
+  isCleanupPending = false;
   /**
    * The manager skips the instance until this time, because there may be thousands. Call `wake`
    * before changing it.
@@ -155,8 +155,8 @@ export class LocalInstance {
   }
 
   /** A local probe is running or queued. */
-  get isLookedAt(): boolean {
-    return this.run?.isLook === true || this.queue.some(({ isLook }) => isLook);
+  get hasLocalProbe(): boolean {
+    return this.run?.isLocalProbe === true || this.queue.some(({ isLocalProbe }) => isLocalProbe);
   }
 
   /** Removes and returns the queued requests from a DC. */
@@ -171,13 +171,13 @@ export class LocalInstance {
   dropAll(): OperationRequest[] {
     const asked = this.dropAsked();
     this.queue = [];
-    this.isToForget = false;
+    this.isCleanupPending = false;
     return asked;
   }
 
   /** Drops a queued local probe, unless a cleanup needs its result. */
-  dropLook(): void {
-    if (!this.isToForget) this.queue = this.queue.filter(({ isLook }) => !isLook);
+  dropLocalProbe(): void {
+    if (!this.isCleanupPending) this.queue = this.queue.filter(({ isLocalProbe }) => !isLocalProbe);
   }
 
   /** Once the resource is inactive, a restored address would have no owner. */

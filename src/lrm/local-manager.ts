@@ -27,11 +27,11 @@ import {
   monitorLabel,
   type NextRun,
 } from "./local-instance.ts";
-import { Looks } from "./local-probes.ts";
+import { LocalProbes } from "./local-probes.ts";
 import { LocalRecords } from "./local-records.ts";
 import { type AgentEnvironment, agentCommand } from "./ocf-environment.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
-import { Answerer, CANCELLED, DONE } from "./operation-replies.ts";
+import { CANCELLED, DONE, OperationReplies } from "./operation-replies.ts";
 import { outcomeNote, type RunEnd, repeatNote } from "./outcome-note.ts";
 import { RecurringMonitors } from "./recurring-monitors.ts";
 import { checkedOutcome, requestProblem } from "./request-check.ts";
@@ -60,9 +60,9 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
   /** Run id to instance. */
   readonly #runs = new Map<number, LocalInstance>();
   readonly #records: LocalRecords;
-  readonly #answers: Answerer;
+  readonly #answers: OperationReplies;
   readonly #monitors: RecurringMonitors;
-  readonly #looks: Looks;
+  readonly #probes: LocalProbes;
   readonly #units: UnitSigns;
   readonly #injection: FailureInjection;
   readonly #active = new ActiveResources();
@@ -78,9 +78,9 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     this.#limits = { ...LOCAL_LIMITS, ...options.limits };
     const { answersMax, attributesMax } = this.#limits;
     this.#records = new LocalRecords({ ...options, environment: this.#environment, attributesMax });
-    this.#answers = new Answerer(this.#records, this.#outputs, answersMax);
+    this.#answers = new OperationReplies(this.#records, this.#outputs, answersMax);
     this.#monitors = new RecurringMonitors(this.#records, this.#answers);
-    this.#looks = new Looks(this.#active, this.#records, this.#monitors, this.#instances);
+    this.#probes = new LocalProbes(this.#active, this.#records, this.#monitors, this.#instances);
     const parts = { records: this.#records, answers: this.#answers, monitors: this.#monitors };
     const table = { active: this.#active, instances: this.#instances, outputs: this.#outputs };
     this.#injection = new FailureInjection({ ...parts, ...table });
@@ -160,7 +160,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
         break;
       case "remembered":
         this.#active.recall(input.resources);
-        for (const { request } of input.resources) this.#look(request.resource);
+        for (const { request } of input.resources) this.#probeLocally(request.resource);
         break;
       case "announce":
       case "restore":
@@ -229,7 +229,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
   #enqueue(instance: LocalInstance, request: OperationRequest, own: boolean): void {
     if (changesState(request)) this.#monitors.endAll(instance);
     // The DC's probe makes a local probe redundant.
-    if (request.operation === "monitor" && !own) instance.dropLook();
+    if (request.operation === "monitor" && !own) instance.dropLocalProbe();
     const eligibleAt = this.#now + request.startDelayMs;
     instance.queue.push({ request, callId: ++this.#lastCallId, eligibleAt, own });
     if (request.operation === "announce") this.#monitors.recheckDegraded(this.#now, instance);
@@ -246,8 +246,8 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
 
   #forget(input: Extract<LocalInput, { kind: "forget" }>): void {
     const { resource, operation, intervalMs } = input;
-    if (operation === undefined && this.#look(resource))
-      this.#instances.of(resource).isToForget = true;
+    if (operation === undefined && this.#probeLocally(resource))
+      this.#instances.of(resource).isCleanupPending = true;
     else {
       if (operation === undefined) this.#monitors.endAll(this.#instances.of(resource));
       this.#records.forget(resource, operation, intervalMs);
@@ -256,10 +256,10 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
   }
 
   /** Returns false if the resource is inactive or an emergency stop is under way. */
-  #look(resource: string): boolean {
+  #probeLocally(resource: string): boolean {
     if (this.#emergency.isOngoing() || !this.#active.has(resource)) return false;
     const when = { callId: ++this.#lastCallId, eligibleAt: this.#now };
-    this.#looks.begin(this.#instances.of(resource), this.#term, when);
+    this.#probes.begin(this.#instances.of(resource), this.#term, when);
     return true;
   }
 
@@ -312,7 +312,8 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     const startedAt = this.#records.wallSeconds();
     instance.run = { ...next, request, asked, runId, startedAt, deadline, overdue: false };
     this.#runs.set(runId, instance);
-    if (next.monitor?.last === undefined && !next.isLook) this.#records.recordPending(request);
+    if (next.monitor?.last === undefined && !next.isLocalProbe)
+      this.#records.recordPending(request);
     this.#active.began(request);
     const question = this.#records.agents.question(agent, () => ++this.#lastRunId);
     const command = agentCommand(this.#environment, runId, request);
@@ -321,7 +322,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
 
   #emitActive(): void {
     this.#active.stops.timeouts = this.#records.agents.timeouts();
-    for (const each of this.#active.takeNews(this.#environment)) this.#outputs.action(each);
+    for (const each of this.#active.takeChanges(this.#environment)) this.#outputs.action(each);
   }
 
   #agentDone(runId: number, outcome: AgentOutcome): void {
@@ -336,7 +337,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     instance.run = undefined;
     instance.wake();
     if (run.overdue) return;
-    const recorded = this.#active.believed(run.request, checkedOutcome(run.request, outcome));
+    const recorded = this.#active.trustedOutcome(run.request, checkedOutcome(run.request, outcome));
     this.#finish(instance, run, recorded, outcome);
   }
 
@@ -367,19 +368,19 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     this.#active.ended(run.request, outcome, end.reason === "not-started");
     if (!this.#active.has(run.request.resource)) instance.dropRestores();
     this.#emitActive();
-    const isProbedAnew = this.#looks.looksAgain(instance, run, this.#now);
-    const counts = isProbedAnew || this.#record(instance, run, outcome);
+    const isProbedAgain = this.#probes.probesAgain(instance, run, this.#now);
+    const counts = isProbedAgain || this.#record(instance, run, outcome);
     this.#outputs.say((counts ? outcomeNote : repeatNote)(run.request, outcome, end));
   }
 
   /** False: the result of a recurring operation does not count. */
   #record(instance: LocalInstance, run: AgentRun, outcome: RecordedOutcome): boolean {
-    for (const each of this.#looks.dueAfter(run.request)) this.#look(each);
+    for (const each of this.#probes.dueAfter(run.request)) this.#probeLocally(each);
     if (run.monitor !== undefined) {
-      const doubt = () => this.#looks.doubt(instance, run.request, outcome, this.#environment);
+      const doubt = () => this.#probes.doubt(instance, run.request, outcome, this.#environment);
       return this.#monitors.finish(this.#now, instance, run, outcome, doubt);
     }
-    if (run.isLook) this.#looks.finish(instance, run, outcome);
+    if (run.isLocalProbe) this.#probes.finish(instance, run, outcome);
     else {
       const record = this.#records.recordEnd(run, outcome, true);
       if (!run.own) this.#answers.reply(run.request, record);

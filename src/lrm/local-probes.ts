@@ -15,7 +15,7 @@ import type { Doubt, RecurringMonitors } from "./recurring-monitors.ts";
  * from an earlier daemon, before a cleanup, and when the stop of another resource may have ended
  * this one too. The DC would probe with the current definition, and would skip removed resources.
  */
-export class Looks {
+export class LocalProbes {
   readonly #active: ActiveResources;
   readonly #records: LocalRecords;
   readonly #monitors: RecurringMonitors;
@@ -38,9 +38,9 @@ export class Looks {
     term: number,
     when: Pick<QueuedOperation, "callId" | "eligibleAt">,
   ) {
-    const request = this.#active.look(instance.resource, term);
-    if (request === undefined || instance.isLookedAt) return;
-    instance.queue.push({ ...when, request, own: true, isLook: true });
+    const request = this.#active.probeRequest(instance.resource, term);
+    if (request === undefined || instance.hasLocalProbe) return;
+    instance.queue.push({ ...when, request, own: true, isLocalProbe: true });
   }
 
   /** After a stop, returns the other resources that may have ended with it. */
@@ -66,18 +66,18 @@ export class Looks {
    * is stopping, as after a rename. A local probe decides after that stop.
    */
   #isShared(instance: LocalInstance, request: OperationRequest): boolean {
-    if (instance.isLookedAt) return true;
+    if (instance.hasLocalProbe) return true;
     const others = this.#active.sharers(request);
     return others.some((each) => this.#instances.find(each)?.isStopping === true);
   }
 
   /** Records an active resource that has no history yet, with the agent and digest of its start. */
   finish(instance: LocalInstance, run: AgentRun, outcome: RecordedOutcome): void {
-    const { resource, isToForget } = instance;
+    const { resource, isCleanupPending } = instance;
     const isThere = this.#active.has(resource);
-    if (isToForget || !isThere) this.#monitors.endAll(instance);
-    if (isToForget) this.#records.forget(resource);
-    instance.isToForget = false;
+    if (isCleanupPending || !isThere) this.#monitors.endAll(instance);
+    if (isCleanupPending) this.#records.forget(resource);
+    instance.isCleanupPending = false;
     if (!isThere) this.#records.forgetHistory(resource);
     else if (!this.#records.knows(resource) || !isActiveCode(outcome.rc)) {
       this.#records.recordEnd(run, outcome, false);
@@ -85,7 +85,7 @@ export class Looks {
   }
 
   /** If a probe with the parameters of the start found nothing, queues it again with the current ones. */
-  looksAgain(instance: LocalInstance, run: AgentRun, now: Instant): boolean {
+  probesAgain(instance: LocalInstance, run: AgentRun, now: Instant): boolean {
     const { request, asked, callId, own } = run;
     const isProbe = request.operation === "monitor" && request.intervalMs === 0;
     if (!isProbe || request === asked || this.#active.has(request.resource)) return false;

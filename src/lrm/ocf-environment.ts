@@ -1,6 +1,7 @@
 import { nodeNumber } from "../core/node-number.ts";
 import type { AgentCommand, OperationRequest } from "../model/agents/operation.ts";
 import type { AgentName } from "../model/definition/policy-definition.ts";
+import { EXIT_REASON } from "./ocf-outcome.ts";
 
 /** The settings of this installation that every agent receives. */
 export interface AgentEnvironment {
@@ -59,7 +60,7 @@ export function ocfEnvironment(
     OCF_RA_VERSION_MAJOR: "1",
     OCF_RA_VERSION_MINOR: "1",
     // The shell library has a default, but linbit's drbd agent reports no reason without this variable.
-    OCF_EXIT_REASON_PREFIX: "ocf-exit-reason:",
+    OCF_EXIT_REASON_PREFIX: EXIT_REASON,
     OCF_RESOURCE_INSTANCE: input.resource,
     OCF_RESOURCE_TYPE: input.agent.type,
     ...(input.agent.provider === undefined ? {} : { OCF_RESOURCE_PROVIDER: input.agent.provider }),

@@ -37,7 +37,7 @@ export function recordedOutcome(outcome: AgentOutcome, timeoutMs: number): Recor
 function exited(outcome: AgentOutcome): RecordedOutcome {
   const rc = outcome.rc ?? OCF.genericError;
   const said = agentExitReason(outcome.stderr) || outcome.message;
-  const exitReason = said || (NO_COMPLAINT.has(rc) ? "" : lastWords(outcome));
+  const exitReason = said || (STATE_CODES.has(rc) ? "" : lastLine(outcome));
   if (CANNOT_RUN.has(rc)) {
     const reason =
       exitReason || `exit code ${rc}: the agent, or a program that it calls, can't be executed`;
@@ -53,24 +53,24 @@ function exited(outcome: AgentOutcome): RecordedOutcome {
 const CANNOT_RUN: ReadonlySet<number> = new Set([126, 127]);
 
 /** These codes report a state rather than a failure, so the output is not used as an exit reason. */
-const NO_COMPLAINT: ReadonlySet<number> = new Set([
+const STATE_CODES: ReadonlySet<number> = new Set([
   OCF.success,
   OCF.notRunning,
   OCF.runningPromoted,
   OCF.degraded,
   OCF.degradedPromoted,
 ]);
-const LAST_WORDS_MAX = 200;
+const LAST_LINE_MAX = 200;
 
 /**
  * Most agents and all plain commands give no reason, but say what is wrong in their last line. Init
  * scripts write it to their standard output.
  */
-function lastWords({ stdout, stderr }: AgentOutcome): string {
+function lastLine({ stdout, stderr }: AgentOutcome): string {
   for (const output of [stderr, stdout]) {
     const lines = output.split("\n").filter((line) => line.trim() !== "" && !isAboutLogging(line));
     const last = lines.at(-1);
-    if (last !== undefined) return last.trim().slice(0, LAST_WORDS_MAX);
+    if (last !== undefined) return last.trim().slice(0, LAST_LINE_MAX);
   }
   return "";
 }

@@ -1,3 +1,4 @@
+import { isSameAgent } from "../model/agents/agent-name.ts";
 import { EXECUTION, isAsExpected, OCF } from "../model/agents/exit-code.ts";
 import { lastFailureId } from "../model/agents/last-failure.ts";
 import type { OperationRequest } from "../model/agents/operation.ts";
@@ -14,9 +15,9 @@ import type { RecordedOutcome } from "./ocf-outcome.ts";
  * policy engine reads a history by them.
  */
 export class OperationHistory {
-  readonly #resources = new Map<string, ResourceBook>();
+  readonly #resources = new Map<string, ResourceRecords>();
   /** Sorted by resource; cached until one is removed. */
-  #sorted: ResourceBook[] | undefined;
+  #sorted: ResourceRecords[] | undefined;
 
   /** Marks an operation as running: it replaces the record that its result will replace. */
   recordPending(request: OperationRequest, startedAt: number): void {
@@ -29,7 +30,7 @@ export class OperationHistory {
       changedAt: startedAt,
       ranAt: startedAt,
     });
-    this.#book(request).set(id, record);
+    this.#recordsOf(request).set(id, record);
   }
 
   /** Removes the pending mark of a recurring operation that will never end. */
@@ -59,7 +60,7 @@ export class OperationHistory {
     if (isUnrecorded(request.operation)) return record;
     if (request.intervalMs > 0 && failed)
       this.dropPending(request.resource, request.operation, request.intervalMs);
-    const own = this.#book(request);
+    const own = this.#recordsOf(request);
     own.set(id, record);
     own.ran(lastRun(request, outcome, failed, endedAt));
     if (failed && request.intervalMs === 0 && !isKeptApart(request)) {
@@ -128,11 +129,11 @@ export class OperationHistory {
     return request.intervalMs > 0 ? operationLabel(request) : lastId(request.resource);
   }
 
-  #book(request: OperationRequest): ResourceBook {
+  #recordsOf(request: OperationRequest): ResourceRecords {
     const known = this.#resources.get(request.resource);
     if (known?.isOf(request.agent)) return known;
     // If the agent has changed, the records of the old one no longer apply.
-    const book = new ResourceBook(request.resource, request.agent);
+    const book = new ResourceRecords(request.resource, request.agent);
     this.#resources.set(request.resource, book);
     const before = this.#sorted?.findLastIndex(({ resource }) => resource < request.resource) ?? -1;
     this.#sorted?.splice(before + 1, known === undefined ? 0 : 1, book);
@@ -169,7 +170,7 @@ interface RecordParts {
   readonly ranAt: number;
 }
 
-class ResourceBook {
+class ResourceRecords {
   readonly resource: string;
   readonly #agent: AgentName;
   readonly #operations = new Map<string, OperationRecord>();
@@ -206,8 +207,7 @@ class ResourceBook {
   }
 
   isOf(agent: AgentName): boolean {
-    const own = this.#agent;
-    return own.class === agent.class && own.provider === agent.provider && own.type === agent.type;
+    return isSameAgent(this.#agent, agent);
   }
 
   snapshot(): ResourceHistory {

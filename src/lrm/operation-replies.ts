@@ -15,7 +15,7 @@ export const CANCELLED: RecordedOutcome = {
 export const DONE: RecordedOutcome = { rc: OCF.success, status: EXECUTION.done, exitReason: "" };
 
 /** Sends results and refusals to the DC, and answers repeated requests from a cache. */
-export class Answerer {
+export class OperationReplies {
   readonly #records: LocalRecords;
   readonly #outputs: StepOutputs;
   readonly #memory: AnswerMemory;

@@ -30,7 +30,7 @@ export function outcomeNote(
     return undefined;
   const isProbe = operation === "monitor" && intervalMs === 0;
   const took = `${Math.round(outcome.durationMs)} ms`;
-  const said = failed ? furtherWords(request, outcome) : "";
+  const said = failed ? remainingStderr(request, outcome) : "";
   const fields = {
     ...{ resource, operation, rc: recorded.rc },
     ...(intervalMs > 0 ? { intervalMs } : {}),
@@ -76,7 +76,7 @@ function describeRecorded({ rc, status, exitReason }: RecordedOutcome): string {
 }
 
 /** The agent's stderr without the exit reason, with secrets masked. */
-function furtherWords(request: OperationRequest, outcome: Pick<AgentOutcome, "stderr">): string {
+function remainingStderr(request: OperationRequest, outcome: Pick<AgentOutcome, "stderr">): string {
   const lines = outcome.stderr.split("\n").filter((line) => !line.startsWith(EXIT_REASON));
   return maskSecrets(lines.join("\n").trim(), request.params).slice(-STDERR_MAX);
 }

@@ -5,10 +5,10 @@ import { type AgentRun, type LocalInstance, monitorLabel } from "./local-instanc
 import type { LocalRecords } from "./local-records.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
 import { hasFailed } from "./operation-history.ts";
-import type { Answerer } from "./operation-replies.ts";
+import type { OperationReplies } from "./operation-replies.ts";
 
 /** The delay before repeating a monitor whose result did not count. */
-const AGAIN_MS: Millis = 1_000;
+const REPEAT_DELAY_MS: Millis = 1_000;
 
 /** Why a failed run may say nothing about its resource. */
 export type Doubt =
@@ -20,9 +20,9 @@ export type Doubt =
 /** Schedules and cancels recurring operations, and decides which results are reported. */
 export class RecurringMonitors {
   readonly #records: LocalRecords;
-  readonly #answers: Answerer;
+  readonly #answers: OperationReplies;
 
-  constructor(records: LocalRecords, answers: Answerer) {
+  constructor(records: LocalRecords, answers: OperationReplies) {
     this.#records = records;
     this.#answers = answers;
   }
@@ -105,7 +105,8 @@ export class RecurringMonitors {
     monitor.hasMissed = doubt === "address";
     if (isRepeated) {
       monitor.nextAt =
-        now + (doubt === "shared" ? Math.min(request.intervalMs, AGAIN_MS) : AGAIN_MS);
+        now +
+        (doubt === "shared" ? Math.min(request.intervalMs, REPEAT_DELAY_MS) : REPEAT_DELAY_MS);
       return false;
     }
     const { last, healthyAt } = monitor;

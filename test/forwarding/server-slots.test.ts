@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { hashedSlots, robinSlots } from "../../src/forwarding/server-slots.ts";
+import { hashedSlots, roundRobinSlots } from "../../src/forwarding/server-slots.ts";
 
 function servers(...weights: readonly number[]): { id: string; weight: number }[] {
   return weights.map((weight, index) => ({ id: `10.0.0.${index + 1}:80`, weight }));
@@ -34,11 +34,11 @@ test.each([
   [[5, 1, 1], "0010200"],
   [[200, 100], "010"],
 ])("in a round of %j nobody has all its turns in a row: %s", (weights, expected) => {
-  expect(robinSlots(servers(...weights)).join("")).toBe(expected);
+  expect(roundRobinSlots(servers(...weights)).join("")).toBe(expected);
 });
 
 test("weights that are far apart make no endless round, and leave nobody out", () => {
-  const slots = robinSlots(servers(100_000, 1, 33_333));
+  const slots = roundRobinSlots(servers(100_000, 1, 33_333));
   expect(slots.length).toBeLessThan(300);
   expect(new Set(slots).size).toBe(3);
 });

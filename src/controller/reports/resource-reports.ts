@@ -6,8 +6,8 @@ import {
   primitivesIn,
 } from "../../model/definition/policy-definition.ts";
 import { unsupportedParts } from "../../model/definition/unsupported.ts";
-import type { Placement, Plan, Role } from "../../model/reports/plan.ts";
-import type { BlockedReason, StoppedReason } from "../../model/reports/status-codes.ts";
+import type { BlockedReason, Placement, Plan, Role } from "../../model/reports/plan.ts";
+import type { StoppedReason } from "../../model/reports/status-codes.ts";
 import type {
   BlockedReport,
   ResourceReport,

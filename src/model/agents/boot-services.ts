@@ -1,7 +1,7 @@
-import type {
-  AgentName,
-  PolicyDefinition,
-  ResourceDefinition,
+import {
+  type AgentName,
+  type PolicyDefinition,
+  primitivesIn,
 } from "../definition/policy-definition.ts";
 import type { AttributeSet } from "../definition/rule.ts";
 
@@ -91,15 +91,10 @@ interface Primitive {
 }
 
 function primitives({ resources, templates }: PolicyDefinition): Primitive[] {
-  const within = (resource: ResourceDefinition): Primitive[] => {
-    if (resource.kind === "group") return resource.members.flatMap(within);
-    if (resource.kind !== "primitive") {
-      return resource.child === undefined ? [] : within(resource.child);
-    }
+  return resources.flatMap(primitivesIn).flatMap((resource) => {
     const template = templates.find(({ id }) => id === resource.template);
     const agent = resource.agent ?? template?.agent;
     const params = [...resource.params, ...(template?.params ?? [])];
     return agent === undefined ? [] : [{ id: resource.id, agent, params }];
-  };
-  return resources.flatMap(within);
+  });
 }

@@ -1,5 +1,3 @@
-import type { WallTime } from "../../core/units.ts";
-
 /**
  * The cluster's state as the policy engine gets it. Live, the DC collects it from the nodes;
  * from a CIB it is the status section. Histories are facts as recorded: the engine interprets them.
@@ -130,5 +128,3 @@ export interface TicketStatus {
   readonly lastGranted?: number;
   readonly attributes?: ReadonlyMap<string, string>;
 }
-
-export type { WallTime };

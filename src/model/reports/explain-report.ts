@@ -1,3 +1,4 @@
+import { resourceIdOf } from "../definition/instance-id.ts";
 import type { ExplainReport } from "./control.ts";
 import type { Placement, Plan } from "./plan.ts";
 import { actionWaits } from "./plan-waits.ts";
@@ -9,13 +10,9 @@ import { actionWaits } from "./plan-waits.ts";
 export function placementsOf(plan: Plan, name: string): Placement[] {
   return plan.placements.filter(({ resource, group, collective }) => {
     return [resource, group, collective].some(
-      (each) => each === name || withoutNumber(each) === name,
+      (each) => each === name || (each !== undefined && resourceIdOf(each) === name),
     );
   });
-}
-
-function withoutNumber(id: string | undefined): string | undefined {
-  return id?.replace(/:\d+$/, "");
 }
 
 /** Explains the placement of a resource; undefined if the name is unknown. */

@@ -1,6 +1,5 @@
 import type { Failback } from "../definition/failback.ts";
 import type { Score } from "../definition/score.ts";
-import type { BlockedReason } from "./status-codes.ts";
 
 /**
  * The result of the policy engine. It is plain data in a fixed order: the same input gives the same
@@ -128,3 +127,13 @@ export interface PlanNotice {
   /** Present for a blocked resource. */
   readonly blocked?: BlockedReason;
 }
+
+/** The reason why a resource is blocked until an operator acts. */
+export type BlockedReason =
+  | { readonly code: "FAILED"; readonly nodes: readonly string[] }
+  | { readonly code: "ACTIVE_TWICE"; readonly nodes: readonly string[] }
+  /** The ticket is lost, and its loss-policy is freeze. */
+  | { readonly code: "TICKET_FROZEN"; readonly ticket: string }
+  /** The node left and did not stop it: it counts as running there until that node is back or off. */
+  | { readonly code: "LEFT_ACTIVE"; readonly node: string }
+  | { readonly code: "WAITS_FOR_OPERATOR" };

@@ -108,16 +108,6 @@ export interface Obstacle {
   readonly low?: ScorePart;
 }
 
-/** The reason why a resource is blocked until an operator acts. */
-export type BlockedReason =
-  | { readonly code: "FAILED"; readonly nodes: readonly string[] }
-  | { readonly code: "ACTIVE_TWICE"; readonly nodes: readonly string[] }
-  /** The ticket is lost, and its loss-policy is freeze. */
-  | { readonly code: "TICKET_FROZEN"; readonly ticket: string }
-  /** The node left and did not stop it: it counts as running there until that node is back or off. */
-  | { readonly code: "LEFT_ACTIVE"; readonly node: string }
-  | { readonly code: "WAITS_FOR_OPERATOR" };
-
 /** A problem of a resource that is placed correctly. */
 export type ResourceTrouble =
   /** Its address is up on a node where the cluster does not run it. */

@@ -5,10 +5,9 @@ import type { Feature } from "../cluster/feature.ts";
 import type { TieBreakerFinding } from "../cluster/tie-breaker-finding.ts";
 import type { LastDrill } from "../definition/drill-result.ts";
 import type { GraceReason } from "../definition/grace-period.ts";
-import type { PlanNotice, Role } from "./plan.ts";
+import type { BlockedReason, PlanNotice, Role } from "./plan.ts";
 import type { ServiceReport } from "./service-report.ts";
 import type {
-  BlockedReason,
   FencingHold,
   NodeReason,
   QuorumWait,

@@ -2,8 +2,8 @@ import { type Words, wordsFrom } from "../../core/code-words.ts";
 import type { Millis } from "../../core/units.ts";
 import { formatDuration } from "../../core/written-duration.ts";
 import { FENCING_LOOP_LIMIT, FENCING_LOOP_WINDOW } from "../definition/fence-loop.ts";
+import type { BlockedReason } from "../reports/plan.ts";
 import type {
-  BlockedReason,
   Distrust,
   FencingHold,
   NodeReason,

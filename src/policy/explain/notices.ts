@@ -1,4 +1,4 @@
-import type { BlockedReason } from "../../model/reports/status-codes.ts";
+import type { BlockedReason } from "../../model/reports/plan.ts";
 import { blockedWords } from "../../model/text/status-words.ts";
 import type { Resource } from "../state/entities.ts";
 import { primitivesOf } from "../state/resource-state.ts";

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { ROOT } from "../build/checkout.ts";
 import { Lab } from "../lab/lab.ts";
 import { canMakeNamespaces, until } from "../lab/lab-commands.ts";
@@ -52,7 +53,7 @@ async function main(): Promise<void> {
     await show(lab);
   } catch (error) {
     // Ctrl-C also kills running commands, whose failure may arrive before our own signal.
-    await new Promise((done) => setTimeout(done, 100));
+    await sleep(100);
     for (const node of lab.nodes) say(`\n-- last of the log of ${node.name}\n${node.logTail(30)}`);
     throw error;
   } finally {

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { ROOT } from "../build/checkout.ts";
 import type { Lab } from "../lab/lab.ts";
 import { until } from "../lab/lab-commands.ts";
@@ -15,13 +16,12 @@ export interface WebAnswer {
 export class WebClient {
   readonly answers: WebAnswer[] = [];
   readonly #lab: Lab;
-  #buffer = "";
 
   constructor(lab: Lab, url: string) {
     this.#lab = lab;
     const script = join(ROOT, "dist/tools/demo/web-client.js");
     const child = lab.spawn(lab.clientNamespace, process.execPath, [script, url]);
-    child.stdout?.setEncoding("utf8").on("data", (text: string) => this.#read(text));
+    createInterface({ input: child.stdout! }).on("line", (line) => this.#read(line));
   }
 
   /** The node that answers now. */
@@ -34,18 +34,13 @@ export class WebClient {
     return await until("another node answers", () => Promise.resolve(this.answers[count]));
   }
 
-  #read(text: string): void {
-    this.#buffer += text;
-    const lines = this.#buffer.split("\n");
-    this.#buffer = lines.pop() ?? "";
-    for (const line of lines) {
-      const [monotonic = "0", address = "", gap = "0"] = line.split(" ");
-      const node = this.#lab.nodes.find(
-        (each) => address === each.name || address === `10.77.0.${each.index}`,
-      );
-      const at = wallTimeOf(Number(monotonic));
-      this.answers.push({ node: node?.name ?? address, at, gapMs: Number(gap) });
-    }
+  #read(line: string): void {
+    const [monotonic = "0", address = "", gap = "0"] = line.split(" ");
+    const node = this.#lab.nodes.find(
+      (each) => address === each.name || address === `10.77.0.${each.index}`,
+    );
+    const at = wallTimeOf(Number(monotonic));
+    this.answers.push({ node: node?.name ?? address, at, gapMs: Number(gap) });
   }
 }
 

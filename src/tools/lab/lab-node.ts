@@ -6,7 +6,6 @@ import type { ControlMethod, ControlRequest, ControlResults } from "../../model/
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { ROOT } from "../build/checkout.ts";
 import { nodeFlagsOf } from "../node-flags.ts";
-import type { Lab } from "./lab.ts";
 import { run } from "./lab-commands.ts";
 import { emptyDirectory, OwnHost } from "./own-host.ts";
 import { endAllIn } from "./power-cut.ts";
@@ -27,6 +26,18 @@ export interface LabNodeOptions {
   readonly ownPlaces?: readonly string[];
 }
 
+/** The parts of a lab that its nodes use. */
+interface LabEnvironment {
+  readonly directory: string;
+  readonly hostsFile: string;
+  spawn(
+    namespace: string,
+    command: string,
+    args: string[],
+    options: { log: string; env: NodeJS.ProcessEnv },
+  ): ChildProcess;
+}
+
 /** One entry of a daemon's log. */
 export interface LabLogEntry {
   readonly time: string;
@@ -41,12 +52,12 @@ export class LabNode {
   readonly index: number;
   readonly namespace: string;
   readonly directory: string;
-  readonly #lab: Lab;
+  readonly #lab: LabEnvironment;
   readonly #options: LabNodeOptions;
   readonly host: OwnHost | undefined;
   #daemon: ChildProcess | undefined;
 
-  constructor(lab: Lab, options: LabNodeOptions) {
+  constructor(lab: LabEnvironment, options: LabNodeOptions) {
     this.#lab = lab;
     this.#options = options;
     this.name = options.name;
