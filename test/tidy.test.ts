@@ -161,6 +161,15 @@ test("the core reads no clock and draws no random number of its own", () => {
   expect(wrong).toEqual([]);
 });
 
+test("only io/process starts processes in the product", () => {
+  const wrong = SOURCES.filter((file) =>
+    /"(?:(?:node:)?child_process|execa)"/.test(readFileSync(file, "utf8")),
+  )
+    .map((file) => relative(ROOT, file))
+    .filter((file) => !/^src\/(?:io\/process|tools)\//.test(file));
+  expect(wrong).toEqual([]);
+});
+
 test("files have at most 400 lines", () => {
   const long = SOURCES.map((file) => [
     relative(ROOT, file),

@@ -138,7 +138,7 @@ describe.skipIf(lacks(NAMESPACES))("bad input to real daemons", { timeout: 120_0
       wait: false,
     });
     const reasons: Record<string, RegExp> = {
-      gone: /not installed|not there/i,
+      gone: /not installed|no longer exists/i,
       stuck: /timed out|did not end within/i,
       killed: /signal 9|137/,
       deaf: /not executable|permission|insufficient/i,

@@ -1,4 +1,3 @@
-import { execFile } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { closest } from "../../core/suggestion.ts";
 import {
@@ -6,6 +5,7 @@ import {
   listAgents as listOcfAgents,
   readMetaData,
 } from "../../io/executor/agent-catalog.ts";
+import { runTool } from "../../io/process/run-tool.ts";
 import { parseMetaData } from "../../lrm/ocf-metadata.ts";
 import type { AgentMetaData } from "../../model/agents/agent-meta-data.ts";
 import { formatAgentName } from "../../model/agents/agent-name.ts";
@@ -56,15 +56,12 @@ function scripts(directory: string, agentClass: string): string[] {
 }
 
 /** Returns an empty list if systemd is not running. */
-function systemdUnits(): Promise<string[]> {
+async function systemdUnits(): Promise<string[]> {
   const args = ["list-unit-files", "--type=service", "--no-legend", "--plain", "--no-pager"];
-  return new Promise((resolve) => {
-    execFile("systemctl", args, { timeout: 10_000 }, (_error, stdout) => {
-      const units = stdout.split("\n").map((line) => line.split(/\s/)[0] ?? "");
-      const names = units.filter((unit) => unit.endsWith(".service"));
-      resolve(names.map((unit) => `systemd:${unit.replace(/\.service$/, "")}`).sort());
-    });
-  });
+  const { stdout } = await runTool(["systemctl", ...args], { cwd: "/", timeoutMs: 10_000 });
+  const units = stdout.split("\n").map((line) => line.split(/\s/)[0] ?? "");
+  const names = units.filter((unit) => unit.endsWith(".service"));
+  return names.map((unit) => `systemd:${unit.replace(/\.service$/, "")}`).sort();
 }
 
 /** `paceline agent info AGENT`: prints the meta-data and a sample resource definition. */

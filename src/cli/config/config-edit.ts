@@ -1,7 +1,7 @@
-import { spawn } from "node:child_process";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { runProgram } from "../../io/process/run-program.ts";
 import { type CliContext, confirm, withClient } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
@@ -60,13 +60,12 @@ async function editUntilValid(
  * Uses the shell because EDITOR may contain options (`code --wait`). The file name is passed as an
  * argument.
  */
-function runEditor(editor: string, file: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const child = spawn("/bin/sh", ["-c", `${editor} "$1"`, "sh", file], { stdio: "inherit" });
-    child.once("error", reject);
-    child.once("exit", (code) => {
-      if (code === 0) resolve();
-      else reject(new CliError("EDITOR_FAILED", `the editor (${editor}) ended with ${code}`));
-    });
+async function runEditor(editor: string, file: string): Promise<void> {
+  const { code, startError } = await runProgram(["/bin/sh", "-c", `${editor} "$1"`, "sh", file], {
+    stdin: "inherit",
+    stdout: "inherit",
+    stderr: "inherit",
   });
+  if (startError !== undefined) throw startError;
+  if (code !== 0) throw new CliError("EDITOR_FAILED", `the editor (${editor}) ended with ${code}`);
 }

@@ -1,5 +1,5 @@
-import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
+import { runTool } from "../../io/process/run-tool.ts";
 
 /** Matches the unit's TimeoutStopSec=, since a stop first moves all resources away. */
 const STOP_MAX_MS = 30 * 60_000;
@@ -10,8 +10,6 @@ export function hasSystemd(): boolean {
 }
 
 /** Resolves with whether it succeeded. */
-export function systemctl(...args: readonly string[]): Promise<boolean> {
-  return new Promise((resolve) => {
-    execFile("systemctl", args, { timeout: STOP_MAX_MS }, (error) => resolve(error === null));
-  });
+export async function systemctl(...args: readonly string[]): Promise<boolean> {
+  return (await runTool(["systemctl", ...args], { cwd: "/", timeoutMs: STOP_MAX_MS })).ok;
 }

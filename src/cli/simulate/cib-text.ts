@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import { gunzipSync } from "node:zlib";
@@ -6,6 +5,7 @@ import { foreignFile, isOwnDefinition } from "../../config/yaml/foreign-files.ts
 import { errorText } from "../../core/error-text.ts";
 import { decodeWritten } from "../../core/written-text.ts";
 import { type DecodedXml, decodeXml } from "../../core/xml/xml-encoding.ts";
+import { runBlocking } from "../../io/process/start-process.ts";
 import { CliError } from "../common/cli-error.ts";
 
 /** Enough for thousands of resources, but stops a small archive from expanding to gigabytes. */
@@ -81,19 +81,11 @@ function unpack(path: string, bytes: Uint8Array): Uint8Array {
   const start = Buffer.from(bytes.subarray(0, 3)).toString("latin1");
   try {
     if (start.startsWith("\x1f\x8b")) return gunzipSync(bytes, { maxOutputLength: TEXT_MAX });
-    return start === "BZh" ? bunzip(bytes) : bytes;
+    return start === "BZh"
+      ? runBlocking(["bzip2", "-dc"], { input: bytes, maxBuffer: TEXT_MAX })
+      : bytes;
   } catch (error) {
-    const message = errorText(error);
+    const [message] = errorText(error).split("\n");
     throw new CliError("NO_FILE", `cannot unpack ${path}: ${message}`, "unpack it first");
   }
-}
-
-function bunzip(input: Uint8Array): Uint8Array {
-  const { error, status, stdout, stderr } = spawnSync("bzip2", ["-dc"], {
-    input,
-    maxBuffer: TEXT_MAX,
-  });
-  if (error !== undefined) throw error;
-  if (status !== 0) throw new Error(stderr.toString().trim().split("\n")[0]);
-  return stdout;
 }

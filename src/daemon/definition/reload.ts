@@ -1,6 +1,6 @@
-import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { PACKAGE_ROOT } from "../../io/package-root.ts";
+import { runProgram } from "../../io/process/run-program.ts";
 
 const COMMAND = fileURLToPath(new URL("dist/cli/main.js", PACKAGE_ROOT));
 
@@ -17,18 +17,11 @@ export function applyDefinition(
   onEnd: (isApplied: boolean, said: string, mayRetry: boolean) => void,
 ): void {
   const args = ["--run-dir", runDir, "config", "apply", "--yes", ...how, config];
-  const child = spawn(process.execPath, [COMMAND, ...args], {
-    stdio: ["ignore", "pipe", "pipe"],
-    env: { ...process.env, NO_COLOR: "1" },
+  const chunks: Buffer[] = [];
+  const collect = (chunk: Buffer): void => void chunks.push(chunk);
+  const options = { env: { ...process.env, NO_COLOR: "1" }, stdout: collect, stderr: collect };
+  void runProgram([process.execPath, COMMAND, ...args], options).then(({ code, startError }) => {
+    const output = startError?.message ?? Buffer.concat(chunks).toString().trim();
+    onEnd(code === 0, output, RETRYABLE_EXIT_CODES.includes(code ?? 0));
   });
-  let said = "";
-  const hear = (chunk: Buffer): void => {
-    said += chunk.toString();
-  };
-  child.stdout.on("data", hear);
-  child.stderr.on("data", hear);
-  child.on("error", (error) => onEnd(false, error.message, false));
-  child.on("close", (code) =>
-    onEnd(code === 0, said.trim(), RETRYABLE_EXIT_CODES.includes(code ?? 0)),
-  );
 }

@@ -7,9 +7,9 @@
  *     payload  per write: operation u8 (1 set, 2 remove), key length u16, key, bytes length u32, bytes
  *
  * The file is allocated ahead in whole chunks of zeros, so an append changes neither size nor
- * metadata (one fdatasync makes it durable), and damage can be distinguished from a crash, which leaves the
- * full size and an unfinished *last* record, which nobody was promised; a shorter file, no zeros
- * after the last record, or a valid record after a bad one are damage.
+ * metadata, and one fdatasync makes it durable. This also distinguishes a crash from damage. A crash
+ * leaves the full size and an unfinished last record, which was never acknowledged. A shorter file,
+ * missing zeros after the last record, or a valid record after a bad one indicate damage.
  */
 export const CHUNK_BYTES = 256 * 1024;
 export const HEADER_BYTES = 64;
