@@ -8,12 +8,12 @@ import { AgentFileWatch } from "../io/agents/agent-file-watch.ts";
 import { settleOrphans } from "../io/agents/agent-orphans.ts";
 import { traceDirectory } from "../io/agents/agent-traces.ts";
 import { HelperPipe } from "../io/agents/helper-pipe.ts";
-import { ControlDoors } from "../io/control/control-sockets.ts";
+import { ControlSockets } from "../io/control/control-sockets.ts";
 import { WatchdogDevice } from "../io/fencing/watchdog-device.ts";
 import { describeGuardianReport, type Guardian } from "../io/guardian/guardian.ts";
 import { removeInterim } from "../io/guardian/interim-heartbeats.ts";
-import { ReturnPromise } from "../io/guardian/restart-deadline.ts";
-import { StartedMemory } from "../io/guardian/started-resources-file.ts";
+import { RestartDeadline } from "../io/guardian/restart-deadline.ts";
+import { StartedResourcesFile } from "../io/guardian/started-resources-file.ts";
 import { HostLoad } from "../io/host/host-load.ts";
 import { monotonic } from "../io/host/monotonic-clock.ts";
 import { NetworkWatch } from "../io/host/network-watch.ts";
@@ -80,11 +80,13 @@ export async function runDaemon(call: DaemonArguments): Promise<void> {
 async function start(options: DaemonOptions, prepared: Preparation, log: Logger): Promise<void> {
   logDamage(prepared, log);
   const guardian = makeGuardian(options, prepared.definition, log);
-  const memory = new StartedMemory(options.runDir, (text) => log.warn({ event: "memory" }, text));
+  const memory = new StartedResourcesFile(options.runDir, (text) =>
+    log.warn({ event: "memory" }, text),
+  );
   const leftHere = previouslyStarted(memory, prepared.definition);
   const { timeline, kept } = openTimeline(options.stateDir, log);
   const notifier = createServiceNotifier(process.env);
-  const promise = new ReturnPromise(options.runDir);
+  const restartDeadline = new RestartDeadline(options.runDir);
   const world = new RealWorld({
     runDir: options.runDir,
     log,
@@ -94,7 +96,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
     timeline,
     onFenceAgents: (facts) => driver.push({ kind: "fence-agents", facts }),
     tieBreakers: new TieBreakers(options.node, prepared.definition, prepared.keys),
-    promise,
+    restartDeadline,
     history: () => machine.observe().cib.history,
     editedFile: new EditedFile(options, log),
     finish: (code, reason) => {
@@ -112,7 +114,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
     environment: agentEnvironment(options.runDir),
     remembered: leftHere,
     timeline: kept.entries,
-    ...promise.taken(monotonic()),
+    ...restartDeadline.take(monotonic()),
   });
   const { watched, scripts } = watchForAlerts(machine, options, prepared.definition, log, world);
   const driver = new Driver(withOperationCounts(watched, world), world);
@@ -206,7 +208,7 @@ async function openControlEndpoints(
   const warn = (message: string): void => log.warn({ event: "control" }, message);
   const onMissing = (groups: readonly string[]): void => troubles.groups(groups);
   const { runDir } = options;
-  world.server = await ControlDoors.open({
+  world.server = await ControlSockets.open({
     runDir,
     onTrouble: warn,
     onMissing,

@@ -1,4 +1,4 @@
-import type { StartedMemory } from "../io/guardian/started-resources-file.ts";
+import type { StartedResourcesFile } from "../io/guardian/started-resources-file.ts";
 import type { StartedResource } from "../model/agents/operation.ts";
 import type { Definition } from "../model/definition/definition.ts";
 import { resourceIdOf } from "../model/definition/instance-id.ts";
@@ -9,7 +9,7 @@ import { primitivesIn } from "../model/definition/policy-definition.ts";
  * by its resolved class (unit or init script), so the class is restored from the definition.
  */
 export function previouslyStarted(
-  memory: StartedMemory,
+  memory: StartedResourcesFile,
   { policy }: Definition,
 ): StartedResource[] {
   const agents = new Map(

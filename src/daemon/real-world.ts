@@ -9,14 +9,14 @@ import type { WatchdogOrder } from "../fencing/self-fence.ts";
 import type { AgentFileWatch } from "../io/agents/agent-file-watch.ts";
 import type { HelperPipe } from "../io/agents/helper-pipe.ts";
 import { AlertSender } from "../io/alerts/alert-sender.ts";
-import type { ControlDoors } from "../io/control/control-sockets.ts";
+import type { ControlSockets } from "../io/control/control-sockets.ts";
 import type { AgentExecutor } from "../io/executor/agent-executor.ts";
 import { FenceDeviceRunner } from "../io/fencing/fence-device-runner.ts";
 import type { WatchdogDevice } from "../io/fencing/watchdog-device.ts";
 import type { Forwarder } from "../io/forwarding/forwarder.ts";
 import type { Guardian } from "../io/guardian/guardian.ts";
-import type { ReturnPromise } from "../io/guardian/restart-deadline.ts";
-import type { StartedMemory } from "../io/guardian/started-resources-file.ts";
+import type { RestartDeadline } from "../io/guardian/restart-deadline.ts";
+import type { StartedResourcesFile } from "../io/guardian/started-resources-file.ts";
 import type { HostLoad } from "../io/host/host-load.ts";
 import { monotonic } from "../io/host/monotonic-clock.ts";
 import type { NetworkWatch } from "../io/host/network-watch.ts";
@@ -60,10 +60,10 @@ export interface RealParts {
   readonly mask: OutputMask;
   readonly storage: FileStorage;
   readonly guardian: Guardian;
-  readonly memory: StartedMemory;
+  readonly memory: StartedResourcesFile;
   readonly timeline: TimelineFile;
   readonly tieBreakers: TieBreakers;
-  readonly promise: ReturnPromise;
+  readonly restartDeadline: RestartDeadline;
   readonly editedFile: EditedFile;
   /** The earlier versions of the definition. */
   readonly history: () => readonly { readonly text: string }[];
@@ -84,7 +84,7 @@ export class RealWorld implements World {
   /** These are set during startup. Until then, outputs for them are ignored. */
   executor: AgentExecutor | undefined;
   messenger: MessagingWorker | undefined;
-  server: ControlDoors | undefined;
+  server: ControlSockets | undefined;
   helpers: HelperPipe | undefined;
   watchdogDevice: WatchdogDevice | undefined;
   network: NetworkWatch | undefined;
@@ -243,7 +243,7 @@ export class RealWorld implements World {
   }
   exit(code: number, reason: string, guardMs?: Millis, isAwaited = false): void {
     if (guardMs !== undefined) {
-      if (isAwaited) this.#parts.promise.make(monotonic() + guardMs);
+      if (isAwaited) this.#parts.restartDeadline.save(monotonic() + guardMs);
       this.#parts.guardian.setGrace(guardMs);
       this.watchdogDevice?.expectRestart(guardMs);
     }

@@ -1,6 +1,6 @@
 import type { Logger } from "pino";
 import type { NodeMachine } from "../controller/node.ts";
-import { endInterim, Interim } from "../io/guardian/interim-heartbeats.ts";
+import { endInterim, InterimHeartbeats } from "../io/guardian/interim-heartbeats.ts";
 import { logNote } from "../io/log/log.ts";
 import { MessagingWorker } from "../io/transport/messaging-worker.ts";
 import { DAEMON_EXIT } from "./common/exit-codes.ts";
@@ -21,7 +21,7 @@ export function startMessaging(
   prepared: Preparation,
   { machine, driver, log, troubles }: MessagingUsers,
 ): MessagingWorker {
-  const interim = new Interim(options.runDir);
+  const interim = new InterimHeartbeats(options.runDir);
   return new MessagingWorker({
     config: machine.messagingConfig(),
     incarnation: prepared.incarnation,

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { maskDefinition } from "../../src/config/yaml/definition-secrets.ts";
 import { connectControl } from "../../src/io/control/control-client.ts";
-import { ControlDoors } from "../../src/io/control/control-sockets.ts";
+import { ControlSockets } from "../../src/io/control/control-sockets.ts";
 import type { ControlRequest } from "../../src/model/reports/control.ts";
 import { CONTROL_SOCKET, READ_SOCKET } from "../../src/wire/control-frame.ts";
 import { lacks, ROOT_USER } from "../support/prerequisites.ts";
@@ -15,7 +15,7 @@ import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 const [ADMINS, READERS] = ["daemon", "games"];
 
 let runDir: string;
-let doors: ControlDoors;
+let doors: ControlSockets;
 let missing: readonly string[];
 const asked: string[] = [];
 
@@ -24,7 +24,7 @@ beforeEach(async () => {
   chmodSync(runDir, 0o755);
   missing = [];
   asked.length = 0;
-  doors = await ControlDoors.open({
+  doors = await ControlSockets.open({
     runDir,
     mask: maskDefinition,
     onTrouble: () => undefined,

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { takeApart } from "../../src/io/log/log-lines.ts";
+import { parseLog } from "../../src/io/log/log-lines.ts";
 import { RecentLog, readLog } from "../../src/io/log/recent-log.ts";
 
 let runDir: string;
@@ -33,14 +33,14 @@ test("it takes a megabyte at most, and has the newest", async () => {
   const sizes = ["recent.log", "recent.log.1"].map((name) => statSync(join(runDir, name)).size);
   expect(Math.max(...sizes)).toBeLessThan(550_000);
   const kept = await readLog(runDir, AT + 250_000, AT + 400_000);
-  expect(takeApart(kept).messages.map(({ at }) => (at - AT) / 1_000)).toEqual(
+  expect(parseLog(kept).messages.map(({ at }) => (at - AT) / 1_000)).toEqual(
     Array.from({ length: 50 }, (_, index) => 250 + index),
   );
 });
 
 test("lines of a journal have times too", () => {
   const journal = "2026-11-21T11:00:05.123456+0100 host pacelined[7]: hello\n";
-  expect(takeApart(`no entries before\n${journal}`)).toEqual({
+  expect(parseLog(`no entries before\n${journal}`)).toEqual({
     preface: "no entries before\n",
     messages: [{ at: AT + 5_123, text: journal }],
   });

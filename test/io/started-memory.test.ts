@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { guardWords } from "../../src/io/guardian/guardian-lines.ts";
-import { StartedMemory } from "../../src/io/guardian/started-resources-file.ts";
+import { StartedResourcesFile } from "../../src/io/guardian/started-resources-file.ts";
 import { ActiveResources } from "../../src/lrm/active-resources.ts";
 import type { OperationRequest } from "../../src/model/agents/operation.ts";
 import { digestText } from "../../src/model/agents/parameter-digest.ts";
@@ -25,17 +25,17 @@ function started(resource: string, order: number, params: Record<string, string>
 
 describe("what was started is known to the next daemon", () => {
   test("all of it, in order, and nothing that was stopped", () => {
-    const memory = new StartedMemory(dir);
+    const memory = new StartedResourcesFile(dir);
     memory.own("a", []);
     writeFileSync(join(dir, "guardian.token"), "a\n");
     const all = [started("web", 1), started("db:0", 2), started("../odd name", 3)];
     for (const each of all) memory.remember(each.request.resource, each);
     memory.remember("web", undefined);
-    expect(new StartedMemory(dir).load()).toEqual(all.slice(1));
+    expect(new StartedResourcesFile(dir).load()).toEqual(all.slice(1));
   });
 
   test("passwords are for root alone", () => {
-    const memory = new StartedMemory(dir);
+    const memory = new StartedResourcesFile(dir);
     memory.remember("db", started("db", 1, { password: "secret" }));
     expect(statSync(join(dir, "started")).mode & 0o777).toBe(0o700);
     expect(statSync(join(dir, "started/db.json")).mode & 0o777).toBe(0o600);
@@ -43,7 +43,7 @@ describe("what was started is known to the next daemon", () => {
 
   test("a file that was cut off, or a write that never ended, says so and hides no other", () => {
     const said: string[] = [];
-    const memory = new StartedMemory(dir, (message) => said.push(message));
+    const memory = new StartedResourcesFile(dir, (message) => said.push(message));
     memory.remember("web", started("web", 1));
     writeFileSync(join(dir, "started/db.json"), '{"request":{"resource"');
     writeFileSync(join(dir, "started/vip.json.new"), "{");
@@ -54,7 +54,7 @@ describe("what was started is known to the next daemon", () => {
   test("a run directory that can't be written is told, and stops nothing", () => {
     const said: string[] = [];
     writeFileSync(join(dir, "file"), "");
-    new StartedMemory(join(dir, "file"), (message) => said.push(message)).remember(
+    new StartedResourcesFile(join(dir, "file"), (message) => said.push(message)).remember(
       "web",
       started("web", 1),
     );
@@ -100,7 +100,7 @@ describe("a release that kept no such memory ran last: its guardian's list has t
     const start = request("start", { agent, params });
     writeFileSync(join(dir, "guardian.list"), JSON.stringify(listOf([start])));
     writeFileSync(join(dir, "guardian.token"), "old\n");
-    const [found] = new StartedMemory(dir).load();
+    const [found] = new StartedResourcesFile(dir).load();
     expect(found?.request).toMatchObject({ resource: "web", agent, params });
     const text = digestText(new Map(Object.entries(params)));
     expect(found?.request.digest).toBe(createHash("md5").update(text).digest("hex"));
@@ -115,7 +115,7 @@ describe("a release that kept no such memory ran last: its guardian's list has t
     const list = listOf([...node.remembered.values()].map((each) => each.request));
     writeFileSync(join(dir, "guardian.list"), JSON.stringify(list));
     writeFileSync(join(dir, "guardian.token"), "old\n");
-    node.restart(new StartedMemory(dir).load());
+    node.restart(new StartedResourcesFile(dir).load());
     node.settle(resources);
     expect(new Set(node.calls)).toEqual(new Set(["monitor vip ip=10.0.0.100/24"]));
   });
@@ -126,12 +126,12 @@ describe("a release that kept no such memory ran last: its guardian's list has t
     const starts = ["a", "b", "c"].map((resource) => request("start", { resource, agent }));
     writeFileSync(join(dir, "guardian.list"), JSON.stringify(listOf(starts)));
     writeFileSync(join(dir, "guardian.token"), "old\n");
-    const found = new StartedMemory(dir).load();
+    const found = new StartedResourcesFile(dir).load();
     expect(found.map((each) => each.request.resource)).toEqual(["a", "b", "c"]);
   });
 
   test("a memory of before that release is out of date", () => {
-    const memory = new StartedMemory(dir);
+    const memory = new StartedResourcesFile(dir);
     memory.own("new", [started("web", 1)]);
     writeFileSync(join(dir, "guardian.list"), "[]");
     writeFileSync(join(dir, "guardian.token"), "old\n");

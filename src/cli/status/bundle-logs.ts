@@ -1,6 +1,6 @@
 import type { Millis, WallTime } from "../../core/units.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
-import { takeApart } from "../../io/log/log-lines.ts";
+import { parseLog } from "../../io/log/log-lines.ts";
 import { readLog } from "../../io/log/recent-log.ts";
 import { missingFeature } from "../../model/cluster/feature.ts";
 import type { TimelineEntry } from "../../model/reports/control.ts";
@@ -96,7 +96,7 @@ export async function clusterLog(
 
 /** Merges the logs by time, with their prefaces first. */
 function merged(texts: ReadonlyMap<string, string>): string {
-  const logs = [...texts].map(([node, text]) => ({ node, ...takeApart(text) }));
+  const logs = [...texts].map(([node, text]) => ({ node, ...parseLog(text) }));
   const prefaces = logs.flatMap(({ node, preface }) =>
     preface === "" ? [] : [`log of ${node}: ${preface.trimEnd()}\n`],
   );

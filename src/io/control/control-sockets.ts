@@ -45,7 +45,7 @@ const GRACE_MS: Millis = 60_000;
 /** A missing group may be created at any time. */
 const LOOK_AGAIN_MS: Millis = 5_000;
 
-export interface ControlDoorsOptions extends Pick<ControlServerOptions, "runDir" | "handler"> {
+export interface ControlSocketsOptions extends Pick<ControlServerOptions, "runDir" | "handler"> {
   /** Hides the secrets of a definition from the read group. */
   readonly mask: (text: string) => string;
   readonly onTrouble: (message: string) => void;
@@ -58,22 +58,22 @@ export interface ControlDoorsOptions extends Pick<ControlServerOptions, "runDir"
  * root and the admin group, and the other accepts read-only requests from the read group. Each has
  * its own connection limit.
  */
-export class ControlDoors {
+export class ControlSockets {
   readonly #all: ControlServer;
   readonly #reading: ControlServer;
-  readonly #options: ControlDoorsOptions;
+  readonly #options: ControlSocketsOptions;
   #access = "{}";
   #again: NodeJS.Timeout | undefined;
 
-  static async open(options: ControlDoorsOptions): Promise<ControlDoors> {
+  static async open(options: ControlSocketsOptions): Promise<ControlSockets> {
     const { runDir, onTrouble, handler } = options;
     const all = await startControlServer({ runDir, onTrouble, handler });
     const ask = (request: ControlRequest) => answerReader(request, options);
     const reading = { runDir, onTrouble, handler: ask, socket: READ_SOCKET };
-    return new ControlDoors(options, all, await startControlServer(reading));
+    return new ControlSockets(options, all, await startControlServer(reading));
   }
 
-  private constructor(options: ControlDoorsOptions, all: ControlServer, reading: ControlServer) {
+  private constructor(options: ControlSocketsOptions, all: ControlServer, reading: ControlServer) {
     this.#options = options;
     this.#all = all;
     this.#reading = reading;
@@ -136,7 +136,7 @@ export class ControlDoors {
 
 async function answerReader(
   request: ControlRequest,
-  { handler, mask }: ControlDoorsOptions,
+  { handler, mask }: ControlSocketsOptions,
 ): Promise<ControlReply> {
   const isReading =
     READING.has(request.method) || (request.method === "attribute" && request.action === "get");

@@ -23,7 +23,7 @@ const FILE = "interim";
  * Also, if a daemon was started under another node's name, the peers would treat its stand-in
  * heartbeats as a newer incarnation of that node.
  */
-export class Interim {
+export class InterimHeartbeats {
   readonly #runDir: string;
   #frames: InterimFrames | undefined;
   #isHeard = false;

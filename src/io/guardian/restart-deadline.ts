@@ -10,14 +10,14 @@ const AWAITED_MAX_MS = 60_000;
  * Tells the next daemon until when the peers will wait for a restart. The time is on the monotonic
  * clock, which both daemons share: the run directory does not survive a reboot.
  */
-export class ReturnPromise {
+export class RestartDeadline {
   readonly #path: string;
 
   constructor(runDir: string) {
     this.#path = join(runDir, "awaited-until");
   }
 
-  make(until: Instant): void {
+  save(until: Instant): void {
     try {
       replaceFile(this.#path, `${until}\n`);
     } catch {
@@ -26,7 +26,7 @@ export class ReturnPromise {
   }
 
   /** Reads and removes the deadline that the previous daemon saved. */
-  taken(now: Instant): { readonly awaitedUntil?: Instant } {
+  take(now: Instant): { readonly awaitedUntil?: Instant } {
     try {
       const until = Number(readFileSync(this.#path, "utf8"));
       rmSync(this.#path, { force: true });

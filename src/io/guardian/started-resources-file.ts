@@ -20,7 +20,7 @@ const OWNER = "started.by";
  * If the previous daemon was of a release without these files, its guardian's list is used, which
  * is sufficient to stop the resources.
  */
-export class StartedMemory {
+export class StartedResourcesFile {
   readonly #files: RunFiles;
   readonly #warn: (message: string) => void;
 

@@ -16,7 +16,7 @@ export function timeOfLine(text: string): WallTime | undefined {
 }
 
 /** Splits a log into its messages and the text before the first one. */
-export function takeApart(log: string): { preface: string; messages: LoggedMessage[] } {
+export function parseLog(log: string): { preface: string; messages: LoggedMessage[] } {
   const messages: { at: WallTime; text: string }[] = [];
   let preface = "";
   for (const line of log.split(/(?<=\n)/)) {
@@ -30,6 +30,6 @@ export function takeApart(log: string): { preface: string; messages: LoggedMessa
 }
 
 export function logBetween(log: string, from: WallTime, to: WallTime): string {
-  const { messages } = takeApart(log);
+  const { messages } = parseLog(log);
   return messages.flatMap(({ at, text }) => (at >= from && at <= to ? [text] : [])).join("");
 }
