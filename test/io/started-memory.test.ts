@@ -73,7 +73,7 @@ describe("a release that kept no such memory ran last: its guardian's list has t
   function listOf(requests: readonly OperationRequest[]): [string, string][] {
     const active = new ActiveResources();
     for (const each of requests) active.began(each);
-    const news = active.takeNews({ node: "node1", ocfRoot: join(dir, "ocf") });
+    const news = active.takeChanges({ node: "node1", ocfRoot: join(dir, "ocf") });
     const entries = news.flatMap((each) => (each.kind === "guard" ? each.entries : []));
     const paths = {
       agentDirs: [join(dir, "agents")],
