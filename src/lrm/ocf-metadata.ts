@@ -1,5 +1,5 @@
-import { DOMParser, type Element, type Node } from "@xmldom/xmldom";
-import { errorText } from "../core/error-text.ts";
+import { attribute, child, children, type XmlElement } from "../core/xml/xml-element.ts";
+import { readXml } from "../core/xml/xml-reader.ts";
 import type {
   AgentAction,
   AgentMetaData,
@@ -25,31 +25,21 @@ export function parseMetaData(text: string): MetaDataResult {
   const start = text.indexOf("<resource-agent");
   const end = text.lastIndexOf("</resource-agent>");
   if (start < 0 || end < start) return failure("no <resource-agent> element in the output");
-  const errors: string[] = [];
-  try {
-    const parser = new DOMParser({
-      onError: (level, message) => {
-        if (level !== "warning") errors.push(String(message).split("\n")[0]!);
-      },
-    });
-    const xml = text.slice(start, end + "</resource-agent>".length);
-    const root = parser.parseFromString(xml, "text/xml").documentElement;
-    if (errors.length > 0) return failure(errors[0]!);
-    if (root?.tagName !== "resource-agent") return failure("no <resource-agent> element");
-    return { ok: true, metaData: readAgent(root) };
-  } catch (error) {
-    return failure(errors[0] ?? errorText(error));
-  }
+  const xml = text.slice(start, end + "</resource-agent>".length);
+  const { root, error } = readXml(xml, { keepText: true, lenient: true });
+  if (root?.name !== "resource-agent")
+    return failure(error?.message ?? "no <resource-agent> element");
+  return { ok: true, metaData: readAgent(root) };
 }
 
 function failure(error: string): MetaDataResult {
   return { ok: false, error };
 }
 
-function readAgent(root: Element): AgentMetaData {
+function readAgent(root: XmlElement): AgentMetaData {
   return {
-    name: root.getAttribute("name") ?? "",
-    version: root.getAttribute("version") ?? descriptionOf(root, "version"),
+    name: attribute(root, "name") ?? "",
+    version: attribute(root, "version") ?? descriptionOf(root, "version"),
     longdesc: descriptionOf(root, "longdesc"),
     shortdesc: descriptionOf(root, "shortdesc"),
     parameters: itemsOf(root, "parameters", "parameter").map(readParameter),
@@ -57,27 +47,27 @@ function readAgent(root: Element): AgentMetaData {
   };
 }
 
-function readParameter(element: Element): AgentParameter {
-  const content = childrenOf(element, "content")[0];
-  const replaces = element.getAttribute("obsoletes");
-  const options = content === undefined ? [] : childrenOf(content, "option");
-  const choices = options.flatMap((each) => each.getAttribute("value") ?? []);
+function readParameter(element: XmlElement): AgentParameter {
+  const content = child(element, "content");
+  const replaces = attribute(element, "obsoletes");
+  const options = children(content, "option");
+  const choices = options.flatMap((each) => attribute(each, "value") ?? []);
   return {
-    name: element.getAttribute("name") ?? "",
+    name: attribute(element, "name") ?? "",
     required: isTrue(element, "required"),
-    unique: isTrue(element, "unique") || element.getAttribute("unique-group") !== null,
+    unique: isTrue(element, "unique") || attribute(element, "unique-group") !== undefined,
     reloadable: isTrue(element, "reloadable"),
-    ...(replaces === null ? {} : { replaces }),
-    type: content?.getAttribute("type") ?? "string",
+    ...(replaces === undefined ? {} : { replaces }),
+    type: (content && attribute(content, "type")) ?? "string",
     ...(choices.length === 0 ? {} : { choices }),
-    defaultValue: content?.getAttribute("default") ?? undefined,
+    defaultValue: content && attribute(content, "default"),
     longdesc: descriptionOf(element, "longdesc"),
     shortdesc: descriptionOf(element, "shortdesc"),
   };
 }
 
-function readAction(element: Element): AgentAction {
-  const value = (name: string) => element.getAttribute(name) ?? undefined;
+function readAction(element: XmlElement): AgentAction {
+  const value = (name: string) => attribute(element, name);
   return {
     name: value("name") ?? "",
     timeout: value("timeout"),
@@ -87,27 +77,17 @@ function readAction(element: Element): AgentAction {
   };
 }
 
-function isTrue(element: Element, name: string): boolean {
-  return ["1", "true", "yes"].includes(element.getAttribute(name) ?? "");
+function isTrue(element: XmlElement, name: string): boolean {
+  return ["1", "true", "yes"].includes(attribute(element, name) ?? "");
 }
 
-function itemsOf(root: Element, list: string, item: string): Element[] {
-  const parent = childrenOf(root, list)[0];
-  if (parent === undefined) return [];
-  const named = childrenOf(parent, item).filter((each) => each.getAttribute("name"));
+function itemsOf(root: XmlElement, list: string, item: string): XmlElement[] {
+  const named = children(child(root, list), item).filter((each) => attribute(each, "name"));
   return named.slice(0, ITEMS_MAX);
 }
 
-function childrenOf(element: Element, name: string): Element[] {
-  const found: Element[] = [];
-  for (let node: Node | null = element.firstChild; node !== null; node = node.nextSibling) {
-    if (node.nodeName === name) found.push(node as Element);
-  }
-  return found;
-}
-
 /** A description without the line breaks that only fit the source. */
-function descriptionOf(element: Element, name: string): string {
-  const text = childrenOf(element, name)[0]?.textContent ?? "";
+function descriptionOf(element: XmlElement, name: string): string {
+  const text = child(element, name)?.text ?? "";
   return text.trim().slice(0, DESCRIPTION_MAX);
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
+import { SourceText } from "../../src/config/yaml/source-text.ts";
 import { attribute, children } from "../../src/core/xml/xml-element.ts";
 import { readXml } from "../../src/core/xml/xml-reader.ts";
-import { LineIndex } from "../../src/interop/xml/line-index.ts";
 
 describe("readXml", () => {
   test("reads elements and attributes, passing over everything else", () => {
@@ -60,7 +60,7 @@ describe("readXml", () => {
   });
 
   test("positions count from one", () => {
-    const lines = new LineIndex("ab\ncd\nef");
+    const lines = new SourceText("ab\ncd\nef");
     expect(lines.positionAt(0)).toEqual({ line: 1, column: 1 });
     expect(lines.positionAt(2)).toEqual({ line: 1, column: 3 });
     expect(lines.positionAt(4)).toEqual({ line: 2, column: 2 });

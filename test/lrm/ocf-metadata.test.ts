@@ -75,3 +75,15 @@ test("thousands of parameters are cut off", () => {
   const result = parseMetaData(GOOD.replace("<parameters>", `<parameters>${many}`));
   expect(result.ok && result.metaData.parameters.length).toBe(1000);
 });
+
+test.each([
+  ["Serves &amp; runs.", "Serves & runs."],
+  ["Serves &amp; runs.", "Serves <![CDATA[&]]> <b>ru</b><!-- x -->n&#115;."],
+  ['default="80"/>', "default=80/>"],
+  ['default="80"/>', 'default=80"/>'],
+  ['default="80"/>', 'default="80" / >'],
+  ['unique="1" required="1"', 'unique="1"required="1" deprecated'],
+])("hand-written meta-data may spell %s as %s", (usual, written) => {
+  expect(GOOD).toContain(usual);
+  expect(parseMetaData(GOOD.replace(usual, written))).toEqual(parseMetaData(GOOD));
+});

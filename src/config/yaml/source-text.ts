@@ -23,11 +23,10 @@ export class SourceText {
   /** Where a span is; its length ends with its first line, and is 1 at least. */
   locate(span: Span): NonNullable<Diagnostic["at"]> {
     const start = Math.max(0, Math.min(span.start, this.text.length));
-    const line = this.#lineOf(start);
-    const lineStart = this.#lineStarts[line]!;
-    const lineEnd = lineStart + this.line(line + 1).length;
+    const { line, column } = this.positionAt(start);
+    const lineEnd = this.#lineStarts[line - 1]! + this.line(line).length;
     const length = Math.max(1, Math.min(span.end, lineEnd) - start);
-    const at = { line: line + 1, column: start - lineStart + 1, length };
+    const at = { line, column, length };
     return this.file === undefined ? at : { file: this.file, ...at };
   }
 
@@ -39,8 +38,8 @@ export class SourceText {
     return this.text.slice(start, next - 1).replace(/\r$/, "");
   }
 
-  /** Index of the last line that starts at or before the offset. */
-  #lineOf(offset: number): number {
+  /** Returns the line and column of an offset, both counted from 1. */
+  positionAt(offset: number): { line: number; column: number } {
     let low = 0;
     let high = this.#lineStarts.length - 1;
     while (low < high) {
@@ -48,6 +47,6 @@ export class SourceText {
       if (this.#lineStarts[middle]! <= offset) low = middle;
       else high = middle - 1;
     }
-    return low;
+    return { line: low + 1, column: offset - this.#lineStarts[low]! + 1 };
   }
 }

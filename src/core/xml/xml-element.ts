@@ -8,6 +8,8 @@ export interface XmlElement {
   readonly children: readonly XmlElement[];
   /** Where its tag begins, in characters from the start of the text. */
   readonly offset: number;
+  /** The text content, including that of descendants. Present only with the option `keepText`. */
+  readonly text?: string;
 }
 
 /** The value of an attribute, or undefined where it is absent. */

@@ -11,6 +11,16 @@ export interface XmlResult {
   readonly error?: XmlError;
 }
 
+export interface XmlOptions {
+  /** Fills in the `text` of elements. A CIB keeps everything in attributes. */
+  readonly keepText?: boolean;
+  /**
+   * Accepts the usual errors of hand-written XML: a bare `&`, and attributes without quotes,
+   * without a value, or without a space between them.
+   */
+  readonly lenient?: boolean;
+}
+
 export interface XmlError {
   readonly message: string;
   readonly offset: number;
@@ -23,9 +33,9 @@ const DEPTH_MAX = 200;
 const ATTRIBUTES_MAX = 500;
 
 /** Reads a document. It never throws: a malformed one gives `error`, and no root. */
-export function readXml(text: string): XmlResult {
+export function readXml(text: string, options: XmlOptions = {}): XmlResult {
   try {
-    return { root: new XmlReader(text).document() };
+    return { root: new XmlReader(text, options).document() };
   } catch (error) {
     if (error instanceof XmlProblem) return { error: error.detail };
     throw error;
@@ -43,6 +53,7 @@ class XmlProblem extends Error {
 
 interface OpenElement extends XmlElement {
   readonly children: XmlElement[];
+  text?: string;
 }
 
 const ENTITIES: Readonly<Record<string, string>> = {
@@ -53,13 +64,18 @@ const ENTITIES: Readonly<Record<string, string>> = {
   apos: "'",
 };
 
+/** A value that lacks both quotes, or only the opening one. */
+const UNQUOTED_VALUE = /^([^\s<>"']+?)(?:["']|(?=\s|\/?>))/;
+
 class XmlReader {
   readonly #text: string;
+  readonly #options: XmlOptions;
   #at: number;
   /** Names recur by the thousand: one string for each. */
   readonly #names = new Map<string, string>();
 
-  constructor(text: string) {
+  constructor(text: string, options: XmlOptions) {
+    this.#options = options;
     this.#text = text;
     this.#at = text.charCodeAt(0) === 0xfeff ? 1 : 0;
   }
@@ -98,15 +114,29 @@ class XmlReader {
       const end = at < 0 ? this.#text.length : at;
       if (open.length === 0) this.#requireBlank(this.#at, end, hasRoot);
       if (at < 0) return false;
+      if (this.#options.keepText) {
+        appendText(open, this.#decode(this.#characters(this.#at, at), this.#at));
+      }
       this.#at = at;
       const next = this.#text.charCodeAt(at + 1);
       if (next === 63 /* ? */) this.#skip("?>", "processing instruction");
       else if (next !== 33 /* ! */) return true;
       else if (this.#text.startsWith("<!--", at)) this.#skip("-->", "comment");
-      else if (this.#text.startsWith("<![CDATA[", at)) this.#skip("]]>", "CDATA section");
+      else if (this.#text.startsWith("<![CDATA[", at)) this.#cdata(open);
       else if (this.#text.startsWith("<!DOCTYPE", at)) this.#skipDoctype();
       else this.#fail("unknown markup after <!", at);
     }
+  }
+
+  #cdata(open: readonly OpenElement[]): void {
+    const start = this.#at + "<![CDATA[".length;
+    this.#skip("]]>", "CDATA section");
+    if (this.#options.keepText) appendText(open, this.#characters(start, this.#at - "]]>".length));
+  }
+
+  /** Returns character data with normalized line ends (XML 1.0, section 2.11). */
+  #characters(start: number, end: number): string {
+    return this.#text.slice(start, end).replace(/\r\n?/g, "\n");
   }
 
   #requireBlank(start: number, end: number, hasRoot: boolean): void {
@@ -156,6 +186,7 @@ class XmlReader {
         "close the inner element first",
       );
     }
+    if (last.text !== undefined) appendText(open, last.text);
   }
 
   #openTag(): { element: OpenElement; closed: boolean } {
@@ -169,51 +200,72 @@ class XmlReader {
         this.#at++;
         return { element: { name, attributes, children: [], offset }, closed: false };
       }
-      if (code === 47 /* / */ && this.#text.charCodeAt(this.#at + 1) === 62) {
-        this.#at += 2;
+      if (code === 47 /* / */ && this.#endsEmptyTag()) {
         return { element: { name, attributes, children: [], offset }, closed: true };
       }
       if (Number.isNaN(code)) this.#fail(`tag <${name} is never closed`, offset);
-      if (!spaced) this.#fail(`unexpected character in tag <${name}>`, this.#at);
+      if (!spaced && !this.#options.lenient)
+        this.#fail(`unexpected character in tag <${name}>`, this.#at);
       this.#attribute(name, attributes);
     }
+  }
+
+  /** Consumes `/>`, starting at the slash; returns false if no `>` follows. */
+  #endsEmptyTag(): boolean {
+    let end = this.#at + 1;
+    while (this.#options.lenient && isSpace(this.#text.charCodeAt(end))) end++;
+    if (this.#text[end] !== ">") return false;
+    this.#at = end + 1;
+    return true;
   }
 
   #attribute(element: string, attributes: string[]): void {
     const start = this.#at;
     const name = this.#name();
-    this.#space();
-    if (this.#text.charCodeAt(this.#at) !== 61 /* = */) {
-      this.#fail(`attribute ${name} of <${element}> has no value`, start, `write ${name}="…"`);
-    }
-    this.#at++;
-    this.#space();
-    const quote = this.#text[this.#at];
-    if (quote !== '"' && quote !== "'") {
-      this.#fail(`the value of ${name} is not in quotes`, this.#at, `write ${name}="…"`);
-    }
-    const begin = this.#at + 1;
-    const end = this.#text.indexOf(quote, begin);
-    if (end < 0) this.#fail(`the value of ${name} is never closed`, begin, `expected ${quote}`);
     if (attributes.length >= 2 * ATTRIBUTES_MAX) {
       this.#fail(`<${element}> has more than ${ATTRIBUTES_MAX} attributes`, start);
     }
     for (let i = 0; i < attributes.length; i += 2) {
       if (attributes[i] === name) this.#fail(`attribute ${name} is given twice`, start);
     }
-    attributes.push(name, this.#value(begin, end));
-    this.#at = end + 1;
+    this.#space();
+    if (this.#text.charCodeAt(this.#at) === 61 /* = */) {
+      this.#at++;
+      this.#space();
+      attributes.push(name, this.#value(name));
+    } else if (this.#options.lenient) attributes.push(name, name);
+    else this.#fail(`attribute ${name} of <${element}> has no value`, start, `write ${name}="…"`);
   }
 
-  #value(begin: number, end: number): string {
+  #value(name: string): string {
+    const quote = this.#text[this.#at];
+    if (quote !== '"' && quote !== "'") return this.#unquotedValue(name);
+    const begin = this.#at + 1;
+    const end = this.#text.indexOf(quote, begin);
+    if (end < 0) this.#fail(`the value of ${name} is never closed`, begin, `expected ${quote}`);
     const raw = this.#text.slice(begin, end);
     const less = raw.indexOf("<");
     if (less >= 0) {
-      this.#fail("< within a value", begin + less, "a missing closing quote? else write &lt;");
+      this.#fail("< within a value", begin + less, "add the missing closing quote, or write &lt;");
     }
-    const normal = /[\t\n\r]/.test(raw) ? raw.replace(/\r\n|[\t\n\r]/g, " ") : raw;
-    if (!normal.includes("&")) return normal;
-    return raw.replace(/\r\n|[\t\n\r]/g, " ").replace(/&([^;&\s]*);?/g, (found, entity, at) => {
+    this.#at = end + 1;
+    return this.#decode(/[\t\n\r]/.test(raw) ? raw.replace(/\r\n|[\t\n\r]/g, " ") : raw, begin);
+  }
+
+  #unquotedValue(name: string): string {
+    const begin = this.#at;
+    const found = this.#options.lenient ? UNQUOTED_VALUE.exec(this.#text.slice(begin)) : null;
+    if (found === null)
+      this.#fail(`the value of ${name} is not in quotes`, begin, `write ${name}="…"`);
+    this.#at += found[0].length;
+    return this.#decode(found[1]!, begin);
+  }
+
+  /** Replaces character references and XML's predefined entities. */
+  #decode(raw: string, begin: number): string {
+    if (!raw.includes("&")) return raw;
+    const reference = this.#options.lenient ? /&(#?\w+);?/g : /&([^;&\s]*);?/g;
+    return raw.replace(reference, (found, entity, at) => {
       const text = found.endsWith(";") ? entityText(entity) : undefined;
       if (text === undefined) {
         this.#fail(`unknown entity ${found}`, begin + Number(at), "write & as &amp;");
@@ -242,6 +294,11 @@ class XmlReader {
   #fail(message: string, offset: number, hint?: string): never {
     throw new XmlProblem(hint === undefined ? { message, offset } : { message, offset, hint });
   }
+}
+
+function appendText(open: readonly OpenElement[], text: string): void {
+  const element = open.at(-1);
+  if (element !== undefined) element.text = (element.text ?? "") + text;
 }
 
 function isSpace(code: number): boolean {

@@ -1,5 +1,5 @@
+import { SourceText } from "../../config/yaml/source-text.ts";
 import type { XmlElement } from "../../core/xml/xml-element.ts";
-import { LineIndex } from "../xml/line-index.ts";
 
 /** A CIB that was made of another text, and what of that text has no place in it. */
 export interface ForeignCib {
@@ -31,10 +31,10 @@ export type Fields = Readonly<Record<string, string | undefined>>;
 export class CibBuilder {
   readonly #sections = new Map<SectionName, XmlElement[]>();
   readonly #notes: { readonly offset: number; readonly text: string }[] = [];
-  readonly #lines: LineIndex;
+  readonly #lines: SourceText;
 
   constructor(text: string) {
-    this.#lines = new LineIndex(text);
+    this.#lines = new SourceText(text);
   }
 
   add(section: SectionName, ...elements: readonly XmlElement[]): void {

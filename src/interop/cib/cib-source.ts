@@ -1,6 +1,6 @@
+import { SourceText } from "../../config/yaml/source-text.ts";
 import { attribute, descendants, type XmlElement } from "../../core/xml/xml-element.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
-import { LineIndex } from "../xml/line-index.ts";
 
 /**
  * The text of a CIB while it is being read: collects diagnostics with their positions and resolves
@@ -8,13 +8,13 @@ import { LineIndex } from "../xml/line-index.ts";
  */
 export class CibSource {
   readonly #found: { readonly offset: number; readonly diagnostic: Diagnostic }[] = [];
-  readonly #lines: LineIndex;
+  readonly #lines: SourceText;
   #root: XmlElement | undefined;
   #byId: Map<string, XmlElement> | undefined;
   #lineById: Map<string, number> | undefined;
 
   constructor(text: string) {
-    this.#lines = new LineIndex(text);
+    this.#lines = new SourceText(text);
   }
 
   /** What was found so far, in the order of the text. */
