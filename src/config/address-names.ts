@@ -14,7 +14,7 @@ export function keepAddressNames(text: string, inForce: string): string {
   for (const { address, resource } of after?.services ?? []) {
     const old = before?.services?.find((each) => each.address === address)?.resource ?? resource;
     if (old === resource) continue;
-    const meta = staysPut(after!, resource) ? ", meta: { resource-stickiness: 1 }" : "";
+    const meta = hasStickiness(after!, resource) ? ", meta: { resource-stickiness: 1 }" : "";
     renamed.set(resource, { old, entry: `${opening(old)}${address}" }${meta} }` });
   }
   let kept = text;
@@ -32,7 +32,7 @@ function opening(name: string): string {
   return `"${name}": { agent: vip, params: { ip: "`;
 }
 
-function staysPut({ policy }: Definition, id: string): boolean {
+function hasStickiness({ policy }: Definition, id: string): boolean {
   return policy.resources.some((each) => each.id === id && each.meta.length > 0);
 }
 

@@ -6,8 +6,8 @@ import type {
 } from "../model/definition/policy-definition.ts";
 import { serviceAttribute } from "../model/definition/service-definition.ts";
 import { unsupportedParts } from "../model/definition/unsupported.ts";
-import { checkAddressNumber } from "./checks/address-count-checks.ts";
-import { checkAttributes, checkChecks } from "./checks/attribute-checks.ts";
+import { checkAddressCount } from "./checks/address-count-checks.ts";
+import { checkAttributes, checkUnusedChecks } from "./checks/attribute-checks.ts";
 import { checkInheritedAddresses } from "./checks/inherited-addresses.ts";
 import { findRestartingClones } from "./checks/interleave-checks.ts";
 import { checkNodes, checkTransport } from "./checks/node-checks.ts";
@@ -19,7 +19,8 @@ import { watchdogWaitIn } from "./checks/watchdog-checks.ts";
 import { notifySettings } from "./resources/notify-setting.ts";
 import { checkPreferences, preferenceConstraints } from "./resources/preferred-nodes.ts";
 import { checkRequirements, requirementConstraints } from "./resources/required-checks.ts";
-import { type ResourceSource, readResource } from "./resources/resource-entry.ts";
+import { readResource } from "./resources/resource-entry.ts";
+import type { ResourceSource } from "./resources/resource-source.ts";
 import { buildResourceTree } from "./resources/resource-tree.ts";
 import { readAccess } from "./sections/access-section.ts";
 import { readAlerts } from "./sections/alerts-section.ts";
@@ -34,7 +35,7 @@ import { readMonitoring } from "./sections/monitoring-section.ts";
 import { type NodeSource, readNodes } from "./sections/nodes-section.ts";
 import { readQuorum } from "./sections/quorum-section.ts";
 import { readTags } from "./sections/tags-section.ts";
-import { stayingPut } from "./services/service-addresses.ts";
+import { withDefaultStickiness } from "./services/service-addresses.ts";
 import { readServices } from "./services/services-section.ts";
 import type { LoadContext } from "./values/load-context.ts";
 import { MapFields } from "./values/map-fields.ts";
@@ -158,7 +159,7 @@ function readSections(context: LoadContext, fields: MapFields) {
     templates,
     resources: [
       ...resources,
-      ...services.resources.map((each) => stayingPut(each, defaults.resourceDefaults)),
+      ...services.resources.map((each) => withDefaultStickiness(each, defaults.resourceDefaults)),
     ],
     services,
     tags: readTags(context, fields.entry("tags")),
@@ -186,7 +187,7 @@ function checkSections(
   checkTransport(context, nodes, messaging.settings, messaging.groupFamily);
   checkResources(context, sections.resources, nodes);
   checkInheritedAddresses(context, sections);
-  checkAddressNumber(context, sections.resources);
+  checkAddressCount(context, sections.resources);
   checkNames(context, sections.resources, sections.templates, sections.tags);
   // By the keys as written: what could not be read has been complained of already.
   checkReferences(context, {
@@ -206,7 +207,7 @@ function checkSections(
     ...sections.checks,
     ...attributes.map((attribute) => ({ attribute })),
   ]);
-  checkChecks(context, fields.entry("checks"), sections.checks, sections.constraints);
+  checkUnusedChecks(context, fields.entry("checks"), sections.checks, sections.constraints);
   const { resourceDefaults } = sections.defaults;
   const { constraints } = sections;
   for (const { first, then } of findRestartingClones(resources, constraints, resourceDefaults)) {

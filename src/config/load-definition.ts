@@ -7,7 +7,7 @@ import type { AgentUse } from "./values/load-context.ts";
 import { DefinitionReport } from "./yaml/definition-report.ts";
 import { definitionSecrets } from "./yaml/definition-secrets.ts";
 import { type ForeignFile, foreignFile } from "./yaml/foreign-files.ts";
-import { findStrangeCharacters, nameStrangeCharacters } from "./yaml/lookalike-characters.ts";
+import { findLookalikes, reportLookalikes } from "./yaml/lookalike-characters.ts";
 import { blameCharacters } from "./yaml/parser-error-causes.ts";
 import { SourceText } from "./yaml/source-text.ts";
 import { checkText } from "./yaml/text-checks.ts";
@@ -62,7 +62,7 @@ function load(text: string, options: LoadOptions, inForce: boolean): Loaded {
   const report = new DefinitionReport(source, inForce || simulation);
   const isText = checkText(text, report);
   const tree = isText ? readYamlTree(text, report) : undefined;
-  const strange = isText ? findStrangeCharacters(text, tree) : [];
+  const strange = isText ? findLookalikes(text, tree) : [];
   if (tree === undefined && !report.hasErrors) {
     report.error("EMPTY", undefined, "the definition is empty", FIRST_LINES);
   }
@@ -88,7 +88,7 @@ function load(text: string, options: LoadOptions, inForce: boolean): Loaded {
   const found = report.diagnostics();
   const isUnread = tree === undefined && strange.length > 0;
   const blame = isUnread ? blameCharacters(source, found, strange) : undefined;
-  const diagnostics = nameStrangeCharacters(found, strange, source, report.inForce, blame);
+  const diagnostics = reportLookalikes(found, strange, source, report.inForce, blame);
   const hasMistakes = report.hasMistakes || strange.some(({ grade }) => grade === "wrong");
   const hide = (all: readonly Diagnostic[]) =>
     isText ? all.map((each) => withoutSecrets(each, text)) : all;

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { OWN_PARAMS } from "../../src/config/resources/builtin-agent-params.ts";
+import { BUILTIN_PARAMS } from "../../src/config/resources/builtin-agent-params.ts";
 import { closest, editDistance } from "../../src/core/suggestion.ts";
 import { formatDuration, parseDuration, plainDuration } from "../../src/core/written-duration.ts";
 import { parseMetaData } from "../../src/lrm/ocf-metadata.ts";
@@ -134,11 +134,11 @@ describe("suggestions", () => {
 });
 
 describe("parameters of our own agents", () => {
-  test.each(Object.keys(OWN_PARAMS))("%s: as in its meta-data", (agent) => {
+  test.each(Object.keys(BUILTIN_PARAMS))("%s: as in its meta-data", (agent) => {
     const path = join(import.meta.dirname, "../../agents", agent);
     const read = parseMetaData(spawnSync(path, ["meta-data"], { encoding: "utf8" }).stdout);
     const listed = read.ok ? read.metaData.parameters : [];
     const contents = listed.map(({ name, type, choices }) => [name, { type, choices }]);
-    expect(OWN_PARAMS[agent]).toEqual(Object.fromEntries(contents));
+    expect(BUILTIN_PARAMS[agent]).toEqual(Object.fromEntries(contents));
   });
 });

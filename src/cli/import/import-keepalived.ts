@@ -3,7 +3,8 @@ import { basename, dirname, isAbsolute, join, relative, resolve } from "node:pat
 import { loadDefinition } from "../../config/load-definition.ts";
 import { writePlain } from "../../config/write/plain-writer.ts";
 import { clusterOf } from "../../interop/keepalived/keepalived-cluster.ts";
-import { type KeepalivedHost, readHost } from "../../interop/keepalived/keepalived-host.ts";
+import { readHost } from "../../interop/keepalived/keepalived-host.ts";
+import type { KeepalivedHost } from "../../interop/keepalived/keepalived-model.ts";
 import { KeepalivedRemarks } from "../../interop/keepalived/keepalived-remarks.ts";
 import {
   type KeepalivedSource,

@@ -1,12 +1,12 @@
 import { listedAddresses } from "../../model/definition/vip-addresses.ts";
-import type { ResourceSource } from "../resources/resource-entry.ts";
+import type { ResourceSource } from "../resources/resource-source.ts";
 import type { LoadContext } from "../values/load-context.ts";
 
 /** From so many on, a resource for each address costs more than a second when a node fails. */
 const MANY = 50;
 
 /** Warns of many addresses that could be one resource, and so move together. */
-export function checkAddressNumber(context: LoadContext, sources: readonly ResourceSource[]): void {
+export function checkAddressCount(context: LoadContext, sources: readonly ResourceSource[]): void {
   const groupOf = new Map<string, string>();
   for (const each of sources) {
     if (each.kind !== "group") continue;

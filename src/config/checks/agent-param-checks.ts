@@ -10,7 +10,7 @@ import { booleanHint, choiceHint } from "../values/value-hints.ts";
 import { quote } from "../values/value-readers.ts";
 import { DefinitionReport } from "../yaml/definition-report.ts";
 import type { SourceText } from "../yaml/source-text.ts";
-import { isDescribed, meantChoice } from "./described-choices.ts";
+import { isDescribed, suggestChoice } from "./described-choices.ts";
 
 /** Every agent of resource-agents takes these, and none lists them (ocf-shellfuncs, "tracing"). */
 const UNLISTED = ["trace_ra", "trace_dir"];
@@ -62,9 +62,9 @@ function checkGiven({ use, label, isFencing, metaData, report }: Checked): strin
     const known = metaData.parameters.find((each) => each.name === name);
     if (known !== undefined) {
       const what = `${written} of ${use.id}`;
-      const isTold = !isFencing && checkTruth(report, what, known, param);
-      if (!isTold) checkValue(report, what, known, param, isFencing);
-      checkRest(
+      const isReported = !isFencing && checkBoolean(report, what, known, param);
+      if (!isReported) checkValue(report, what, known, param, isFencing);
+      checkMissingComma(
         report,
         what,
         param,
@@ -91,7 +91,7 @@ function checkGiven({ use, label, isFencing, metaData, report }: Checked): strin
 /** The spellings of true that agents know by ocf_is_true (ocf-shellfuncs); all others are false. */
 const TRUE = /^(yes|true|1|YES|TRUE|True|ja|on|ON)$/;
 
-function checkTruth(
+function checkBoolean(
   report: DefinitionReport,
   what: string,
   { type, defaultValue = "" }: AgentParameter,
@@ -116,7 +116,7 @@ function checkValue(
   if (wantedOf(known, known.defaultValue ?? "") !== undefined) return;
   const wanted = isDescribed(known, text) ? undefined : wantedOf(known, text);
   const isWord = known.type === "string" && !isFencing && parseBoolean(text) === undefined;
-  const meant = isWord ? meantChoice(known, text) : undefined;
+  const meant = isWord ? suggestChoice(known, text) : undefined;
   if (meant !== undefined) {
     const message = `${what} is ${quote(text)}, which the agent does not list among its values`;
     report.warning("BAD_PARAM", span, message, `did you mean ${meant}?`);
@@ -152,7 +152,7 @@ function wantedByFencing(known: AgentParameter, text: string): string | undefine
 }
 
 /** `{ configfile: /etc/x port=80 }`: without a comma, the second is a part of the first. */
-function checkRest(
+function checkMissingComma(
   report: DefinitionReport,
   what: string,
   { text, span }: WrittenParam,

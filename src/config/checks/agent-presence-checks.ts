@@ -34,18 +34,18 @@ export function checkPresence(
     else if (!host.isInstalled(use.agent)) missing.set(name, { agent: use.agent, uses: [use] });
   }
   for (const [name, { agent, uses: users }] of missing) {
-    const near = agent.class === "ocf" ? meantAgent(agent, host.names()) : undefined;
+    const near = agent.class === "ocf" ? suggestAgent(agent, host.names()) : undefined;
     if (near === undefined && !host.isNode) continue;
     const label = agent.class === "stonith" ? agent.type : name;
     const message = `${label} is not installed on this host (${users.map(({ id }) => id).join(", ")})`;
-    const hint = near === undefined ? whereFrom(agent) : `did you mean ${near}?`;
+    const hint = near === undefined ? installHint(agent) : `did you mean ${near}?`;
     report.warning("AGENT_MISSING", users[0]!.span, message, hint);
   }
   return report.diagnostics();
 }
 
 /** The same agent of another provider, or one with almost that name. */
-function meantAgent({ provider, type }: AgentName, names: readonly string[]): string | undefined {
+function suggestAgent({ provider, type }: AgentName, names: readonly string[]): string | undefined {
   const elsewhere = names.find((name) => name.endsWith(`:${type}`));
   if (elsewhere !== undefined) return elsewhere;
   const prefix = `ocf:${provider}:`;
@@ -54,7 +54,7 @@ function meantAgent({ provider, type }: AgentName, names: readonly string[]): st
   return near === undefined ? undefined : prefix + near;
 }
 
-function whereFrom({ class: agentClass, provider }: AgentName): string {
+function installHint({ class: agentClass, provider }: AgentName): string {
   const where = "on every node that may run it";
   if (agentClass === "stonith") return `install the package fence-agents on every node`;
   if (provider === "heartbeat") return `install the package resource-agents ${where}`;

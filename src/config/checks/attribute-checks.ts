@@ -10,7 +10,11 @@ import type { YamlEntry } from "../yaml/yaml-tree.ts";
  * Agents that keep a node attribute, with the parameter that names it and the name it has otherwise.
  * Others set attributes as well, and so do people: only what looks like a slip is spoken of.
  */
-const KEEPERS: Readonly<Record<string, string>> = { ping: "pingd", pingd: "pingd", SysInfo: "" };
+const ATTRIBUTE_AGENTS: Readonly<Record<string, string>> = {
+  ping: "pingd",
+  pingd: "pingd",
+  SysInfo: "",
+};
 
 /** Every node has these. */
 const BUILT_IN = ["#uname", "#id", "#kind", "#is_dc", "#cluster-name", "#site-name"];
@@ -26,7 +30,7 @@ export function checkAttributes(
     ...nodes.flatMap(({ policy }) => policy.attributes.flatMap(({ values }) => [...values.keys()])),
     ...checks.map(({ attribute }) => attribute),
     ...context.agentUses.flatMap(({ agent, params }) => {
-      const name = params.get("name")?.text ?? KEEPERS[agent?.type ?? ""] ?? "";
+      const name = params.get("name")?.text ?? ATTRIBUTE_AGENTS[agent?.type ?? ""] ?? "";
       return name === "" ? [] : [name];
     }),
   ]);
@@ -44,7 +48,7 @@ export function checkAttributes(
 }
 
 /** A check whose attribute nothing asks for moves nothing: most likely its rule was forgotten. */
-export function checkChecks(
+export function checkUnusedChecks(
   context: LoadContext,
   entry: YamlEntry | undefined,
   checks: readonly CheckSettings[],

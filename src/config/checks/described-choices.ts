@@ -15,7 +15,7 @@ export function isDescribed({ longdesc }: AgentParameter, text: string): boolean
  * What was meant by a word that the description has in another case, or almost: scripts compare letter
  * by letter, and take the rest for something else.
  */
-export function meantChoice(
+export function suggestChoice(
   { longdesc, defaultValue = "" }: AgentParameter,
   text: string,
 ): string | undefined {

@@ -7,7 +7,7 @@ import {
   fenceLoopLimits,
 } from "../../model/definition/fence-loop.ts";
 import { plainValue } from "../../model/definition/plain-value.ts";
-import type { SafetyFacts, SafetyFinding } from "./safety-choices.ts";
+import type { SafetyFacts, SafetyFinding } from "./safety-facts.ts";
 
 /** Hardly a machine is switched off, looked at, booted and lost again in less. */
 const ROUND_MS: Millis = 30_000;

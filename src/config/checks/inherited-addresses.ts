@@ -1,11 +1,7 @@
 import { isLinkLocal, listedAddresses } from "../../model/definition/vip-addresses.ts";
 import { canonicalIp, parseIpWithPrefix } from "../../model/network/ip-literal.ts";
-import {
-  InheritedParams,
-  type ParamValue,
-  type PrimitiveSource,
-} from "../resources/inherited-params.ts";
-import type { ResourceSource } from "../resources/resource-entry.ts";
+import { InheritedParams, type ParamValue } from "../resources/inherited-params.ts";
+import type { PrimitiveSource, ResourceSource } from "../resources/resource-source.ts";
 import type { NodeSource } from "../sections/nodes-section.ts";
 import { ADDRESS_AGENTS } from "../services/service-addresses.ts";
 import type { ServicesSource } from "../services/services-section.ts";
@@ -26,7 +22,7 @@ interface Holder {
   /** The interface of a link-local address, where it is known. */
   readonly link: string | undefined;
   /** The resource was made for a service. */
-  readonly isMade: boolean;
+  readonly isImplicit: boolean;
 }
 
 interface Claim extends Holder {
@@ -50,7 +46,7 @@ export function checkInheritedAddresses(context: LoadContext, sections: AddressS
   };
   for (const { name, addresses } of sections.nodes) {
     for (const { zone, ...ip } of addresses.map((each) => each.ip)) {
-      hold(canonicalIp(ip), { label: `node ${name}`, link: zone, isMade: false });
+      hold(canonicalIp(ip), { label: `node ${name}`, link: zone, isImplicit: false });
     }
   }
   const params = new InheritedParams(sections.resources, sections.templates);
@@ -81,10 +77,10 @@ function claimsOf(
 ): Claim[] {
   if (!ADDRESS_AGENTS.includes(params.agentOf(source)?.type ?? "")) return [];
   const nic = params.valuesOf(source, "nic")[0]?.text || undefined;
-  const isMade = service !== undefined;
+  const isImplicit = service !== undefined;
   const claims = new Map<string, Claim>();
   for (const param of params.valuesOf(source, "ip")) {
-    const label = `resource ${nameOf(source, param)}${isMade ? `, which is made for service ${service}` : ""}`;
+    const label = `resource ${nameOf(source, param)}${isImplicit ? `, which is made for service ${service}` : ""}`;
     for (const written of listedAddresses(param.text)) {
       const parsed = parseIpWithPrefix(written);
       if (parsed === undefined) continue;
@@ -92,7 +88,7 @@ function claimsOf(
       const address = canonicalIp(ip);
       const link = isLinkLocal(written) ? (nic ?? zone) : undefined;
       if (claims.has(address)) continue;
-      claims.set(address, { label, link, isMade, source, address, written, param });
+      claims.set(address, { label, link, isImplicit, source, address, written, param });
     }
   }
   return [...claims.values()];
@@ -113,7 +109,7 @@ function nameOf({ id }: PrimitiveSource, { from }: ParamValue): string {
 function warn(context: LoadContext, { source, written, param }: Claim, other: Holder): void {
   const { id, span } = source;
   const message = `the address ${written} of ${nameOf(source, param)} is also that of ${other.label}`;
-  const hint = other.isMade
+  const hint = other.isImplicit
     ? `write it in ${id} itself, so that the service uses ${id}: params: { ip: ${JSON.stringify(param.text)} }`
     : `give ${id} an address that is not in use: params: { ip: … }`;
   context.report.warning("DUPLICATE_ADDRESS", span, message, hint);

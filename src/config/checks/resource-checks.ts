@@ -9,13 +9,13 @@ import {
   parsePrefix,
   roleInNetwork,
 } from "../../model/network/ip-literal.ts";
-import { checkOwnParams } from "../resources/builtin-agent-params.ts";
-import type { ResourceSource } from "../resources/resource-entry.ts";
+import { checkBuiltinParams } from "../resources/builtin-agent-params.ts";
+import type { PrimitiveSource, ResourceSource } from "../resources/resource-source.ts";
 import type { NodeSource } from "../sections/nodes-section.ts";
-import { agentInsteadOf } from "../values/fencing-options.ts";
+import { replacementAgent } from "../values/fencing-options.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { quote, type Word } from "../values/value-readers.ts";
-import { checkWays } from "./route-checks.ts";
+import { checkRoutes } from "./route-checks.ts";
 
 /** Checks what our own agents are given, and what can't be meant. */
 export function checkResources(
@@ -30,10 +30,10 @@ export function checkResources(
   for (const source of sources) {
     if (source.kind !== "primitive") continue;
     const { agent, template } = source.primitive;
-    checkOwnParams(context, source);
+    checkBuiltinParams(context, source);
     checkTexts(context, source);
     if (agent?.class === "stonith" && !context.simulation) {
-      const hint = `fencing: { devices: { ${source.id}: { agent: ${agentInsteadOf(agent.type)}, targets: […], params: … } } }`;
+      const hint = `fencing: { devices: { ${source.id}: { agent: ${replacementAgent(agent.type)}, targets: […], params: … } } }`;
       const message = `resource ${source.id} is a fence device of Pacemaker: nothing is fenced with it here`;
       context.report.warning("STONITH_RESOURCE", source.span, message, hint);
     }
@@ -47,7 +47,7 @@ export function checkResources(
     }
     if (agent?.provider === "paceline" && agent.type === "vip" && template === undefined) {
       checkVip(context, source, owners);
-      checkWays(context, source);
+      checkRoutes(context, source);
     }
   }
 }
@@ -56,10 +56,7 @@ export function checkResources(
 const UNFILLED = /\{\{-?\s*[a-z_][\w.]*\s*(?:\|[^{}]*)?-?\}\}|\{%.+?%\}/i;
 
 /** Agents take each letter as it stands, so what was left there by mistake is part of a path or a name. */
-function checkTexts(
-  context: LoadContext,
-  { id, params }: ResourceSource & { kind: "primitive" },
-): void {
+function checkTexts(context: LoadContext, { id, params }: PrimitiveSource): void {
   for (const [name, { text, span }] of params) {
     const unfilled = UNFILLED.exec(text)?.[0];
     if (unfilled !== undefined) {
@@ -72,7 +69,7 @@ function checkTexts(
   }
 }
 
-function checkService(context: LoadContext, source: ResourceSource & { kind: "primitive" }): void {
+function checkService(context: LoadContext, source: PrimitiveSource): void {
   const { params, span, id } = source;
   if (params.has("unit") || params.has("command")) return;
   const hint = "params: { unit: nginx }, or params: { command: … }";
@@ -82,7 +79,7 @@ function checkService(context: LoadContext, source: ResourceSource & { kind: "pr
 
 function checkVip(
   context: LoadContext,
-  source: ResourceSource & { kind: "primitive" },
+  source: PrimitiveSource,
   owners: Map<string, string>,
 ): void {
   const word = source.params.get("ip");
@@ -100,7 +97,7 @@ function checkVip(
 
 function checkAddress(
   context: LoadContext,
-  source: ResourceSource & { kind: "primitive" },
+  source: PrimitiveSource,
   word: Word,
   owners: Map<string, string>,
 ): void {
@@ -127,7 +124,7 @@ function checkAddress(
 /** The agent goes by the length that stands with the address. */
 function checkNetmask(
   context: LoadContext,
-  { id, params }: ResourceSource & { kind: "primitive" },
+  { id, params }: PrimitiveSource,
   { text, span }: Word,
   { ip, prefix }: { readonly ip: IpLiteral; readonly prefix?: number },
 ): void {

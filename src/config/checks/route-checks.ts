@@ -1,13 +1,10 @@
 import { isBrokenAddress } from "../../model/definition/vip-addresses.ts";
-import type { ResourceSource } from "../resources/resource-entry.ts";
+import type { PrimitiveSource } from "../resources/resource-source.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { quote } from "../values/value-readers.ts";
 
 /** Finds the mistakes that would fail each start: bad characters and addresses in `routes` or `rules`. */
-export function checkWays(
-  context: LoadContext,
-  { id, params }: ResourceSource & { kind: "primitive" },
-): void {
+export function checkRoutes(context: LoadContext, { id, params }: PrimitiveSource): void {
   for (const name of ["routes", "rules"]) {
     const param = params.get(name);
     const character = /[^\w:./%@+ ;\t\n-]/u.exec(param?.text ?? "")?.[0];

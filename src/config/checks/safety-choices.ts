@@ -1,4 +1,3 @@
-import type { Millis } from "../../core/units.ts";
 import type {
   FencingSettings,
   NoQuorumPolicy,
@@ -10,36 +9,13 @@ import type {
   PrimitiveDefinition,
   ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
-import type { AttributeSet } from "../../model/definition/rule.ts";
+import { primitivesIn } from "../../model/definition/policy-definition.ts";
 import type { NodeSource } from "../sections/nodes-section.ts";
-import type { QuorumSource } from "../sections/quorum-section.ts";
 import type { Span } from "../yaml/source-text.ts";
 import { fencingLoopFindings } from "./fencing-loop-checks.ts";
 import { promotableIds } from "./resource-checks.ts";
+import type { SafetyFacts, SafetyFinding } from "./safety-facts.ts";
 import { watchdogFindings, watchdogWaitIn } from "./watchdog-checks.ts";
-
-/** What the definition says that bears on a split, and where it says it. */
-export interface SafetyFacts {
-  readonly nodes: readonly NodeSource[];
-  readonly nodesSpan: Span;
-  readonly quorum: QuorumSource;
-  readonly fencing: FencingSettings;
-  readonly advertIntervalMs: Millis;
-  readonly properties: readonly AttributeSet[];
-  readonly propertySpans: ReadonlyMap<string, Span>;
-  readonly resources: readonly ResourceDefinition[];
-  readonly templates: readonly PrimitiveDefinition[];
-  /** A Pacemaker cluster is asked about: its fence devices are resources. */
-  readonly simulation: boolean;
-}
-
-export interface SafetyFinding {
-  readonly severity: "error" | "warning";
-  readonly code: string;
-  readonly span: Span | undefined;
-  readonly message: string;
-  readonly hint: string;
-}
 
 export interface SafetyDecision {
   readonly choices: SafetyChoices;
@@ -83,19 +59,21 @@ export function decideSafety(facts: SafetyFacts): SafetyDecision {
     fencingEnabled,
     fencingEnabledIsDefault: given.fencing === undefined,
     // Clones too: of a promotable one two may not be promoted.
-    harmlessTwice: primitivesOf(facts.resources).every((each) => isHarmlessTwice(each, facts)),
+    harmlessTwice: facts.resources
+      .flatMap(primitivesIn)
+      .every((each) => isHarmlessTwice(each, facts)),
   };
   const quorum = decideTwoNode(facts, fencingEnabled);
   const pings = pingFindings(facts, choices);
   // What would be said of fencing has been said with these.
-  const isSaid = openSplit || pings.length > 0;
+  const isReported = openSplit || pings.length > 0;
   const findings = [
     ...(openSplit ? splitFindings(facts) : []),
     ...ignoreFindings(facts, given.noQuorum, fencingEnabled),
     ...pings,
     ...evenSplitFindings(facts, choices),
     ...watchdogFindings(facts, fencingEnabled),
-    ...fencingFindings(facts, choices, hasDevices, isSaid),
+    ...fencingFindings(facts, choices, hasDevices, isReported),
     ...fencingLoopFindings(facts),
   ];
   return { choices, quorum, findings };
@@ -167,7 +145,9 @@ function decideTwoNode(facts: SafetyFacts, fencingEnabled: boolean): QuorumSetti
 
 function splitFindings(facts: SafetyFacts): SafetyFinding[] {
   const names = voters(facts).map((node) => node.name);
-  const harmed = primitivesOf(facts.resources).filter((each) => !isHarmlessTwice(each, facts));
+  const harmed = facts.resources
+    .flatMap(primitivesIn)
+    .filter((each) => !isHarmlessTwice(each, facts));
   const first = harmed[0];
   if (first === undefined) {
     return [
@@ -233,7 +213,9 @@ function ignoreFindings(
   fencingEnabled: boolean,
 ): SafetyFinding[] {
   if (noQuorum !== "ignore" || fencingEnabled || voters(facts).length < 2) return [];
-  const harmed = primitivesOf(facts.resources).filter((each) => !isHarmlessTwice(each, facts));
+  const harmed = facts.resources
+    .flatMap(primitivesIn)
+    .filter((each) => !isHarmlessTwice(each, facts));
   // Addresses on both sides are what Keepalived does, and who writes this down wants it.
   if (harmed.length === 0) return [];
   return [
@@ -251,12 +233,12 @@ function fencingFindings(
   facts: SafetyFacts,
   choices: SafetyChoices,
   hasDevices: boolean,
-  isSaid: boolean,
+  isReported: boolean,
 ): SafetyFinding[] {
   const span = facts.propertySpans.get("fencing-enabled");
   if (choices.fencingEnabled) return enabledFindings(facts, hasDevices, span);
   // There was a warning that both sides of a split continue, or somebody wants it so.
-  if (isSaid || choices.noQuorumPolicy === "ignore" || workers(facts).length < 2) return [];
+  if (isReported || choices.noQuorumPolicy === "ignore" || workers(facts).length < 2) return [];
   // Two nodes of which either stops without the other: nothing starts a second time.
   if (isSplitOpen(facts, false)) return [];
   const exclusive = exclusivePrimitives(facts.resources);
@@ -340,17 +322,7 @@ function isHarmlessTwice(primitive: PrimitiveDefinition, facts: SafetyFacts): bo
 }
 
 function hasStonithResource(resources: readonly ResourceDefinition[]): boolean {
-  return primitivesOf(resources).some((each) => each.agent?.class === "stonith");
-}
-
-/** All primitives but fence devices, which are met in the CIBs of others. */
-function primitivesOf(resources: readonly ResourceDefinition[]): PrimitiveDefinition[] {
-  return resources.flatMap((resource) => {
-    if (resource.kind === "primitive") return [resource];
-    if (resource.kind === "group") return resource.members;
-    const child = resource.child;
-    return child === undefined ? [] : primitivesOf([child]);
-  });
+  return resources.flatMap(primitivesIn).some((each) => each.agent?.class === "stonith");
 }
 
 /**
@@ -362,5 +334,5 @@ function exclusivePrimitives(resources: readonly ResourceDefinition[]): Primitiv
   const single = resources.filter(({ id, kind }) => {
     return kind === "primitive" || kind === "group" || (kind === "clone" && promotable.has(id));
   });
-  return primitivesOf(single).filter((each) => each.agent?.class !== "stonith");
+  return single.flatMap(primitivesIn).filter((each) => each.agent?.class !== "stonith");
 }

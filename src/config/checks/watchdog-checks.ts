@@ -3,7 +3,7 @@ import { parseDuration } from "../../core/written-duration.ts";
 import { leastWatchdogWait } from "../../model/cluster/watchdog-times.ts";
 import { plainValue } from "../../model/definition/plain-value.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
-import type { SafetyFacts, SafetyFinding } from "./safety-choices.ts";
+import type { SafetyFacts, SafetyFinding } from "./safety-facts.ts";
 
 const NAME = "fencing-watchdog-timeout";
 
@@ -33,7 +33,7 @@ export function watchdogFindings(facts: SafetyFacts, fencingEnabled: boolean): S
     const message = `too short to be certain that a node is down (advert-interval: ${facts.advertIntervalMs}ms)`;
     return found("error", "WATCHDOG_TIMEOUT", message, `at least ${least}ms`);
   }
-  if (voteOfTwo(facts)) {
+  if (hasTwoVotersOnly(facts)) {
     const message = "of two nodes that lose each other, both would reset themselves";
     const hint = "a third node with role: witness, quorum: { arbiter: ADDRESS } or a shared disk";
     return found("error", "WATCHDOG_TWO_NODES", message, hint);
@@ -48,7 +48,7 @@ export function watchdogFindings(facts: SafetyFacts, fencingEnabled: boolean): S
   return [];
 }
 
-function voteOfTwo(facts: SafetyFacts): boolean {
+function hasTwoVotersOnly(facts: SafetyFacts): boolean {
   const { autoTieBreaker, disk, arbiter } = facts.quorum.settings;
   if (autoTieBreaker || disk !== undefined || arbiter !== undefined) return false;
   return facts.nodes.filter((node) => (node.settings?.votes ?? 0) > 0).length === 2;

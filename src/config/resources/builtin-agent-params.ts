@@ -6,7 +6,7 @@ import { parsePrefix } from "../../model/network/ip-literal.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { booleanHint, choiceHint } from "../values/value-hints.ts";
 import { quote } from "../values/value-readers.ts";
-import type { ResourceSource } from "./resource-entry.ts";
+import type { PrimitiveSource } from "./resource-source.ts";
 
 const TEXT: ParameterContent = { type: "string" };
 const NUMBER: ParameterContent = { type: "integer" };
@@ -16,33 +16,34 @@ const SIGNALS = "TERM INT HUP QUIT USR1 USR2 WINCH ABRT ALRM PIPE CONT STOP TSTP
 const TRYOUT = { state: TEXT, delay: TEXT, fail: TEXT, hang: TEXT, log: TEXT };
 
 /** Parameters of the agents that come with paceline, as their meta-data lists them. */
-export const OWN_PARAMS: Readonly<Record<string, Readonly<Record<string, ParameterContent>>>> = {
-  vip: {
-    ip: TEXT,
-    nic: TEXT,
-    cidr_netmask: TEXT,
-    label: TEXT,
-    duplicate_check: { type: "select", choices: ["after", "before", "off"] },
-    announce_count: NUMBER,
-    announce_interval: TEXT,
-    link_check: { type: "boolean" },
-    routes: TEXT,
-    rules: TEXT,
-  },
-  service: {
-    unit: TEXT,
-    command: TEXT,
-    check: TEXT,
-    pidfile: TEXT,
-    user: TEXT,
-    directory: TEXT,
-    log: TEXT,
-    stop_signal: TEXT,
-    stop_wait: NUMBER,
-  },
-  stateful: { ...TRYOUT, score_unpromoted: NUMBER, score_promoted: NUMBER },
-  dummy: { ...TRYOUT, fake: TEXT, password: TEXT },
-};
+export const BUILTIN_PARAMS: Readonly<Record<string, Readonly<Record<string, ParameterContent>>>> =
+  {
+    vip: {
+      ip: TEXT,
+      nic: TEXT,
+      cidr_netmask: TEXT,
+      label: TEXT,
+      duplicate_check: { type: "select", choices: ["after", "before", "off"] },
+      announce_count: NUMBER,
+      announce_interval: TEXT,
+      link_check: { type: "boolean" },
+      routes: TEXT,
+      rules: TEXT,
+    },
+    service: {
+      unit: TEXT,
+      command: TEXT,
+      check: TEXT,
+      pidfile: TEXT,
+      user: TEXT,
+      directory: TEXT,
+      log: TEXT,
+      stop_signal: TEXT,
+      stop_wait: NUMBER,
+    },
+    stateful: { ...TRYOUT, score_unpromoted: NUMBER, score_promoted: NUMBER },
+    dummy: { ...TRYOUT, fake: TEXT, password: TEXT },
+  };
 
 /** What stands between the items of such a parameter, where the agent takes several: in YAML it may be a list. */
 export const LISTED_PARAMS: Readonly<Record<string, string>> = {
@@ -52,12 +53,12 @@ export const LISTED_PARAMS: Readonly<Record<string, string>> = {
 };
 
 /** An agent may be newer than this table, so that an unknown parameter is only doubtful. */
-export function checkOwnParams(
+export function checkBuiltinParams(
   context: LoadContext,
-  { id, params, primitive: { agent } }: ResourceSource & { kind: "primitive" },
+  { id, params, primitive: { agent } }: PrimitiveSource,
 ): void {
-  if (agent?.provider !== "paceline" || !Object.hasOwn(OWN_PARAMS, agent.type)) return;
-  const known = OWN_PARAMS[agent.type]!;
+  if (agent?.provider !== "paceline" || !Object.hasOwn(BUILTIN_PARAMS, agent.type)) return;
+  const known = BUILTIN_PARAMS[agent.type]!;
   for (const [name, { text, span, keySpan }] of params) {
     if (!Object.hasOwn(known, name)) {
       const message = `the agent ${agent.type} has no parameter ${quote(name)} (${id})`;

@@ -1,8 +1,6 @@
 import type { AgentName } from "../../model/definition/policy-definition.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
-import type { ResourceSource } from "./resource-entry.ts";
-
-export type PrimitiveSource = ResourceSource & { readonly kind: "primitive" };
+import type { PrimitiveSource, ResourceSource } from "./resource-source.ts";
 
 export interface ParamValue {
   readonly text: string;

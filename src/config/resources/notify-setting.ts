@@ -1,7 +1,6 @@
 import type { Millis } from "../../core/units.ts";
 import {
   NOTIFY_STATES,
-  type NotifyCommands,
   type NotifySettings,
   type NotifyState,
 } from "../../model/definition/notify-settings.ts";
@@ -10,18 +9,8 @@ import { addScores, INFINITY_SCORE } from "../../model/definition/score.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { MapFields } from "../values/map-fields.ts";
 import { readText } from "../values/value-readers.ts";
-import type { Span } from "../yaml/source-text.ts";
-import type { ResourceSource } from "./resource-entry.ts";
-
-/**
- * `notify: /etc/keepalived/notify.sh`, or a script for each state: `notify: { master: …, backup: …, any: … }`. The
- * arguments are keepalived's, so that its scripts run as they are.
- */
-export interface WrittenNotify {
-  readonly span: Span;
-  readonly commands: NotifyCommands;
-  readonly timeoutMs: Millis;
-}
+import type { WrittenNotify } from "./resource-source.ts";
+import { cloneParents, type ResourceSource } from "./resource-source.ts";
 
 const EXAMPLE = "notify: /etc/keepalived/notify.sh, or notify: { master: …, backup: …, fault: … }";
 
@@ -68,13 +57,7 @@ export function notifySettings(
   sources: readonly ResourceSource[],
   constraints: readonly Constraint[],
 ): NotifySettings[] {
-  const cloned = new Map(
-    sources.flatMap((each) =>
-      (each.kind === "clone" || each.kind === "bundle") && each.child !== undefined
-        ? [[each.child.text, each] as const]
-        : [],
-    ),
-  );
+  const cloned = cloneParents(sources);
   return sources.flatMap((source) => {
     const { id, notify } = source;
     if (notify === undefined) return [];

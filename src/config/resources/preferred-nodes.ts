@@ -10,7 +10,7 @@ import type { NodeSource } from "../sections/nodes-section.ts";
 import { freeId, type LoadContext } from "../values/load-context.ts";
 import type { MapFields } from "../values/map-fields.ts";
 import { quote, readItems, type Word } from "../values/value-readers.ts";
-import type { ResourceSource } from "./resource-entry.ts";
+import type { ResourceSource } from "./resource-source.ts";
 
 /**
  * `prefer: [node1, node2]`: location constraints in their plainest form.

@@ -4,20 +4,10 @@ import type { AttributeExpression, Rule } from "../../model/definition/rule.ts";
 import { formatScore, INFINITY_SCORE, type Score } from "../../model/definition/score.ts";
 import { freeId, type LoadContext } from "../values/load-context.ts";
 import type { MapFields } from "../values/map-fields.ts";
-import { readItems, readScore, readWords, type Word } from "../values/value-readers.ts";
+import { readItems, readScore, readWords } from "../values/value-readers.ts";
 import type { YamlEntry } from "../yaml/yaml-tree.ts";
-import type { ResourceSource } from "./resource-entry.ts";
-
-/**
- * `requires: haproxy`: a rule that asks for the result of a check, in its plainest form.
- *
- * Without a weight the resource runs only where the check passes. With one (`{ haproxy: 20 }`) a node where it
- * passes counts so much more than one where it fails, so the resource stays if it fails everywhere.
- */
-export interface RequiredCheck extends Word {
-  /** INFINITY: the resource runs nowhere else. */
-  readonly weight: Score;
-}
+import type { RequiredCheck } from "./resource-source.ts";
+import { cloneParents, type ResourceSource } from "./resource-source.ts";
 
 const EXAMPLE = "requires: haproxy, or with a weight: requires: { haproxy: 20 }";
 
@@ -120,13 +110,7 @@ export function checkRequirements(
   sources: readonly ResourceSource[],
   checks: readonly CheckSettings[],
 ): void {
-  const owners = new Map(
-    sources.flatMap((each) =>
-      (each.kind === "clone" || each.kind === "bundle") && each.child !== undefined
-        ? [[each.child.text, each] as const]
-        : [],
-    ),
-  );
+  const owners = cloneParents(sources);
   for (const { id, requires = [] } of sources) {
     const owner = owners.get(id);
     for (const { text: name, span } of requires) {

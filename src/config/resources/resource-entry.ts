@@ -1,59 +1,24 @@
-import type {
-  BundleDefinition,
-  CloneDefinition,
-  GroupDefinition,
-  PrimitiveDefinition,
-} from "../../model/definition/policy-definition.ts";
+import type { PrimitiveDefinition } from "../../model/definition/policy-definition.ts";
 import { readAgentName } from "../values/agent-name-reader.ts";
 import { type AttributeBlock, readAttributeSets } from "../values/attribute-sets.ts";
 import type { LoadContext, WrittenParam } from "../values/load-context.ts";
 import { MapFields } from "../values/map-fields.ts";
 import { CLONE_META, RESOURCE_META } from "../values/resource-options.ts";
 import { UTILIZATION_EXAMPLE, UTILIZATION_HINT } from "../values/value-hints.ts";
-import { quote, readMap, type Word } from "../values/value-readers.ts";
-import type { Span } from "../yaml/source-text.ts";
+import { quote, readMap } from "../values/value-readers.ts";
 import type { YamlEntry } from "../yaml/yaml-tree.ts";
 import { LISTED_PARAMS } from "./builtin-agent-params.ts";
 import { readBundleParts } from "./bundle-block.ts";
 import { withFailback } from "./failback-setting.ts";
-import { readNotify, type WrittenNotify } from "./notify-setting.ts";
+import { readNotify } from "./notify-setting.ts";
 import { readOperations } from "./operations-block.ts";
 import { readPreferred } from "./preferred-nodes.ts";
-import { type RequiredCheck, readRequired } from "./required-checks.ts";
+import { readRequired } from "./required-checks.ts";
+import type { ResourceSource } from "./resource-source.ts";
 
 const KINDS = ["agent", "template", "group", "clone", "bundle"] as const;
 /** Instances are `NAME:0`, and CIBs know these ids as XML names. */
 const RESOURCE_ID = /^(?!__proto__$)[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$/;
-
-/** A resource as the file has it: members and children are still names. */
-export type ResourceSource = {
-  readonly id: string;
-  readonly span: Span;
-  /** Nodes in order of preference. */
-  readonly prefer?: readonly Word[];
-  /** Checks that have to pass where it runs. */
-  readonly requires?: readonly RequiredCheck[];
-  readonly notify?: WrittenNotify;
-} & (
-  | {
-      readonly kind: "primitive";
-      readonly primitive: PrimitiveDefinition;
-      /** It has `operations`, which may be empty. */
-      readonly operationsGiven: boolean;
-      readonly params: ReadonlyMap<string, WrittenParam>;
-    }
-  | {
-      readonly kind: "group";
-      readonly group: Omit<GroupDefinition, "members">;
-      readonly members: readonly Word[];
-    }
-  | { readonly kind: "clone"; readonly clone: Omit<CloneDefinition, "child">; readonly child: Word }
-  | {
-      readonly kind: "bundle";
-      readonly bundle: Omit<BundleDefinition, "child">;
-      readonly child?: Word;
-    }
-);
 
 /** Reads one entry of `resources` or (with `template`) of `templates`. */
 export function readResource(

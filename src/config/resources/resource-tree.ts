@@ -10,7 +10,7 @@ import type { LoadContext } from "../values/load-context.ts";
 import { listHint } from "../values/value-hints.ts";
 import type { Word } from "../values/value-readers.ts";
 import { withDefaultMonitors } from "./default-monitors.ts";
-import type { ResourceSource } from "./resource-entry.ts";
+import type { PrimitiveSource, ResourceSource } from "./resource-source.ts";
 
 /**
  * Puts members into their groups and children into their clones and bundles; what is part of
@@ -135,10 +135,7 @@ class TreeAssembly {
     return { ...source.group, members: [...new Set(members)] };
   }
 
-  #primitive(
-    source: ResourceSource & { kind: "primitive" },
-    promotable: boolean,
-  ): PrimitiveDefinition {
+  #primitive(source: PrimitiveSource, promotable: boolean): PrimitiveDefinition {
     const template = this.#templates.get(source.primitive.template ?? "");
     const fromTemplate = template?.kind === "primitive" ? template : undefined;
     if (source.operationsGiven || fromTemplate?.operationsGiven) return source.primitive;

@@ -44,7 +44,7 @@ export function readLocation(
   const discovery = fields.choice("discovery", ["always", "never", "exclusive"]);
   const expires = readExpiry(context, fields);
   fields.finish();
-  checkSubject(context, fields, [target?.resource, pattern, sets]);
+  checkSubject(context, fields);
   checkPlace(context, fields, rules.length > 0);
   const base = { kind: "location" as const, id, rules };
   const plain = rules.length === 0 ? { role, score } : {};
@@ -137,7 +137,7 @@ function scored(context: LoadContext, rule: Rule | undefined, item: YamlValue): 
   return undefined;
 }
 
-function checkSubject(context: LoadContext, fields: MapFields, subjects: readonly unknown[]): void {
+function checkSubject(context: LoadContext, fields: MapFields): void {
   const given = ["resource", "pattern", "sets"].filter((key) => fields.has(key));
   if (given.length === 1) return;
   if (given.length === 0) {
@@ -146,7 +146,7 @@ function checkSubject(context: LoadContext, fields: MapFields, subjects: readonl
   }
   const message = `${fields.label} has ${given.join(" and ")}: only one of them is allowed`;
   const hint = "write a constraint for each";
-  if (subjects.length > 0) context.report.error("AMBIGUOUS", fields.span, message, hint);
+  context.report.error("AMBIGUOUS", fields.span, message, hint);
 }
 
 function checkPlace(context: LoadContext, fields: MapFields, hasRules: boolean): void {

@@ -19,10 +19,10 @@ const EXAMPLE = "check: { http: /health, interval: 2s }";
 /** Defaults: a check every 2 s that may take as long; 3 failures in a row count, 2 successes undo them. */
 const DEFAULTS = { intervalMs: 2_000, timeoutMs: 2_000, rise: 2, fall: 3 };
 
-type Pace = Pick<ServerCheck, "intervalMs" | "retryMs" | "timeoutMs" | "rise" | "fall" | "port">;
+type Timing = Pick<ServerCheck, "intervalMs" | "retryMs" | "timeoutMs" | "rise" | "fall" | "port">;
 type Question = ServerCheck extends infer Check
   ? Check extends ServerCheck
-    ? Omit<Check, keyof Pace>
+    ? Omit<Check, keyof Timing>
     : never
   : never;
 
@@ -64,7 +64,7 @@ export function readServerCheck(
     return undefined;
   }
   const kind = word ?? kinds[0] ?? "tcp";
-  const pace = readPace(context, fields);
+  const pace = readTiming(context, fields);
   const question = readQuestion(context, fields, kind);
   fields.finish((key) => PLACES[key]);
   return question && { ...pace, ...question };
@@ -89,7 +89,7 @@ const PLACES: Readonly<Record<string, string>> = {
   script: "write the program after command: check: { command: /path/of/a/program }",
 };
 
-function readPace(context: LoadContext, fields: MapFields): Pace {
+function readTiming(context: LoadContext, fields: MapFields): Timing {
   const intervalMs = fields.duration("interval", { min: 100 }) ?? DEFAULTS.intervalMs;
   const timeoutMs = fields.duration("timeout", { min: 10 });
   const port = fields.integer("port", { min: 1, max: 65_535 });

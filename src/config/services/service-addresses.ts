@@ -1,7 +1,8 @@
 import type { AttributeSet } from "../../model/definition/rule.ts";
 import { listedAddresses } from "../../model/definition/vip-addresses.ts";
 import { formatIp, parseIpWithPrefix } from "../../model/network/ip-literal.ts";
-import { type ResourceSource, readResource } from "../resources/resource-entry.ts";
+import { readResource } from "../resources/resource-entry.ts";
+import type { ResourceSource } from "../resources/resource-source.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { quote } from "../values/value-readers.ts";
 import type { Span } from "../yaml/source-text.ts";
@@ -59,14 +60,14 @@ export class ServiceAddresses {
  * Nobody has said of an address that was made for a service where it is to be. So it does not move only to spread
  * resources evenly, which would cost its connections, unless the defaults say how much staying counts.
  */
-export function stayingPut(
+export function withDefaultStickiness(
   source: ResourceSource,
   defaults: readonly AttributeSet[],
 ): ResourceSource {
-  const isSaid = defaults.some(
+  const hasDefault = defaults.some(
     ({ values }) => values.has("resource-stickiness") || values.has("failback"),
   );
-  if (isSaid || source.kind !== "primitive") return source;
+  if (hasDefault || source.kind !== "primitive") return source;
   const values = new Map([["resource-stickiness", "1"]]);
   const meta = [...source.primitive.meta, { id: `${source.id}-stays`, score: 0, values }];
   return { ...source, primitive: { ...source.primitive, meta } };

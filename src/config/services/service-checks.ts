@@ -1,7 +1,15 @@
 import { formatDuration } from "../../core/written-duration.ts";
+import type { ServiceSettings } from "../../model/definition/service-definition.ts";
 import { quorumStrength } from "../../model/definition/service-definition.ts";
 import type { LoadContext } from "../values/load-context.ts";
-import type { ServiceSource } from "./services-section.ts";
+import type { Span } from "../yaml/source-text.ts";
+
+/** A service with the places that complaints about it point to. */
+export interface ServiceSource extends ServiceSettings {
+  readonly span: Span;
+  readonly listenSpan: Span;
+  readonly serverSpans: ReadonlyMap<string, Span>;
+}
 
 /** Reports what can't work, or not as it seems to be meant, in services that could be read. */
 export function checkServices(

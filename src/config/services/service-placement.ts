@@ -5,7 +5,7 @@ import {
   type ServiceSettings,
   serviceAttribute,
 } from "../../model/definition/service-definition.ts";
-import type { ResourceSource } from "../resources/resource-entry.ts";
+import type { ResourceSource } from "../resources/resource-source.ts";
 
 /*
  * Every node tells how many servers of a service it reaches, or their weight. The address goes to one that reaches enough of
@@ -24,17 +24,15 @@ const SUM_MAX: Score = 900_000;
 
 /** What the servers that a node reaches mean for the place of each address. */
 export function placementsOf(
-  services: readonly ServiceSource[],
+  services: readonly ServiceSettings[],
   resources: readonly ResourceSource[],
 ): LocationConstraint[] {
   const part = Math.min(1, SUM_MAX / (services.length * (ENOUGH + ANY)));
   return services.flatMap((each) => placementOf(each, resources, part));
 }
 
-type ServiceSource = ServiceSettings & { readonly span: unknown };
-
 function placementOf(
-  { name, resource, quorum, quorumWeight, belowQuorum, span: _ }: ServiceSource,
+  { name, resource, quorum, quorumWeight, belowQuorum }: ServiceSettings,
   resources: readonly ResourceSource[],
   part: number,
 ): LocationConstraint[] {

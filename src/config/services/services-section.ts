@@ -5,7 +5,7 @@ import type {
   ServiceSettings,
 } from "../../model/definition/service-definition.ts";
 import type { ForwardedService } from "../../model/network/forwarding.ts";
-import type { ResourceSource } from "../resources/resource-entry.ts";
+import type { ResourceSource } from "../resources/resource-source.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { MapFields } from "../values/map-fields.ts";
 import { quote, readMap, type Word } from "../values/value-readers.ts";
@@ -14,6 +14,7 @@ import type { YamlEntry, YamlValue } from "../yaml/yaml-tree.ts";
 import { readServerAddress, type ServerAddress } from "./server-address.ts";
 import { defaultCheck, readServerCheck } from "./server-check.ts";
 import { ServiceAddresses } from "./service-addresses.ts";
+import type { ServiceSource } from "./service-checks.ts";
 import { checkServices } from "./service-checks.ts";
 import { placementsOf } from "./service-placement.ts";
 
@@ -34,13 +35,6 @@ export interface ServicesSource {
   /** Addresses that no resource puts up yet. */
   readonly resources: readonly ResourceSource[];
   readonly constraints: readonly LocationConstraint[];
-}
-
-/** A service with the places that complaints about it point to. */
-export interface ServiceSource extends ServiceSettings {
-  readonly span: Span;
-  readonly listenSpan: Span;
-  readonly serverSpans: ReadonlyMap<string, Span>;
 }
 
 /** Reads `services`. The address of each is that of a resource, or gets one: `NAME-ip`. */

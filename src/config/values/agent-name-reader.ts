@@ -4,7 +4,7 @@ import type { LoadContext } from "./load-context.ts";
 import { quote, type Word } from "./value-readers.ts";
 
 /** The agents that come with paceline and may be written without class and provider. */
-export const OWN_AGENTS: readonly string[] = ["vip", "service", "dummy", "stateful"];
+export const BUILTIN_AGENTS: readonly string[] = ["vip", "service", "dummy", "stateful"];
 
 const CLASSES = ["ocf", "systemd", "lsb", "service", "heartbeat", "exec", "stonith"] as const;
 /** Known to Pacemaker, of no use to us, and met in CIBs. */
@@ -23,7 +23,7 @@ export function readAgentName(context: LoadContext, word: Word): AgentName | und
     return refuse(context, word, `${quote(word.text)} has an empty part`, FORMS);
   }
   const name = parts[0]!.toLowerCase();
-  if (parts.length === 1) return ownAgent(context, word);
+  if (parts.length === 1) return builtinAgent(context, word);
   const foreign = context.simulation && FOREIGN_CLASSES.includes(name);
   const agentClass = foreign ? name : CLASSES.find((each) => each === name);
   if (agentClass === undefined) return refuseClass(context, word, name);
@@ -32,11 +32,11 @@ export function readAgentName(context: LoadContext, word: Word): AgentName | und
   return { class: agentClass, type: type === "" ? "exec" : type };
 }
 
-function ownAgent(context: LoadContext, word: Word): AgentName | undefined {
-  if (OWN_AGENTS.includes(word.text))
+function builtinAgent(context: LoadContext, word: Word): AgentName | undefined {
+  if (BUILTIN_AGENTS.includes(word.text))
     return { class: "ocf", provider: "paceline", type: word.text };
   if (word.text === "exec") return { class: "exec", type: "exec" };
-  const near = closest(word.text, OWN_AGENTS);
+  const near = closest(word.text, BUILTIN_AGENTS);
   const guess = near ?? `systemd:${word.text}, or ocf:heartbeat:${word.text}`;
   const message = `there is no agent ${quote(word.text)}`;
   return refuse(context, word, message, `did you mean ${guess}?`);
@@ -47,9 +47,11 @@ function ocfAgent(context: LoadContext, word: Word, parts: string[]): AgentName 
     return refuse(context, word, `${quote(word.text)} has too many parts`, FORMS);
   const provider = parts.length === 3 ? parts[1]! : "heartbeat";
   const type = parts.at(-1)!;
-  if (provider === "paceline" && !OWN_AGENTS.includes(type)) {
-    const near = closest(type, OWN_AGENTS);
-    const hint = near ? `did you mean ocf:paceline:${near}?` : `known: ${OWN_AGENTS.join(", ")}`;
+  if (provider === "paceline" && !BUILTIN_AGENTS.includes(type)) {
+    const near = closest(type, BUILTIN_AGENTS);
+    const hint = near
+      ? `did you mean ocf:paceline:${near}?`
+      : `known: ${BUILTIN_AGENTS.join(", ")}`;
     context.report.warning(
       "UNKNOWN_AGENT",
       word.span,

@@ -28,7 +28,11 @@ const LIMITS: Readonly<Record<string, readonly [min: number, max: number]>> = {
 const MAY_BE_ONE_MORE = ["hours", "minutes", "seconds"];
 
 /** Finds a condition that no moment meets, or others than those that are written. */
-export function checkTimes(context: LoadContext, expression: DateExpression, span: Span): void {
+export function checkDateExpression(
+  context: LoadContext,
+  expression: DateExpression,
+  span: Span,
+): void {
   const { start, end, spec = {}, duration } = expression;
   const report = (message: string, hint: string) =>
     context.report.mistake("BAD_DATE", span, message, hint);
@@ -51,7 +55,7 @@ export function checkTimes(context: LoadContext, expression: DateExpression, spa
 }
 
 /** `date gt A and date lt B`, where B is before A. */
-export function checkTogether(
+export function checkDateBounds(
   context: LoadContext,
   conditions: readonly (Rule | Expression)[],
   span: Span,

@@ -1,7 +1,7 @@
 import type { OptionTable } from "./option-table.ts";
 
 /** The agent for a device of Pacemaker's class stonith that is no program: Linux-HA's plugins, such as external/ipmi. */
-export function agentInsteadOf(type: string): string {
+export function replacementAgent(type: string): string {
   if (type.startsWith("fence_")) return type;
   return /ipmi/.test(type) ? "ipmi" : "fence_…";
 }

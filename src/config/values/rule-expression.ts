@@ -2,7 +2,7 @@ import { didYouMean } from "../../core/suggestion.ts";
 import type { AttributeExpression, Expression, Rule } from "../../model/definition/rule.ts";
 import { parseScore, type Score } from "../../model/definition/score.ts";
 import type { Span } from "../yaml/source-text.ts";
-import { checkDate, checkTimes, checkTogether } from "./date-checks.ts";
+import { checkDate, checkDateBounds, checkDateExpression } from "./date-checks.ts";
 import { isDateOperator, parseDateCondition } from "./date-expression.ts";
 import { freeId, type LoadContext } from "./load-context.ts";
 import { type RuleWord, splitRule } from "./rule-tokens.ts";
@@ -137,7 +137,7 @@ class RuleParser {
       this.#next += 1;
       conditions.push(this.#condition(`${id}-${conditions.length + 1}`, depth));
     }
-    if (operator === "and") checkTogether(this.#context, conditions, this.#word.span);
+    if (operator === "and") checkDateBounds(this.#context, conditions, this.#word.span);
     return { id, booleanOp: operator === "or" ? "or" : "and", conditions };
   }
 
@@ -263,7 +263,7 @@ class RuleParser {
       checkDate(this.#context, bound, innerSpan(this.#context, this.#word, word));
     }
     const first = innerSpan(this.#context, this.#word, rest[0]!);
-    checkTimes(this.#context, result.expression, first);
+    checkDateExpression(this.#context, result.expression, first);
     return result.expression;
   }
 

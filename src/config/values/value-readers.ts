@@ -4,6 +4,7 @@ import { DURATION_HINT, formatDuration, parseDuration } from "../../core/written
 import { parseScore, type Score } from "../../model/definition/score.ts";
 import type { Span } from "../yaml/source-text.ts";
 import type { YamlEntry, YamlMap, YamlScalar, YamlValue } from "../yaml/yaml-tree.ts";
+import { shortened } from "../yaml/yaml-tree.ts";
 import type { LoadContext } from "./load-context.ts";
 import { booleanHint, choiceHint, oneValueHint, scoreHint } from "./value-hints.ts";
 
@@ -26,7 +27,7 @@ export function describeValue(value: YamlValue): string {
 }
 
 export function quote(text: string): string {
-  return JSON.stringify(text.length > 60 ? `${text.slice(0, 57)}...` : text);
+  return JSON.stringify(shortened(text));
 }
 
 /** A scalar that is not empty; `hint`: what to write where it is. */

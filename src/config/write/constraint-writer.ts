@@ -8,7 +8,7 @@ import type {
 } from "../../model/definition/policy-definition.ts";
 import type { Rule } from "../../model/definition/rule.ts";
 import { writeRule } from "../../model/definition/rule-text.ts";
-import { formatScore, type Score } from "../../model/definition/score.ts";
+import { formatScore } from "../../model/definition/score.ts";
 import { defined } from "../sections/constraint-parts.ts";
 
 type Plain = Readonly<Record<string, unknown>>;
@@ -36,7 +36,7 @@ function plainLocation(constraint: LocationConstraint): Plain {
     role,
     node,
     // Without a score Pacemaker takes 0, which has no effect; here it has to be said.
-    score: rules.length > 0 ? undefined : writeScore(score ?? 0),
+    score: rules.length > 0 ? undefined : formatScore(score ?? 0),
     rules: rules.length > 0 ? rules.map(plainRule) : undefined,
     discovery,
     expires,
@@ -49,7 +49,7 @@ function plainRule(rule: Rule): Plain {
     id,
     role,
     rule: writeRule(rule),
-    score: scoreAttribute === undefined ? writeScore(score ?? 0) : undefined,
+    score: scoreAttribute === undefined ? formatScore(score ?? 0) : undefined,
     "score-attribute": scoreAttribute,
   });
 }
@@ -59,7 +59,7 @@ function plainColocation(constraint: ColocationConstraint): Plain {
     id: constraint.id,
     resource: withSuffix(constraint.resource, constraint.role),
     with: withSuffix(constraint.with, constraint.withRole),
-    score: writeScore(constraint.score ?? 0),
+    score: formatScore(constraint.score ?? 0),
     instance: constraint.instance,
     "with-instance": constraint.withInstance,
     "node-attribute": constraint.nodeAttribute,
@@ -101,8 +101,4 @@ function plainSet({ id, members, requireAll, ...options }: ResourceSet): unknown
 
 function withSuffix(resource: string | undefined, suffix: string | undefined): string | undefined {
   return resource === undefined || suffix === undefined ? resource : `${resource}:${suffix}`;
-}
-
-function writeScore(score: Score): string {
-  return formatScore(score);
 }

@@ -16,7 +16,7 @@ import type { AttributeSet } from "../../model/definition/rule.ts";
 import { writeRule } from "../../model/definition/rule-text.ts";
 import { formatScore } from "../../model/definition/score.ts";
 import { defined } from "../sections/constraint-parts.ts";
-import { OWN_AGENTS } from "../values/agent-name-reader.ts";
+import { BUILTIN_AGENTS } from "../values/agent-name-reader.ts";
 import { plainConstraints } from "./constraint-writer.ts";
 import { writePlain } from "./plain-writer.ts";
 
@@ -192,7 +192,7 @@ function plainPrimitive(primitive: PrimitiveDefinition, isTemplate: boolean): Pl
 
 function writeAgent(name: string): string {
   const own = /^ocf:paceline:(.+)$/.exec(name)?.[1];
-  return own !== undefined && OWN_AGENTS.includes(own) ? own : name;
+  return own !== undefined && BUILTIN_AGENTS.includes(own) ? own : name;
 }
 
 function plainCommon(resource: ResourceDefinition): Plain {

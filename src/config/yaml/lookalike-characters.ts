@@ -13,7 +13,7 @@ import type { YamlValue } from "./yaml-tree.ts";
 /** `wrong`: can't be meant. `doubtful`: hardly. `explains`: fine, unless something is wrong there. */
 type Grade = "wrong" | "doubtful" | "explains";
 
-export interface StrangeCharacter extends LookAlike {
+export interface LookalikeOccurrence extends LookAlike {
   readonly character: string;
   readonly start: number;
   readonly grade: Grade;
@@ -43,15 +43,12 @@ interface Surroundings {
 type Holder = "key" | "plain" | "quoted" | "prose";
 
 /** Finds them in keys and values; in the bare text where it is no YAML. Comments may hold anything. */
-export function findStrangeCharacters(
-  text: string,
-  tree: YamlValue | undefined,
-): StrangeCharacter[] {
+export function findLookalikes(text: string, tree: YamlValue | undefined): LookalikeOccurrence[] {
   if (text.search(NOT_ASCII) < 0) return [];
-  const found = new Map<number, StrangeCharacter>();
+  const found = new Map<number, LookalikeOccurrence>();
   const look = (start: number, part: string, holder: Holder) => {
     if (found.size >= FOUND_MAX) return;
-    for (const each of strangeIn(part, start, holder)) found.set(each.start, each);
+    for (const each of lookalikesIn(part, start, holder)) found.set(each.start, each);
   };
   if (tree === undefined) {
     for (const { 0: line, index } of text.matchAll(/^.*$/gm)) {
@@ -80,8 +77,8 @@ export function findStrangeCharacters(
 }
 
 /** Those of one key or value, which begins at `start`. */
-function strangeIn(part: string, start: number, holder: Holder): StrangeCharacter[] {
-  const found: StrangeCharacter[] = [];
+function lookalikesIn(part: string, start: number, holder: Holder): LookalikeOccurrence[] {
+  const found: LookalikeOccurrence[] = [];
   const about = aboutText(part);
   for (const { 0: character, index: at } of part.matchAll(NOT_ASCII)) {
     const kind = found.length < FOUND_MAX ? lookAlike(character) : undefined;
@@ -96,15 +93,15 @@ function strangeIn(part: string, start: number, holder: Holder): StrangeCharacte
 /** What is wrong, or doubtful, with the attributes of a CIB: only warnings, as Pacemaker takes them. */
 export function checkXmlCharacters(text: string, file: string): Diagnostic[] {
   if (text.search(NOT_ASCII) < 0) return [];
-  const found: StrangeCharacter[] = [];
+  const found: LookalikeOccurrence[] = [];
   for (const { 0: whole, 1: name, 2: value = "", index } of text.matchAll(
     /([\w:.-]+)="([^"<]*)"/g,
   )) {
     const start = index + whole.length - value.length - 1;
     if (name !== "description" && found.length < FOUND_MAX)
-      found.push(...strangeIn(value, start, "plain"));
+      found.push(...lookalikesIn(value, start, "plain"));
   }
-  return nameStrangeCharacters([], found, new SourceText(text, file), true).map((each) => ({
+  return reportLookalikes([], found, new SourceText(text, file), true).map((each) => ({
     ...each,
     hint: "Pacemaker takes it as it is written, and so does paceline",
   }));
@@ -182,23 +179,23 @@ function aboutText(text: string): Omit<Surroundings, "at" | "character"> {
 /** What was wrong with a text because of its characters, and which of them are the cause. */
 export interface Blame {
   readonly isDue: (diagnostic: Diagnostic) => boolean;
-  readonly isCause: (character: StrangeCharacter) => boolean;
+  readonly isCause: (character: LookalikeOccurrence) => boolean;
 }
 
 /**
  * Names each character once, at its first place. What is wrong with the lines that hold one is due to
  * it, so the message there names only the character; `blame` adds the cause where the parser knows it.
  */
-export function nameStrangeCharacters(
+export function reportLookalikes(
   diagnostics: readonly Diagnostic[],
-  strange: readonly StrangeCharacter[],
+  strange: readonly LookalikeOccurrence[],
   source: SourceText,
   inForce: boolean,
   blame?: Blame,
 ): Diagnostic[] {
   if (strange.length === 0) return [...diagnostics];
   const { isDue, isCause } = blame ?? blameLines(diagnostics, strange, source);
-  const groups = new Map<string, StrangeCharacter[]>();
+  const groups = new Map<string, LookalikeOccurrence[]>();
   for (const each of strange) {
     const isError = isCause(each) || (each.grade === "wrong" && !inForce);
     if (!isError && each.grade === "explains") continue;
@@ -215,10 +212,10 @@ export function nameStrangeCharacters(
 
 function blameLines(
   diagnostics: readonly Diagnostic[],
-  strange: readonly StrangeCharacter[],
+  strange: readonly LookalikeOccurrence[],
   source: SourceText,
 ): Blame {
-  const lineOf = ({ start }: StrangeCharacter) => source.locate({ start, end: start + 1 }).line;
+  const lineOf = ({ start }: LookalikeOccurrence) => source.locate({ start, end: start + 1 }).line;
   const lines = new Set(strange.map(lineOf));
   const isDue = ({ severity, at }: Diagnostic) =>
     severity === "error" && at !== undefined && lines.has(at.line);
@@ -227,7 +224,7 @@ function blameLines(
 }
 
 function describe(
-  group: readonly StrangeCharacter[],
+  group: readonly LookalikeOccurrence[],
   source: SourceText,
   severity: Diagnostic["severity"],
 ): Diagnostic {

@@ -1,6 +1,6 @@
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
 import { DefinitionReport } from "./definition-report.ts";
-import type { Blame, StrangeCharacter } from "./lookalike-characters.ts";
+import type { Blame, LookalikeOccurrence } from "./lookalike-characters.ts";
 import { SourceText } from "./source-text.ts";
 import { readYamlTree } from "./yaml-tree.ts";
 
@@ -16,16 +16,16 @@ const KINDS_MAX = 12;
 export function blameCharacters(
   { text }: SourceText,
   diagnostics: readonly Diagnostic[],
-  strange: readonly StrangeCharacter[],
+  strange: readonly LookalikeOccurrence[],
 ): Blame {
-  const left = complaints(withoutThem(text, strange));
+  const left = complaints(withAsciiEquivalents(text, strange));
   const isDue = (each: Diagnostic) => each.severity === "error" && !left.has(nameOf(each));
   if (!diagnostics.some(isDue)) return { isDue, isCause: () => false };
   const names = [...new Set(strange.map(({ name }) => name))];
   if (text.length > LENGTH_MAX || names.length > KINDS_MAX) return { isDue, isCause: () => true };
   const causes = names.filter((name) => {
     const others = strange.filter((each) => each.name !== name);
-    return [...complaints(withoutThem(text, others))].some((each) => !left.has(each));
+    return [...complaints(withAsciiEquivalents(text, others))].some((each) => !left.has(each));
   });
   return { isDue, isCause: ({ name }) => causes.length === 0 || causes.includes(name) };
 }
@@ -40,7 +40,7 @@ function nameOf({ at, message }: Diagnostic): string {
   return `${at?.line} ${message}`;
 }
 
-function withoutThem(text: string, strange: readonly StrangeCharacter[]): string {
+function withAsciiEquivalents(text: string, strange: readonly LookalikeOccurrence[]): string {
   const parts: string[] = [];
   let from = 0;
   for (const { start, character, meant } of strange) {

@@ -31,7 +31,7 @@ const PROBLEMS: Readonly<Record<string, readonly [message: string, hint: string]
 };
 
 /** Indented by a tab, a line stands elsewhere, and so do all that follow: the tabs are the problem. */
-export function withoutConsequences(text: string, problems: readonly YAMLError[]): YAMLError[] {
+export function withoutFollowUpErrors(text: string, problems: readonly YAMLError[]): YAMLError[] {
   const first = problems.findIndex((each) => indentingTab(text, each) !== undefined);
   return first < 0 ? [...problems] : problems.slice(0, first + 1);
 }

@@ -13,7 +13,7 @@ import { maskValue } from "../../model/definition/secret-mask.ts";
 import type { DefinitionReport } from "./definition-report.ts";
 import type { Span } from "./source-text.ts";
 import { OPEN_BRACKET_HINT } from "./text-checks.ts";
-import { reportYamlProblem, withoutConsequences } from "./yaml-problems.ts";
+import { reportYamlProblem, withoutFollowUpErrors } from "./yaml-problems.ts";
 
 /** A YAML document reduced to what a definition is made of, with the place of everything. */
 export type YamlValue = YamlScalar | YamlList | YamlMap;
@@ -65,7 +65,8 @@ export function readYamlTree(text: string, report: DefinitionReport): YamlValue 
   }
   const tooDeep = document.errors.find((each) => each.code === "RESOURCE_EXHAUSTION");
   const errors = tooDeep === undefined ? document.errors.slice(0, ERRORS_MAX) : [tooDeep];
-  for (const problem of withoutConsequences(text, errors)) reportYamlProblem(report, text, problem);
+  for (const problem of withoutFollowUpErrors(text, errors))
+    reportYamlProblem(report, text, problem);
   for (const problem of document.warnings) reportYamlProblem(report, text, problem);
   if (document.errors.length > 0 || document.contents === null) return undefined;
   const builder = new TreeBuilder(report);
@@ -271,7 +272,8 @@ class TreeBuilder {
   }
 }
 
-function shortened(text: string): string {
+/** Truncates text that a message quotes. */
+export function shortened(text: string): string {
   return text.length > 60 ? `${text.slice(0, 57)}...` : text;
 }
 

@@ -22,7 +22,7 @@ export function readConstraints(source: CibSource, section: XmlElement | undefin
 
 function readConstraint(source: CibSource, element: XmlElement): Constraint | undefined {
   const id = attribute(element, "id") ?? "";
-  tellOfLifetime(source, element, id);
+  warnOfLifetime(source, element, id);
   switch (element.name) {
     case "rsc_location":
       return readLocation(source, element, id);
@@ -37,7 +37,7 @@ function readConstraint(source: CibSource, element: XmlElement): Constraint | un
   }
 }
 
-function tellOfLifetime(source: CibSource, element: XmlElement, id: string): void {
+function warnOfLifetime(source: CibSource, element: XmlElement, id: string): void {
   const lifetime = child(element, "lifetime");
   if (lifetime === undefined) return;
   const message = `the lifetime of constraint ${id} is not supported`;

@@ -1,4 +1,4 @@
-import { attribute, child, type XmlElement } from "../../core/xml/xml-element.ts";
+import { attribute, child, withAttribute, type XmlElement } from "../../core/xml/xml-element.ts";
 
 /**
  * Brings a CIB of an older schema (1.x, 2.x) to the forms of 3.x, as Pacemaker does when it loads
@@ -182,10 +182,6 @@ function requiresOf(op: XmlElement): string | undefined {
 }
 
 function withoutRequires(op: XmlElement): XmlElement {
-  const attributes: string[] = [];
-  for (let i = 0; i < op.attributes.length; i += 2) {
-    if (op.attributes[i] !== "requires") attributes.push(op.attributes[i]!, op.attributes[i + 1]!);
-  }
   const children = op.children.map((set) =>
     set.name === "meta_attributes"
       ? {
@@ -194,7 +190,7 @@ function withoutRequires(op: XmlElement): XmlElement {
         }
       : set,
   );
-  return { ...op, attributes, children };
+  return { ...withAttribute(op, "requires", undefined), children };
 }
 
 function hasMeta(resource: XmlElement, name: string): boolean {

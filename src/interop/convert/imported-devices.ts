@@ -1,4 +1,4 @@
-import { agentInsteadOf, DEVICE_OPTIONS } from "../../config/values/fencing-options.ts";
+import { DEVICE_OPTIONS, replacementAgent } from "../../config/values/fencing-options.ts";
 import { currentOption } from "../../config/values/option-table.ts";
 import { parseDuration } from "../../core/written-duration.ts";
 import type { FencingDevice } from "../../model/definition/definition.ts";
@@ -87,7 +87,7 @@ function readDevice(
 ): FencingDevice | undefined {
   const agent = primitive.agent?.type ?? "";
   const meta = valuesOf(primitive.meta);
-  const refusal = whyNot(primitive, agent, meta);
+  const refusal = reasonNotToImport(primitive, agent, meta);
   if (refusal !== undefined) {
     remarks.push(`- define the fencing device ${primitive.id}${place} by hand: ${refusal}`);
     return undefined;
@@ -116,13 +116,13 @@ function readDevice(
 }
 
 /** Why a resource cannot become a device; undefined: it can. */
-function whyNot(
+function reasonNotToImport(
   { params, meta: sets }: PrimitiveDefinition,
   agent: string,
   meta: ReadonlyMap<string, string>,
 ): string | undefined {
   if (!/^fence_[\w-]+$/.test(agent)) {
-    const instead = `define it under fencing: with agent: ${agentInsteadOf(agent)}`;
+    const instead = `define it under fencing: with agent: ${replacementAgent(agent)}`;
     return `stonith:${agent} is not a fence agent that can be run by its name; ${instead}`;
   }
   if ([...params, ...sets].some(({ rule }) => rule !== undefined)) return "it has rules";

@@ -14,7 +14,7 @@ import type { AttributeSet, Rule } from "../../model/definition/rule.ts";
 import { type ImportedOptions, NOWHERE, type PlaceOf } from "./imported-options.ts";
 
 /** What Pacemaker notes of a cluster that is running, and what `cluster:` says. */
-const NOTES_OF_OLD = [
+const BOOKKEEPING_OPTIONS = [
   "cluster-name",
   "cluster-infrastructure",
   "dc-version",
@@ -54,7 +54,7 @@ export function importNames(policy: PolicyDefinition, placeOf: PlaceOf = NOWHERE
     return child.kind === "primitive" || child.kind === "group" ? { ...each, meta, child } : each;
   };
   const properties = policy.properties.flatMap((set) => {
-    const values = new Map([...set.values].filter(([name]) => !NOTES_OF_OLD.includes(name)));
+    const values = new Map([...set.values].filter(([name]) => !BOOKKEEPING_OPTIONS.includes(name)));
     return values.size === 0 ? [] : [{ ...set, values }];
   });
   const current: PolicyDefinition = {

@@ -63,10 +63,10 @@ function withoutStarted(policy: PolicyDefinition): PolicyDefinition {
     ...childrenOf(resource).flatMap(all),
   ];
   const sets = [...policy.resources, ...policy.templates].flatMap(all);
-  const isSaid = [...sets, ...policy.resourceDefaults].some(({ values }) => {
+  const hasOtherRole = [...sets, ...policy.resourceDefaults].some(({ values }) => {
     return (values.get("target-role") ?? "started").toLowerCase() !== "started";
   });
-  if (isSaid) return policy;
+  if (hasOtherRole) return policy;
   return { ...policy, resources: policy.resources.map(withoutRole) };
 }
 

@@ -25,7 +25,7 @@ export function topologyOf(
   const permanent = new Map(policy.nodes.map((node) => [node.name, node.attributes]));
   const nodes = [...names].map((name) => ({ name, attributes: permanent.get(name) ?? [] }));
   const isFor = (level: TopologyLevel, node: TargetNode) =>
-    level.devices.every((name) => mayBeFor(devices.get(name), node.name));
+    level.devices.every((name) => mayFence(devices.get(name), node.name));
   const isPlain = levels.every((level) =>
     nodes.every((node) => !matches(level, node) || isFor(level, node)),
   );
@@ -67,7 +67,7 @@ function matches(level: TopologyLevel, node: TargetNode): boolean {
 }
 
 /** Nothing that the definition says speaks against it. */
-function mayBeFor(device: FencingDevice | undefined, node: string): boolean {
+function mayFence(device: FencingDevice | undefined, node: string): boolean {
   if (device === undefined || device.targets.length === 0) return true;
   return device.targets.includes(node);
 }

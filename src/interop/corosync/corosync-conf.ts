@@ -33,7 +33,7 @@ const DEFAULT_TOKEN_MS = 3_000;
 const DEFAULT_COEFFICIENT_MS = 650;
 
 /** Options that concern the cluster and are reported; all others tune corosync itself. */
-const TOLD: Readonly<Record<string, string>> = {
+const UNSUPPORTED_HINTS: Readonly<Record<string, string>> = {
   netmtu: "messaging: { max-datagram: … } is the payload that the network carries in one piece",
   knet_mtu: "messaging: { max-datagram: … } is the payload that the network carries in one piece",
 };
@@ -53,7 +53,8 @@ export function corosyncCluster(root: CorosyncSection): CorosyncCluster {
   const nodes = listed.map((node, index) => readNode(node, index, note));
   const name = lastValue(totem, "cluster_name")?.value;
   for (const { key, value, line } of totem.values) {
-    if (TOLD[key] !== undefined) note(line, `${key}: ${value} is left out: ${TOLD[key]}`);
+    if (UNSUPPORTED_HINTS[key] !== undefined)
+      note(line, `${key}: ${value} is left out: ${UNSUPPORTED_HINTS[key]}`);
   }
   return {
     ...(name === undefined || name === "" ? {} : { name }),

@@ -50,7 +50,7 @@ export function readCrmLines(text: string): CrmLine[] {
     } else if (char === "\n") {
       at++;
       isFresh = true;
-      if (!goesOn(text, at)) finish(at - 1);
+      if (!continuesCommand(text, at)) finish(at - 1);
     } else if (char === "#" && isFresh) {
       while (at < text.length && text[at] !== "\n") at++;
     } else {
@@ -64,7 +64,7 @@ export function readCrmLines(text: string): CrmLine[] {
   return lines;
 }
 
-function goesOn(text: string, at: number): boolean {
+function continuesCommand(text: string, at: number): boolean {
   const [, indent = "", first = ""] = /^([ \t]*)([^\s\\]*)/.exec(text.slice(at, at + 200)) ?? [];
   if (first === "" || first.startsWith("#")) return false;
   return PARTS.test(first) || (indent !== "" && !COMMANDS.test(first));

@@ -15,7 +15,7 @@ export interface HaCf {
 }
 
 /** Directives that mean something to a cluster without having a counterpart. */
-const TOLD: Readonly<Record<string, string>> = {
+const UNSUPPORTED_HINTS: Readonly<Record<string, string>> = {
   stonith: "add the device under fencing: devices: and remove fencing-enabled: false",
   stonith_host: "add the device under fencing: devices: and remove fencing-enabled: false",
   deadtime: "it is not a number of seconds or milliseconds",
@@ -49,9 +49,12 @@ export function readHaCf(text: string): HaCf {
       notes.push(
         `line ${index + 1}: ${written} is now grace-period, which takes effect once fencing is enabled; until then a silent node is replaced at once`,
       );
-    } else if (TOLD[directive] !== undefined && !/^crm (off|no|n|false|0)$/i.test(written)) {
+    } else if (
+      UNSUPPORTED_HINTS[directive] !== undefined &&
+      !/^crm (off|no|n|false|0)$/i.test(written)
+    ) {
       const shown = directive.startsWith("stonith") ? `${directive} ${values[0]} …` : written;
-      notes.push(`line ${index + 1}: ${shown} is left out: ${TOLD[directive]}`);
+      notes.push(`line ${index + 1}: ${shown} is left out: ${UNSUPPORTED_HINTS[directive]}`);
     } else if (directive === "respawn" && !/\/ipfail$/.test(values[1] ?? "")) {
       notes.push(`line ${index + 1}: ${written} is left out: let systemd start it`);
     }

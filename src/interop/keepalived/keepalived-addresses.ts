@@ -1,4 +1,4 @@
-import type { VirtualAddress, VrrpInstance } from "./keepalived-host.ts";
+import type { VirtualAddress, VrrpInstance } from "./keepalived-model.ts";
 import { isAddress, isSameFamily } from "./keepalived-places.ts";
 import type { KeepalivedRemarks } from "./keepalived-remarks.ts";
 import { type KeepalivedBlock, linesOf } from "./keepalived-text.ts";

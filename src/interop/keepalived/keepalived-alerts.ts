@@ -1,14 +1,8 @@
-import type { KeepalivedHost } from "./keepalived-host.ts";
+import type { KeepalivedHost, KeepalivedMail } from "./keepalived-model.ts";
 import type { KeepalivedRemarks } from "./keepalived-remarks.ts";
 import { type KeepalivedBlock, linesOf, settingOf } from "./keepalived-text.ts";
 
 type Plain = Record<string, unknown>;
-
-/** Who gets mails, and of what. */
-export interface KeepalivedMail {
-  readonly to: readonly string[];
-  readonly from: string | undefined;
-}
 
 /** Whether a block asks for mails; undefined: it does not say. */
 export function mailsIn(

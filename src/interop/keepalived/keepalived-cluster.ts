@@ -1,7 +1,7 @@
 import { failbackDelay } from "../../model/definition/failback.ts";
 import { vipsOf } from "./keepalived-addresses.ts";
 import { alertsOf } from "./keepalived-alerts.ts";
-import type { KeepalivedHost, VrrpInstance } from "./keepalived-host.ts";
+import type { KeepalivedHost, Unit, VrrpInstance } from "./keepalived-model.ts";
 import { notifySetting } from "./keepalived-notify.ts";
 import { placingOf, type Scored } from "./keepalived-scores.ts";
 import { trackedOf } from "./keepalived-tracking.ts";
@@ -12,16 +12,6 @@ type Plain = Record<string, unknown>;
 export interface ImportedCluster {
   readonly plain: Plain;
   readonly remarks: readonly string[];
-}
-
-/** One resource of the new cluster, with the same instance of each host that has it. */
-export interface Unit {
-  readonly id: string;
-  /** The sync group that it is. */
-  readonly group: string | undefined;
-  readonly instances: ReadonlyMap<string, readonly VrrpInstance[]>;
-  /** In the order in which they start; the last of them is up when all is. */
-  readonly members: readonly string[];
 }
 
 /**

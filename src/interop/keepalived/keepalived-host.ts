@@ -1,75 +1,14 @@
 import { isBrokenAddress } from "../../model/definition/vip-addresses.ts";
 import { addressesIn, routeText, ruleText } from "./keepalived-addresses.ts";
-import { type KeepalivedMail, mailOf, mailsIn } from "./keepalived-alerts.ts";
-import {
-  checkOf,
-  linkCheck,
-  type Tracked,
-  type TrackedCheck,
-  trackedIn,
-} from "./keepalived-checks.ts";
+import { mailOf, mailsIn } from "./keepalived-alerts.ts";
+import { checkOf, linkCheck, type TrackedCheck, trackedIn } from "./keepalived-checks.ts";
 import { remarkGlobals, remarkInstance, remarkRoot } from "./keepalived-keywords.ts";
+import type { KeepalivedHost, Notify, SyncGroup, VrrpInstance } from "./keepalived-model.ts";
 import { numberOf } from "./keepalived-numbers.ts";
 import { isAddress } from "./keepalived-places.ts";
 import type { KeepalivedRemarks } from "./keepalived-remarks.ts";
-import { type ImportedService, servicesOf } from "./keepalived-services.ts";
+import { servicesOf } from "./keepalived-services.ts";
 import { has, type KeepalivedBlock, linesOf, settingOf } from "./keepalived-text.ts";
-
-/** What one host's keepalived.conf says, as far as paceline has a counterpart. */
-export interface KeepalivedHost {
-  readonly name: string;
-  readonly instances: readonly VrrpInstance[];
-  readonly groups: readonly SyncGroup[];
-  readonly checks: ReadonlyMap<string, TrackedCheck>;
-  readonly services: readonly ImportedService[];
-  readonly mail: KeepalivedMail;
-}
-
-export interface VrrpInstance {
-  readonly name: string;
-  readonly interface: string | undefined;
-  readonly routerId: string;
-  readonly priority: number;
-  /**
-   * When it takes the addresses back from a host of lower priority. keepalived clears `nopreempt` and
-   * `preempt_delay` where there is `state MASTER`, and the latter beside the former (vrrp.c, vrrp_complete_instance).
-   */
-  readonly failback: "always" | "never" | `after ${string}s`;
-  readonly addresses: readonly VirtualAddress[];
-  /** As ip(8) takes them. */
-  readonly routes: readonly string[];
-  readonly rules: readonly string[];
-  readonly tracked: readonly Tracked[];
-  /** `garp_master_refresh`, in seconds. */
-  readonly refresh: number | undefined;
-  readonly ownAddress: string | undefined;
-  readonly peers: readonly string[];
-  readonly notify: Notify;
-}
-
-export interface VirtualAddress {
-  readonly ip: string;
-  readonly nic: string | undefined;
-  readonly label: string | undefined;
-}
-
-/** Commands by the state that they are for, or any of them. */
-export interface Notify {
-  readonly commands: Readonly<
-    Partial<Record<"master" | "backup" | "fault" | "stop" | "any", string>>
-  >;
-  /** Undefined: as `global_defs` says. */
-  readonly mails: boolean | undefined;
-}
-
-export interface SyncGroup {
-  readonly name: string;
-  readonly members: readonly string[];
-  readonly notify: Notify;
-  readonly tracked: readonly Tracked[];
-  /** Checks with a weight count for its members' own priorities. */
-  readonly hasWeights: boolean;
-}
 
 /** What instances and groups refer to. */
 interface Known {
@@ -149,8 +88,8 @@ function instanceOf(
     priority: numberOf(inner, "priority", [1, OWNER], remarks) ?? 100,
     failback: failbackOf(inner, isStrict, remarks),
     addresses: addresses.map((each) => ({ ...each, nic: each.nic ?? nic })),
-    routes: waysIn(inner, "virtual_routes", remarks),
-    rules: waysIn(inner, "virtual_rules", remarks),
+    routes: readRoutesOrRules(inner, "virtual_routes", remarks),
+    rules: readRoutesOrRules(inner, "virtual_rules", remarks),
     tracked: [...trackedIn(inner, checks, nic, remarks), ...ownLink],
     refresh: numberOf(inner, "garp_master_refresh", REFRESH_RANGE, remarks) ?? refresh,
     ownAddress: own[0]?.words[1],
@@ -171,7 +110,7 @@ function isHostAddress(line: KeepalivedBlock, at: number, remarks: KeepalivedRem
 }
 
 /** Routes or rules; keepalived skips what has no address where one belongs. */
-function waysIn(
+function readRoutesOrRules(
   inner: readonly KeepalivedBlock[],
   list: "virtual_routes" | "virtual_rules",
   remarks: KeepalivedRemarks,

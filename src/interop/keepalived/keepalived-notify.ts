@@ -1,5 +1,4 @@
-import type { Unit } from "./keepalived-cluster.ts";
-import type { KeepalivedHost, Notify } from "./keepalived-host.ts";
+import type { KeepalivedHost, Notify, Unit } from "./keepalived-model.ts";
 
 type Plain = Record<string, unknown>;
 

@@ -1,4 +1,4 @@
-import { neverMoved } from "./keepalived-tracking.ts";
+import { ineffectiveCheckRemark } from "./keepalived-tracking.ts";
 
 type Plain = Record<string, unknown>;
 
@@ -38,12 +38,12 @@ export function placingOf(
     .filter(([, weight]) => weight !== 0)
     .map(([check, weight]) => [check, Math.abs(weight)] as const)
     .filter(([check, weight]) => {
-      const reason = reasonForNothing(weight, ordered, failback);
+      const reason = reasonWithoutEffect(weight, ordered, failback);
       if (reason === undefined) return true;
-      remarks.push(neverMoved(check, resource, reason));
+      remarks.push(ineffectiveCheckRemark(check, resource, reason));
       return false;
     });
-  const isOrder = areOrder(ordered, weighted);
+  const isOrder = isPlainOrder(ordered, weighted);
   const nodes = ordered.map(({ node }) => node);
   // More than any difference between the places, as the weight is more than any between the priorities.
   const countOf = (weight: number) => (isOrder ? Math.max(weight, PLACE * nodes.length) : weight);
@@ -63,7 +63,7 @@ export function placingOf(
   };
 }
 
-function reasonForNothing(
+function reasonWithoutEffect(
   weight: number,
   ordered: readonly Scored[],
   failback: string,
@@ -79,7 +79,7 @@ function reasonForNothing(
 }
 
 /** Whether the priorities only say an order: no two are alike, and who passes always comes before who fails. */
-function areOrder(
+function isPlainOrder(
   ordered: readonly Scored[],
   weighted: readonly (readonly [string, number])[],
 ): boolean {

@@ -54,7 +54,7 @@ export function serverCheckOf(
   if (question === undefined) {
     remarks.leaveOut(first, "whether the port is open is checked instead");
   }
-  return { ...question, ...paceOf(first, levels, remarks) };
+  return { ...question, ...timingOf(first, levels, remarks) };
 }
 
 function remarkLost(
@@ -149,7 +149,7 @@ const RETRY = [1, 1] as const;
 /** Seconds, for a connection. */
 const TIMEOUT = 5;
 
-function paceOf(
+function timingOf(
   check: KeepalivedBlock,
   levels: readonly (readonly KeepalivedBlock[])[],
   remarks: KeepalivedRemarks,

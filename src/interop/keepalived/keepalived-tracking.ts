@@ -1,6 +1,6 @@
 import type { Tracked } from "./keepalived-checks.ts";
-import type { Unit } from "./keepalived-cluster.ts";
-import { type KeepalivedHost, OWNER } from "./keepalived-host.ts";
+import { OWNER } from "./keepalived-host.ts";
+import type { KeepalivedHost, Unit } from "./keepalived-model.ts";
 
 /**
  * What keeps an address off a host (0), or how much priority it costs, by check. keepalived ignores scripts with a
@@ -28,7 +28,9 @@ export function trackedOf(
       else if (each.isLink) found.set(each.check, 0);
       else {
         const who = isMember ? "a member of a sync group" : `a host with priority ${OWNER}`;
-        remarks.push(neverMoved(each.check, unit.id, `${who} tracks no script with a weight`));
+        remarks.push(
+          ineffectiveCheckRemark(each.check, unit.id, `${who} tracks no script with a weight`),
+        );
       }
     }
   }
@@ -36,6 +38,6 @@ export function trackedOf(
 }
 
 /** A check without effect in keepalived can be left out. */
-export function neverMoved(check: string, resource: string, reason: string): string {
+export function ineffectiveCheckRemark(check: string, resource: string, reason: string): string {
   return `- ${check} is left out: it never moved ${resource}, because ${reason}; to have it moved: requires: ${check}`;
 }

@@ -13,7 +13,14 @@ import {
   readPcsOrder,
   readPcsTicket,
 } from "./pcs-constraints.ts";
-import { headingOf, type PcsLine, pairsBelow, readPcsLines, readPcsPairs } from "./pcs-lines.ts";
+import {
+  headingOf,
+  type PcsLine,
+  pairsBelow,
+  readPcsLines,
+  readPcsPairs,
+  restBelow,
+} from "./pcs-lines.ts";
 import { readPcsResource, readPcsValues } from "./pcs-resources.ts";
 import { readPcsRule } from "./pcs-rules.ts";
 
@@ -202,10 +209,10 @@ class PcsReader {
       .flatMap((each) => {
         const [, own, value] = /^Recipient: (\S+)(?: \(value=(.*)\))?$/.exec(each.text) ?? [];
         if (own === undefined) return [];
-        const fields = { id: own, value: value ?? restOf(each, "Value") };
+        const fields = { id: own, value: value ?? restBelow(each, "Value") };
         return element("recipient", each.offset, fields, alertValues(each, own));
       });
-    const fields = { id, path: path ?? restOf(line, "Path") };
+    const fields = { id, path: path ?? restBelow(line, "Path") };
     const parts = [...alertValues(line, id), ...selectionOf(line), ...children];
     this.#builder.add("alerts", element("alert", line.offset, fields, parts));
   }
@@ -229,10 +236,6 @@ class PcsReader {
 function optionsOf({ text }: PcsLine): readonly (readonly [string, string])[] {
   const [, name, value] = /^([\w-]+): (.*)$/.exec(text) ?? [];
   return name === undefined ? readPcsPairs(text) : [[name, value!]];
-}
-
-function restOf(line: PcsLine, name: string): string | undefined {
-  return line.below.map(headingOf).find((heading) => heading?.name === name)?.rest;
 }
 
 function alertValues(line: PcsLine, id: string): XmlElement[] {

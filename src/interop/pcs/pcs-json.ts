@@ -1,3 +1,4 @@
+import { isFields } from "../../core/json-fields.ts";
 import type { XmlElement } from "../../core/xml/xml-element.ts";
 import { CibBuilder, element, type Fields, type ForeignCib } from "../cib/cib-builder.ts";
 import { type CorosyncCluster, corosyncCluster } from "../corosync/corosync-conf.ts";
@@ -25,7 +26,7 @@ export function readPcsJson(text: string): PcsJson | undefined {
     } catch {
       return undefined;
     }
-    if (!isRecord(value)) return undefined;
+    if (!isFields(value)) return undefined;
     if ("transport" in value) corosync = corosyncOf(value);
     else new PcsJsonReader(builder, text, start).document(value);
   }
@@ -300,18 +301,14 @@ function withKind(fields: Fields): Fields {
   return { ...fields, kind: kind.charAt(0).toUpperCase() + kind.slice(1).toLowerCase() };
 }
 
-function isRecord(value: unknown): value is Json {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 function record(of: Json, key: string): Json {
   const value = of[key];
-  return isRecord(value) ? value : {};
+  return isFields(value) ? value : {};
 }
 
 function records(of: Json, key: string): readonly Json[] {
   const value = of[key];
-  return Array.isArray(value) ? value.filter(isRecord) : [];
+  return Array.isArray(value) ? value.filter(isFields) : [];
 }
 
 function textOf(of: Json, key: string): string | undefined {

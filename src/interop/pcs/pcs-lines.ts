@@ -120,3 +120,8 @@ export function pairsBelow(line: PcsLine, rest: string): (readonly [string, stri
   const below = line.below.filter((each) => headingOf(each) === undefined);
   return [rest, ...below.map(({ text }) => text)].flatMap(readPcsPairs);
 }
+
+/** Returns the text that follows the heading `name` among the children of a line. */
+export function restBelow({ below }: PcsLine, name: string): string | undefined {
+  return below.map(headingOf).find((heading) => heading?.name === name)?.rest;
+}

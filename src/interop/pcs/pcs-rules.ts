@@ -1,6 +1,6 @@
 import type { XmlElement } from "../../core/xml/xml-element.ts";
 import { element, type Fields } from "../cib/cib-builder.ts";
-import { headingOf, type PcsLine, readPcsPairs } from "./pcs-lines.ts";
+import { headingOf, type PcsLine, readPcsPairs, restBelow } from "./pcs-lines.ts";
 
 const UNARY = /^(defined|not_defined) (\S+)$/;
 const BINARY = /^(\S+) (lt|gt|lte|gte|eq|ne) (?:(string|integer|number|version) )?(.+)$/;
@@ -68,10 +68,6 @@ function readRange(line: PcsLine, id: string, range: RegExpExecArray): XmlElemen
   if (duration === undefined) return undefined;
   const inner = element("duration", line.offset, { id: `${id}-duration`, ...fieldsOf(duration) });
   return element("date_expression", line.offset, fields, [inner]);
-}
-
-function restBelow({ below }: PcsLine, name: string): string | undefined {
-  return below.map(headingOf).find((heading) => heading?.name === name)?.rest;
 }
 
 function fieldsOf(text: string): Fields {

@@ -1,0 +1,33 @@
+import type { Millis } from "../../core/units.ts";
+import type { FencingSettings } from "../../model/definition/definition.ts";
+import type {
+  PrimitiveDefinition,
+  ResourceDefinition,
+} from "../../model/definition/policy-definition.ts";
+import type { AttributeSet } from "../../model/definition/rule.ts";
+import type { NodeSource } from "../sections/nodes-section.ts";
+import type { QuorumSource } from "../sections/quorum-section.ts";
+import type { Span } from "../yaml/source-text.ts";
+
+/** What the definition says that bears on a split, and where it says it. */
+export interface SafetyFacts {
+  readonly nodes: readonly NodeSource[];
+  readonly nodesSpan: Span;
+  readonly quorum: QuorumSource;
+  readonly fencing: FencingSettings;
+  readonly advertIntervalMs: Millis;
+  readonly properties: readonly AttributeSet[];
+  readonly propertySpans: ReadonlyMap<string, Span>;
+  readonly resources: readonly ResourceDefinition[];
+  readonly templates: readonly PrimitiveDefinition[];
+  /** A Pacemaker cluster is asked about: its fence devices are resources. */
+  readonly simulation: boolean;
+}
+
+export interface SafetyFinding {
+  readonly severity: "error" | "warning";
+  readonly code: string;
+  readonly span: Span | undefined;
+  readonly message: string;
+  readonly hint: string;
+}
