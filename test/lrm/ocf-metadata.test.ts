@@ -82,6 +82,7 @@ test.each([
   ['default="80"/>', "default=80/>"],
   ['default="80"/>', 'default=80"/>'],
   ['default="80"/>', 'default="80" / >'],
+  ['default="80"/>', 'default"80"//>'],
   ['unique="1" required="1"', 'unique="1"required="1" deprecated'],
 ])("hand-written meta-data may spell %s as %s", (usual, written) => {
   expect(GOOD).toContain(usual);

@@ -16,7 +16,7 @@ export interface XmlOptions {
   readonly keepText?: boolean;
   /**
    * Accepts the usual errors of hand-written XML: a bare `&`, and attributes without quotes,
-   * without a value, or without a space between them.
+   * an equals sign, a value, or a space between them.
    */
   readonly lenient?: boolean;
 }
@@ -213,7 +213,7 @@ class XmlReader {
   /** Consumes `/>`, starting at the slash; returns false if no `>` follows. */
   #endsEmptyTag(): boolean {
     let end = this.#at + 1;
-    while (this.#options.lenient && isSpace(this.#text.charCodeAt(end))) end++;
+    while (this.#options.lenient && /[\s/]/.test(this.#text.charAt(end))) end++;
     if (this.#text[end] !== ">") return false;
     this.#at = end + 1;
     return true;
@@ -233,8 +233,10 @@ class XmlReader {
       this.#at++;
       this.#space();
       attributes.push(name, this.#value(name));
-    } else if (this.#options.lenient) attributes.push(name, name);
-    else this.#fail(`attribute ${name} of <${element}> has no value`, start, `write ${name}="…"`);
+    } else if (this.#options.lenient) {
+      const hasValue = /["']/.test(this.#text.charAt(this.#at));
+      attributes.push(name, hasValue ? this.#value(name) : name);
+    } else this.#fail(`attribute ${name} of <${element}> has no value`, start, `write ${name}="…"`);
   }
 
   #value(name: string): string {
