@@ -29,7 +29,7 @@ test.each([`v: { template: t }, ${OTHER}`, `${OTHER}, v: { template: t }`])(
     expect(duplicates(definitionOf("{ ip: 10.0.0.9/24 }", resources))).toMatchObject([
       {
         severity: "warning",
-        message: "the address 10.0.0.9/24 of v (from template t) is also that of resource other",
+        message: "the address 10.0.0.9/24 of v (from template t) is already used by resource other",
         hint: "give v an address that is not in use: params: { ip: … }",
         at: { line: 4 },
       },
@@ -50,15 +50,15 @@ test("two resources of one template share its address", () => {
   expect(
     messages(definitionOf("{ ip: 10.0.0.9 }", "v: { template: t }, w: { template: t }")),
   ).toEqual([
-    "the address 10.0.0.9 of w (from template t) is also that of resource v (from template t)",
+    "the address 10.0.0.9 of w (from template t) is already used by resource v (from template t)",
   ]);
 });
 
 test("a resource of a template may have the address of a node, or write a duplicate itself", () => {
   const resources = `v: { template: t }, w: { template: t, params: { ip: 10.0.0.9 } }, ${OTHER}`;
   expect(messages(definitionOf("{ ip: 10.0.0.2 }", resources))).toEqual([
-    "the address 10.0.0.2 of v (from template t) is also that of node b",
-    "the address 10.0.0.9 of w is also that of resource other",
+    "the address 10.0.0.2 of v (from template t) is already used by node b",
+    "the address 10.0.0.9 of w is already used by resource other",
   ]);
 });
 
@@ -68,7 +68,7 @@ test.each([
   ["clone k", "g: { group: [v] }, k: { clone: g, params: { ip: 10.0.0.9 } }"],
 ])("an address is also inherited from %s: %s", (giver, parents) => {
   expect(messages(definitionOf("{}", `v: { template: t }, ${parents}, ${OTHER}`))).toEqual([
-    `the address 10.0.0.9 of v (from ${giver}) is also that of resource other`,
+    `the address 10.0.0.9 of v (from ${giver}) is already used by resource other`,
   ]);
 });
 
@@ -98,7 +98,7 @@ test.each(["vip", "ocf:heartbeat:IPaddr2"])(
       {
         severity: "warning",
         message:
-          "the address 10.0.0.9/24 of v (from template t) is also that of resource web-ip, which is made for service web",
+          "the address 10.0.0.9/24 of v (from template t) is already used by resource web-ip, which is generated for service web",
         hint: 'write it in v itself, so that the service uses v: params: { ip: "10.0.0.9/24" }',
       },
     ]);

@@ -82,7 +82,7 @@ describe("an element that has no place where it stands is told of", () => {
       {
         severity: "warning",
         code: "CIB_UNKNOWN_ELEMENT",
-        message: `<${child}> has no place in <${parent}>: ${effect}`,
+        message: `<${child}> is not allowed in <${parent}>: ${effect}`,
       },
     ]);
   });
@@ -200,7 +200,7 @@ describe("a value that an attribute does not have is told of", () => {
       RULE("", `<expression id="e" attribute="z" operation="eq" type="x"/>`),
       "type",
       "x",
-      "all values are equal to it",
+      "all values compare as equal",
     ],
     [
       RULE("", `<expression id="e" attribute="z" operation="eq" value-source="x"/>`),

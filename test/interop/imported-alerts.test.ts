@@ -74,7 +74,7 @@ describe("an alert of a CIB", () => {
     expect(alerts).toEqual([["a", "/x", { timeout: "2s" }]]);
   });
 
-  test("leaves out what has no place here, and says so", () => {
+  test("leaves out what is not allowed here, and says so", () => {
     const off = block("meta_attributes", "off", { enabled: "false" });
     const rule = `<rule id="r" score="0"><date_expression id="d" operation="gt" start="2030-01-01"/></rule>`;
     const ruled = block("meta_attributes", "ruled", { timeout: "9s" }).replace(">", `>${rule}`);

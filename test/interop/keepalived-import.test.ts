@@ -170,11 +170,11 @@ test.each([
 test("of hosts without a file only the address is known, which is told", () => {
   const conf = file("a.conf", instance(100));
   const alone = imported([`a=${conf}`], ADDRESS);
-  expect(alone).toContain("# - this is one host alone: import the files of the others with it");
+  expect(alone).toContain("# - only one host was imported: add the files of the other hosts");
   const both = imported([`a=${conf}`], ADDRESSES);
   expect(both).toContain("nodes:\n  a: 10.0.0.1\n  b: 10.0.0.2\n");
   expect(both).toContain("# - import the file of b as well, for its priorities: b=FILE");
-  expect(both).not.toContain("one host alone");
+  expect(both).not.toContain("only one host was imported");
   // The name of a peer of which the file has the address.
   const peers = instance(100, "unicast_peer {\n 10.0.0.2\n 10.0.0.3\n }");
   const named = imported([`a=${file("a.conf", peers)}`], ADDRESSES);
@@ -185,5 +185,5 @@ test("an address of another family than the first one is told of", () => {
   const conf = instance(100).replace("10.0.0.100/24", "10.0.0.100/24\n fd00::100/64");
   const text = imported([`a=${file("a.conf", conf)}`], ADDRESS);
   expect(text).toContain("ip: [ 10.0.0.100/24, fd00::100/64 ]");
-  expect(text).toContain("# - fd00::100/64 (a.conf:9) is taken here; keepalived 2 ignores it");
+  expect(text).toContain("# - fd00::100/64 (a.conf:9) is imported; keepalived 2 ignores it");
 });

@@ -204,7 +204,7 @@ test("a quorum that all servers together don't have is theirs", () => {
     "virtual_server 10.0.0.100 80 {\n quorum 9\n real_server 10.0.0.3 80 {\n weight 4\n }\n real_server 10.0.0.4 80 {\n }\n }",
   );
   expect(text).toContain(
-    "quorum (FILE:10) is more than all servers have: the service works with 5",
+    "quorum (FILE:10) exceeds the total weight of the servers: the service uses 5",
   );
   expect(services).toMatchObject([{ quorum: 5, quorumWeight: { hysteresis: 0 } }]);
 });

@@ -34,7 +34,7 @@ test.each([
 ])("a tracked script that never moved anything is left out: %s", (weight, more, reason) => {
   const text = imported(tracking(["up", weight], more), ADDRESSES);
   expect(text).toContain(
-    `# - up is left out: it never moved WEB, because ${reason}; to have it moved: requires: up`,
+    `# - up is left out: it never moved WEB, because ${reason}; to make the check move it: requires: up`,
   );
   expect(text).not.toContain("checks:");
 });

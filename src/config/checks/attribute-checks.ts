@@ -42,7 +42,7 @@ export function checkAttributes(
     if (near === undefined) continue;
     // Once for each name is enough.
     known.add(name);
-    const message = `a rule asks for the node attribute ${quote(name)}, which nothing sets`;
+    const message = `a rule uses the node attribute ${quote(name)}, which nothing sets`;
     context.report.warning("UNKNOWN_ATTRIBUTE", span, message, `did you mean ${near}?`);
   }
 }
@@ -65,7 +65,7 @@ export function checkUnusedChecks(
   for (const { name, attribute } of checks) {
     if (used.has(attribute) || attribute.startsWith("#health")) continue;
     const message = `check ${name} has no effect: no resource requires it, and no rule uses its attribute ${attribute}`;
-    const hint = `write requires: ${name} under each resource that is to run only where it passes`;
+    const hint = `write requires: ${name} under each resource that depends on the check`;
     const span = entries.find(({ key }) => key === name)?.keySpan;
     context.report.warning("CHECK_UNUSED", span, message, hint);
   }

@@ -42,7 +42,7 @@ export function fencingLoopFindings(facts: SafetyFacts): SafetyFinding[] {
         `fencing loops are not stopped: for ${limit} fencings within ${formatDuration(windowMs)}, ` +
         `a node would have to boot and fail every ${round}`,
       hint:
-        `${FENCING_LOOP_WINDOW}: at least ${FENCING_LOOP_LIMIT} times what your slowest node takes ` +
+        `${FENCING_LOOP_WINDOW}: at least ${FENCING_LOOP_LIMIT} times the time that your slowest node takes ` +
         `to boot; ${FENCING_LOOP_LIMIT}: 0 confirms that loops should not be stopped`,
     },
   ];

@@ -80,7 +80,7 @@ function claimsOf(
   const isImplicit = service !== undefined;
   const claims = new Map<string, Claim>();
   for (const param of params.valuesOf(source, "ip")) {
-    const label = `resource ${nameOf(source, param)}${isImplicit ? `, which is made for service ${service}` : ""}`;
+    const label = `resource ${nameOf(source, param)}${isImplicit ? `, which is generated for service ${service}` : ""}`;
     for (const written of listedAddresses(param.text)) {
       const parsed = parseIpWithPrefix(written);
       if (parsed === undefined) continue;
@@ -108,7 +108,7 @@ function nameOf({ id }: PrimitiveSource, { from }: ParamValue): string {
 
 function warn(context: LoadContext, { source, written, param }: Claim, other: Holder): void {
   const { id, span } = source;
-  const message = `the address ${written} of ${nameOf(source, param)} is also that of ${other.label}`;
+  const message = `the address ${written} of ${nameOf(source, param)} is already used by ${other.label}`;
   const hint = other.isImplicit
     ? `write it in ${id} itself, so that the service uses ${id}: params: { ip: ${JSON.stringify(param.text)} }`
     : `give ${id} an address that is not in use: params: { ip: … }`;

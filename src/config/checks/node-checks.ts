@@ -50,7 +50,7 @@ function checkLinks(context: LoadContext, nodes: readonly NodeSource[]): void {
     if (node.addresses.length < most.addresses.length) {
       const message = `node ${node.name} has ${count(node)}, ${most.name} has ${count(most)}`;
       const hint =
-        "give every node an address on each link, or it is lost as soon as the links that it has fail";
+        "give every node an address on each link, or it is lost when its remaining links fail";
       context.report.warning("LINK_COUNT", node.span, message, hint);
     }
     for (const [link, address] of node.addresses.entries()) {
@@ -77,7 +77,7 @@ function checkLoopback(context: LoadContext, nodes: readonly NodeSource[]): void
   if (local.length === 0 || local.length === all.length) return;
   for (const address of local) {
     const message = `${address.text} is a loopback address: other machines can't reach it`;
-    const hint = "write an address on a network of all nodes";
+    const hint = "write an address on a network that all nodes share";
     context.report.warning("LOOPBACK_ADDRESS", address.span, message, hint);
   }
 }

@@ -35,7 +35,7 @@ export function checkNotify(
       if (use === undefined || agent === undefined) continue;
       const name = formatAgentName(agent);
       if (metaDataOf(name)?.actions.some((action) => action.name === "notify") !== true) continue;
-      const message = `${clone.id} does not notify its instances, but the agent ${name} needs to know of promotions`;
+      const message = `${clone.id} does not notify its instances, but the agent ${name} needs to be notified of promotions`;
       report.warning("NOTIFY_MISSING", use.span, message, `${clone.id}: meta: { notify: true }`);
     }
   }

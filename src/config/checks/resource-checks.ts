@@ -34,7 +34,7 @@ export function checkResources(
     checkTexts(context, source);
     if (agent?.class === "stonith" && !context.simulation) {
       const hint = `fencing: { devices: { ${source.id}: { agent: ${replacementAgent(agent.type)}, targets: […], params: … } } }`;
-      const message = `resource ${source.id} is a fence device of Pacemaker: nothing is fenced with it here`;
+      const message = `resource ${source.id} is a Pacemaker fence device: paceline does not fence with resources`;
       context.report.warning("STONITH_RESOURCE", source.span, message, hint);
     }
     if (agent?.provider === "paceline" && agent.type === "service" && template === undefined) {
@@ -155,7 +155,7 @@ function checkOwner(
   const owner = owners.get(address);
   owners.set(address, owner ?? `resource ${source.id}`);
   if (owner === undefined) return;
-  const message = `the address ${word.text} of ${source.id} is also that of ${owner}`;
+  const message = `the address ${word.text} of ${source.id} is already used by ${owner}`;
   const hint = "choose an address that is not in use";
   context.report.error("DUPLICATE_ADDRESS", word.span, message, hint);
 }

@@ -35,7 +35,7 @@ const ADDRESS_AGENTS = [
   "dummy",
 ];
 
-const MARK_HARMLESS = "meta: { harmless-twice: true } marks what may run twice";
+const MARK_HARMLESS = "meta: { harmless-twice: true } marks a resource that may run twice";
 
 const DECIDE_SPLIT =
   "decide splits: a third node with role: witness, quorum: { arbiter: ADDRESS } or a shared disk, " +
@@ -169,12 +169,12 @@ function splitFindings(facts: SafetyFacts): SafetyFinding[] {
       code: "SPLIT_UNDECIDED",
       span: facts.nodesSpan,
       message:
-        `nothing decides who continues if ${names.join(" and ")} lose each other, ` +
+        `nothing decides which node continues if ${names.join(" and ")} lose each other, ` +
         `and ${first.id}${others} must not run twice`,
       hint:
-        `${DECIDE_SPLIT}; or say what to do without quorum: properties: { no-quorum-policy: stop } ` +
+        `${DECIDE_SPLIT}; or set the behaviour without quorum: properties: { no-quorum-policy: stop } ` +
         "(both sides stop), or, where that does no harm, ignore (both continue) and " +
-        "meta: { harmless-twice: true } for what may run twice",
+        "meta: { harmless-twice: true } for resources that may run twice",
     },
   ];
 }
@@ -199,8 +199,8 @@ function evenSplitFindings(facts: SafetyFacts, choices: SafetyChoices): SafetyFi
       severity: "warning",
       code: "EVEN_SPLIT",
       span: facts.nodesSpan,
-      message: `${total} votes can fall into halves of ${total / 2}, and then neither has quorum`,
-      hint: "a witness makes them odd; or quorum: { auto-tie-breaker: true } lets one half continue",
+      message: `${total} votes can split into halves of ${total / 2}, and then neither has quorum`,
+      hint: "a witness makes the total odd; or quorum: { auto-tie-breaker: true } lets one half continue",
     });
   }
   return findings;
@@ -255,7 +255,7 @@ function fencingFindings(
           `${nameSome(holding)} while another node starts it`,
         hint:
           "configure fencing devices; or, where that does no harm, write " +
-          "meta: { harmless-twice: true } for what may run twice",
+          "meta: { harmless-twice: true } for resources that may run twice",
       },
     ];
   }
@@ -265,7 +265,7 @@ function fencingFindings(
       code: "FENCING_DISABLED",
       span,
       message: `fencing is switched off: nothing makes sure that ${nameSome(holding)} never ${holding.length === 1 ? "runs" : "run"} twice`,
-      hint: `${hasDevices ? "devices are there: fencing-enabled: true" : "configure fencing devices"}; ${MARK_HARMLESS}`,
+      hint: `${hasDevices ? "devices are configured, so set fencing-enabled: true" : "configure fencing devices"}; ${MARK_HARMLESS}`,
     },
   ];
 }
@@ -283,7 +283,8 @@ function enabledFindings(
         severity: "error",
         code: "NO_FENCING_DEVICE",
         span,
-        message: "fencing-enabled is true, but there is no device: what a lost node ran stays down",
+        message:
+          "fencing-enabled is true, but there is no device: the resources of a lost node stay down",
         hint: "configure fencing devices, or a fencing-watchdog-timeout, or write fencing-enabled: false",
       },
     ];
@@ -294,7 +295,7 @@ function enabledFindings(
       severity: "warning" as const,
       code: "NODE_NOT_FENCEABLE",
       span: node.span,
-      message: `no fencing device is for ${node.name}: what it runs stays down if it is lost`,
+      message: `no fencing device is for ${node.name}: its resources stay down if it is lost`,
       hint: `add it to the targets of a device, or give it one of its own`,
     }));
 }

@@ -34,7 +34,7 @@ export function watchdogFindings(facts: SafetyFacts, fencingEnabled: boolean): S
     return found("error", "WATCHDOG_TIMEOUT", message, `at least ${least}ms`);
   }
   if (hasTwoVotersOnly(facts)) {
-    const message = "of two nodes that lose each other, both would reset themselves";
+    const message = "with two nodes, both would reset themselves when they lose contact";
     const hint = "a third node with role: witness, quorum: { arbiter: ADDRESS } or a shared disk";
     return found("error", "WATCHDOG_TWO_NODES", message, hint);
   }

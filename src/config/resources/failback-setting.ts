@@ -19,13 +19,13 @@ export function withFailback(
   const option = entry && readOption(context, FAILBACK, entry);
   if (entry === undefined || option === undefined) return meta;
   if (fields.has("clone") || fields.has("bundle")) {
-    const message = `${fields.label} can't have failback: only primitives and groups go back to a node`;
-    const hint = "instances stay or move by the meta attribute resource-stickiness";
+    const message = `${fields.label} can't have failback: only primitives and groups fail back`;
+    const hint = "use the meta attribute resource-stickiness for instances";
     context.report.error("RESOURCE_KIND", entry.keySpan, message, hint);
     return meta;
   }
   if (meta.some(({ values }) => values.has("resource-stickiness"))) {
-    const message = `${fields.label} has failback and resource-stickiness, which both decide whether it goes back`;
+    const message = `${fields.label} has failback and resource-stickiness, which both control whether it moves back`;
     context.report.error("AMBIGUOUS", entry.keySpan, message, "remove one of them");
   }
   const values = new Map([[option.name, option.value]]);

@@ -26,7 +26,8 @@ export function readNotify(context: LoadContext, fields: MapFields): WrittenNoti
   const { keySpan: span, value } = entry;
   if (fields.has("clone") || fields.has("bundle")) {
     const message = `${fields.label} can't have notify: its instances are in several states at once`;
-    const hint = "to notify the agents of a clone: meta: { notify: true }; to tell people: alerts";
+    const hint =
+      "to notify the agents of a clone: meta: { notify: true }; to notify operators: alerts";
     context.report.error("RESOURCE_KIND", span, message, hint);
     return undefined;
   }
@@ -64,7 +65,7 @@ export function notifySettings(
     const owner = cloned.get(id);
     if (owner !== undefined) {
       const message = `resource ${id} can't have notify: ${owner.kind} ${owner.id} has it in several states at once`;
-      const hint = "to tell people what happens to its instances: alerts";
+      const hint = "use alerts to report changes of its instances";
       context.report.error("RESOURCE_KIND", notify.span, message, hint);
       return [];
     }

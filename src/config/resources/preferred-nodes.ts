@@ -32,7 +32,7 @@ export function readPreferred(context: LoadContext, fields: MapFields): readonly
   const known = new Set<string>();
   return words.filter(({ text: name, span }) => {
     if (known.has(name)) {
-      const hint = "its first place in the list counts: remove the other one";
+      const hint = "remove the second occurrence";
       context.report.error("DUPLICATE_NODE", span, `${by} names ${quote(name)} twice`, hint);
       return false;
     }
@@ -145,7 +145,7 @@ function checkOrder(
     names.delete(node);
     const score = scoreOf(node);
     const rival = [...names].find((each) => scoreOf(each) >= score);
-    const hint = "say it in one place: remove the constraint, or prefer";
+    const hint = "remove either the constraint or the prefer setting";
     if (score <= -INFINITY_SCORE) {
       const message = `resource ${id} prefers ${node}, where a location constraint forbids it`;
       context.report.warning("PREFER_OUTWEIGHED", span, message, hint);

@@ -48,8 +48,8 @@ function readWeighted(
   const message = `${by}: the weight of ${key} is ${formatScore(weight)}, but must be above 0`;
   const hint =
     weight === 0
-      ? `${key}: 20 gives nodes where it passes 20 more`
-      : `${key}: ${formatScore(-weight)} gives nodes where it passes so much more, which has the same effect`;
+      ? `${key}: 20 adds 20 to the score of nodes where it passes`
+      : `${key}: ${formatScore(-weight)} adds that score where the check passes, which has the same effect`;
   context.report.error("BAD_NUMBER", value.span, message, hint);
   return undefined;
 }

@@ -85,7 +85,7 @@ function reportKinds(
   }
   const other = keys.find((key) => ["type", "class", "resource", "primitive"].includes(key));
   const hint = other ? `write agent instead of ${other}` : "agent: vip, group: [a, b], or clone: a";
-  const message = `${label} does not say what it is: one of ${KINDS.join(", ")}`;
+  const message = `${label} needs one of ${KINDS.join(", ")}`;
   context.report.error("RESOURCE_KIND", span, message, hint);
   return undefined;
 }

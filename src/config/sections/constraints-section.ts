@@ -88,7 +88,7 @@ function readColocation(
   checkPair(context, fields, "colocation", ["resource", "with"]);
   if (resource !== undefined && resource.resource === other?.resource && !sets) {
     const message = `${label} colocates ${resource.resource} with itself`;
-    const hint = "name the resource beside which it should run";
+    const hint = "name the resource that it should run with";
     const same = resource.suffix === other.suffix;
     if (same) context.report.error("CYCLE", other.word.span, message, hint);
   }

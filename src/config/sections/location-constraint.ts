@@ -141,7 +141,7 @@ function checkSubject(context: LoadContext, fields: MapFields): void {
   const given = ["resource", "pattern", "sets"].filter((key) => fields.has(key));
   if (given.length === 1) return;
   if (given.length === 0) {
-    fields.missing("resource", "or pattern, or sets: what the constraint is about");
+    fields.missing("resource", "set resource, pattern or sets");
     return;
   }
   const message = `${fields.label} has ${given.join(" and ")}: only one of them is allowed`;
@@ -160,7 +160,7 @@ function checkPlace(context: LoadContext, fields: MapFields, hasRules: boolean):
   if (wantsRules || hasRules) return;
   if (!fields.has("node")) {
     if (fields.has("discovery") && fields.has("sets")) return;
-    fields.missing("node", "or rule: where the resource should, or should not, be");
+    fields.missing("node", "set node or rule");
   } else if (!fields.has("score")) {
     fields.missing("score", "100 prefers the node, -INFINITY forbids it, INFINITY insists on it");
   }

@@ -133,7 +133,7 @@ function readNodeAddress(context: LoadContext, node: string, word: Word): IpLite
   }
   if (isMulticast(ip) || isUnspecified(ip) || canonicalIp(ip) === "255.255.255.255") {
     const message = `${word.text} is not the address of one node`;
-    const hint = `the address that ${node} itself has on a network of all nodes`;
+    const hint = `the address that ${node} itself has on a network that all nodes share`;
     context.report.error("BAD_ADDRESS", word.span, message, hint);
     return undefined;
   }

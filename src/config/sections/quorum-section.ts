@@ -82,7 +82,7 @@ function checkTarget(context: LoadContext, word: Word): void {
   const message = `${quote(word.text)} is not an IP address (quorum: ping-targets)`;
   const hint =
     listHint(word.text, isIp) ??
-    "an address that both sides of a split would ask, such as the gateway's";
+    "an address that both sides of a split can ping, such as the gateway's";
   context.report.error("BAD_ADDRESS", word.span, message, hint);
 }
 
@@ -141,7 +141,7 @@ function checkQuorum(
     context.report.error("TWO_NODE", fields.value("two-node")?.span, message, hint);
   }
   if (settings.twoNode && settings.autoTieBreaker) {
-    const message = "two-node and auto-tie-breaker exclude each other";
+    const message = "two-node and auto-tie-breaker are mutually exclusive";
     const hint = "a tie-breaker decides the split: remove two-node";
     context.report.error("TWO_NODE", fields.value("two-node")?.span, message, hint);
   }

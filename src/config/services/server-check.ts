@@ -75,12 +75,12 @@ const PATH = "write the path after http: check: { http: /health }";
 
 /** Where settings belong that not every kind of check has, and the names of others for them. */
 const PLACES: Readonly<Record<string, string>> = {
-  host: "only checks by http and https have a host",
-  status: "only checks by http and https have a status",
-  body: "only checks by http and https have a body",
-  sni: "only checks by https have sni",
-  type: "only checks by dns have a type",
-  credentials: "only checks by http and https have credentials",
+  host: "only http and https checks have a host",
+  status: "only http and https checks have a status",
+  body: "only http and https checks have a body",
+  sni: "only https checks have sni",
+  type: "only dns checks have a type",
+  credentials: "only http and https checks have credentials",
   username: LOGIN,
   password: LOGIN,
   url: PATH,

@@ -17,12 +17,12 @@ const KINDS: readonly (readonly [importer: string, pattern: RegExp, name: string
   [
     "crm FILE",
     /^[ \t]*primitive[ \t]+\S+[ \t]+[\w:@./-]+([ \t]+(\\|(params|meta|op|operations|utilization)[ \t].*))?$/m,
-    "what `crm configure show` prints",
+    "the output of `crm configure show`",
   ],
   [
     "pcs FILE",
     /^(Cluster Name|Corosync Nodes):|^\s*\{\s*"(primitives|location|nvsets|target_node)":/m,
-    "what `pcs config` prints",
+    "the output of `pcs config`",
   ],
   [
     "haresources FILE",

@@ -5,7 +5,8 @@ const TEXT_LENGTH_MAX = 2 * 1024 * 1024;
 const LINES_MAX = 50_000;
 /** The parser's time grows with the square of what stands on one line. */
 const LINE_LENGTH_MAX = 32_768;
-const TOO_LARGE_HINT = "is this the right file? Ten thousand resources take less";
+const TOO_LARGE_HINT =
+  "is this the right file? A definition with ten thousand resources is smaller";
 export const OPEN_BRACKET_HINT = "is a bracket left open above?";
 /** Far more than is sensible, and few enough for the YAML parser, which recurses. */
 const BRACKETS_MAX = 200;
@@ -50,7 +51,7 @@ function checkCharacters(text: string, report: DefinitionReport): boolean {
   const code = control[0].charCodeAt(0).toString(16).padStart(2, "0");
   const span = { start: control.index, end: control.index + 1 };
   const hint = "the file is damaged, or is not a text file in UTF-8";
-  report.error("BAD_CHARACTER", span, `a character that no text has: 0x${code}`, hint);
+  report.error("BAD_CHARACTER", span, `invalid character: 0x${code}`, hint);
   return false;
 }
 

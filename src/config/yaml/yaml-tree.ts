@@ -172,7 +172,7 @@ class TreeBuilder {
     if (key.kind !== "scalar") {
       this.broken = true;
       const message = "a key must be a plain word, not a list or a map";
-      this.#report.error("YAML_KEY", keySpan, message, "quotes make a text of it: '[a]': …");
+      this.#report.error("YAML_KEY", keySpan, message, "quote it to make it a string: '[a]': …");
       return undefined;
     }
     if (pair.value !== null && pair.value !== undefined) return { key: key.text, keySpan, value };
@@ -253,7 +253,7 @@ class TreeBuilder {
     }
     const near = closest(name, this.#anchors.keys());
     const hint =
-      near === undefined ? `a text that begins with * needs quotes` : `did you mean *${near}?`;
+      near === undefined ? `a value that begins with * needs quotes` : `did you mean *${near}?`;
     this.#report.error("YAML_ALIAS", span, `no anchor &${name} before *${name}`, hint);
     return undefined;
   }

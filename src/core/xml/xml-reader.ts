@@ -101,7 +101,7 @@ class XmlReader {
     }
     const last = open.at(-1);
     if (last !== undefined) {
-      this.#fail(`element <${last.name}> is never closed`, last.offset, "is the file cut short?");
+      this.#fail(`element <${last.name}> is never closed`, last.offset, "is the file truncated?");
     }
     if (root === undefined) this.#fail("no element at all", 0, "a CIB begins with <cib>");
     return root;
@@ -142,7 +142,12 @@ class XmlReader {
   #requireBlank(start: number, end: number, hasRoot: boolean): void {
     for (let i = start; i < end; i++) {
       if (isSpace(this.#text.charCodeAt(i))) continue;
-      if (hasRoot) this.#fail("text after the end of the XML", i, "remove it: a prompt, perhaps?");
+      if (hasRoot)
+        this.#fail(
+          "text after the end of the XML",
+          i,
+          "remove it; it may be a copied shell prompt",
+        );
       const hint =
         end < this.#text.length
           ? "remove the text before the first <"

@@ -15,7 +15,7 @@ export function checkForms(source: CibSource, element: XmlElement): XmlElement {
   const children = element.children.map((each) => {
     if (form.children.has(each.name)) return checkForms(source, each);
     const effect = element.name === "rule" ? "it never holds" : "it is ignored";
-    const message = `<${each.name}> has no place in <${element.name}>: ${effect}`;
+    const message = `<${each.name}> is not allowed in <${element.name}>: ${effect}`;
     source.warn("CIB_UNKNOWN_ELEMENT", each, message, known(form.children));
     return each;
   });

@@ -77,7 +77,7 @@ const CHOICES: Readonly<Record<string, Readonly<Record<string, Choice>>>> = {
     },
     type: {
       ...oneOf("string", "integer", "number", "version"),
-      effect: "all values are equal to it",
+      effect: "all values compare as equal",
     },
     "value-source": { ...oneOf("literal", "param", "meta"), instead: "literal" },
   },

@@ -6,7 +6,7 @@ import { NOWHERE, type PlaceOf } from "./imported-options.ts";
 const INSTEAD: Readonly<Record<string, string>> = {
   ClusterMon: "`alerts:` reports events, and `paceline status` shows the cluster",
   NodeUtilization: "write the capacity of nodes under `nodes:` as `utilization`",
-  "storage-mon": "a check with a command can ask smartctl, and `requires` names it",
+  "storage-mon": "run smartctl in a command check, and name that check in `requires`",
 };
 
 /** Remarks on resources that can't run here. */

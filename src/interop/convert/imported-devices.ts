@@ -160,7 +160,10 @@ function setOption(
 ): void {
   const option = currentOption(DEVICE_OPTIONS, name, value);
   if (option === undefined) {
-    leaveOut(DEVICE_OPTIONS.elsewhere?.[name] ?? `a device has no option like it, or not ${value}`);
+    leaveOut(
+      DEVICE_OPTIONS.elsewhere?.[name] ??
+        `devices do not support this option, or the value ${value}`,
+    );
     return;
   }
   const before = options.get(option.name);

@@ -31,7 +31,7 @@ function remarksFor(resource: ResourceDefinition, placeOf: PlaceOf): string[] {
   const own = COMMANDS.flatMap(([name, command, was]) => {
     const value = meta.map(({ values }) => values.get(name)).find((each) => each !== undefined);
     if (value === undefined || !isSet(name, value)) return [];
-    return `- ${id} ${was}${placeOf(id)}, and "${name}: ${value}" keeps it so; to set it by hand instead, remove that and run: paceline resource ${command} ${id}`;
+    return `- ${id} ${was}${placeOf(id)}, and "${name}: ${value}" preserves that; to set it by hand instead, remove that and run: paceline resource ${command} ${id}`;
   });
   return [...own, ...childrenOf(resource).flatMap((child) => remarksFor(child, placeOf))];
 }

@@ -34,8 +34,8 @@ const DEFAULT_COEFFICIENT_MS = 650;
 
 /** Options that concern the cluster and are reported; all others tune corosync itself. */
 const UNSUPPORTED_HINTS: Readonly<Record<string, string>> = {
-  netmtu: "messaging: { max-datagram: … } is the payload that the network carries in one piece",
-  knet_mtu: "messaging: { max-datagram: … } is the payload that the network carries in one piece",
+  netmtu: "messaging: { max-datagram: … } sets the largest payload that is sent unfragmented",
+  knet_mtu: "messaging: { max-datagram: … } sets the largest payload that is sent unfragmented",
 };
 
 /** Nodes, links, quorum and transport of a corosync.conf (corosync.conf(5), votequorum(5)). */

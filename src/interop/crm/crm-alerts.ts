@@ -24,7 +24,7 @@ export function readAlert(words: CrmCursor): XmlElement {
       const kind = word === "meta" ? "meta_attributes" : "instance_attributes";
       parts.push(readValues(words, kind, `${id}-${recipients.length}-${kind}`));
     } else if (word === "select") children.push(readSelection(words, at));
-    else if (!word.startsWith("description=")) words.fail(`${word} has no place here`);
+    else if (!word.startsWith("description=")) words.fail(`${word} is not allowed here`);
   }
   const to = recipients.map((each, index) => {
     const fields = { id: `${id}-recipient-${index + 1}`, value: each.value };

@@ -25,7 +25,7 @@ export function readCrmConfigure(text: string): ForeignCib {
       if (resource !== undefined) resources.push(resource);
       else if (command === "xml") resources.push(...addXml(builder, text, line));
       else readOther(builder, words, command, line);
-      if (!words.isDone && command !== "xml") words.fail(`${words.next} has no place here`);
+      if (!words.isDone && command !== "xml") words.fail(`${words.next} is not allowed here`);
     } catch (error) {
       if (!(error instanceof CrmSyntaxError)) throw error;
       const name = line.words[1]?.text ?? "";

@@ -90,7 +90,7 @@ export function readParts(words: CrmCursor, id: string, implied: string): XmlEle
     else if (name === "operations") {
       const [, reference, value] = words.match(/^\$id(-ref)?=(.*)$/i) ?? [];
       operationsFields = reference === undefined ? { id: value } : { "id-ref": value };
-    } else if (BLOCKS[name] === undefined) words.fail(`${name} has no place here`);
+    } else if (BLOCKS[name] === undefined) words.fail(`${name} is not allowed here`);
     else addValues(name);
   }
   if (operations.length === 0 && operationsFields["id-ref"] === undefined) return parts;

@@ -95,12 +95,12 @@ const VALUED = /^(dev|label|scope|brd|broadcast|peer|preferred_lft|track_group)$
 const FLAGS = /^(home|-?nodad|mngtmpaddr|noprefixroute|autojoin|no_track|use_vmac)$/;
 
 const ADDRESS_ADVICE: Readonly<Record<string, string>> = {
-  peer: "a route can lead to it: routes: [PEER dev INTERFACE]",
-  preferred_lft: "connections of the host itself choose their address by its routes: src ADDRESS",
+  peer: "add a route to the peer: routes: [PEER dev INTERFACE]",
+  preferred_lft: "set the source address of outgoing connections in a route: src ADDRESS",
 };
 
 const MIXED =
-  "is taken here; keepalived 2 ignores it, because the first address is of another family";
+  "is imported; keepalived 2 ignores it, because the first address is of another family";
 
 /** `10.0.0.1/24 dev eth0 label eth0:1` by line. */
 export function addressesIn(

@@ -35,7 +35,7 @@ export function mailOf(
   if (!asked.some((own) => own ?? isUsual)) return { to: [], from: undefined };
   const server = globals.findLast(({ words }) => words[0] === "smtp_server");
   if (server !== undefined && !/^(127\.0\.0\.1|localhost|::1)$/.test(server.words[1] ?? "")) {
-    remarks.leaveOut(server, "alerts mail through the node's own sendmail");
+    remarks.leaveOut(server, "alerts send mail through the node's own sendmail");
   }
   return { to, from: settingOf(globals, "notification_email_from") };
 }

@@ -18,7 +18,7 @@ export interface TrackedCheck {
 /** keepalived's own: each second, and one result is enough. */
 const DEFAULTS = { interval: "1s", rise: "1", fall: "1" } as const;
 
-const REVERSED = "with `reverse` it counts where it fails: write a check with the opposite command";
+const REVERSED = "`reverse` is not supported: write a check with the opposite command";
 
 const WEIGHT = [-254, 254] as const;
 
@@ -122,7 +122,7 @@ export function trackedIn(
       };
       // keepalived takes one of them from each line (vrrp_track.c, alloc_track_script).
       if (rest.length > 0 && rest[0] !== "weight") {
-        return leaveOut(`keepalived ignores it for "${rest[0]}": a line names one`);
+        return leaveOut(`keepalived ignores it for "${rest[0]}": each line may name only one`);
       }
       const weight = numberOf([{ ...line, words: rest }], "weight", WEIGHT, remarks);
       if (rest.includes("reverse")) return leaveOut(REVERSED);
@@ -133,7 +133,7 @@ export function trackedIn(
       }
       return checks.has(name)
         ? [{ check: name, weight }]
-        : leaveOut("nothing of that name is defined above it, without which keepalived ignores it");
+        : leaveOut("it is not defined earlier in the file, so keepalived ignores it");
     });
 }
 

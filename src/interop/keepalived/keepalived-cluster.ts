@@ -43,7 +43,7 @@ export function clusterOf(
   const isPair = Object.keys(nodes).length <= 2;
   if (!isPair) {
     remarks.push(
-      "- a single node that is left has no quorum and serves nothing; as with keepalived: no-quorum-policy: ignore",
+      "- the last remaining node has no quorum and serves nothing; to behave like keepalived, set no-quorum-policy: ignore",
     );
   }
   const first = hosts.flatMap((host) => host.groups)[0]?.name ?? units[0]?.id ?? "imported";
@@ -177,11 +177,11 @@ function nodesOf(
     const name = `node-${address.replace(/[^\da-f]+/gi, "-")}`;
     nodes.set(name, [address]);
     remarks.push(
-      `- ${name} is known by its address alone: import its file as well, for its priorities`,
+      `- ${name} is known only by its address: import its file as well, for its priorities`,
     );
   }
   if (nodes.size === 1 && hosts.some(({ instances }) => instances.length > 0)) {
-    remarks.push("- this is one host alone: import the files of the others with it: NAME=FILE");
+    remarks.push("- only one host was imported: add the files of the other hosts: NAME=FILE");
   }
   const without = [...nodes].filter(([, { length }]) => length === 0).map(([name]) => name);
   if (without.length > 0)

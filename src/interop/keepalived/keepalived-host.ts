@@ -121,7 +121,9 @@ function readRoutesOrRules(
     const broken = words.find(isBrokenAddress);
     if (text !== undefined && broken === undefined) return text;
     const why =
-      broken === undefined ? "add it to the host's own by hand" : `${broken} is not an address`;
+      broken === undefined
+        ? "add it to the host's network configuration by hand"
+        : `${broken} is not an address`;
     remarks.leaveOut(line, why, `${list} ${words.join(" ")}`);
     return [];
   });
@@ -164,7 +166,7 @@ function notifyOf(inner: readonly KeepalivedBlock[], remarks: KeepalivedRemarks)
     const [first, ...others] = inner.filter(({ words }) => words[0] === word);
     if (first === undefined) return [];
     for (const each of others) {
-      remarks.leaveOut(each, "keepalived runs the first one alone; a script can run several");
+      remarks.leaveOut(each, "keepalived runs only the first one; a script can run several");
     }
     // Only the first word is the script, quoted if it has arguments; then come a user and a group (lib/notify.c).
     const [, command = "", user = "root"] = first.words;

@@ -20,17 +20,17 @@ const NOT_NEEDED = words(
    use_vmac_addr notify_priority_changes sync_group_tracking_weight`,
 );
 
-const LVS_SYNC = "connections through a service outlive a takeover without it";
+const LVS_SYNC = "connections through a service survive a takeover without it";
 
 const ADVICE: Readonly<Record<string, string>> = {
-  use_vmac: "an address has the hardware address of its host; neighbours learn it by announcements",
+  use_vmac: "an address uses the MAC address of its host, which is announced to neighbours",
   lvs_sync_daemon_interface: LVS_SYNC,
   lvs_sync_daemon: LVS_SYNC,
   notify_master_rx_lower_pri:
     "the node that keeps an address after a split runs the script for MASTER once more",
   notify_deleted: "a resource that is removed from the definition runs the script for stop",
   no_accept: "hosts answer on the address; a rule of the firewall can drop what is sent to it",
-  track_bfd: "a check with ping tells whether a neighbour is reached",
+  track_bfd: "use a ping check to test whether a neighbour is reachable",
   vrf: "name an interface of the VRF as `nic`",
 };
 
@@ -58,7 +58,7 @@ const ROOT_ADVICE: Readonly<Record<string, string | undefined>> = {
   ...{ static_ipaddress: HOST, static_routes: HOST, static_rules: HOST },
   bfd_instance: ADVICE["track_bfd"],
   interface_up_down_delays: "a lost link counts at once",
-  SSL: "checks by https have no certificate of their own; a command can have one",
+  SSL: "https checks cannot present a client certificate; use a command check",
   ...{ net_namespace: UNIT, net_namespace_ipvs: UNIT },
 };
 

@@ -20,7 +20,7 @@ export function notifySetting(
   if (different.length > 0) {
     const names = different.map(({ host }) => host).join(", ");
     remarks.push(
-      `- the notify scripts of ${id} are those of ${first.host}; ${names} had others: one script may ask for its host name`,
+      `- the notify scripts of ${id} are those of ${first.host}; ${names} had others: use one script that tests the host name`,
     );
   }
   const { any, ...states } = first.notify.commands;

@@ -19,19 +19,19 @@ const READ = new Set(
    fast_recovery tls_compliant regex_stack`.split(/\s+/),
 );
 
-const TEXT = "`body: TEXT` in the check asks for a text that the answer must have in it";
-const OWN_WAY = "a check goes out as the node sends all its packets; a command can do otherwise";
+const TEXT = "`body: TEXT` in the check requires the response to contain that text";
+const OWN_WAY = "checks use the node's normal routing; use a command check to change that";
 
 /** What checks asked under keepalived, and can't here. */
 const LOST: Readonly<Record<string, string>> = {
   ...{ digest: TEXT, regex: TEXT, regex_no_match: TEXT, regex_options: TEXT },
   ...{ regex_min_offset: TEXT, regex_max_offset: TEXT },
   ...{ bindto: OWN_WAY, bind_if: OWN_WAY, bind_port: OWN_WAY, fwmark: OWN_WAY },
-  connect_ip: "a check asks the server's own address; a command can ask another one",
+  connect_ip: "checks connect to the server's own address; use a command check for another one",
   misc_dynamic: "a check can't set a weight",
   user: "checks run as root",
-  payload: "whether the host answers a ping is checked instead",
-  require_reply: "whether the host answers a ping is checked instead",
+  payload: "a ping check is used instead",
+  require_reply: "a ping check is used instead",
 };
 
 /** The check of a server, which has one here. */
@@ -52,7 +52,7 @@ export function serverCheckOf(
   const question = questionOf(first, virtualhost);
   remarkLost(first, server.words[1], question, remarks);
   if (question === undefined) {
-    remarks.leaveOut(first, "whether the port is open is checked instead");
+    remarks.leaveOut(first, "a TCP check is used instead");
   }
   return { ...question, ...timingOf(first, levels, remarks) };
 }
@@ -70,7 +70,7 @@ function remarkLost(
   }
   const [, ...urls] = inner.filter(({ words }) => words[0] === "url");
   for (const each of urls) {
-    remarks.leaveOut(each, "a check asks for one page; a command may try several");
+    remarks.leaveOut(each, "a check requests one URL; a command may try several");
   }
   for (const each of inner.flatMap((one) => (urls.includes(one) ? [] : [one, ...one.inner]))) {
     const [word = "", value] = each.words;

@@ -85,7 +85,7 @@ function withOwnServers(
     const why = !isAddress(address)
       ? `"${address}" is not an address`
       : address === place.address
-        ? "it has the address of the service, which forwards to others alone"
+        ? "a service cannot forward to its own address"
         : undefined;
     if (why !== undefined) remarks.leaveOut(each, why);
     return why === undefined && isSameFamily(address, place.address);
@@ -102,7 +102,7 @@ function settingsOf(
   const protocol = settingOf(inner, "protocol")?.toLowerCase() ?? "udp";
   if (!has(inner, "protocol")) remarks.say(block, WITHOUT_PROTOCOL);
   if (!/^(tcp|udp)$/.test(protocol)) {
-    remarks.leaveOutWhole(block, `services know TCP and UDP, not ${protocol}`);
+    remarks.leaveOutWhole(block, `services support TCP and UDP, not ${protocol}`);
     return undefined;
   }
   const mode = modeOf(inner, remarks);
@@ -176,8 +176,7 @@ function schedulerOf(inner: readonly KeepalivedBlock[], remarks: KeepalivedRemar
   const scheduler = SCHEDULERS[algorithm];
   if (place !== undefined && !(algorithm in SCHEDULERS)) {
     // One server at a time: `fo`, `ovf`.
-    const why =
-      "all servers get connections; one that is to have none until others fail is `sorry`";
+    const why = "all servers get connections; configure a standby server as `sorry`";
     remarks.say(place, `${algorithm} is left out: ${why}`);
   }
   return scheduler === undefined ? {} : { scheduler };
@@ -216,7 +215,7 @@ function quorumOf(
   const quorum = Math.min(wanted, sum - hysteresis);
   const place = lastOf(inner, "quorum");
   if (place !== undefined && quorum < wanted) {
-    remarks.say(place, `is more than all servers have: the service works with ${quorum} here`);
+    remarks.say(place, `exceeds the total weight of the servers: the service uses ${quorum} here`);
   }
   if (quorum + hysteresis <= Math.min(...weights.filter((weight) => weight > 0))) return {};
   if (hysteresis === 0 && weights.every((weight) => weight === 1))

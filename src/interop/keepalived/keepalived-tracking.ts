@@ -39,5 +39,5 @@ export function trackedOf(
 
 /** A check without effect in keepalived can be left out. */
 export function ineffectiveCheckRemark(check: string, resource: string, reason: string): string {
-  return `- ${check} is left out: it never moved ${resource}, because ${reason}; to have it moved: requires: ${check}`;
+  return `- ${check} is left out: it never moved ${resource}, because ${reason}; to make the check move it: requires: ${check}`;
 }

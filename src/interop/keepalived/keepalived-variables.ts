@@ -53,7 +53,7 @@ export class KeepalivedVariables {
         const value = this.#place.environment[first];
         this.guesses.add(
           value === undefined
-            ? `\${_ENV ${first}} is empty here: import again with the value that keepalived has: ${first}=VALUE paceline import …`
+            ? `\${_ENV ${first}} is empty here: import again with the value that keepalived uses: ${first}=VALUE paceline import …`
             : `\${_ENV ${first}} is ${value} here, as in the environment of this command`,
         );
         return value ?? "";

@@ -176,7 +176,10 @@ function readSet(
   // format_list in pcs/common/str_tools.py sorts them.
   if (names.length > 1 && !/^(0|false)$/.test(fields["sequential"] ?? "")) {
     const order = names.join(", ");
-    note(line, `check the order of ${order}: pcs sorts a set by name, the CIB has it right`);
+    note(
+      line,
+      `check the order of ${order}: pcs sorts a set by name, and only the CIB has the real order`,
+    );
   }
   const members = names.map((name) => element("resource_ref", line.offset, { id: name }));
   return element("resource_set", line.offset, { id, ...fields }, members);
