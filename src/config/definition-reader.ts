@@ -50,7 +50,7 @@ const CLUSTER_NAME = /^[A-Za-z0-9]([A-Za-z0-9._-]{0,62}[A-Za-z0-9])?$/;
 /** All sections as read, before they are checked against one another. */
 type Sections = ReturnType<typeof readSections>;
 
-/** Reads all sections, then checks them against one another. Complaints go to the report. */
+/** Reads all sections, then checks them against one another. Diagnostics go to `context.report`. */
 export function readDefinition(
   context: LoadContext,
   root: YamlValue,
@@ -133,7 +133,7 @@ function readSections(context: LoadContext, fields: MapFields) {
   const quorum = readQuorum(context, fields.entry("quorum"), nodes);
   const properties = readProperties(context, fields.entry("properties"));
   const fencing = readFencing(context, fields.entry("fencing"), nodes);
-  // What a split or a hanging node would do can't be judged if these are not what was meant.
+  // The safety checks would mislead if any of the sections above has an error.
   const safetyReadable = !context.report.hasErrors;
   const templates = readEntries(context, fields.entry("templates"), "template");
   const resources = readEntries(context, fields.entry("resources"), "resource");
@@ -189,7 +189,7 @@ function checkSections(
   checkInheritedAddresses(context, sections);
   checkAddressCount(context, sections.resources);
   checkNames(context, sections.resources, sections.templates, sections.tags);
-  // By the keys as written: what could not be read has been complained of already.
+  // Use the keys as written, so that an unreadable entry is not also reported as undeclared.
   checkReferences(context, {
     nodes: keysOf(fields.value("nodes")),
     resources: declaredResources(sections),
@@ -240,7 +240,7 @@ function stonithIds(sources: readonly ResourceSource[]): string[] {
   });
 }
 
-/** With those that were made for services. */
+/** Returns all resource names, including those generated for services. */
 function declaredResources({ fields, services }: Sections): string[] {
   return [...keysOf(fields.value("resources")), ...services.resources.map(({ id }) => id)];
 }
@@ -288,7 +288,7 @@ function primitiveOf(source: ResourceSource): PrimitiveDefinition[] {
   return source.kind === "primitive" ? [source.primitive] : [];
 }
 
-/** Constraints name resources, templates and tags alike, so these share their names. */
+/** Resources, templates and tags share one namespace, because constraints can name any of them. */
 function checkNames(
   context: LoadContext,
   sources: readonly ResourceSource[],

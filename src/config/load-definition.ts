@@ -16,9 +16,15 @@ import { readYamlTree } from "./yaml/yaml-tree.ts";
 export interface LoadOptions {
   /** For the diagnostics only. */
   readonly file?: string;
-  /** For what-if questions: nodes need no addresses, safety and unknown meta names only warn. */
+  /**
+   * In a simulation, nodes need no addresses, and safety findings and unknown meta attributes are
+   * warnings.
+   */
   readonly simulation?: boolean;
-  /** The cluster runs by this text, or did: mistakes that earlier releases let pass only warn. */
+  /**
+   * The text is or was the active definition, so mistakes that earlier releases accepted are
+   * warnings.
+   */
   readonly inForce?: boolean;
 }
 
@@ -26,13 +32,13 @@ export interface LoadResult {
   /** Absent if there is any error. */
   readonly definition?: Definition;
   readonly diagnostics: readonly Diagnostic[];
-  /** Where a file is named, which is for people: what it says to which agents. */
+  /** The agents and parameters that the definition uses. Present only if `file` was given. */
   readonly agentUses?: readonly AgentUse[];
 }
 
 type Loaded = LoadResult & { readonly hasMistakes: boolean };
 
-/** The texts read last, and what they say: a change is read when it is checked, planned and applied. */
+/** Caches the latest results, because a change is loaded for checking, planning and applying. */
 const last: { new?: { text: string; result: Loaded }; inForce?: { text: string; result: Loaded } } =
   {};
 
@@ -129,18 +135,18 @@ function withoutSecrets(diagnostic: Diagnostic, text: string): Diagnostic {
   };
 }
 
-/** One sentence in place of all that is wrong with it as a definition. */
+/** Builds the single diagnostic for a file that is not a definition. */
 function nameForeign({ name, hint }: Omit<ForeignFile, "importer">): Diagnostic {
   const message = `this is ${name}, not a definition`;
   return { code: "FOREIGN_FILE", severity: "error", message, hint };
 }
 
-/** For status, which does not show the text. */
+/** Adds the line number for `status`, which shows no source excerpt. */
 function withLine({ at, message }: Diagnostic): string {
   return at === undefined ? message : `line ${at.line} of the definition: ${message}`;
 }
 
-/** What stays true for as long as the definition holds, so that status repeats it. */
+/** Warnings about lasting risks, which `status` repeats while the definition is active. */
 const ADVICE_CODES = new Set([
   "SPLIT_BOTH_ACTIVE",
   "SPLIT_UNDECIDED",
@@ -151,7 +157,7 @@ const ADVICE_CODES = new Set([
   "WEAK_FENCING",
 ]);
 
-/** How files of gzip (RFC 1952, 2.3.1), bzip2 and xz begin. */
+/** The magic numbers of gzip (RFC 1952, 2.3.1), bzip2 and xz. */
 const COMPRESSED = [
   [0x1f, 0x8b],
   [0x42, 0x5a, 0x68],
@@ -159,14 +165,14 @@ const COMPRESSED = [
 ];
 const UNPACK = "unpack it; or, if it is a CIB: paceline import cib FILE > cluster.yaml";
 
-/** Bytes of a file to text: UTF-8, or UTF-16 with a byte-order mark; the mark is dropped. */
+/** Decodes a file as UTF-8, or as UTF-16 if it has that byte-order mark. The mark is removed. */
 export function decodeDefinition(
   bytes: Uint8Array,
   options: { readonly file?: string } = {},
 ): { readonly text?: string; readonly diagnostics: readonly Diagnostic[] } {
   const text = decodeWritten(bytes);
   if (text !== undefined) {
-    // Lines that end with a carriage return alone: all of it would be one line, or one comment.
+    // With bare carriage returns as line ends, the file would be read as one line or one comment.
     const isOneLine = !text.includes("\n") && text.includes("\r");
     return { text: isOneLine ? text.replaceAll("\r", "\n") : text, diagnostics: [] };
   }

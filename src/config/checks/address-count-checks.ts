@@ -2,7 +2,7 @@ import { listedAddresses } from "../../model/definition/vip-addresses.ts";
 import type { ResourceSource } from "../resources/resource-source.ts";
 import type { LoadContext } from "../values/load-context.ts";
 
-/** From so many on, a resource for each address costs more than a second when a node fails. */
+/** With this many single-address resources, a failover takes more than a second. */
 const MANY = 50;
 
 /** Warns of many addresses that could be one resource, and so move together. */

@@ -14,12 +14,12 @@ import { isDescribed, suggestChoice } from "./described-choices.ts";
 
 /** Every agent of resource-agents takes these, and none lists them (ocf-shellfuncs, "tracing"). */
 const UNLISTED = ["trace_ra", "trace_dir"];
-/** What paceline itself gives a fence agent, or reads for it. */
+/** Fence agent parameters that paceline supplies or handles itself. */
 const GIVEN_TO_FENCING = ["action", "plug", "port", "nodename", "password", "password_file"];
 
 /**
- * Compares what a definition gives to the agents of others with what these say of themselves. Only
- * warnings: meta-data may be incomplete, and of another version than on the other nodes.
+ * Checks the parameters of third-party agents against their meta-data. Findings are warnings,
+ * because the meta-data may be incomplete, or the other nodes may have another version.
  */
 export function checkForeignParams(
   uses: readonly AgentUse[],
@@ -38,7 +38,7 @@ export function checkForeignParams(
     const label = isFencing ? agent.type : formatAgentName(agent);
     const checked: Checked = { use, label, isFencing, metaData, report };
     const meant = checkGiven(checked);
-    // Resources may add what a template lacks.
+    // A resource may supply the parameters that its template lacks.
     if (use.isTemplate) continue;
     checkRequired(checked, [...use.params.keys(), ...(template?.params.keys() ?? []), ...meant]);
   }
@@ -53,7 +53,9 @@ interface Checked {
   readonly report: DefinitionReport;
 }
 
-/** Returns what was given by a file, or most likely meant by names that the agent does not know. */
+/**
+ * Returns the parameters that are supplied by a file, and the likely corrections of unknown names.
+ */
 function checkGiven({ use, label, isFencing, metaData, report }: Checked): string[] {
   const names = metaData.parameters.map(({ name }) => name);
   const meant: string[] = [];
@@ -112,7 +114,7 @@ function checkValue(
   isFencing: boolean,
 ): void {
   const wantedOf = isFencing ? wantedByFencing : wantedByAgent;
-  // Some agents name a type that not even their own default has.
+  // Some agents declare a type that their own default violates.
   if (wantedOf(known, known.defaultValue ?? "") !== undefined) return;
   const wanted = isDescribed(known, text) ? undefined : wantedOf(known, text);
   const isWord = known.type === "string" && !isFencing && parseBoolean(text) === undefined;
@@ -124,7 +126,7 @@ function checkValue(
   if (wanted === undefined) return;
   const { choices = [], defaultValue = "" } = known;
   const ms = parseDuration(text) ?? 0;
-  // The unit is what people add, as everywhere else in the definition.
+  // Users often add a unit, as they do everywhere else in the definition.
   const isTime = /[a-z]/i.test(text) && ms > 0 && ms % 1000 === 0;
   const standard =
     defaultValue === "" ? "see the agent's manual" : `the default is ${defaultValue}`;
@@ -134,7 +136,7 @@ function checkValue(
   report.warning("BAD_PARAM", span, `${what} must be ${wanted}, not ${quote(text)}`, hint);
 }
 
-/** Shell scripts compare letter by letter. */
+/** Shell agents compare values case-sensitively. */
 function wantedByAgent(known: AgentParameter, text: string): string | undefined {
   const { type, choices = [] } = known;
   const isChoice = choices.includes(text) || text === "" || choices.length === 0;
@@ -142,7 +144,7 @@ function wantedByAgent(known: AgentParameter, text: string): string | undefined 
   return wantedInstead(known, text);
 }
 
-/** As fencing.py reads them: choices in any case, seconds as digits, and neither y nor n. */
+/** Follows fencing.py: choices ignore case, seconds are digits, and y and n are not booleans. */
 function wantedByFencing(known: AgentParameter, text: string): string | undefined {
   if (known.type === "second") {
     return /^[+-]?\d*$/.test(text.trim()) ? undefined : "a whole number of seconds";
@@ -151,7 +153,7 @@ function wantedByFencing(known: AgentParameter, text: string): string | undefine
   return wantedInstead(known, text);
 }
 
-/** `{ configfile: /etc/x port=80 }`: without a comma, the second is a part of the first. */
+/** Detects a missing comma: `{ configfile: /etc/x port=80 }` is a single parameter. */
 function checkMissingComma(
   report: DefinitionReport,
   what: string,

@@ -6,9 +6,9 @@ import type { AgentUse } from "../values/load-context.ts";
 import { DefinitionReport } from "../yaml/definition-report.ts";
 import type { SourceText } from "../yaml/source-text.ts";
 
-/** What the host that checks knows of its agents. */
+/** The agents installed on the host that runs the check. */
 export interface HostAgents {
-  /** It is a node of the cluster: what is not here is missing. */
+  /** True if this host is a cluster node, and therefore needs all agents. */
   readonly isNode: boolean;
   readonly isInstalled: (agent: AgentName) => boolean;
   /** The names of all OCF agents here. */
@@ -16,8 +16,8 @@ export interface HostAgents {
 }
 
 /**
- * Agents that can't be run on this host. A definition may be written elsewhere: there only what looks
- * like a slip is spoken of.
+ * Warns of agents that are not installed. On a host outside the cluster, only likely typing errors
+ * are reported.
  */
 export function checkPresence(
   uses: readonly AgentUse[],
@@ -44,7 +44,7 @@ export function checkPresence(
   return report.diagnostics();
 }
 
-/** The same agent of another provider, or one with almost that name. */
+/** Suggests the same agent from another provider, or an agent with a similar name. */
 function suggestAgent({ provider, type }: AgentName, names: readonly string[]): string | undefined {
   const elsewhere = names.find((name) => name.endsWith(`:${type}`));
   if (elsewhere !== undefined) return elsewhere;

@@ -7,8 +7,8 @@ import { quote } from "../values/value-readers.ts";
 import type { YamlEntry } from "../yaml/yaml-tree.ts";
 
 /**
- * Agents that keep a node attribute, with the parameter that names it and the name it has otherwise.
- * Others set attributes as well, and so do people: only what looks like a slip is spoken of.
+ * Agents that maintain a node attribute, each with the default of its `name` parameter. Other
+ * agents and users set attributes too, so only likely typing errors are reported.
  */
 const ATTRIBUTE_AGENTS: Readonly<Record<string, string>> = {
   ping: "pingd",
@@ -19,7 +19,7 @@ const ATTRIBUTE_AGENTS: Readonly<Record<string, string>> = {
 /** Every node has these. */
 const BUILT_IN = ["#uname", "#id", "#kind", "#is_dc", "#cluster-name", "#site-name"];
 
-/** Warns of node attributes in rules that nothing sets, and that are almost one which is set. */
+/** Warns when a rule uses an unknown node attribute whose name resembles a known one. */
 export function checkAttributes(
   context: LoadContext,
   nodes: readonly NodeSource[],
@@ -40,14 +40,14 @@ export function checkAttributes(
     const candidates = [...known].filter((each) => each.startsWith("#") === isBuiltIn);
     const near = closest(name, candidates);
     if (near === undefined) continue;
-    // Once for each name is enough.
+    // Report each name once.
     known.add(name);
     const message = `a rule uses the node attribute ${quote(name)}, which nothing sets`;
     context.report.warning("UNKNOWN_ATTRIBUTE", span, message, `did you mean ${near}?`);
   }
 }
 
-/** A check whose attribute nothing asks for moves nothing: most likely its rule was forgotten. */
+/** Warns of checks whose attribute is unused, which usually means that a rule is missing. */
 export function checkUnusedChecks(
   context: LoadContext,
   entry: YamlEntry | undefined,

@@ -4,16 +4,16 @@ import type { AgentParameter } from "../../model/agents/agent-meta-data.ts";
 const WORD = /^[a-z][\w-]*$/i;
 
 /**
- * Few agents list the choices of a parameter; many name them in its description, in quotes. True where
- * this is one of them, whatever the type says (`force_unmount` is a boolean and takes `safe`).
+ * Returns true if the parameter's description quotes this value. Many agents document their choices
+ * only there, regardless of the declared type (the boolean `force_unmount` accepts `safe`).
  */
 export function isDescribed({ longdesc }: AgentParameter, text: string): boolean {
   return quotedIn(longdesc).includes(text);
 }
 
 /**
- * What was meant by a word that the description has in another case, or almost: scripts compare letter
- * by letter, and take the rest for something else.
+ * Suggests a documented value that differs from `text` only in case or by a typing error. Agents
+ * compare values exactly.
  */
 export function suggestChoice(
   { longdesc, defaultValue = "" }: AgentParameter,
@@ -24,7 +24,7 @@ export function suggestChoice(
   if (!WORD.test(text) || words.includes(text) || hasWord(longdesc, text)) return undefined;
   const sameWord = words.find((each) => each.toLowerCase() === text.toLowerCase());
   if (sameWord !== undefined) return sameWord;
-  // With the default among them, they are the choices, and not just something that is spoken of.
+  // The quoted words are a list of choices only if they include the default.
   const areChoices = described.length > 1 && described.includes(defaultValue);
   return areChoices ? closest(text, words) : undefined;
 }

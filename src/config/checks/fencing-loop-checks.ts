@@ -9,10 +9,13 @@ import {
 import { plainValue } from "../../model/definition/plain-value.ts";
 import type { SafetyFacts, SafetyFinding } from "./safety-facts.ts";
 
-/** Hardly a machine is switched off, looked at, booted and lost again in less. */
+/** A practical minimum for one cycle of fencing, verification, boot and new failure. */
 const ROUND_MS: Millis = 30_000;
 
-/** A limit that cannot be counted is refused; one that is hardly ever reached gets a warning. */
+/**
+ * Rejects a limit that exceeds the fencing history, and warns of one that is unlikely to be
+ * reached.
+ */
 export function fencingLoopFindings(facts: SafetyFacts): SafetyFinding[] {
   if (facts.simulation) return [];
   const given = Number(plainValue(facts.properties, FENCING_LOOP_LIMIT) ?? "0");

@@ -9,7 +9,7 @@ import type { LoadContext } from "../values/load-context.ts";
 
 interface AddressSections {
   readonly nodes: readonly NodeSource[];
-  /** With those that were made for services. */
+  /** Includes the resources generated for services. */
   readonly resources: readonly ResourceSource[];
   readonly templates: readonly ResourceSource[];
   readonly services: ServicesSource;
@@ -17,17 +17,17 @@ interface AddressSections {
 
 /** A node or a resource that has an address. */
 interface Holder {
-  /** As a message names it. */
+  /** The holder's name in messages. */
   readonly label: string;
   /** The interface of a link-local address, where it is known. */
   readonly link: string | undefined;
-  /** The resource was made for a service. */
+  /** True if the resource was generated for a service. */
   readonly isImplicit: boolean;
 }
 
 interface Claim extends Holder {
   readonly source: PrimitiveSource;
-  /** In one spelling, without the link. */
+  /** The canonical form, without the interface. */
   readonly address: string;
   readonly written: string;
   readonly param: ParamValue;
@@ -62,14 +62,14 @@ export function checkInheritedAddresses(context: LoadContext, sections: AddressS
   }
 }
 
-/** For each resource that was made for a service, the name of that service. */
+/** Maps each generated resource to the name of its service. */
 function servicesByResource({ services, resources }: ServicesSource): Map<string, string> {
   const made = new Set(resources.map(({ id }) => id));
   const served = services.filter(({ resource }) => made.has(resource));
   return new Map(served.toReversed().map(({ resource, name }) => [resource, name]));
 }
 
-/** Each address once, however often the resource has it. */
+/** Returns the distinct addresses of a resource. */
 function claimsOf(
   source: PrimitiveSource,
   params: InheritedParams,

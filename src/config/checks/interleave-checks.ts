@@ -7,7 +7,9 @@ import type {
 } from "../../model/definition/policy-definition.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
 
-/** A clone that waits for all of another: the second restarts wherever the first gets an instance. */
+/**
+ * Two ordered clones, where every instance of `then` restarts when an instance of `first` starts.
+ */
 export interface RestartingClones {
   readonly first: string;
   readonly then: string;

@@ -4,7 +4,7 @@ import type { NodeSource } from "../sections/nodes-section.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import type { Span } from "../yaml/source-text.ts";
 
-/** What can be wrong between nodes: an address twice, links that don't match, nobody to vote. */
+/** Checks the nodes against each other: duplicate addresses, mismatched links, and votes. */
 export function checkNodes(context: LoadContext, nodes: readonly NodeSource[], span: Span): void {
   checkDuplicateAddresses(context, nodes);
   checkLinks(context, nodes);
@@ -42,7 +42,10 @@ function checkDuplicateAddresses(context: LoadContext, nodes: readonly NodeSourc
   }
 }
 
-/** Link n of each node talks to link n of all others: same number, same family. */
+/**
+ * Link n of a node connects to link n of all others, so link counts and address families must
+ * match.
+ */
 function checkLinks(context: LoadContext, nodes: readonly NodeSource[]): void {
   const members = nodes.filter((node) => node.settings !== undefined && node.addresses.length > 0);
   const most = members.reduce((best, node) => (moreLinks(node, best) ? node : best), members[0]!);

@@ -11,8 +11,8 @@ import { DefinitionReport } from "../yaml/definition-report.ts";
 import type { SourceText } from "../yaml/source-text.ts";
 
 /**
- * Promotable clones whose agent wants to be notified and is not: replicas would not learn of a new
- * primary, which shows only once one has failed.
+ * Warns of promotable clones without `notify` whose agent supports it. Replicas would not learn of
+ * a new primary, and this would go unnoticed until a failover.
  */
 export function checkNotify(
   { resources, resourceDefaults }: PolicyDefinition,

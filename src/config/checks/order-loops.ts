@@ -4,12 +4,12 @@ import type {
   ResourceSet,
 } from "../../model/definition/policy-definition.ts";
 
-/** Two sets of thousands make millions of orders: no loop is looked for beyond so many. */
+/** Bounds the search for loops: two sets of thousands of resources yield millions of edges. */
 const EDGES_MAX = 200_000;
 
 /**
- * Finds loops among mandatory start orders, each as the resources in it. Groups order their
- * members themselves; sets order theirs one after the other where they are sequential.
+ * Returns the resources of each cycle among mandatory start orders, including the implicit orders
+ * of groups and sequential sets.
  */
 export function findOrderLoops(
   resources: readonly ResourceDefinition[],

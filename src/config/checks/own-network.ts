@@ -1,20 +1,23 @@
 import { isLoopback, isWithin, parseIp } from "../../model/network/ip-literal.ts";
 import type { InterfaceState } from "../../model/network/network-state.ts";
 
-/** An address of this host by which it takes other nodes for itself. */
+/** A local address that makes the kernel treat other nodes' addresses as local. */
 export interface TakenForOwn {
-  /** With its prefix length. */
+  /** Includes the prefix length. */
   readonly address: string;
   readonly interface: string;
-  /** What it sends to them stays here, and what they send is dropped. */
+  /**
+   * The affected nodes. Packets to them are delivered locally, and packets from them are dropped.
+   */
   readonly nodes: readonly string[];
 }
 
 /**
- * The addresses of this host that keep it from other nodes. The kernel delivers to itself what is sent to an
- * address of any interface, and on the loopback interface to the whole IPv4 network of an address
- * (net/ipv4/fib_frontend.c, fib_add_ifaddr: RTN_LOCAL with IFF_LOOPBACK); what comes from such a source is
- * dropped as martian (fib_validate_source). `others`: the addresses of the other nodes.
+ * Finds local addresses that cut this host off from other nodes. The kernel treats the address of
+ * any interface as local, and on the loopback interface the address's whole IPv4 network
+ * (net/ipv4/fib_frontend.c, fib_add_ifaddr: RTN_LOCAL with IFF_LOOPBACK). Packets from such a
+ * source are dropped as martians (fib_validate_source). `others` has the addresses of the other
+ * nodes.
  */
 export function takenForOwn(
   interfaces: readonly Pick<InterfaceState, "name" | "addresses">[],
@@ -24,7 +27,7 @@ export function takenForOwn(
     addresses.flatMap((address) => {
       const [text = "", length = ""] = address.split("/");
       const ip = parseIp(text);
-      // A cluster on one host, to try it out, has its nodes there on purpose.
+      // A test cluster on a single host uses loopback addresses deliberately.
       if (ip === undefined || isLoopback(ip)) return [];
       const whole = ip.family === 4 ? 32 : 128;
       const prefix = name === "lo" && ip.family === 4 ? Number(length) : whole;
@@ -37,7 +40,6 @@ export function takenForOwn(
   );
 }
 
-/** What to say of it to people. */
 export function takenForOwnWords({ address, interface: name, nodes }: TakenForOwn): {
   readonly message: string;
   readonly hint: string;

@@ -24,7 +24,7 @@ const NOUNS: Readonly<Record<Reference["kind"], string>> = {
   check: "check",
 };
 
-/** Where such a name is declared. */
+/** Hints that say where to declare each kind of name. */
 const DECLARE: Readonly<Record<Exclude<Reference["kind"], "promotable">, string>> = {
   node: "nodes are declared under nodes",
   resource: "declare it under resources",
@@ -34,11 +34,11 @@ const DECLARE: Readonly<Record<Exclude<Reference["kind"], "promotable">, string>
   check: "declare it under checks: { haproxy: { command: killall -0 haproxy, interval: 2s } }",
 };
 
-/** Reports every name that is used and declared nowhere. */
+/** Reports every name that is used but not declared. */
 export function checkReferences(context: LoadContext, declared: DeclaredNames): void {
   const known: Readonly<Record<Reference["kind"], readonly string[]>> = {
     node: declared.nodes,
-    // Pacemaker lets constraints name templates and tags, which stand for what uses or carries them.
+    // As in Pacemaker, a constraint may name a template or a tag in place of its resources.
     resource: [...declared.resources, ...declared.templates, ...declared.tags],
     template: declared.templates,
     device: declared.devices,

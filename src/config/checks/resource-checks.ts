@@ -17,7 +17,7 @@ import type { LoadContext } from "../values/load-context.ts";
 import { quote, type Word } from "../values/value-readers.ts";
 import { checkRoutes } from "./route-checks.ts";
 
-/** Checks what our own agents are given, and what can't be meant. */
+/** Checks the parameters of built-in agents, and reports common mistakes in any primitive. */
 export function checkResources(
   context: LoadContext,
   sources: readonly ResourceSource[],
@@ -55,7 +55,7 @@ export function checkResources(
 /** `{{ name }}` and `{% if … %}` of Jinja; not `{{.State}}`, which Docker's commands take. */
 const UNFILLED = /\{\{-?\s*[a-z_][\w.]*\s*(?:\|[^{}]*)?-?\}\}|\{%.+?%\}/i;
 
-/** Agents take each letter as it stands, so what was left there by mistake is part of a path or a name. */
+/** Warns of unfilled placeholders and stray spaces, which agents receive verbatim. */
 function checkTexts(context: LoadContext, { id, params }: PrimitiveSource): void {
   for (const [name, { text, span }] of params) {
     const unfilled = UNFILLED.exec(text)?.[0];
@@ -101,7 +101,7 @@ function checkAddress(
   word: Word,
   owners: Map<string, string>,
 ): void {
-  // fe80::1%eth0/64 is how the agent takes it, and fe80::1%eth0 what programs call the address.
+  // The agent accepts a zone with a prefix length: fe80::1%eth0/64.
   const parsed = parseIpWithPrefix(word.text);
   if (parsed === undefined || isMulticast(parsed.ip)) {
     const hint = "an IPv4 or IPv6 address with its prefix length, like 10.0.0.100/24";
@@ -121,7 +121,7 @@ function checkAddress(
   checkNetmask(context, source, word, parsed);
 }
 
-/** The agent goes by the length that stands with the address. */
+/** The agent prefers the prefix length in `ip` to `cidr_netmask`. */
 function checkNetmask(
   context: LoadContext,
   { id, params }: PrimitiveSource,
@@ -160,7 +160,7 @@ function checkOwner(
   context.report.error("DUPLICATE_ADDRESS", word.span, message, hint);
 }
 
-/** Ids of everything that can be promoted: promotable clones, bundles, and what is in them. */
+/** Returns the ids of promotable clones, bundles, and their members. */
 export function promotableIds(resources: readonly ResourceDefinition[]): Set<string> {
   const ids = new Set<string>();
   for (const resource of resources) {

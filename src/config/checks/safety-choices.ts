@@ -23,7 +23,7 @@ export interface SafetyDecision {
   readonly findings: readonly SafetyFinding[];
 }
 
-/** Agents that only hold an address: two of them at once disturb, but destroy nothing. */
+/** Agents that at most hold an address. Running one twice disrupts clients but destroys no data. */
 const ADDRESS_AGENTS = [
   "vip",
   "IPaddr",
@@ -42,10 +42,10 @@ const DECIDE_SPLIT =
   "quorum: { auto-tie-breaker: true } or fencing devices";
 
 /**
- * Settles what the file leaves open. Fencing is on where there are devices. Two voting nodes
- * without anything that decides a split carry on alone (Keepalived's behaviour) if nothing is
- * harmed by that, and are refused otherwise. With fencing, two nodes are `two-node`: the survivor
- * leads once the other is fenced.
+ * Chooses the safety settings that the definition omits. Fencing is enabled if devices exist. Two
+ * voting nodes without a tie-breaker both continue after a split, as with Keepalived, if all
+ * resources may run twice; otherwise the definition is rejected. With fencing, two nodes use
+ * `two-node`: the survivor takes over once the other node is fenced.
  */
 export function decideSafety(facts: SafetyFacts): SafetyDecision {
   const given = givenChoices(facts);
@@ -58,14 +58,14 @@ export function decideSafety(facts: SafetyFacts): SafetyDecision {
     noQuorumPolicyIsDefault: given.noQuorum === undefined,
     fencingEnabled,
     fencingEnabledIsDefault: given.fencing === undefined,
-    // Clones too: of a promotable one two may not be promoted.
+    // Clones count too, because a promotable clone must not be promoted twice.
     harmlessTwice: facts.resources
       .flatMap(primitivesIn)
       .every((each) => isHarmlessTwice(each, facts)),
   };
   const quorum = decideTwoNode(facts, fencingEnabled);
   const pings = pingFindings(facts, choices);
-  // What would be said of fencing has been said with these.
+  // These findings already mention the lack of fencing.
   const isReported = openSplit || pings.length > 0;
   const findings = [
     ...(openSplit ? splitFindings(facts) : []),
@@ -92,12 +92,12 @@ function voters(facts: SafetyFacts): NodeSource[] {
   return facts.nodes.filter((node) => (node.settings?.votes ?? 0) > 0);
 }
 
-/** Nodes that may run something. */
+/** Returns the nodes that may run resources. */
 function workers(facts: SafetyFacts): NodeSource[] {
   return facts.nodes.filter((node) => node.settings?.role === "full");
 }
 
-/** Two equal voters, and nothing that decides which of them continues when they lose each other. */
+/** Returns true for two equal voters with neither fencing nor a tie-breaker. */
 function isSplitOpen(facts: SafetyFacts, fencingEnabled: boolean): boolean {
   const [one, two, ...more] = voters(facts);
   if (one === undefined || two === undefined || more.length > 0 || fencingEnabled) return false;
@@ -112,7 +112,7 @@ function hasTieBreaker(quorum: QuorumSettings): boolean {
   return quorum.disk !== undefined || quorum.arbiter !== undefined;
 }
 
-/** Both sides of a split may reach a ping target, so it only tells who must not continue. */
+/** Both sides of a split may reach a ping target, so it can exclude a side but never choose one. */
 function pingFindings(facts: SafetyFacts, choices: SafetyChoices): SafetyFinding[] {
   const { pingTargets, disk, arbiter } = facts.quorum.settings;
   const votes = voters(facts).reduce((sum, node) => sum + node.settings!.votes, 0);
@@ -179,7 +179,7 @@ function splitFindings(facts: SafetyFacts): SafetyFinding[] {
   ];
 }
 
-/** Four nodes or more that may fall into equal halves, and a policy that needs fencing. */
+/** Warns if four or more nodes can split evenly, and if the `suicide` policy lacks fencing. */
 function evenSplitFindings(facts: SafetyFacts, choices: SafetyChoices): SafetyFinding[] {
   const votes = voters(facts).map((node) => node.settings!.votes);
   const total = votes.reduce((sum, each) => sum + each, 0);
@@ -206,7 +206,7 @@ function evenSplitFindings(facts: SafetyFacts, choices: SafetyChoices): SafetyFi
   return findings;
 }
 
-/** `ignore` written down is a choice, and still worth repeating where it can hurt. */
+/** Warns of an explicit `no-quorum-policy: ignore` if some resource must not run twice. */
 function ignoreFindings(
   facts: SafetyFacts,
   noQuorum: NoQuorumPolicy | undefined,
@@ -216,7 +216,7 @@ function ignoreFindings(
   const harmed = facts.resources
     .flatMap(primitivesIn)
     .filter((each) => !isHarmlessTwice(each, facts));
-  // Addresses on both sides are what Keepalived does, and who writes this down wants it.
+  // Holding addresses on both sides is Keepalived's behaviour, and the user has chosen it.
   if (harmed.length === 0) return [];
   return [
     {
@@ -237,9 +237,9 @@ function fencingFindings(
 ): SafetyFinding[] {
   const span = facts.propertySpans.get("fencing-enabled");
   if (choices.fencingEnabled) return enabledFindings(facts, hasDevices, span);
-  // There was a warning that both sides of a split continue, or somebody wants it so.
+  // Skip the warning if the risk is already reported, or was accepted explicitly.
   if (isReported || choices.noQuorumPolicy === "ignore" || workers(facts).length < 2) return [];
-  // Two nodes of which either stops without the other: nothing starts a second time.
+  // Each of the two nodes stops without the other, so nothing starts twice.
   if (isSplitOpen(facts, false)) return [];
   const exclusive = exclusivePrimitives(facts.resources);
   const holding = exclusive.filter((each) => !isHarmlessTwice(each, facts));
@@ -327,8 +327,8 @@ function hasStonithResource(resources: readonly ResourceDefinition[]): boolean {
 }
 
 /**
- * What may be active once only: everything outside of clones and bundles, and what is promoted on one
- * node, as databases are.
+ * Returns the primitives that need exclusive access: those outside clones and bundles, and those in
+ * promotable clones.
  */
 function exclusivePrimitives(resources: readonly ResourceDefinition[]): PrimitiveDefinition[] {
   const promotable = promotableIds(resources);

@@ -9,7 +9,7 @@ import type { NodeSource } from "../sections/nodes-section.ts";
 import type { QuorumSource } from "../sections/quorum-section.ts";
 import type { Span } from "../yaml/source-text.ts";
 
-/** What the definition says that bears on a split, and where it says it. */
+/** The settings that determine how a network split is handled, with their source positions. */
 export interface SafetyFacts {
   readonly nodes: readonly NodeSource[];
   readonly nodesSpan: Span;
@@ -20,7 +20,7 @@ export interface SafetyFacts {
   readonly propertySpans: ReadonlyMap<string, Span>;
   readonly resources: readonly ResourceDefinition[];
   readonly templates: readonly PrimitiveDefinition[];
-  /** A Pacemaker cluster is asked about: its fence devices are resources. */
+  /** True when simulating a Pacemaker cluster, whose fence devices are resources. */
   readonly simulation: boolean;
 }
 

@@ -7,13 +7,18 @@ import type { SafetyFacts, SafetyFinding } from "./safety-facts.ts";
 
 const NAME = "fencing-watchdog-timeout";
 
-/** What the definition says of it: a duration, or seconds as in Pacemaker; 0 where it says nothing. */
+/**
+ * Returns `fencing-watchdog-timeout`, or 0 if it is unset. A bare number means seconds, as in
+ * Pacemaker.
+ */
 export function watchdogWaitIn(properties: readonly AttributeSet[]): Millis {
   const text = plainValue(properties, NAME) ?? "0";
   return parseDuration(text) ?? Number(text) * 1_000;
 }
 
-/** A wait that proves nothing is refused: others would start what may still run. */
+/**
+ * Rejects watchdog settings under which a lost node could still run resources after the timeout.
+ */
 export function watchdogFindings(facts: SafetyFacts, fencingEnabled: boolean): SafetyFinding[] {
   const wait = watchdogWaitIn(facts.properties);
   if (facts.simulation || wait === 0) return [];
@@ -38,7 +43,7 @@ export function watchdogFindings(facts: SafetyFacts, fencingEnabled: boolean): S
     const hint = "a third node with role: witness, quorum: { arbiter: ADDRESS } or a shared disk";
     return found("error", "WATCHDOG_TWO_NODES", message, hint);
   }
-  // It would start what the others still run, until its watchdog ends it.
+  // An isolated node would start the other nodes' resources before its watchdog resets it.
   if (plainValue(facts.properties, "no-quorum-policy") === "ignore") {
     const message =
       "resets a node that has no quorum, but no-quorum-policy: ignore lets it continue";

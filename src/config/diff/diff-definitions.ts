@@ -7,8 +7,8 @@ import { type DefinitionSecrets, definitionSecrets } from "../yaml/definition-se
 import { diffFields, diffNamed, HIDDEN, type Lines, line, plainOf } from "./diff-parts.ts";
 
 /**
- * What changes from one definition to the next, one sentence per line, in the order of the file:
- * nothing but the words in it counts, so a change of comments or of layout gives no lines.
+ * Describes the changes between two definitions, one per line, in file order. Comments and layout
+ * are ignored.
  */
 export function diffDefinitions(old: Definition | undefined, next: Definition): string[] {
   if (old === undefined) return describeFirst(next);
@@ -46,7 +46,7 @@ function secretWords({ values, masked }: DefinitionSecrets): readonly string[] {
   return values.filter((value) => !visible.has(value));
 }
 
-/** Servers by their names, so that a change of one names only that server. */
+/** Keys the servers by name, so that the diff names only the server that changed. */
 function servicesOf({ services = [] }: Definition): Map<string, unknown> {
   return new Map(
     services.map(({ servers, resource: _, ...settings }) => {
@@ -93,7 +93,7 @@ function diffPolicy(lines: Lines, old: Definition, next: Definition): void {
   diffNamed(lines, "constraint", constraints[0]!, constraints[1]!);
 }
 
-/** Without those that stand for a setting of a resource, or for a service. */
+/** Omits the constraints generated from resource settings and services. */
 function writtenConstraints({ policy }: Definition): readonly Constraint[] {
   return policy.constraints.filter(
     (each) => each.kind !== "location" || each.setting === undefined,
@@ -110,7 +110,7 @@ function preferOf({ policy }: Definition, resource: string): { readonly prefer?:
   return nodes.length === 0 ? {} : { prefer: nodes };
 }
 
-/** The checks that a resource requires, by their node attributes, with their weights. */
+/** Returns the node attribute and weight of each check that a resource requires. */
 function requiresOf({ policy }: Definition, resource: string): { readonly requires?: string[] } {
   const checks = policy.constraints.flatMap((each) => {
     const isMeant = each.kind === "location" && each.setting === "requires";
@@ -123,7 +123,7 @@ function requiresOf({ policy }: Definition, resource: string): { readonly requir
   return checks.length === 0 ? {} : { requires: checks };
 }
 
-/** Members on their own, and groups and clones with the names of what they hold. */
+/** Flattens the resource tree; groups and clones refer to their members by name. */
 function flatResources(definition: Definition): Map<string, unknown> {
   const flat = new Map<string, unknown>();
   const add = (resource: Definition["policy"]["resources"][number]) => {

@@ -8,10 +8,10 @@ import { isSecretName, maskValue } from "../../model/definition/secret-mask.ts";
 /** The sentences of a diff, in order. */
 export type Lines = string[];
 
-/** Longer values are cut: a diff in words is to be read, the file itself has the rest. */
+/** Longer values are truncated to keep the summary readable. */
 const VALUE_LENGTH_MAX = 80;
 
-/** In place of a secret: a diff goes to logs and screens. */
+/** Replaces secrets, because diffs are logged and displayed. */
 export const HIDDEN = "******";
 
 /** `node node1: votes changes from 1 to 2`. */
@@ -22,7 +22,7 @@ export function line(subject: string, name: string, old: unknown, next: unknown)
   return `${what} changes from ${show(what, name, old)} to ${show(what, name, next)}`;
 }
 
-/** Things with names: which are new, which are gone, and what changes in the others. */
+/** Reports the added, removed and changed items of a named collection. */
 export function diffNamed(
   lines: Lines,
   noun: string,
@@ -47,7 +47,7 @@ function summary(value: unknown): string {
   return ` (${agentText(agent)})`;
 }
 
-/** The fields of two records, or of two blocks of attributes. */
+/** Compares two records or attribute blocks field by field. */
 export function diffFields(lines: Lines, subject: string, old: unknown, next: unknown): void {
   const [before, after] = [fieldsOf(old), fieldsOf(next)];
   if (before === undefined || after === undefined) {
@@ -69,7 +69,7 @@ export function diffFields(lines: Lines, subject: string, old: unknown, next: un
   }
 }
 
-/** Attribute sets as one map where rules have no part in it; with rules they are compared whole. */
+/** Merges attribute sets into one map. A set with a rule remains a single entry. */
 export function plainOf(sets: readonly AttributeSet[]): ReadonlyMap<string, unknown> {
   const plain = new Map<string, unknown>();
   for (const set of sets) {
@@ -89,7 +89,7 @@ function attributesOf(value: unknown): ReadonlyMap<string, unknown> | undefined 
   return isOperations ? operationsOf(value as Record<string, unknown>[]) : undefined;
 }
 
-/** Operations by what tells them apart; their ids are only made up from that. */
+/** Keys operations by name and interval, and drops their generated ids. */
 function operationsOf(operations: readonly Record<string, unknown>[]): Map<string, unknown> {
   return new Map(
     operations.map(({ id: _, ...operation }) => {
@@ -111,7 +111,7 @@ function isRecord(value: unknown): value is Record<string, unknown> {
   );
 }
 
-/** `advertIntervalMs` as the file has it: advert-interval. */
+/** Converts a field name to its YAML spelling: `advertIntervalMs` becomes `advert-interval`. */
 function spell(name: string): string {
   const plain = name.replace(/Ms$/, "");
   if (/[\s._-]/.test(plain)) return plain;
@@ -144,7 +144,7 @@ function shorten(text: string): string {
   return text.length <= VALUE_LENGTH_MAX ? text : `${text.slice(0, VALUE_LENGTH_MAX - 3)}...`;
 }
 
-/** One text per meaning: maps in the order of their keys. */
+/** Serializes a value with sorted keys, so that equal values give equal text. */
 function canonical(value: unknown): string {
   if (value instanceof Map) {
     return canonical(Object.fromEntries([...value].sort(([a], [b]) => (a < b ? -1 : 1))));

@@ -10,7 +10,7 @@ import type { PrimitiveSource } from "./resource-source.ts";
 
 const TEXT: ParameterContent = { type: "string" };
 const NUMBER: ParameterContent = { type: "integer" };
-/** What the agent counts with, or waits for. */
+/** Parameters that must be non-negative integers. */
 const COUNTS: readonly string[] = ["announce_count", "stop_wait"];
 const SIGNALS = "TERM INT HUP QUIT USR1 USR2 WINCH ABRT ALRM PIPE CONT STOP TSTP KILL".split(" ");
 const TRYOUT = { state: TEXT, delay: TEXT, fail: TEXT, hang: TEXT, log: TEXT };
@@ -45,14 +45,17 @@ export const BUILTIN_PARAMS: Readonly<Record<string, Readonly<Record<string, Par
     dummy: { ...TRYOUT, fake: TEXT, password: TEXT },
   };
 
-/** What stands between the items of such a parameter, where the agent takes several: in YAML it may be a list. */
+/** Parameters that may be written as YAML lists, each with the separator that the agent expects. */
 export const LISTED_PARAMS: Readonly<Record<string, string>> = {
   ip: " ",
   routes: "; ",
   rules: "; ",
 };
 
-/** An agent may be newer than this table, so that an unknown parameter is only doubtful. */
+/**
+ * Checks the parameters of a built-in agent. Unknown names only warn, because the agent may be
+ * newer than the table.
+ */
 export function checkBuiltinParams(
   context: LoadContext,
   { id, params, primitive: { agent } }: PrimitiveSource,

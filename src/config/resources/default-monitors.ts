@@ -4,14 +4,14 @@ import type {
   PrimitiveDefinition,
 } from "../../model/definition/policy-definition.ts";
 
-/** How often a resource is monitored that says nothing about its operations. */
+/** The monitor interval of a resource without `operations`. */
 export const DEFAULT_MONITOR_INTERVAL = "10s";
 /** Recurring operations are identified by name and interval, so a second role needs another interval. */
 const DEFAULT_UNPROMOTED_INTERVAL = "11s";
 
 /**
- * Gives a resource without `operations` a monitor, so that its failure is noticed. Pacemaker gives
- * none; `operations: []` says the same here.
+ * Adds a default monitor, so that failures are detected. Pacemaker adds none; `operations: []`
+ * selects that behaviour.
  */
 export function withDefaultMonitors(
   primitive: PrimitiveDefinition,
@@ -19,7 +19,7 @@ export function withDefaultMonitors(
   promotable: boolean,
 ): PrimitiveDefinition {
   if (agent === undefined || agent.class === "stonith") return primitive;
-  // A remote connection is monitored by its own means.
+  // A remote connection has its own monitoring.
   if (agent.provider === "pacemaker" && agent.type === "remote") return primitive;
   const operations = promotable
     ? [

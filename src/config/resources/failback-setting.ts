@@ -6,8 +6,8 @@ import { type OptionTable, readOption } from "../values/option-table.ts";
 const FAILBACK: OptionTable = { noun: "setting", kinds: { failback: "failback" } };
 
 /**
- * The meta attributes of a resource with its `failback`, which stands beside `meta` in the file. The policy engine
- * knows it as a meta attribute, so that groups hand it on to their members, and defaults may hold it.
+ * Adds the `failback` setting to a resource's meta attributes. The policy engine treats it as a
+ * meta attribute, so group members inherit it and defaults can set it.
  */
 export function withFailback(
   context: LoadContext,

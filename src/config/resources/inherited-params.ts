@@ -4,7 +4,7 @@ import type { PrimitiveSource, ResourceSource } from "./resource-source.ts";
 
 export interface ParamValue {
   readonly text: string;
-  /** Where it is written, if not in the resource itself: `template t`, `group g`. */
+  /** The origin of an inherited value: `template t` or `group g`. */
   readonly from: string | undefined;
 }
 
@@ -13,7 +13,10 @@ interface GivenSet {
   readonly from: string | undefined;
 }
 
-/** What primitives get from their templates and parents, with the precedence of the policy's `paramsFor`. */
+/**
+ * Resolves parameters inherited from templates and parents, with the precedence of the policy's
+ * `paramsFor`.
+ */
 export class InheritedParams {
   readonly #templates = new Map<string, PrimitiveSource>();
   readonly #parents = new Map<string, ResourceSource>();
@@ -27,7 +30,9 @@ export class InheritedParams {
     return primitive.agent ?? this.#templates.get(primitive.template ?? "")?.primitive.agent;
   }
 
-  /** The values that a parameter can have, the strongest first: several only where rules decide. */
+  /**
+   * Returns a parameter's possible values in order of precedence. Only rules produce more than one.
+   */
   valuesOf(source: PrimitiveSource, name: string): ParamValue[] {
     const values: ParamValue[] = [];
     for (const { set, from } of this.#setsOf(source)) {

@@ -14,7 +14,7 @@ import { cloneParents, type ResourceSource } from "./resource-source.ts";
 
 const EXAMPLE = "notify: /etc/keepalived/notify.sh, or notify: { master: …, backup: …, fault: … }";
 
-/** As alerts have it. */
+/** The same default as for alerts. */
 const TIMEOUT_MS: Millis = 30_000;
 
 /** keepalived's range (keepalived.conf(5), priority). */
@@ -52,7 +52,7 @@ export function readNotify(context: LoadContext, fields: MapFields): WrittenNoti
   return { span, commands: { states, ...(any === undefined ? {} : { any }) }, timeoutMs };
 }
 
-/** All that a node has to know to run the scripts. */
+/** Collects the settings that a node needs to run the notify scripts. */
 export function notifySettings(
   context: LoadContext,
   sources: readonly ResourceSource[],
@@ -95,7 +95,7 @@ function requiredBy(resources: readonly string[], constraints: readonly Constrai
   return [...new Set(attributes)];
 }
 
-/** The scores of the nodes, as far as a priority of keepalived can say them. */
+/** Returns each node's location score, clamped to keepalived's priority range. */
 function prioritiesOf(
   resource: string,
   constraints: readonly Constraint[],
@@ -111,7 +111,7 @@ function prioritiesOf(
   );
 }
 
-/** For comparisons: the commands as they are written. */
+/** Returns the commands as written, for use in diffs. */
 export function plainNotify({ commands }: NotifySettings): Readonly<Record<string, string>> {
   const states = [...commands.states].map(([state, command]: readonly [NotifyState, string]) => {
     return [state.toLowerCase(), command] as const;

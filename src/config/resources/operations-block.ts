@@ -9,7 +9,7 @@ import { quote, readItems, readMap, readText } from "../values/value-readers.ts"
 import type { Span } from "../yaml/source-text.ts";
 import type { YamlMap, YamlValue } from "../yaml/yaml-tree.ts";
 
-/** Keys of an operation that are not options of it. */
+/** The keys of an operation that are not options. */
 const OWN_KEYS = ["id", "name", "interval", "params", "meta"];
 
 const LISTED_EXAMPLE = "{ name: monitor, interval: 10s }";
@@ -47,7 +47,7 @@ export function readOperations(
     }
   }
   checkIntervals(context, resource, found);
-  // An interval that could not be read is complained of already.
+  // An invalid interval has already been reported.
   if (context.report.errorCount === errorsBefore) checkMonitored(context, resource, found);
   return found.map((each) => each.operation);
 }
@@ -177,7 +177,7 @@ function checkMonitored(
   context.report.warning("NOT_MONITORED", first.span, message, hint);
 }
 
-/** An operation is known by its name and interval: two alike can't both recur. */
+/** Reports duplicates: an operation is identified by its name and interval. */
 function checkIntervals(
   context: LoadContext,
   resource: string,
@@ -190,7 +190,7 @@ function checkIntervals(
     if (seen.has(key)) {
       const message = `${resource} has two ${operation.name} operations every ${operation.interval}`;
       const hint = "give them different intervals, such as 10s and 11s";
-      // Pacemaker ignores the second one with a complaint; so does the simulation of a CIB.
+      // Pacemaker warns and ignores the duplicate, so a simulation only warns.
       if (context.simulation) context.report.warning("DUPLICATE_OPERATION", span, message, hint);
       else context.report.error("DUPLICATE_OPERATION", span, message, hint);
     }

@@ -13,15 +13,13 @@ import { quote, readItems, type Word } from "../values/value-readers.ts";
 import type { ResourceSource } from "./resource-source.ts";
 
 /**
- * `prefer: [node1, node2]`: location constraints in their plainest form.
- *
- * Each place in the list is worth this much more than the next: more than the stickiness that instances of clones
- * have by default (1), and less than scores usually are. So explicit constraints come first, and `prefer` decides
- * between nodes that are alike by these.
+ * The score difference between consecutive nodes in `prefer: [node1, node2]`. It exceeds the
+ * default stickiness of clone instances (1) but is below typical scores, so explicit constraints
+ * take precedence and `prefer` breaks ties.
  */
 const STEP: Score = 10;
 
-/** Reads `prefer`; the nodes that exist are known only later. */
+/** Reads `prefer`. Node names are validated later. */
 export function readPreferred(context: LoadContext, fields: MapFields): readonly Word[] {
   const entry = fields.entry("prefer");
   const words = fields.words("prefer") ?? [];
@@ -44,7 +42,7 @@ export function readPreferred(context: LoadContext, fields: MapFields): readonly
 
 const EXAMPLE = "prefer: [node1, node2]";
 
-/** The constraints that the policy engine gets for every `prefer`. */
+/** Converts each `prefer` setting to location constraints. */
 export function preferenceConstraints(
   context: LoadContext,
   sources: readonly ResourceSource[],
@@ -64,15 +62,15 @@ export function preferenceConstraints(
   });
 }
 
-/** What `prefer` and `failback` are checked against. */
+/** The sections against which `prefer` and `failback` are checked. */
 interface Surroundings {
   readonly resources: readonly ResourceSource[];
   readonly nodes: readonly NodeSource[];
-  /** With those of `prefer`. */
+  /** Includes the constraints generated from `prefer`. */
   readonly constraints: readonly Constraint[];
 }
 
-/** Reports `prefer` and `failback` where they have no effect, or not the one that they seem to have. */
+/** Reports `prefer` and `failback` settings that are ineffective or misleading. */
 export function checkPreferences(context: LoadContext, around: Surroundings): void {
   const owners = ownersOf(around.resources);
   for (const source of around.resources) {
@@ -92,7 +90,7 @@ export function checkPreferences(context: LoadContext, around: Surroundings): vo
   }
 }
 
-/** Which group, clone or bundle a resource is in. */
+/** Maps each member to its group, clone or bundle. */
 function ownersOf(sources: readonly ResourceSource[]): ReadonlyMap<string, ResourceSource> {
   const owners = new Map<string, ResourceSource>();
   for (const source of sources) {
@@ -128,7 +126,7 @@ function checkWitnesses(
   }
 }
 
-/** Explicit constraints may turn the order of `prefer` round. */
+/** Warns if explicit constraints override the order of `prefer`. */
 function checkOrder(
   context: LoadContext,
   { id, prefer = [] }: ResourceSource,
@@ -158,7 +156,7 @@ function checkOrder(
   }
 }
 
-/** It always gives that resource a score on one node. */
+/** Returns true if the constraint unconditionally scores the resource on one node. */
 function isPlain(constraint: LocationConstraint, resource: string): boolean {
   const { node, score, role, expires } = constraint;
   const isAlways = role === undefined && expires === undefined;

@@ -11,10 +11,10 @@ import { cloneParents, type ResourceSource } from "./resource-source.ts";
 
 const EXAMPLE = "requires: haproxy, or with a weight: requires: { haproxy: 20 }";
 
-/** Values of the meta attribute of the same name: the setting in the file is about something else. */
+/** Values of the unrelated meta attribute `requires`, which users may confuse with this setting. */
 const META_VALUES: readonly string[] = ["nothing", "quorum", "fencing", "unfencing"];
 
-/** Reads `requires`; the checks that exist are known only later. */
+/** Reads `requires`. Check names are validated later. */
 export function readRequired(context: LoadContext, fields: MapFields): readonly RequiredCheck[] {
   const entry = fields.entry("requires");
   if (entry === undefined) return [];
@@ -54,7 +54,7 @@ function readWeighted(
   return undefined;
 }
 
-/** The constraints that the policy engine gets for every `requires`. */
+/** Converts each `requires` setting to location constraints. */
 export function requirementConstraints(
   context: LoadContext,
   sources: readonly ResourceSource[],
@@ -71,7 +71,7 @@ export function requirementConstraints(
         id: constraint,
         resource: id,
         rules: [ruleOf(`${constraint}-rule`, attribute, weight)],
-        // Of a score that only those nodes have for which it is true.
+        // This text explains the score on nodes where the rule matches.
         says: `check ${name} ${weight === INFINITY_SCORE ? "does not pass" : "passes"} there`,
         setting: "requires" as const,
       };
@@ -79,7 +79,7 @@ export function requirementConstraints(
   );
 }
 
-/** Of a check's targets one that answers is enough: the attribute is 0 only if none does. */
+/** One responding target is enough: the check's attribute is 0 only if none responds. */
 function ruleOf(id: string, attribute: string, weight: Score): Rule {
   const isHard = weight === INFINITY_SCORE;
   const ask = (number: number, operation: string, value?: string): AttributeExpression => ({
@@ -104,7 +104,10 @@ function ruleOf(id: string, attribute: string, weight: Score): Rule {
       };
 }
 
-/** Reports `requires` where it has no effect: the instances of a clone have no place of their own. */
+/**
+ * Reports ineffective `requires` settings: inside a clone or bundle, or naming a check with weight
+ * 0.
+ */
 export function checkRequirements(
   context: LoadContext,
   sources: readonly ResourceSource[],

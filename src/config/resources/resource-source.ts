@@ -11,20 +11,20 @@ import type { WrittenParam } from "../values/load-context.ts";
 import type { Word } from "../values/value-readers.ts";
 import type { Span } from "../yaml/source-text.ts";
 
-/** A resource as the file has it: members and children are still names. */
+/** A resource as written. Members and children are still unresolved names. */
 export type ResourceSource = {
   readonly id: string;
   readonly span: Span;
   /** Nodes in order of preference. */
   readonly prefer?: readonly Word[];
-  /** Checks that have to pass where it runs. */
+  /** Checks that must pass on the resource's node. */
   readonly requires?: readonly RequiredCheck[];
   readonly notify?: WrittenNotify;
 } & (
   | {
       readonly kind: "primitive";
       readonly primitive: PrimitiveDefinition;
-      /** It has `operations`, which may be empty. */
+      /** True if the key `operations` is present, even if it is empty. */
       readonly operationsGiven: boolean;
       readonly params: ReadonlyMap<string, WrittenParam>;
     }
@@ -44,13 +44,12 @@ export type ResourceSource = {
 export type PrimitiveSource = ResourceSource & { readonly kind: "primitive" };
 
 /**
- * `requires: haproxy`: a rule that asks for the result of a check, in its plainest form.
- *
- * Without a weight the resource runs only where the check passes. With one (`{ haproxy: 20 }`) a node where it
- * passes counts so much more than one where it fails, so the resource stays if it fails everywhere.
+ * An entry of `requires`. Without a weight, the resource runs only where the check passes. A weight
+ * (`{ haproxy: 20 }`) is added to the score of nodes where it passes, so the resource keeps running
+ * if the check fails everywhere.
  */
 export interface RequiredCheck extends Word {
-  /** INFINITY: the resource runs nowhere else. */
+  /** INFINITY makes the check mandatory. */
   readonly weight: Score;
 }
 

@@ -13,9 +13,8 @@ import { withDefaultMonitors } from "./default-monitors.ts";
 import type { PrimitiveSource, ResourceSource } from "./resource-source.ts";
 
 /**
- * Puts members into their groups and children into their clones and bundles; what is part of
- * another resource is no top-level resource any more. `declared`: all names that the file declares,
- * also those of resources that could not be read.
+ * Nests members in their groups, clones and bundles, and returns the top-level resources.
+ * `declared` lists all names in the file, including those of unreadable resources.
  */
 export function buildResourceTree(
   context: LoadContext,
@@ -31,7 +30,7 @@ class TreeAssembly {
   readonly #sources: ReadonlyMap<string, ResourceSource>;
   readonly #templates: ReadonlyMap<string, ResourceSource>;
   readonly #declared: ReadonlySet<string>;
-  /** Which group, clone or bundle a resource belongs to. */
+  /** Maps each member to its group, clone or bundle. */
   readonly #owners = new Map<string, ResourceSource>();
 
   constructor(
@@ -62,7 +61,9 @@ class TreeAssembly {
     }
   }
 
-  /** Notes that a part belongs to its owner, if it exists, fits and belongs to nobody else. */
+  /**
+   * Records a member's owner, if the member exists, is of an allowed kind and has no other owner.
+   */
   #claim(owner: ResourceSource, word: Word, kinds: readonly ResourceSource["kind"][]): void {
     const { report } = this.#context;
     const name = `${owner.kind} ${owner.id}`;
@@ -112,7 +113,7 @@ class TreeAssembly {
     }
   }
 
-  /** The part that an owner names, if it is the owner's. */
+  /** Returns the named member, if it belongs to this owner. */
   #part(owner: ResourceSource, word: Word): ResourceSource | undefined {
     return this.#owners.get(word.text) === owner ? this.#sources.get(word.text) : undefined;
   }

@@ -4,10 +4,10 @@ import { MapFields } from "../values/map-fields.ts";
 import { quote, readMap } from "../values/value-readers.ts";
 import type { YamlEntry } from "../yaml/yaml-tree.ts";
 
-/** As groupadd(8) takes them, or a number; domains have names with @ and \\, too. */
+/** A group name as in groupadd(8), or a number. Domain groups may also contain @ and \. */
 const GROUP = /^[\w@\\][\w@\\.-]{0,63}\$?$/;
 
-/** Reads `access`: the groups whose members may talk to the daemons, beside root. */
+/** Reads `access`: the groups whose members may use the daemons, in addition to root. */
 export function readAccess(
   context: LoadContext,
   entry: YamlEntry | undefined,

@@ -5,7 +5,7 @@ import { type OptionTable, readOption } from "../values/option-table.ts";
 import { quote, readMap, readScalar } from "../values/value-readers.ts";
 import type { YamlEntry } from "../yaml/yaml-tree.ts";
 
-/** What an alert may be about (Pacemaker Explained, "Alert Filters"), and incidents. */
+/** The event types of Pacemaker Explained, "Alert Filters", plus incidents. */
 const SUBJECTS = ["nodes", "resources", "fencing", "attributes", "incidents"] as const;
 
 const ALERT_EXAMPLE = "command: /usr/local/bin/tell-me, or url: https://…";
@@ -56,7 +56,7 @@ function readAlert(context: LoadContext, entry: YamlEntry): AlertSettings | unde
   };
 }
 
-/** `select`, `attributes` and `recipients` are lists and are kept as words with spaces between. */
+/** Stores the lists `select`, `attributes` and `recipients` as space-separated strings. */
 function readAlertOptions(
   context: LoadContext,
   fields: MapFields,

@@ -15,17 +15,17 @@ const TARGET_HINTS = {
   http: "a URL: http://10.0.0.1/health",
 } as const;
 
-/** Defaults: a check every 5 s that may take 2 s; 3 failures in a row count, 2 successes undo them. */
+/** By default, a check goes down after 3 consecutive failures and up after 2 successes. */
 const DEFAULTS = { intervalMs: 5000, timeoutMs: 2000, rise: 2, fall: 3, weight: 1 };
 
-/** Reads `checks`: each makes a node attribute of what it finds. */
+/** Reads `checks`. Each check publishes its result as a node attribute. */
 export function readChecks(context: LoadContext, entry: YamlEntry | undefined): CheckSettings[] {
   const map =
     entry && readMap(context, entry.value, "checks", "checks: { gateway: { ping: 10.0.0.254 } }");
   return map?.entries.flatMap((each) => readCheck(context, each) ?? []) ?? [];
 }
 
-/** What the node attributes of the checks are where each of them passes. */
+/** Returns the value of each check's node attribute when the check passes. */
 export function passedChecks(checks: readonly CheckSettings[]): ReadonlyMap<string, string> {
   return new Map(
     checks.map((check) => {

@@ -66,13 +66,13 @@ function readSuffix(
   return undefined;
 }
 
-/** A role under a key of its own: `role: Promoted`. */
+/** Reads a role that has its own key: `role: Promoted`. */
 export function readRole(context: LoadContext, fields: MapFields, key: string): string | undefined {
   const [word] = fields.words(key) ?? [];
   return word && readSuffix(context, word, word.text, fields.label, ROLES);
 }
 
-/** One id of a resource with its role, or nothing with a complaint about more than one. */
+/** Reads a single `RESOURCE[:SUFFIX]`, and reports an error if several are given. */
 export function readOneTarget(
   context: LoadContext,
   fields: MapFields,
@@ -146,12 +146,12 @@ function readMembers(context: LoadContext, value: YamlValue, by: string): string
   return words.map((word) => word.text);
 }
 
-/** Options stay strings, as the policy engine wants them. */
+/** The policy engine expects options as strings. */
 export function asText(value: boolean | number | undefined): string | undefined {
   return value === undefined ? undefined : String(value);
 }
 
-/** Drops what is undefined: exact optional properties are either there or not. */
+/** Removes undefined fields, as `exactOptionalPropertyTypes` requires. */
 export function defined<Fields extends Record<string, unknown>>(
   fields: Fields,
 ): { [Key in keyof Fields]?: Exclude<Fields[Key], undefined> } {
@@ -159,7 +159,7 @@ export function defined<Fields extends Record<string, unknown>>(
   return Object.fromEntries(entries) as { [Key in keyof Fields]?: Exclude<Fields[Key], undefined> };
 }
 
-/** The id that a constraint gives itself, or one made of what it says. */
+/** Returns the constraint's explicit id, or generates one from `wanted`. */
 export function constraintId(
   context: LoadContext,
   fields: MapFields,

@@ -70,7 +70,7 @@ function readColocation(
   const constraint: ColocationConstraint = {
     kind: "colocation",
     id,
-    // Nobody writes a colocation to have no effect, which Pacemaker's default of 0 would mean.
+    // Pacemaker's default of 0 would make the colocation ineffective.
     score: fields.score("score") ?? INFINITY_SCORE,
     ...defined({
       resource: resource?.resource,
@@ -153,7 +153,7 @@ function readTicket(
   return { kind: "ticket", id, ticket, ...optional };
 }
 
-/** Either both ends or sets. */
+/** Requires either both resources or `sets`. */
 function checkPair(
   context: LoadContext,
   fields: MapFields,

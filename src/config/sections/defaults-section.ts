@@ -10,7 +10,7 @@ import { readMap } from "../values/value-readers.ts";
 import type { Span } from "../yaml/source-text.ts";
 import type { YamlEntry } from "../yaml/yaml-tree.ts";
 
-/** Pacemaker's name of the set that wins over all others of the cluster options. */
+/** Pacemaker's name for the set of cluster options with the highest precedence. */
 const MAIN_PROPERTIES = "cib-bootstrap-options";
 
 const DEFAULTS_EXAMPLE = "defaults: { resource: { resource-stickiness: 100 } }";
@@ -39,7 +39,7 @@ export function readProperties(
   return { sets, spans };
 }
 
-/** Reads `defaults`: what resources and operations have unless they say otherwise. */
+/** Reads `defaults` for resources and operations. */
 export function readDefaults(
   context: LoadContext,
   entry: YamlEntry | undefined,

@@ -3,12 +3,15 @@ import { readInteger } from "../values/value-readers.ts";
 import type { YamlMap } from "../yaml/yaml-tree.ts";
 
 /**
- * The format of definitions that this release writes and reads. A setting that is new does not make a new
- * one: releases that do not know it refuse it. One that means something else than before does.
+ * The definition format that this release reads and writes. It changes only when an existing
+ * setting changes its meaning. A new setting needs no new format, because older releases reject it.
  */
 export const DEFINITION_FORMAT = 1;
 
-/** Says of a newer format only that: whatever else seems wrong with it may be right there. */
+/**
+ * Reports a newer format. The caller then stops, because other apparent errors may be valid in that
+ * format.
+ */
 export function isNewerFormat(context: LoadContext, map: YamlMap): boolean {
   const value = map.entries.find(({ key }) => key === "format")?.value;
   if (value === undefined) return false;

@@ -10,10 +10,10 @@ import type { YamlEntry } from "../yaml/yaml-tree.ts";
 const SCHEDULE = "schedule: monthdays=1-7 weekdays=7 hours=3";
 const EXAMPLE = `target: web, ${SCHEDULE}`;
 
-/** As `paceline drill --probe` takes them. */
+/** The syntax of `paceline drill --probe`. */
 const PROBE = /^(https?:\/\/[^/\s]\S*|tcp:(\[[^\]\s]+\]|[^:[\]/\s]+):\d{1,5})$/;
 
-/** Reads `drills`: failovers on purpose, and when. `names`: of resources and nodes. */
+/** Reads `drills`, the scheduled failover tests. `names` lists the resources and nodes. */
 export function readDrills(
   context: LoadContext,
   entry: YamlEntry | undefined,
@@ -59,7 +59,7 @@ function readDrill(
   return { name: entry.key, target, schedule: rule, probes: probes.map(({ text }) => text) };
 }
 
-/** What `date spec` takes may stand alone. */
+/** Adds the prefix `date spec`, which a schedule may omit. */
 function whole(text: string): string {
   return /^\s*\w+=/.test(text) ? `date spec ${text}` : text;
 }

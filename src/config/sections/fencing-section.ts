@@ -17,9 +17,9 @@ const AGENTS = ["ipmi", "exec", "ssh"];
 const DEVICE_EXAMPLE = "{ agent: ipmi, targets: [node1], params: … }";
 const DEVICES_EXAMPLE = `devices: { bmc1: ${DEVICE_EXAMPLE} }`;
 const PASSWORD_FILE = "/etc/paceline/NAME.pass";
-/** Parameters that hold a secret, by the names that agents give them. */
+/** Fence agent parameters that hold a secret. */
 const SECRETS = ["password", "passwd", "passphrase", "snmp-priv-passwd", "token"];
-/** Parameters that say where and as whom to log in. */
+/** Login parameters, which should not be empty. */
 const ACCESS = ["username", "login", "ip", "ipaddr", ...SECRETS];
 
 export interface FencingSource {
@@ -141,7 +141,9 @@ function readTargets(
   return words.map((word) => word.text);
 }
 
-/** The options, where `delay-base: { node1: 0s }` is written as Pacemaker does: `node1:0s`. */
+/**
+ * Returns the options with `delay-base: { node1: 0s }` converted to Pacemaker's form, `node1:0s`.
+ */
 function withPlainDelay(context: LoadContext, fields: MapFields): YamlEntry | undefined {
   const options = fields.entry("options");
   if (options?.value.kind !== "map") return options;
@@ -198,7 +200,10 @@ function writtenParams(value: YamlValue | undefined): Map<string, WrittenParam> 
   );
 }
 
-/** The definition is copied to every node and kept in its history: no place for a secret. */
+/**
+ * Warns of plain-text secrets, because the definition is copied to every node and kept in the
+ * history.
+ */
 function checkSecrets(context: LoadContext, fields: MapFields): void {
   const params = fields.value("params");
   if (params?.kind !== "map") return;

@@ -23,7 +23,8 @@ export function readTopology(
   const topology: Topology = { byNode: new Map(), levels: [] };
   const map = value && readMap(context, value, "fencing topology", "topology: { node1: [[bmc1]] }");
   const entries = map?.entries ?? [];
-  // A node's own levels go before those of a pattern or an attribute, wherever they stand.
+  // Levels that name a node take precedence over patterns and attributes, regardless of their
+  // order.
   const ownTargets = new Set(entries.map(({ key }) => key));
   for (const entry of entries) {
     const target = readTarget(context, entry, nodes);

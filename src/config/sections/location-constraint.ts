@@ -63,7 +63,6 @@ function readPattern(context: LoadContext, fields: MapFields): string | undefine
   return undefined;
 }
 
-/** Says what is wrong with a pattern, and which kind of pattern is meant. */
 export function reportPattern(
   context: LoadContext,
   span: Span | undefined,

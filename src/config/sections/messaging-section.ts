@@ -9,9 +9,9 @@ import type { YamlEntry } from "../yaml/yaml-tree.ts";
 import type { NodeSource } from "./nodes-section.ts";
 
 /**
- * Defaults. 100 ms between advertisements: three missed ones and the skew stay well under half a
- * second, at ten small frames a second. The group is of the administratively scoped block
- * (RFC 2365), which routers don't forward. 1400 bytes of UDP payload pass Ethernet, also in tunnels.
+ * With advertisements every 100 ms, three missed ones plus the skew take well under half a second,
+ * at a cost of ten small frames a second. The group is in the administratively scoped block (RFC
+ * 2365), which routers do not forward. A UDP payload of 1400 bytes fits Ethernet, even in a tunnel.
  */
 const DEFAULTS: MessagingSettings = {
   transport: "multicast",
@@ -25,10 +25,13 @@ const DEFAULTS: MessagingSettings = {
 /** By default a node reads at most 80 advertisements a second per link. */
 const INTERVAL_PER_PEER_MS = 12.5;
 
-/** For clusters of IPv6 addresses: not assigned to anybody (T flag), within the site (RFC 4291). */
+/** The default group for IPv6 clusters: transient (T flag) and site-local (RFC 4291). */
 const GROUP_IPV6 = "ff15::77:1";
 
-/** Timers of a busy machine are no finer; below, a false alarm is all that is gained. */
+/**
+ * Timers on a busy machine are no more precise than this; shorter intervals only cause false
+ * alarms.
+ */
 const ADVERT_INTERVAL_MIN_MS = 10;
 const ADVERT_INTERVAL_MAX_MS = 60_000;
 
@@ -90,7 +93,10 @@ function defaultInterval(nodes: number, hasWatchdogs: boolean): number {
   return Math.max(DEFAULTS.advertIntervalMs, scaledMs);
 }
 
-/** Larger ones are not looked at (`MAX_FRAME_BYTES`), and no network carries them in one piece. */
+/**
+ * Limits the size to `MAX_FRAME_BYTES`. Receivers drop larger frames, and networks would fragment
+ * them.
+ */
 function readMaxDatagram({ report }: LoadContext, fields: MapFields): number {
   const written = fields.integer("max-datagram", { min: 548, max: 65_507 });
   if (written === undefined || written <= MAX_FRAME_BYTES) return written ?? DEFAULTS.maxDatagram;

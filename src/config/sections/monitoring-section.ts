@@ -39,7 +39,7 @@ export function readMonitoring(
   return { listen, ...(open && { open }), ...(hosts && { hosts }), ...control };
 }
 
-/** Whether the page may change things, and for whom. */
+/** Reads `control` and `token-file`, which let the status page change the cluster. */
 function readControl(
   { report }: LoadContext,
   fields: MapFields,
@@ -71,7 +71,7 @@ function readControl(
   return { control, tokenFile };
 }
 
-/** Of a place as `readListen` answers it: other hosts can reach it. */
+/** Returns true if other hosts can reach the address that `readListen` returned. */
 function isRemote(listen: string): boolean {
   const ip = parseIp(listen.replace(/:\d+$/, "").replace(/^\[|\]$/g, ""));
   return ip !== undefined && !isLoopback(ip);

@@ -16,17 +16,17 @@ import { quote, readItems, readMap, readWords, type Word } from "../values/value
 import type { Span } from "../yaml/source-text.ts";
 import type { YamlEntry, YamlMap, YamlValue } from "../yaml/yaml-tree.ts";
 
-/** DESIGN 12 tries 64 nodes; the size of views and votes is made for that. */
+/** Views and votes are sized for this many nodes. */
 const NODES_MAX = 64;
 const LINKS_MAX = 8;
-/** A host name as in RFC 1123, which is what `pacelined` takes for its own name by default. */
+/** A host name (RFC 1123), because `pacelined` uses the host name as its default node name. */
 const NODE_NAME = /^[A-Za-z0-9]([A-Za-z0-9._-]{0,62}[A-Za-z0-9])?$/;
 
 export interface NodeSource {
   readonly name: string;
   readonly span: Span;
   readonly addresses: readonly (Word & { readonly ip: IpLiteral })[];
-  /** Undefined for a remote node, which is no member of the cluster. */
+  /** Undefined for a remote node, which is not a cluster member. */
   readonly settings: NodeSettings | undefined;
   readonly policy: PolicyNode;
 }
@@ -93,7 +93,7 @@ function readNode(context: LoadContext, entry: YamlEntry): NodeSource | undefine
   };
 }
 
-/** What they are to the policy engine. */
+/** Maps roles to the node types of the policy engine. */
 const POLICY_TYPES = { full: "member", witness: "witness", remote: "remote" } as const;
 
 const EMPTY: YamlMap = { kind: "map", entries: [], span: { start: 0, end: 0 }, weight: 1 };

@@ -14,7 +14,7 @@ const ARBITER_PORT = 7799;
 
 export interface QuorumSource {
   readonly settings: QuorumSettings;
-  /** The file says something about two-node itself. */
+  /** True if the definition sets `two-node` explicitly. */
   readonly twoNodeGiven: boolean;
   readonly waitForAllGiven: boolean;
 }
@@ -104,7 +104,7 @@ function readPath(
   return undefined;
 }
 
-/** `ADDRESS`, `ADDRESS:PORT` or `[IPV6]:PORT`; answered with the port. */
+/** Reads `ADDRESS`, `ADDRESS:PORT` or `[IPV6]:PORT`. The result always includes the port. */
 function readArbiter(context: LoadContext, fields: MapFields): string | undefined {
   const text = fields.text("arbiter");
   if (text === undefined) return undefined;

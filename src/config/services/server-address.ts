@@ -8,12 +8,12 @@ import {
 import type { LoadContext } from "../values/load-context.ts";
 import { quote, type Word } from "../values/value-readers.ts";
 
-/** An address with a port, as services and servers have it. */
+/** The address and port of a service or server. */
 export interface ServerAddress {
   readonly family: 4 | 6;
   readonly address: string;
   readonly port: number | undefined;
-  /** Only what is listened on may say it: `10.0.0.100:53/udp`. */
+  /** Meaningful only in a listen address: `10.0.0.100:53/udp`. */
   readonly protocol: "tcp" | "udp" | undefined;
   readonly isLoopback: boolean;
 }

@@ -12,11 +12,11 @@ import type { YamlEntry, YamlMap } from "../yaml/yaml-tree.ts";
 
 const KINDS = ["http", "https", "tcp", "command", "dns", "smtp", "ping"] as const;
 type Kind = (typeof KINDS)[number];
-/** What may stand alone: `check: tcp`. */
+/** The checks that have a one-word form: `check: tcp`. */
 const WORDS = ["tcp", "http", "https", "smtp", "ping", "none"] as const;
 const EXAMPLE = "check: { http: /health, interval: 2s }";
 
-/** Defaults: a check every 2 s that may take as long; 3 failures in a row count, 2 successes undo them. */
+/** By default, a server goes down after 3 consecutive failures and up after 2 successes. */
 const DEFAULTS = { intervalMs: 2_000, timeoutMs: 2_000, rise: 2, fall: 3 };
 
 type Timing = Pick<ServerCheck, "intervalMs" | "retryMs" | "timeoutMs" | "rise" | "fall" | "port">;
@@ -26,12 +26,15 @@ type Question = ServerCheck extends infer Check
     : never
   : never;
 
-/** Without a word about it: whether the port is open; for UDP, whether the host answers at all. */
+/** The default check is a TCP connection, or a ping for UDP services. */
 export function defaultCheck(protocol: "tcp" | "udp"): ServerCheck {
   return { ...DEFAULTS, kind: protocol === "tcp" ? "tcp" : "ping" };
 }
 
-/** Reads `check` of a service or a server; `none`: there is to be none; undefined: it can't be read. */
+/**
+ * Reads the `check` of a service or server. Returns "none" if it is disabled, undefined if it is
+ * invalid.
+ */
 export function readServerCheck(
   context: LoadContext,
   entry: YamlEntry,
@@ -73,7 +76,7 @@ export function readServerCheck(
 const LOGIN = 'write credentials: "USER:PASSWORD"';
 const PATH = "write the path after http: check: { http: /health }";
 
-/** Where settings belong that not every kind of check has, and the names of others for them. */
+/** Hints for settings that belong to another kind of check, or that use another tool's name. */
 const PLACES: Readonly<Record<string, string>> = {
   host: "only http and https checks have a host",
   status: "only http and https checks have a status",
@@ -136,7 +139,7 @@ function readQuestion(context: LoadContext, fields: MapFields, kind: Kind): Ques
   }
 }
 
-/** What stands behind the kind; `tcp:` and `tcp: true` say no more than `tcp`. */
+/** Returns the value of the key `kind`. `tcp:` and `tcp: true` count as having no value. */
 function subjectOf(fields: MapFields, kind: Kind): Word | undefined {
   const value = fields.value(kind);
   if (value?.kind === "scalar" && (value.isNull || value.text === "true")) return undefined;

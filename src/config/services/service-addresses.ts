@@ -8,15 +8,15 @@ import { quote } from "../values/value-readers.ts";
 import type { Span } from "../yaml/source-text.ts";
 import type { YamlEntry, YamlValue } from "../yaml/yaml-tree.ts";
 
-/** Agents that put an address up, by type; each has it in the parameter `ip`. */
+/** The agent types that manage an address, given in the parameter `ip`. */
 export const ADDRESS_AGENTS: readonly string[] = ["vip", "IPaddr2", "IPaddr"];
 
-/** Finds the resource that puts an address up, and makes one where there is none. */
+/** Finds the resource that holds a service's address, or generates one. */
 export class ServiceAddresses {
   readonly #context: LoadContext;
   readonly #names: ReadonlyMap<string, ResourceSource>;
   readonly #byAddress = new Map<string, string>();
-  /** Made for services. */
+  /** The generated resources. */
   readonly added: ResourceSource[] = [];
 
   constructor(
@@ -57,8 +57,8 @@ export class ServiceAddresses {
 }
 
 /**
- * Nobody has said of an address that was made for a service where it is to be. So it does not move only to spread
- * resources evenly, which would cost its connections, unless the defaults say how much staying counts.
+ * Gives a generated address a stickiness of 1, unless the defaults set stickiness or failback. It
+ * would otherwise move merely to balance resources, and lose its connections.
  */
 export function withDefaultStickiness(
   source: ResourceSource,
@@ -77,9 +77,9 @@ function agentType(source: ResourceSource): string | undefined {
   return source.kind === "primitive" ? source.primitive.agent?.type : undefined;
 }
 
-/** As if it stood under `resources`, at the place where the service names the address. */
+/** Builds an entry of `resources` whose source position is the service's address. */
 function vipEntry(id: string, ip: string, span: Span): YamlEntry {
-  // A place of its own for each key: a key and a value in one place are a name without a value.
+  // Copy the span: a key that shares its span object with its value is reported as having no value.
   const entry = (key: string, value: YamlValue) => ({ key, keySpan: { ...span }, value });
   const text = (written: string): YamlValue => {
     return { kind: "scalar", text: written, isNull: false, span, weight: 1 };

@@ -4,14 +4,14 @@ import { quorumStrength } from "../../model/definition/service-definition.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import type { Span } from "../yaml/source-text.ts";
 
-/** A service with the places that complaints about it point to. */
+/** A service with the source positions for its diagnostics. */
 export interface ServiceSource extends ServiceSettings {
   readonly span: Span;
   readonly listenSpan: Span;
   readonly serverSpans: ReadonlyMap<string, Span>;
 }
 
-/** Reports what can't work, or not as it seems to be meant, in services that could be read. */
+/** Reports unworkable or misleading settings in the services that were read successfully. */
 export function checkServices(
   context: LoadContext,
   services: readonly ServiceSource[],
@@ -89,7 +89,7 @@ function checkNodeServers(
   );
 }
 
-/** Only IPVS counts connections, and it leaves the clients' addresses as they are. */
+/** Only IPVS counts connections, and it does not rewrite client addresses. */
 function checkScheduler(
   context: LoadContext,
   { name, mode, scheduler, span }: ServiceSource,

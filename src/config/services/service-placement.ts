@@ -8,21 +8,22 @@ import {
 import type { ResourceSource } from "../resources/resource-source.ts";
 
 /*
- * Every node tells how many servers of a service it reaches, or their weight. The address goes to one that reaches enough of
- * them, else to one that reaches any. That is worth more than what people and stickiness say in numbers, and
- * less than INFINITY: a move by hand goes before. A node that has not reported yet counts as reaching all, but does not
- * take the address from one that has (`isNotReady` in the policy engine).
+ * Each node reports the number or total weight of the servers that it reaches. An address prefers a
+ * node that reaches the service's quorum, then one that reaches any server. These scores exceed
+ * typical preferences and stickiness but stay below INFINITY, so a manual move wins. A node that has
+ * not reported yet is assumed to reach all servers, but does not take the address from a node that
+ * has reported (`isNotReady` in the policy engine).
  */
 const ENOUGH: Score = 400_000;
 const ANY: Score = 100_000;
 
 /**
- * Of all services together. They may share an address, or have theirs on one node by a colocation: with more than
- * INFINITY in sum, nothing else that is said of nodes would count.
+ * The limit for the scores of all services together. Scores add up when addresses are shared or
+ * colocated, and a sum of INFINITY would override all other preferences.
  */
 const SUM_MAX: Score = 900_000;
 
-/** What the servers that a node reaches mean for the place of each address. */
+/** Builds the constraints that place each address on a node that reaches its servers. */
 export function placementsOf(
   services: readonly ServiceSettings[],
   resources: readonly ResourceSource[],

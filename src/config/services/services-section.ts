@@ -18,26 +18,28 @@ import type { ServiceSource } from "./service-checks.ts";
 import { checkServices } from "./service-checks.ts";
 import { placementsOf } from "./service-placement.ts";
 
-/** Resources are called like that, too; a slash stands between a service and its server. */
+/** The same characters as in resource names. A slash is reserved to separate service and server. */
 const NAME = /^(?!__proto__$)[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}$/;
-/** How the server of last resort is called in tables and reports. */
+/** The name of the fallback server in tables and reports. */
 const SORRY = "sorry";
 const SERVERS = "servers: { web1: 10.0.0.11:80, web2: 10.0.0.12:80 }";
 const EXAMPLE = `web: { listen: 10.0.0.100:80, ${SERVERS} }`;
-/** The kernel takes larger ones; these leave room for the steps of a slow start. */
+/** The kernel accepts larger weights; this limit leaves room for the steps of a slow start. */
 const WEIGHT_MAX = 1000;
 
-/** Of servers, or of the sum of their weights. */
+/** Applies to both a number of servers and a total weight. */
 const QUORUM_LIMITS = { min: 1, max: 10_000 };
 
 export interface ServicesSource {
   readonly services: readonly ServiceSettings[];
-  /** Addresses that no resource puts up yet. */
+  /** The resources generated for addresses that no declared resource holds. */
   readonly resources: readonly ResourceSource[];
   readonly constraints: readonly LocationConstraint[];
 }
 
-/** Reads `services`. The address of each is that of a resource, or gets one: `NAME-ip`. */
+/**
+ * Reads `services`. If no resource holds a service's address, the resource `NAME-ip` is generated.
+ */
 export function readServices(
   context: LoadContext,
   entry: YamlEntry | undefined,
@@ -150,7 +152,7 @@ function readForwarding(
 ): Pick<ForwardedService, "mode" | "scheduler" | "persistence"> {
   const schedulers = ["random", "round-robin", "source-hash", "least-connections"] as const;
   return {
-    // The one that works wherever the servers are, as they are.
+    // Masquerading works in any network layout, without changes on the servers.
     mode: fields.choice("mode", ["masquerade", "nat", "direct", "tunnel"]) ?? "masquerade",
     scheduler: fields.choice("scheduler", schedulers) ?? "random",
     persistence: fields.duration("persistence", { min: 1_000, max: 30 * 86_400_000 }) ?? null,
@@ -159,7 +161,9 @@ function readForwarding(
 
 type Quorum = Pick<ServiceSettings, "quorum" | "quorumWeight" | "belowQuorum">;
 
-/** A number of servers, or a weight as keepalived.conf(5) has it: `{ weight: 5, hysteresis: 1 }`. */
+/**
+ * Reads a number of servers, or a weight as in keepalived.conf(5): `{ weight: 5, hysteresis: 1 }`.
+ */
 function readQuorum(context: LoadContext, fields: MapFields): Quorum {
   const belowQuorum = fields.choice("below-quorum", ["move", "withdraw"]) ?? "move";
   const entry = fields.entry("quorum");
@@ -184,7 +188,8 @@ function readSorry(
   const found = word && readServerAddress(context, word, label, "10.0.0.19:80", "or-loopback");
   if (word === undefined || found === undefined || listen?.port === undefined) return undefined;
   checkFamily(context, word, found, listen);
-  // 127.0.0.1 is the node that holds the address: a program there gets the connection as it came.
+  // 127.0.0.1 means the node that holds the address; a local program receives the connection
+  // unchanged.
   const address = found.isLoopback ? listen.address : found.address;
   return { address, port: found.port ?? listen.port };
 }
@@ -194,7 +199,7 @@ interface Surroundings {
   readonly check: ServerCheck | undefined;
 }
 
-/** A map of names to addresses or blocks, or a list of addresses, which are the names then. */
+/** Reads a map of named servers, or a list of addresses that also serve as names. */
 function readServers(
   context: LoadContext,
   fields: MapFields,

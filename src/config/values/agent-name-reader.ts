@@ -7,15 +7,15 @@ import { quote, type Word } from "./value-readers.ts";
 export const BUILTIN_AGENTS: readonly string[] = ["vip", "service", "dummy", "stateful"];
 
 const CLASSES = ["ocf", "systemd", "lsb", "service", "heartbeat", "exec", "stonith"] as const;
-/** Known to Pacemaker, of no use to us, and met in CIBs. */
+/** Classes that occur in Pacemaker CIBs but that paceline cannot run. */
 const FOREIGN_CLASSES: readonly string[] = ["upstart", "nagios"];
 
 const FORMS =
   "vip, service, dummy, stateful; ocf:PROVIDER:TYPE, systemd:UNIT, lsb:SCRIPT, service:NAME, exec";
 
 /**
- * Reads the name of an agent. A bare word is one of our own agents; `ocf:TYPE` counts as
- * resource-agents' provider heartbeat, as crmsh does.
+ * Reads an agent name. A bare word names a built-in agent. `ocf:TYPE` uses the provider heartbeat,
+ * as in crmsh.
  */
 export function readAgentName(context: LoadContext, word: Word): AgentName | undefined {
   const parts = word.text.replace("::", ":").split(":");

@@ -8,26 +8,26 @@ import { RULE_EXAMPLE, readRule } from "./rule-expression.ts";
 import { readMap, readScalar, readText, readWords, warnOfBareName } from "./value-readers.ts";
 
 export interface AttributeBlock {
-  /** `params of web`. */
+  /** The block's name in messages: `params of web`. */
   readonly label: string;
-  /** Wanted id of the set: `web-params`. */
+  /** The preferred id of the set: `web-params`. */
   readonly id: string;
   readonly span: Span;
-  /** How such a block is written, for a hint. */
+  /** An example of the block, for hints. */
   readonly example: string;
-  /** Known names and their values; without it any name goes. */
+  /** The allowed names and values. Without a table, any name is accepted. */
   readonly table?: OptionTable;
-  /** What stands between several values of one name, where they may be written as a list. */
+  /** The separator for each name whose value may be a list. */
   readonly lists?: Readonly<Record<string, string>>;
-  /** Sees each pair, for checks of its own. */
+  /** Called for each pair, so that the caller can add checks. */
   readonly visit?: (name: string, value: string, entry: YamlEntry) => void;
 }
 
 const SET_EXAMPLE = "{ rule: …, values: { name: value } }";
 
 /**
- * Reads a block of `name: value`: one map, or a list of sets `{ rule, score, id, values }` of
- * which each applies where its rule is met.
+ * Reads a block of `name: value` pairs: either one map, or a list of sets `{ rule, score, id,
+ * values }`, each applying where its rule matches.
  */
 export function readAttributeSets(
   context: LoadContext,

@@ -27,7 +27,7 @@ export const CLUSTER_OPTIONS: OptionTable = {
     "stop-all-resources": "boolean",
     "stop-orphan-resources": "boolean",
     "stop-orphan-actions": "boolean",
-    // The names of the two from Pacemaker 3.0.2 on.
+    // The names of the previous two options since Pacemaker 3.0.2.
     "stop-removed-resources": "boolean",
     "cancel-removed-actions": "boolean",
     "remove-after-stop": "boolean",

@@ -3,7 +3,7 @@ import type { DateExpression, Expression, Rule } from "../../model/definition/ru
 import type { Span } from "../yaml/source-text.ts";
 import type { LoadContext } from "./load-context.ts";
 
-/** A day that the calendar lacks never comes: a ban until then would have no end. */
+/** Reports a date that does not exist. A ban until that date would never end. */
 export function checkDate(context: LoadContext, text: string, span: Span | undefined): void {
   const found = text.toLowerCase() === "now" ? undefined : dateProblem(text);
   if (found !== undefined) context.report.mistake("BAD_DATE", span, found.problem, found.hint);
@@ -24,10 +24,10 @@ const LIMITS: Readonly<Record<string, readonly [min: number, max: number]>> = {
   weekyears: [1970, 9999],
 };
 
-/** People end the day at 24:00; it is the same as 23:59 here. */
+/** Users write 24:00 for the end of the day, which is treated as 23:59. */
 const MAY_BE_ONE_MORE = ["hours", "minutes", "seconds"];
 
-/** Finds a condition that no moment meets, or others than those that are written. */
+/** Reports date conditions that are out of range or can never match. */
 export function checkDateExpression(
   context: LoadContext,
   expression: DateExpression,
@@ -54,7 +54,7 @@ export function checkDateExpression(
   }
 }
 
-/** `date gt A and date lt B`, where B is before A. */
+/** Reports `date gt A and date lt B` if B is before A. */
 export function checkDateBounds(
   context: LoadContext,
   conditions: readonly (Rule | Expression)[],
@@ -95,20 +95,20 @@ function rangeProblem(name: string, text: string): { problem: string; hint: stri
   return { problem: `${name}=${text} never holds: it ends before it begins`, hint };
 }
 
-/** `9-17`, `9`, `9-` and `-17`; undefined where it is open. */
+/** Parses `9-17`, `9`, `9-` or `-17`. An open end is undefined. */
 function rangeOf(text = "-"): readonly (number | undefined)[] {
   const [low, high = low] = text.split("-");
   return [low, high].map((each) => (each === "" || each === undefined ? undefined : Number(each)));
 }
 
-/** Days of the longest month among these, in a leap year. */
+/** Returns the length of the longest month in the range, in a leap year. */
 function longest(first: number, last: number): number {
   const months = Array.from({ length: 12 }, (_, month) => month);
   const wanted = months.filter((month) => month + 1 >= first && month + 1 <= last);
   return Math.max(0, ...wanted.map((month) => daysInMonth(2024, month)));
 }
 
-/** Where one has an offset and the other is local time, nobody can say so for certain. */
+/** Returns false if only one date has a UTC offset, because their order is then unknown. */
 function isBefore(one: string, other: string): boolean {
   const [first, second] = [readDateTime(one), readDateTime(other)];
   if (first === undefined || second === undefined) return false;

@@ -1,12 +1,15 @@
 import type { OptionTable } from "./option-table.ts";
 
-/** The agent for a device of Pacemaker's class stonith that is no program: Linux-HA's plugins, such as external/ipmi. */
+/**
+ * Suggests an agent for a stonith resource. Linux-HA plugins such as external/ipmi are not
+ * executable and need a replacement.
+ */
 export function replacementAgent(type: string): string {
   if (type.startsWith("fence_")) return type;
   return /ipmi/.test(type) ? "ipmi" : "fence_…";
 }
 
-/** What the built-in agent `ipmi` takes: ipmitool's own terms. */
+/** The parameters of the built-in agent `ipmi`, named as in ipmitool. */
 export const IPMI_PARAMS: OptionTable = {
   noun: "ipmi parameter",
   kinds: {
@@ -34,7 +37,10 @@ export const IPMI_PARAMS: OptionTable = {
   elsewhere: { lanplus: "write interface: lanplus (it is the default)" },
 };
 
-/** What `exec` takes: a command per action, or one that is given the action as its argument. */
+/**
+ * The parameters of `exec`: one command per action, or a single command that receives the action as
+ * its argument.
+ */
 export const EXEC_PARAMS: OptionTable = {
   noun: "exec parameter",
   kinds: { command: "text", off: "text", on: "text", reboot: "text", status: "text" },
@@ -53,7 +59,7 @@ export const SSH_PARAMS: OptionTable = {
   formerNames: { user: "username" },
 };
 
-/** How a device is used, whatever its agent: Pacemaker's pcmk_* parameters under plain names. */
+/** Options common to all fence devices: Pacemaker's pcmk_* parameters under simpler names. */
 export const DEVICE_OPTIONS: OptionTable = {
   noun: "device option",
   otherwise: "parameters of the fence agent belong under params",

@@ -2,7 +2,7 @@ import type { AgentName, OperationDefinition } from "../../model/definition/poli
 import type { DefinitionReport } from "../yaml/definition-report.ts";
 import type { Span } from "../yaml/source-text.ts";
 
-/** A name used somewhere that has to be declared somewhere else. */
+/** A use of a name that must be declared elsewhere in the definition. */
 export interface Reference {
   readonly kind:
     | "node"
@@ -14,26 +14,26 @@ export interface Reference {
     | "check";
   readonly name: string;
   readonly span: Span;
-  /** What uses it, for the message: `constraint location-web`. */
+  /** The referrer's name in messages: `constraint location-web`. */
   readonly by: string;
-  /** Several may stand in its place. */
+  /** True if a list of names is allowed here. */
   readonly isListed?: boolean;
-  /** A dangling one is only doubtful. */
+  /** True if a dangling reference is only a warning. */
   readonly soft?: boolean;
-  /** What to do if there is none, where the name itself tells. */
+  /** Replaces the default hint for a dangling reference. */
   readonly hint?: string;
 }
 
-/** A node attribute that a rule asks for. */
+/** A node attribute that a rule uses. */
 export interface AttributeUse {
   readonly name: string;
   readonly span: Span;
 }
 
-/** A resource, template or fence device with the agent that it names, as far as that was readable. */
+/** The agent and the readable parameters of a resource, template or fence device. */
 export interface AgentUse {
   readonly id: string;
-  /** Absent where a template gives it. */
+  /** Absent if the agent comes from a template. */
   readonly agent?: AgentName;
   readonly template?: string;
   readonly isTemplate: boolean;
@@ -48,28 +48,27 @@ export interface WrittenParam {
   readonly keySpan: Span;
 }
 
-/** What every reader of a section is handed. */
+/** The state shared by all section readers. */
 export interface LoadContext {
   readonly report: DefinitionReport;
   /** The whole file. */
   readonly text: string;
-  /** For what-if questions: addresses are not needed, and safety is only advised. */
+  /** In a simulation, addresses are optional and safety findings are warnings. */
   readonly simulation: boolean;
   readonly references: Reference[];
-  /** The node attributes that rules ask for. */
   readonly attributeUses: AttributeUse[];
-  /** For callers that can ask the agents of this host what they know. */
+  /** Collected for callers that check parameters against the installed agents. */
   readonly agentUses: AgentUse[];
-  /** Ids of constraints, rules, attribute sets …: where each was declared. */
+  /** The position of each declared id (constraints, rules, attribute sets and so on). */
   readonly ids: Map<string, Span>;
-  /** Per wanted id, the last number that was put behind it. */
+  /** The last numeric suffix used for each preferred id. */
   readonly idNumbers: Map<string, number>;
 }
 
-/** An id that is free: the wanted one, or that with a number. */
+/** Reserves and returns a unique id: `wanted`, with a numeric suffix if necessary. */
 export function freeId(context: LoadContext, wanted: string, span: Span): string {
   let id = wanted;
-  // Where the last number for this wish left off: thousands of constraints may be alike.
+  // Resume at the last suffix, because thousands of constraints may want the same id.
   let number = context.idNumbers.get(wanted) ?? 1;
   while (context.ids.has(id)) {
     number += 1;

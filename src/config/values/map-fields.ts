@@ -17,11 +17,11 @@ import {
 } from "./value-readers.ts";
 
 /**
- * Reads the keys of one map. Every key that was asked for is known from then on; `finish` reports
- * all others. The readers report what they can't read and answer undefined.
+ * Reads the keys of one map. `finish` reports every key that was never requested. The typed readers
+ * report invalid values and return undefined for them.
  */
 export class MapFields {
-  /** Where to point if something is missing: the key that the map belongs to. */
+  /** The position at which missing keys are reported: the key of the map itself. */
   readonly span: Span;
   readonly label: string;
   readonly #context: LoadContext;
@@ -49,7 +49,7 @@ export class MapFields {
     return this.entry(key)?.value;
   }
 
-  /** `hint`: what to write where the value is empty. */
+  /** `hint` is shown if the value is empty. */
   text(key: string, hint?: string): string | undefined {
     return this.#read(key, (value, what) => readText(this.#context, value, what, hint));
   }
@@ -84,7 +84,7 @@ export class MapFields {
     this.#context.report.error("MISSING_KEY", this.span, message, hint);
   }
 
-  /** Reports every key that nobody asked for; `hintFor`: where it belongs, if it is known elsewhere. */
+  /** Reports every key that was not requested. `hintFor` supplies hints for misplaced keys. */
   finish(hintFor?: (key: string) => string | undefined): void {
     const known = [...this.#known];
     for (const entry of this.#entries.values()) {

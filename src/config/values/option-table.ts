@@ -8,13 +8,13 @@ import type { LoadContext } from "./load-context.ts";
 import { booleanHint, choiceHint } from "./value-hints.ts";
 import { quote, readScalar } from "./value-readers.ts";
 
-/** What an option with a Pacemaker name may hold. */
+/** The value type of an option. */
 export type OptionKind =
   | "boolean"
   | "integer"
   | "count"
   | "duration"
-  /** One for all nodes, or `node1:0s;node2:10s`. */
+  /** One duration for all nodes, or `node1:0s;node2:10s`. */
   | "node-durations"
   | "score"
   | "threshold"
@@ -25,24 +25,24 @@ export type OptionKind =
   | readonly string[];
 
 export interface OptionTable {
-  /** What the options are called in messages: "cluster option". */
+  /** The term used in messages: "cluster option". */
   readonly noun: string;
   readonly kinds: Readonly<Record<string, OptionKind>>;
   /** Options that load and have no effect, each with a hint. */
   readonly ignored?: Readonly<Record<string, string>>;
-  /** Former names, each with the name in use. */
+  /** Maps former names to current ones. */
   readonly formerNames?: Readonly<Record<string, string>>;
-  /** Former values of any option, with the value in use. */
+  /** Maps former values of any option to current ones. */
   readonly formerValues?: Readonly<Record<string, string>>;
-  /** Names that belong to something else, with what to do. */
+  /** Hints for names that belong in another place. */
   readonly elsewhere?: Readonly<Record<string, string>>;
-  /** Where a name may belong that is not like any of these. */
+  /** The hint for a name that resembles no option. */
   readonly otherwise?: string;
-  /** Reading a CIB of others: unknown names are only doubtful. */
+  /** Makes unknown names warnings when a Pacemaker CIB is simulated. */
   readonly unknownWarnsInSimulation?: boolean;
 }
 
-/** The name and the value of an option in their newest spelling; undefined after a complaint. */
+/** Returns an option's name and value in their current spelling, or undefined after an error. */
 export function readOption(
   context: LoadContext,
   table: OptionTable,
@@ -53,7 +53,7 @@ export function readOption(
   if (name === undefined || scalar === undefined) return undefined;
   const written = scalar.text.trim();
   const kind = lookUp(table.kinds, name) ?? "text";
-  // What was the name of something else once may be the value of another option today.
+  // A former value of one option may be a current value of another.
   const isChoice = typeof kind === "object" && kind.includes(written);
   const former = isChoice ? undefined : lookUp(table.formerValues, written);
   const value = normalize(kind, former ?? written);
@@ -65,7 +65,7 @@ export function readOption(
   const message = `${table.noun} ${name} must be ${wordsFor(kind)}, not ${quote(written)}`;
   const hint = kindHint(kind, written);
   if (context.simulation) {
-    // The policy engine has its own way with the odd values of others, as Pacemaker does.
+    // The policy engine handles invalid values as Pacemaker does.
     context.report.warning("BAD_OPTION_VALUE", entry.value.span, message, hint);
     return { name, value: written };
   }
@@ -84,7 +84,7 @@ function warnIfIgnored(
   context.report.warning("IGNORED_OPTION", keySpan, `${table.noun} ${name} has no effect`, hint);
 }
 
-/** A share of 1 where a percentage belongs would be next to nothing. */
+/** Reports a fraction such as 0.8 where a percentage is expected. */
 function checkPercent(
   context: LoadContext,
   what: string,
@@ -97,7 +97,9 @@ function checkPercent(
   context.report.mistake("BAD_OPTION_VALUE", value.span, message, hint);
 }
 
-/** An option of another manager in its newest spelling; undefined if it is unknown or can't have that value. */
+/**
+ * Returns an imported option in its current spelling, or undefined if its name or value is invalid.
+ */
 export function currentOption(
   table: OptionTable,
   given: string,
@@ -109,7 +111,7 @@ export function currentOption(
   return value === undefined ? undefined : { name, value };
 }
 
-/** A record's own entry: words from a file may be `constructor`, too. */
+/** Ignores inherited properties, because a key from the file may be `constructor`. */
 function lookUp<Value>(
   record: Readonly<Record<string, Value>> | undefined,
   key: string,
@@ -117,7 +119,7 @@ function lookUp<Value>(
   return record !== undefined && Object.hasOwn(record, key) ? record[key] : undefined;
 }
 
-/** Whether it is an option of the table, by its name or a former one. */
+/** Returns true for the current or former name of an option in the table. */
 export function isOption({ kinds, formerNames = {} }: OptionTable, name: string): boolean {
   return Object.hasOwn(kinds, name) || Object.hasOwn(formerNames, name);
 }
@@ -185,7 +187,7 @@ function normalize(kind: OptionKind, text: string): string | undefined {
   }
 }
 
-/** The policy engine knows infinity in capitals only, as Pacemaker does. */
+/** The policy engine, like Pacemaker, accepts INFINITY only in upper case. */
 function plainScore(text: string): string | undefined {
   const [, sign = "", word] = /^([+-]?)(inf(?:inity)?)$/i.exec(text) ?? [];
   if (word !== undefined) return `${sign === "-" ? "-" : ""}INFINITY`;

@@ -21,9 +21,9 @@ const BASIC = {
   "remote-addr": "text",
   "remote-allow-migrate": "boolean",
   "remote-connect-timeout": "duration",
-  // Ours: a second active instance does no lasting harm, so a split may be survived without fencing.
+  // A paceline extension: a second instance does no lasting harm, so a split needs no fencing.
   "harmless-twice": "boolean",
-  // Ours: what only its failures keep off is tried again by itself.
+  // A paceline extension: retries a resource that is stopped only because of its failures.
   "retry-failed": "boolean",
 } as const;
 
@@ -51,7 +51,7 @@ const FORMER = {
 
 const FORMER_VALUES = { Master: "Promoted", Slave: "Unpromoted" };
 
-/** Pacemaker Explained, "Resource Options", beside our own `harmless-twice`. */
+/** Pacemaker Explained, "Resource Options", plus paceline's extensions. */
 export const RESOURCE_META: OptionTable = {
   noun: "meta attribute",
   otherwise: "parameters of the agent belong under params",
@@ -67,14 +67,14 @@ export const RESOURCE_META: OptionTable = {
   },
 };
 
-/** Clones take what resources take, for their instances, and their own. */
+/** Clones accept their own options, and resource options that their instances inherit. */
 export const CLONE_META: OptionTable = {
   ...RESOURCE_META,
   kinds: { ...BASIC, ...CLONE },
   elsewhere: {},
 };
 
-/** What all resources have unless they say otherwise. */
+/** The options allowed in resource defaults. */
 export const RESOURCE_DEFAULTS: OptionTable = {
   ...CLONE_META,
   kinds: { ...CLONE_META.kinds, failback: "failback" },

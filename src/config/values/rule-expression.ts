@@ -22,7 +22,7 @@ const TYPES = ["string", "integer", "number", "version"];
 const NESTING_MAX = 16;
 export const RULE_EXAMPLE = "defined ping and ping gt 0";
 
-/** What a text may say in front of the expression: `$role=Promoted 100: …`. */
+/** The optional prefix of a rule expression: `$role=Promoted 100: …`. */
 export interface RuleHead {
   readonly id?: string;
   readonly role?: string;
@@ -42,9 +42,9 @@ class RuleProblem extends Error {
 }
 
 /**
- * Reads crmsh's rule expressions: `CONDITION [and|or CONDITION …]`, with parentheses for nested
- * rules. Pacemaker's rules know one operator each, so mixing the two without parentheses has no
- * meaning that everybody would agree on, and is refused.
+ * Reads a rule in crmsh syntax: `CONDITION [and|or CONDITION …]`, with parentheses for nested
+ * rules. A Pacemaker rule has one operator, so mixing both without parentheses is rejected as
+ * ambiguous.
  */
 export function readRule(
   context: LoadContext,
@@ -62,7 +62,7 @@ export function readRule(
   }
 }
 
-/** The place of a part of a scalar, if the scalar stands in the file as it is (no escapes, one line). */
+/** Locates part of a scalar. Falls back to the whole scalar if it has escapes or spans lines. */
 function innerSpan(context: LoadContext, word: Word, at: { start: number; end: number }): Span {
   const written = context.text.slice(word.span.start, word.span.end);
   const offset = written.indexOf(word.text);
@@ -104,7 +104,7 @@ class RuleParser {
     return { ...rule, ...rest };
   }
 
-  /** `$id=…`, `$role=…`, and a score or the name of an attribute that is the score, with a colon. */
+  /** Reads `$id=…`, `$role=…`, and a score or score attribute followed by a colon. */
   #head(): RuleHead {
     const head: { -readonly [Key in keyof RuleHead]: RuleHead[Key] } = {};
     for (let word = this.#peek(); word !== undefined; word = this.#peek()) {
@@ -232,7 +232,7 @@ class RuleParser {
     return { ...base, value: right.text };
   }
 
-  /** What is greater or less is a number, unless a type is given. */
+  /** Warns of a non-numeric operand: without a type, lt and gt compare numbers. */
   #checkNumber(attribute: string, operation: string, right: RuleWord): void {
     const { text } = right;
     if (!Number.isNaN(Number(text))) return;

@@ -3,14 +3,16 @@ export interface RuleWord {
   readonly text: string;
   readonly start: number;
   readonly end: number;
-  /** Written in quotes: a value, whatever it looks like. */
+  /** A quoted word is never a keyword. */
   readonly quoted: boolean;
 }
 
-/** Splits a rule into words, quoted values and parentheses; `undefined` where a quote is open. */
+/**
+ * Splits a rule into words, quoted values and parentheses. Returns undefined for an unclosed quote.
+ */
 export function splitRule(text: string): RuleWord[] | undefined {
   const words: RuleWord[] = [];
-  // A parenthesis directly behind a word belongs to it: `param(name)`.
+  // The parentheses of `param(name)` and `meta(name)` are part of the word.
   const pattern =
     /\s+|"([^"]*)"|'([^']*)'|[()]|(?:param|meta)\([^()\s]*\)|[^\s()"']+=?(?:"[^"]*")?|./gy;
   for (const match of text.matchAll(pattern)) {

@@ -4,7 +4,7 @@ import type { YamlValue } from "../yaml/yaml-tree.ts";
 export const UTILIZATION_EXAMPLE = "utilization: { cpu: 4, memory: 8192 }";
 export const UTILIZATION_HINT = "digits without a unit, such as 8192";
 
-/** What people write, and the choice that some option has for it. */
+/** Common synonyms, each with the option values that it may stand for. */
 const MEANT: Readonly<Record<string, readonly string[]>> = {
   running: ["Started"],
   up: ["Started"],
@@ -33,7 +33,7 @@ const MEANT: Readonly<Record<string, readonly string[]>> = {
   leastconn: ["least-connections"],
 };
 
-/** For a value that is not one of the choices, which the message lists. */
+/** Returns the hint for an invalid choice. The message itself lists the choices. */
 export function choiceHint(text: string, choices: readonly string[]): string {
   const meanings = new Map(
     Object.entries(MEANT).flatMap(([word, candidates]) => {
@@ -56,7 +56,7 @@ export function scoreHint(text: string): string {
   return near === undefined ? "a whole number, INFINITY or -INFINITY" : `did you mean ${near}?`;
 }
 
-/** For a text that holds several values: `a, b`, `a b` or `"[a, b]"`. Undefined: it does not. */
+/** Returns a hint if a string holds several values: `a, b`, `a b` or `"[a, b]"`. */
 export function listHint(text: string, isOne: (part: string) => boolean): string | undefined {
   const parts = text
     .replace(/^\[(.*)\]$/, "$1")
@@ -68,7 +68,7 @@ export function listHint(text: string, isOne: (part: string) => boolean): string
     : undefined;
 }
 
-/** For a list or a map where one value belongs. */
+/** Returns the hint for a list or map where a single value is expected. */
 export function oneValueHint(value: YamlValue): string {
   if (value.kind === "list") {
     const [only, ...more] = value.items;

@@ -8,7 +8,7 @@ import { shortened } from "../yaml/yaml-tree.ts";
 import type { LoadContext } from "./load-context.ts";
 import { booleanHint, choiceHint, oneValueHint, scoreHint } from "./value-hints.ts";
 
-/** A word of the file and where it stands. */
+/** A string with its source position. */
 export interface Word {
   readonly text: string;
   readonly span: Span;
@@ -19,7 +19,7 @@ export interface Limits {
   readonly max?: number;
 }
 
-/** How a value is called in a message. */
+/** Describes a value for use in a message. */
 export function describeValue(value: YamlValue): string {
   if (value.kind === "list") return "a list";
   if (value.kind === "map") return "a map";
@@ -30,7 +30,7 @@ export function quote(text: string): string {
   return JSON.stringify(shortened(text));
 }
 
-/** A scalar that is not empty; `hint`: what to write where it is. */
+/** Reads a non-empty scalar. `hint` is shown if it is empty. */
 export function readText(
   context: LoadContext,
   value: YamlValue,
@@ -56,7 +56,10 @@ export function readScalar(
   return undefined;
 }
 
-/** `{ lanplus }`: a name alone, where `{ lanplus: }` and `{ lanplus: "" }` say that it is empty. */
+/**
+ * Warns of `{ lanplus }`. The forms `{ lanplus: }` and `{ lanplus: "" }` are explicitly empty and
+ * pass.
+ */
 export function warnOfBareName(
   context: LoadContext,
   { key, keySpan, value }: YamlEntry,
@@ -68,7 +71,7 @@ export function warnOfBareName(
   context.report.warning("NO_VALUE", keySpan, message, hint);
 }
 
-/** A map; nothing at all is an empty one. `example`: how it is written, for the hint. */
+/** Reads a map, treating null as an empty one. `example` is used in the hint. */
 export function readMap(
   context: LoadContext,
   value: YamlValue,
@@ -88,7 +91,7 @@ export function readMap(
   return undefined;
 }
 
-/** The items of a list; one value alone is a list of one, nothing is an empty list. */
+/** Returns the items of a list. A single value counts as one item, and null as none. */
 export function readItems(value: YamlValue): readonly YamlValue[] {
   if (value.kind === "list") return value.items;
   return value.kind === "scalar" && value.isNull ? [] : [value];

@@ -35,7 +35,7 @@ function plainLocation(constraint: LocationConstraint): Plain {
     sets: sets?.map(plainSet),
     role,
     node,
-    // Without a score Pacemaker takes 0, which has no effect; here it has to be said.
+    // Pacemaker defaults to a score of 0, but a definition must state the score.
     score: rules.length > 0 ? undefined : formatScore(score ?? 0),
     rules: rules.length > 0 ? rules.map(plainRule) : undefined,
     discovery,

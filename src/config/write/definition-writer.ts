@@ -27,21 +27,21 @@ export interface WrittenDefinition {
   readonly policy: PolicyDefinition;
   /** Addresses, votes and roles, where they are known: a CIB does not have them. */
   readonly nodes?: readonly NodeSettings[];
-  /** What stands under `fencing: devices:`; the policy engine knows only that there are some. */
+  /** The entries of `fencing: devices:`. The policy records only whether any exist. */
   readonly devices?: readonly FencingDevice[];
   readonly alerts?: readonly AlertSettings[];
-  /** Sections that the policy engine has no part in, as they are to be written. */
+  /** Sections outside the policy, which are written unchanged. */
   readonly messaging?: Plain;
   readonly quorum?: Plain;
   readonly checks?: Plain;
   readonly services?: Plain;
-  /** Put on top, as comments. */
+  /** Written as comments at the top of the file. */
   readonly remarks?: readonly string[];
 }
 
 /**
- * Writes cluster.yaml for what the policy engine knows: the import of a CIB. Read back, it gives
- * the same plans. Ids of operations and of plain attribute sets are made anew by the loader.
+ * Writes an imported policy as cluster.yaml. Loading the result yields the same plans, although the
+ * loader generates new ids for operations and plain attribute sets.
  */
 export function writeDefinition(written: WrittenDefinition): string {
   const { policy } = written;
@@ -72,7 +72,7 @@ export function writeDefinition(written: WrittenDefinition): string {
   return writePlain(plain, written.remarks);
 }
 
-/** What we decide by other rules where the file is silent, as Pacemaker decides it. */
+/** Pacemaker's defaults for the options whose defaults differ in paceline. */
 const PACEMAKER_DEFAULTS = { "no-quorum-policy": "stop", "fencing-enabled": "true" };
 
 function withPacemakerDefaults(sets: readonly AttributeSet[]): AttributeSet[] {
@@ -124,7 +124,7 @@ function plainSets(sets: readonly AttributeSet[]): unknown {
   );
 }
 
-/** Members stand in front of what holds them. */
+/** Writes members before their group, clone or bundle. */
 function plainResources(resources: readonly ResourceDefinition[]): Plain {
   const plain = new Map<string, Plain>();
   const add = (resource: ResourceDefinition) => {
@@ -160,7 +160,7 @@ function plainResource(resource: ResourceDefinition): Plain {
   }
 }
 
-/** The old element `master` says by its name what a clone says by a meta attribute. */
+/** Converts the legacy `master` element to the meta attribute `promotable`. */
 function asPromotable(clone: ResourceDefinition & { kind: "clone" }) {
   if (!clone.legacyMaster || clone.meta.some((set) => set.values.has("promotable"))) return clone;
   const promotable = {
@@ -180,7 +180,7 @@ function asPromotable(clone: ResourceDefinition & { kind: "clone" }) {
 
 function plainPrimitive(primitive: PrimitiveDefinition, isTemplate: boolean): Plain {
   const { agent, template, operations } = primitive;
-  // Without `operations` the loader would add a monitor, unless the template says something.
+  // Without `operations` the loader adds a monitor, unless the template has `operations`.
   const silent = operations.length === 0 && template !== undefined && !isTemplate;
   return {
     ...defined({ agent: agent && writeAgent(formatAgentName(agent)), template }),
@@ -244,7 +244,7 @@ function plainTopology(levels: readonly TopologyLevel[]): Plain {
   );
 }
 
-/** Options that the loader keeps as words with spaces between. */
+/** Options that the loader stores as space-separated strings. */
 const ALERT_LISTS = ["select", "attributes", "recipients"];
 
 function plainAlerts(alerts: readonly AlertSettings[]): Plain {
@@ -270,7 +270,7 @@ function partition<T>(list: readonly T[], isFirst: (each: T) => boolean): [T[], 
   return [list.filter(isFirst), list.filter((each) => !isFirst(each))];
 }
 
-/** Drops what says nothing: undefined, and empty maps and lists. */
+/** Removes undefined values, empty maps and empty lists. */
 function withoutEmpty(plain: Plain): Plain {
   return Object.fromEntries(
     Object.entries(plain).filter(([, value]) => {

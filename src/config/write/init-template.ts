@@ -4,9 +4,9 @@ export type SplitChoice = "witness" | "arbiter" | "disk" | "fencing" | "ping" | 
 export interface InitAnswers {
   readonly cluster: string;
   readonly nodes: readonly { readonly name: string; readonly address: string }[];
-  /** Address with prefix length that the cluster is to hold; without it no resource is written. */
+  /** The cluster address with its prefix length. If it is absent, no resource is written. */
   readonly vip?: string;
-  /** Asked for where there are two nodes. */
+  /** Applies only to two-node clusters. */
   readonly split?: SplitChoice;
   /** witness: the third node. */
   readonly witness?: { readonly name: string; readonly address: string };
@@ -43,7 +43,7 @@ export const SPLIT_CHOICES: readonly { readonly choice: SplitChoice; readonly te
   },
 ];
 
-/** Writes a first definition with the choice explained in it; it loads without an error. */
+/** Writes an initial definition, with comments that explain how splits are handled. */
 export function initTemplate(answers: InitAnswers): string {
   const { cluster, split } = answers;
   const nodes = [
@@ -66,12 +66,12 @@ export function initTemplate(answers: InitAnswers): string {
 
 function witnessLines({ split, witness }: InitAnswers): string[] {
   if (split !== "witness") return [];
-  // What is left open is written so that it does not load, with the place to fill in.
+  // A missing answer becomes a placeholder that fails to load until it is filled in.
   const { name, address } = witness ?? { name: "witness", address: "ADDRESS" };
   return [`  ${name}: { addresses: [${address}], role: witness }   # votes, never runs anything`];
 }
 
-/** What is left open is written so that it does not load, with the place to fill in. */
+/** A missing answer becomes a placeholder that fails to load until it is filled in. */
 function tieBreakerLines({ split, tieBreaker }: InitAnswers): string[] {
   if (split === "arbiter") {
     return [

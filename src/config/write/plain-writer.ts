@@ -1,6 +1,6 @@
 import { isMap, isSeq, type Node, type Scalar, visit, Document as YamlDocument } from "yaml";
 
-/** Writes a definition that is there as plain maps, lists and texts; `remarks` stand on top as comments. */
+/** Writes plain maps, lists and strings as YAML, preceded by `remarks` as comments. */
 export function writePlain(
   plain: Readonly<Record<string, unknown>>,
   remarks: readonly string[] = [],
@@ -18,7 +18,7 @@ export function writePlain(
   return document.toString({ lineWidth: 0, flowCollectionPadding: true });
 }
 
-/** Unquoted, these would read as nothing, and lines as one. */
+/** Quotes strings that would otherwise be read as null or lose their line breaks. */
 function quoteIfNeeded(scalar: Scalar): void {
   if (typeof scalar.value !== "string") return;
   if (/^(|~|null|Null|NULL)$|\n/.test(scalar.value)) scalar.type = "QUOTE_DOUBLE";

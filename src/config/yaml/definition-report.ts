@@ -1,10 +1,10 @@
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
 import type { SourceText, Span } from "./source-text.ts";
 
-/** More than anybody reads; a broken file of megabytes must not make megabytes of complaints. */
+/** Keeps a large broken file from producing megabytes of diagnostics. */
 const DIAGNOSTICS_MAX = 200;
 
-/** In the order of the file; what has no place comes last. */
+/** Sorts diagnostics by position. Those without a position come last. */
 export function inOrder(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const line = (each: Diagnostic) => each.at?.line ?? Number.MAX_SAFE_INTEGER;
   const column = (each: Diagnostic) => each.at?.column ?? 0;
@@ -12,14 +12,14 @@ export function inOrder(diagnostics: readonly Diagnostic[]): Diagnostic[] {
 }
 
 /**
- * Collects what is wrong with a definition. Nothing is thrown, all of it is reported at once. Each
- * complaint has a hint, which tells what to write instead and does not repeat the message.
+ * Collects all diagnostics of a definition instead of throwing at the first. Each has a hint that
+ * says what to write and does not repeat the message.
  */
 export class DefinitionReport {
   readonly #source: SourceText;
   readonly #found: Diagnostic[] = [];
   readonly #seen = new Set<string>();
-  /** The text is one that the cluster runs by, or did. */
+  /** True if the text is or was the active definition. */
   readonly inForce: boolean;
   #errors = 0;
   readonly #mistakes = new Set<string>();
@@ -29,7 +29,7 @@ export class DefinitionReport {
     this.inForce = inForce;
   }
 
-  /** Some of the errors are such that a text in force may keep them. */
+  /** True if `mistake` was called, so the text may still load as an active definition. */
   get hasMistakes(): boolean {
     return this.#mistakes.size > 0;
   }
@@ -46,7 +46,7 @@ export class DefinitionReport {
     return this.#errors;
   }
 
-  /** It is full: callers need not search for a hint any more. */
+  /** True once the limit is reached. Callers can then skip computing hints. */
   get isFull(): boolean {
     return this.#found.length > DIAGNOSTICS_MAX;
   }
@@ -61,9 +61,9 @@ export class DefinitionReport {
   }
 
   /**
-   * What can't be meant, and was taken in silence by releases before. It is an error in a text that
-   * somebody is about to apply. In one that the cluster runs by it is a warning, and means what it
-   * always meant: no node may lose its definition to an upgrade.
+   * Reports an error that earlier releases accepted silently. In an active definition it is only a
+   * warning and the text keeps its old meaning, because an upgrade must not invalidate a stored
+   * definition.
    */
   mistake(code: string, span: Span | undefined, message: string, hint: string): void {
     this.#mistakes.add(message);
@@ -82,7 +82,7 @@ export class DefinitionReport {
     message: string,
     hint: string,
   ): void {
-    // Content that is used twice through an alias is complained of once.
+    // Content that an alias repeats is reported once.
     const key = `${code} ${span?.start} ${message}`;
     if (this.#seen.has(key)) return;
     if (this.#found.length >= DIAGNOSTICS_MAX && severity === "warning") return;

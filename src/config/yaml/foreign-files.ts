@@ -1,4 +1,4 @@
-/** What another cluster manager's file is, and how its cluster becomes a definition. */
+/** A recognized configuration file of another cluster manager. */
 export interface ForeignFile {
   /** The `paceline import` that reads it. */
   readonly importer: string;
@@ -31,16 +31,19 @@ const KINDS: readonly (readonly [importer: string, pattern: RegExp, name: string
   ],
 ];
 
-/** With one of these a text is a definition, whatever its mistakes are and what its commands and comments hold. */
+/**
+ * A text with one of these sections is a definition, regardless of its errors, commands and
+ * comments.
+ */
 const OWN_SECTION =
   /^["']?(cluster|nodes|messaging|quorum|properties|resources|constraints)["']?[ \t]*:/m;
 
-/** Asked of what is to be imported. */
+/** Detects a definition that was passed to an importer by mistake. */
 export function isOwnDefinition(text: string): boolean {
   return /^["']?cluster["']?[ \t]*:/m.test(text) && /^["']?nodes["']?[ \t]*:/m.test(text);
 }
 
-/** Asked only of what cannot be read as a definition. */
+/** Identifies another cluster manager's file. Call this only after the text has failed to load. */
 export function foreignFile(text: string): ForeignFile | undefined {
   if (OWN_SECTION.test(text)) return undefined;
   const found = KINDS.find(([, pattern]) => pattern.test(text));

@@ -5,44 +5,52 @@ import { SourceText } from "./source-text.ts";
 import type { YamlValue } from "./yaml-tree.ts";
 
 /**
- * Word processors, chats and web pages replace spaces, quotes, dashes and colons by others that look
- * alike. YAML takes these as letters, so the text means something else. They are named, never taken
- * as what was meant: every node, of whatever release, must read the same in the same text.
+ * Word processors, chat tools and web pages replace spaces, quotes, dashes and colons with
+ * lookalikes, which YAML treats as ordinary letters. These are reported but never corrected,
+ * because all releases must read a text identically.
  */
 
-/** `wrong`: can't be meant. `doubtful`: hardly. `explains`: fine, unless something is wrong there. */
+/**
+ * `wrong` is an error and `doubtful` a warning. `explains` is reported only as the cause of another
+ * error.
+ */
 type Grade = "wrong" | "doubtful" | "explains";
 
 export interface LookalikeOccurrence extends LookAlike {
   readonly character: string;
   readonly start: number;
   readonly grade: Grade;
-  /** Part of a key, indentation included: what follows would be misread, too. */
+  /**
+   * True in a key or its indentation, where the character also corrupts the following structure.
+   */
   readonly inKey: boolean;
 }
 
-/** Nearly all texts have none, and are not looked at closely. */
+/** Most texts are pure ASCII and skip the search. */
 const NOT_ASCII = /[^\0-\x7f]/gu;
 
-/** Far more than anybody mends by hand: a broken file must not fill the memory. */
+/** Bounds the memory used for a broken file. */
 const FOUND_MAX = 10_000;
 
-/** Where a character stands: the text of its scalar, and its place in that. */
+/** A character with its enclosing scalar and its offset in that scalar. */
 interface Surroundings {
   readonly text: string;
   readonly at: number;
   readonly character: string;
-  /** Nothing in the text has a letter or sign of its own beyond ASCII. */
+  /** True if every non-ASCII character of the text is a lookalike. */
   readonly isAscii: boolean;
   /** The text is a path, an address, a word or a command line, not a sentence. */
   readonly isTechnical: boolean;
   readonly firstQuote: number;
 }
 
-/** What holds the text: a key, a value without quotes or with them, or prose. */
+/** The context of a text: a key, an unquoted value, a quoted value, or prose. */
 type Holder = "key" | "plain" | "quoted" | "prose";
 
-/** Finds them in keys and values; in the bare text where it is no YAML. Comments may hold anything. */
+/**
+ * Finds lookalikes in keys and values, or in the raw text if it is not valid YAML. Comments are
+ * skipped.
+ */
 export function findLookalikes(text: string, tree: YamlValue | undefined): LookalikeOccurrence[] {
   if (text.search(NOT_ASCII) < 0) return [];
   const found = new Map<number, LookalikeOccurrence>();
@@ -76,7 +84,7 @@ export function findLookalikes(text: string, tree: YamlValue | undefined): Looka
   }
 }
 
-/** Those of one key or value, which begins at `start`. */
+/** Finds the lookalikes in one key or value, which begins at the offset `start`. */
 function lookalikesIn(part: string, start: number, holder: Holder): LookalikeOccurrence[] {
   const found: LookalikeOccurrence[] = [];
   const about = aboutText(part);
@@ -90,7 +98,9 @@ function lookalikesIn(part: string, start: number, holder: Holder): LookalikeOcc
   return found;
 }
 
-/** What is wrong, or doubtful, with the attributes of a CIB: only warnings, as Pacemaker takes them. */
+/**
+ * Reports lookalikes in the attributes of a CIB. They are warnings, because Pacemaker accepts them.
+ */
 export function checkXmlCharacters(text: string, file: string): Diagnostic[] {
   if (text.search(NOT_ASCII) < 0) return [];
   const found: LookalikeOccurrence[] = [];
@@ -107,26 +117,26 @@ export function checkXmlCharacters(text: string, file: string): Diagnostic[] {
   }));
 }
 
-/** Undefined where it is what it looks like: a letter of a word in its own script. */
+/** Returns undefined for a letter that belongs to a word in its own script. */
 function gradeOf(kind: LookAlike, where: Surroundings, holder: Holder): Grade | undefined {
   if (kind.kind === "letter") {
     const word = wordAround(where);
     if (!isAsciiBut(word)) return undefined;
-    // A word of nothing but such letters may be one of its own language.
+    // A word without ASCII letters may be a real word in another language.
     if (!/[a-z]/i.test(word)) return "explains";
   }
   if (holder === "prose") return "explains";
   if (holder === "key") return kind.kind === "sign" ? "explains" : "wrong";
   const grade = gradeInValue(kind, where);
   if (holder === "plain" || grade === "explains") return grade;
-  // Between quotes stands what is meant, but for what nobody sees.
+  // Quoted text is usually deliberate, unless the difference is invisible.
   const isPlainText = kind.kind === "quote" || !where.isTechnical;
   return isPlainText && kind.kind !== "invisible" && kind.kind !== "letter"
     ? "explains"
     : "doubtful";
 }
 
-/** In a value, which may be prose as well. */
+/** Grades a character in a value, allowing for values that are prose. */
 function gradeInValue({ kind }: LookAlike, where: Surroundings): Grade {
   const { text, at, character, isAscii, isTechnical, firstQuote } = where;
   const isFirst = at === 0;
@@ -157,13 +167,13 @@ function gradeInValue({ kind }: LookAlike, where: Surroundings): Grade {
   }
 }
 
-/** The letters and digits without a gap around a character. */
+/** Returns the run of letters and digits that contains the character. */
 function wordAround({ text, at }: Surroundings): string {
   const before = /[\p{L}\p{N}]*$/u.exec(text.slice(Math.max(0, at - 64), at))?.[0] ?? "";
   return before + (/^[\p{L}\p{N}]*/u.exec(text.slice(at, at + 64))?.[0] ?? "");
 }
 
-/** Nothing in it has a letter or sign of its own beyond ASCII. */
+/** Returns true if every non-ASCII character of the text is a lookalike. */
 function isAsciiBut(text: string): boolean {
   return [...text.matchAll(NOT_ASCII)].every(([each]) => lookAlike(each) !== undefined);
 }
@@ -176,15 +186,15 @@ function aboutText(text: string): Omit<Surroundings, "at" | "character"> {
   return { text, isAscii, isTechnical, firstQuote: first?.index ?? -1 };
 }
 
-/** What was wrong with a text because of its characters, and which of them are the cause. */
+/** Identifies the diagnostics that lookalikes caused, and the characters responsible. */
 export interface Blame {
   readonly isDue: (diagnostic: Diagnostic) => boolean;
   readonly isCause: (character: LookalikeOccurrence) => boolean;
 }
 
 /**
- * Names each character once, at its first place. What is wrong with the lines that hold one is due to
- * it, so the message there names only the character; `blame` adds the cause where the parser knows it.
+ * Reports each kind of lookalike once, at its first position, in place of the errors that it
+ * caused. Without `blame`, every error on the same line is attributed to it.
  */
 export function reportLookalikes(
   diagnostics: readonly Diagnostic[],
@@ -246,7 +256,7 @@ function describe(
   };
 }
 
-/** As YAML takes it between double quotes, where everybody can see it. */
+/** Returns the character as a visible YAML escape. */
 function escaped(character: string): string {
   const code = character.codePointAt(0)!.toString(16);
   const written = code.length > 4 ? `U${code.padStart(8, "0")}` : `u${code.padStart(4, "0")}`;

@@ -4,14 +4,14 @@ import type { Blame, LookalikeOccurrence } from "./lookalike-characters.ts";
 import { SourceText } from "./source-text.ts";
 import { readYamlTree } from "./yaml-tree.ts";
 
-/** Each kind of character costs one more reading of the text. */
+/** Limits the work: each kind of character costs another parse of the text. */
 const LENGTH_MAX = 256 * 1024;
 const KINDS_MAX = 12;
 
 /**
- * A full-width brace or a no-break space in an indentation makes the parser complain of lines further
- * down. What it no longer complains of once the characters are what they look like is due to them;
- * and of these, to the kinds without which it would still complain.
+ * Finds the syntax errors that lookalikes cause, which may be many lines further down. An error is
+ * attributed to them if it disappears once they are replaced by ASCII. A kind of character is a
+ * cause if such an error remains when only that kind is kept.
  */
 export function blameCharacters(
   { text }: SourceText,

@@ -5,17 +5,17 @@ import { SourceText } from "./source-text.ts";
 export interface RenderOptions {
   /** Colours for a terminal (ECMA-48). */
   readonly color?: boolean;
-  /** Name for diagnostics that carry none. */
+  /** The file name for diagnostics that have none. */
   readonly file?: string;
 }
 
-/** Longer source lines are cut around what is underlined. */
+/** Longer source lines are trimmed around the underlined part. */
 const LINE_LENGTH_MAX = 160;
 const CODES = { error: "31", warning: "33", hint: "36", bold: "1" } as const;
 
 /**
- * Prints diagnostics as compilers do: place and message, the line of the source, what is meant
- * underlined, the hint. Ends with a line break unless there is nothing to print.
+ * Renders diagnostics in compiler style: position, message, underlined source line and hint. A
+ * non-empty result ends with a line break.
  */
 export function renderDiagnostics(
   diagnostics: readonly Diagnostic[],
@@ -52,8 +52,8 @@ function renderOne(diagnostic: Diagnostic, source: SourceText, options: RenderOp
   return lines.join("\n");
 }
 
-/** A file may hold what would drive a terminal: controls and changes of the writing direction. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is looked for
+/** Control characters and bidirectional overrides, which could manipulate a terminal. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern detects them
 const UNPRINTABLE = /[\u0000-\u0008\u000a-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g;
 
 function printable(text: string): string {

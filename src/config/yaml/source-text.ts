@@ -1,6 +1,6 @@
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
 
-/** A stretch of the source by character offsets, end exclusive. */
+/** A range of character offsets in the source; `end` is exclusive. */
 export interface Span {
   readonly start: number;
   readonly end: number;
@@ -20,7 +20,7 @@ export class SourceText {
     }
   }
 
-  /** Where a span is; its length ends with its first line, and is 1 at least. */
+  /** Returns a span's position. The length is limited to its first line, and is at least 1. */
   locate(span: Span): NonNullable<Diagnostic["at"]> {
     const start = Math.max(0, Math.min(span.start, this.text.length));
     const { line, column } = this.positionAt(start);
@@ -30,7 +30,7 @@ export class SourceText {
     return this.file === undefined ? at : { file: this.file, ...at };
   }
 
-  /** The text of a line (from 1) without its end; empty where there is no such line. */
+  /** Returns a line (counted from 1) without its line break, or "" if it does not exist. */
   line(number: number): string {
     const start = this.#lineStarts[number - 1];
     if (start === undefined) return "";

@@ -1,18 +1,20 @@
 import type { DefinitionReport } from "./definition-report.ts";
 
-/** Ten thousand resources take about this much; the text travels to every node and into history. */
+/**
+ * Enough for about ten thousand resources. The text is sent to every node and kept in the history.
+ */
 const TEXT_LENGTH_MAX = 2 * 1024 * 1024;
 const LINES_MAX = 50_000;
-/** The parser's time grows with the square of what stands on one line. */
+/** Parsing time is quadratic in the length of a line. */
 const LINE_LENGTH_MAX = 32_768;
 const TOO_LARGE_HINT =
   "is this the right file? A definition with ten thousand resources is smaller";
 export const OPEN_BRACKET_HINT = "is a bracket left open above?";
-/** Far more than is sensible, and few enough for the YAML parser, which recurses. */
+/** Generous nesting limits that the recursive YAML parser can still handle. */
 const BRACKETS_MAX = 200;
 const INDENT_MAX = 500;
 /**
- * Separators, brackets and aliases in all: what the parser's time grows with, some 10 µs each. Ten
+ * Limits the total of separators, brackets and aliases, which take about 10 µs each to parse. Ten
  * thousand resources written in full have 170 000.
  */
 const PARTS_MAX = 250_000;
@@ -20,8 +22,8 @@ const PARTS_MAX = 250_000;
 const MARKS_MAX = 32;
 
 /**
- * Refuses what is no definition before the YAML parser sees it: the parser's time and memory grow
- * out of bounds with nesting, and could keep a daemon busy for an hour.
+ * Rejects oversized, binary and deeply nested input before parsing. The YAML parser could otherwise
+ * exhaust memory or block a daemon for an hour.
  */
 export function checkText(text: string, report: DefinitionReport): boolean {
   if (text.length > TEXT_LENGTH_MAX) {
@@ -32,7 +34,7 @@ export function checkText(text: string, report: DefinitionReport): boolean {
   return checkCharacters(text, report) && checkParts(text, report) && checkNesting(text, report);
 }
 
-/** Quotes are not looked at: a text with so many of these in them is no definition either. */
+/** Also counts characters inside quotes, since no real definition has that many there. */
 function checkParts(text: string, report: DefinitionReport): boolean {
   let parts = 0;
   for (let at = 0; at < text.length; at++) if (PARTS.has(text.charCodeAt(at))) parts++;
@@ -45,7 +47,7 @@ function checkParts(text: string, report: DefinitionReport): boolean {
 const PARTS: ReadonlySet<number> = new Set([...",:[{*?&"].map((each) => each.charCodeAt(0)));
 
 function checkCharacters(text: string, report: DefinitionReport): boolean {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is looked for
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern detects them
   const control = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f\ufffd]/.exec(text);
   if (control === null) return true;
   const code = control[0].charCodeAt(0).toString(16).padStart(2, "0");
@@ -55,7 +57,7 @@ function checkCharacters(text: string, report: DefinitionReport): boolean {
   return false;
 }
 
-/** A rough look, line by line: quotes that run over several lines are not followed. */
+/** Estimates the nesting line by line. Quotes that span lines are not tracked. */
 function checkNesting(text: string, report: DefinitionReport): boolean {
   let depth = 0;
   let start = 0;
@@ -86,7 +88,7 @@ function checkNesting(text: string, report: DefinitionReport): boolean {
   return true;
 }
 
-/** Where the content of the line begins; -1 if it is indented or nested beyond measure. */
+/** Returns the offset of the line's content, or -1 if indentation or nesting exceeds the limit. */
 function scanMarks(text: string, start: number, end: number): number {
   let marks = 0;
   let at = start;

@@ -4,7 +4,7 @@ import type { DefinitionReport } from "./definition-report.ts";
 import type { Span } from "./source-text.ts";
 import { OPEN_BRACKET_HINT } from "./text-checks.ts";
 
-/** What a code of the YAML parser means to somebody who writes a definition. */
+/** The message and hint for each error code of the YAML parser. */
 const PROBLEMS: Readonly<Record<string, readonly [message: string, hint: string]>> = {
   TAB_AS_INDENT: ["a tab is used for indentation", "indent with spaces: YAML does not allow tabs"],
   BAD_INDENT: [
@@ -30,20 +30,20 @@ const PROBLEMS: Readonly<Record<string, readonly [message: string, hint: string]
   KEY_OVER_1024_CHARS: ["this key is longer than 1024 characters", OPEN_BRACKET_HINT],
 };
 
-/** Indented by a tab, a line stands elsewhere, and so do all that follow: the tabs are the problem. */
+/** Drops the errors after the first tab indentation, which misplaces all following lines. */
 export function withoutFollowUpErrors(text: string, problems: readonly YAMLError[]): YAMLError[] {
   const first = problems.findIndex((each) => indentingTab(text, each) !== undefined);
   return first < 0 ? [...problems] : problems.slice(0, first + 1);
 }
 
-/** Where the line of a problem, or one that it spans, begins with a tab. */
+/** Returns the offset of an indenting tab in the lines that an error spans. */
 function indentingTab(text: string, { pos }: YAMLError): number | undefined {
   const start = lineStart(text, pos[0]);
   const found = /^[ ]*\t/m.exec(text.slice(start, pos[1]));
   return found === null ? undefined : start + found.index + found[0].length - 1;
 }
 
-/** Says a problem of the YAML parser in our words, at its place. */
+/** Converts an error of the YAML parser to a diagnostic. */
 export function reportYamlProblem(
   report: DefinitionReport,
   text: string,
@@ -75,7 +75,7 @@ interface Words {
   readonly hint: string;
 }
 
-/** `-item` and `name:value` are words, after which the parser finds nothing in its place. */
+/** Recognizes `-item` and `name:value`, which the parser reads as plain scalars. */
 function missingSpace(text: string, { code, pos }: YAMLError): Words | undefined {
   if (!/^(MISSING_CHAR|MULTILINE_IMPLICIT_KEY|BLOCK_AS_IMPLICIT_KEY)$/.test(code)) return undefined;
   const start = lineStart(text, pos[0]);
@@ -108,8 +108,8 @@ function isOpenQuote(problem: YAMLError): boolean {
 }
 
 /**
- * Where the quote was most likely opened: the last one of the first line with an odd number of
- * them. The parser itself only notices at the end of the file.
+ * Estimates where an unclosed quote begins: the last quote on the first line with an odd number of
+ * them. The parser reports only the end of the file.
  */
 function openQuote(text: string): number {
   for (const line of text.matchAll(/^.*$/gm)) {

@@ -15,14 +15,14 @@ import type { Span } from "./source-text.ts";
 import { OPEN_BRACKET_HINT } from "./text-checks.ts";
 import { reportYamlProblem, withoutFollowUpErrors } from "./yaml-problems.ts";
 
-/** A YAML document reduced to what a definition is made of, with the place of everything. */
+/** A YAML value reduced to scalars, lists and maps, each with its source position. */
 export type YamlValue = YamlScalar | YamlList | YamlMap;
 
 /** A scalar as it was written: 0644 stays "0644", and yes stays "yes". */
 export interface YamlScalar {
   readonly kind: "scalar";
   readonly text: string;
-  /** Nothing written, or an unquoted ~ or null. */
+  /** True for a missing value, or an unquoted ~ or null. */
   readonly isNull: boolean;
   readonly span: Span;
   readonly weight: number;
@@ -50,12 +50,12 @@ export interface YamlEntry {
 
 /** Deeper than any definition goes, and shallow enough for recursion. */
 const DEPTH_MAX = 32;
-/** Values in all, each use of an alias counted anew: against aliases that multiply. */
+/** Limits the total number of values after alias expansion, which can grow exponentially. */
 const VALUES_MAX = 500_000;
-/** Of one left-open quote the parser makes an error for every quote below it. */
+/** One unclosed quote causes a parser error for every later quote. */
 const ERRORS_MAX = 200;
 
-/** Parses YAML 1.2; undefined where nothing can be made of it (the report says why). */
+/** Parses YAML 1.2. Returns undefined if the text is empty or has errors, which go to `report`. */
 export function readYamlTree(text: string, report: DefinitionReport): YamlValue | undefined {
   const document = parseQuietly(text);
   if (document === undefined) {
@@ -76,7 +76,7 @@ export function readYamlTree(text: string, report: DefinitionReport): YamlValue 
 
 /** The failsafe schema resolves nothing: what `yes` or `010` means is decided where it is read. */
 export function parseQuietly(text: string) {
-  // A hostile text makes a hundred thousand errors; where each was made is nobody's question.
+  // Hostile input can cause a hundred thousand errors, whose stack traces are costly and unused.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
   try {
@@ -101,7 +101,7 @@ class TreeBuilder {
   /** undefined while the anchored value is still being built. */
   readonly #anchors = new Map<string, YamlValue | undefined>();
   #values = 0;
-  /** Parts are missing, so that further complaints would only be about that. */
+  /** True if the tree is incomplete, so that further diagnostics would mislead. */
   broken = false;
 
   constructor(report: DefinitionReport) {
@@ -207,14 +207,14 @@ class TreeBuilder {
     if (key === undefined || between === undefined || text === undefined) return undefined;
     const shown = `${quote}${maskValue(key, text)}${quote}`;
     const message = `"${shortened(key + between + shown)}" is a name without a value`;
-    // An address of the web: its name is what is missing.
+    // The text is a URL whose key is missing.
     const isAddress = text.startsWith("//");
     const whole = isAddress ? `NAME: ${written.text}` : `${key}: ${shown}`;
     const hint = `put a colon and a space between the two: ${shortened(whole)}`;
     this.#report.mistake("NO_SPACE", span, message, hint);
     if (this.#report.inForce) return undefined;
     if (isAddress) return { key: written.text, keySpan: span, value: { ...written, text: "" } };
-    // What was meant, so that nothing else is complained of.
+    // Return the intended entry, to avoid follow-up errors.
     const start = span.start + key.length + between.length;
     const value = { ...written, text, span: { start, end: span.end } };
     return { key, keySpan: { start: span.start, end: span.start + key.length }, value };
@@ -226,7 +226,7 @@ class TreeBuilder {
     this.#report.error("DUPLICATE_KEY", entry.keySpan, message, hint);
   }
 
-  /** `<<: *base` puts the keys of the base in, where they are not given themselves. */
+  /** Applies `<<: *base`. Keys of the map itself take precedence. */
   #merge(merge: YamlEntry, entries: Map<string, YamlEntry>): void {
     const sources = merge.value.kind === "list" ? merge.value.items : [merge.value];
     for (const source of sources) {

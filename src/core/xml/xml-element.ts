@@ -1,12 +1,12 @@
 /**
- * An element of an XML document, as light as a reading of large status sections wants it:
- * attributes lie in one flat list of name, value, name, value.
+ * An XML element. To save memory in large status sections, attributes are a flat list of
+ * alternating names and values.
  */
 export interface XmlElement {
   readonly name: string;
   readonly attributes: readonly string[];
   readonly children: readonly XmlElement[];
-  /** Where its tag begins, in characters from the start of the text. */
+  /** The character offset of the start tag. */
   readonly offset: number;
   /** The text content, including that of descendants. Present only with the option `keepText`. */
   readonly text?: string;
@@ -21,7 +21,7 @@ export function attribute(element: XmlElement, name: string): string | undefined
   return undefined;
 }
 
-/** The element with another value of an attribute, or, with undefined, without it. */
+/** Returns a copy with an existing attribute changed, or removed if `value` is undefined. */
 export function withAttribute(
   element: XmlElement,
   name: string,

@@ -1,18 +1,19 @@
-/** What an XML declaration says of its encoding (XML 1.0, section 4.3.3 and appendix F). */
+/** Matches the encoding in an XML declaration (XML 1.0, section 4.3.3 and appendix F). */
 const DECLARED = /^\s*<\?xml\s[^>]*?encoding\s*=\s*["']([\w.:-]+)["']/;
 
 export interface DecodedXml {
   readonly text: string;
-  /** Some letters could not be read, and are replaced. */
+  /** Present if undecodable characters were replaced. */
   readonly problem?: string;
 }
 
-/** The text of an XML file in the encoding that it names itself: UTF-8 where it names none. */
+/** Decodes an XML file in its declared encoding, by default UTF-8. */
 export function decodeXml(bytes: Uint8Array): DecodedXml {
   const encoding = markOf(bytes) ?? declaredIn(bytes);
   try {
     const decoder = new TextDecoder(encoding, { fatal: true });
-    // In one piece, Node takes windows-1252 for latin1 (nodejs/node#60888): dashes and quotes are lost.
+    // Without streaming, Node decodes windows-1252 as latin1 (nodejs/node#60888), losing dashes and
+    // quotes.
     return { text: decoder.decode(bytes, { stream: true }) + decoder.decode() };
   } catch (error) {
     const text = new TextDecoder("utf-8").decode(bytes);
@@ -26,10 +27,10 @@ function markOf([first, second]: Uint8Array): string | undefined {
   return first === 0xfe && second === 0xff ? "utf-16be" : undefined;
 }
 
-/** The declaration itself is ASCII in all encodings without a mark that are in use. */
+/** In all common encodings without a byte-order mark, the declaration itself is ASCII. */
 function declaredIn(bytes: Uint8Array): string {
   const start = new TextDecoder("windows-1252").decode(bytes.subarray(0, 200));
   const name = DECLARED.exec(start.replace(/^\u00ef\u00bb\u00bf/, ""))?.[1]?.toLowerCase();
-  // It declares UTF-16 but can be read as bytes: an editor saved it anew and kept the declaration.
+  // A UTF-16 declaration that is readable as ASCII is stale: an editor has converted the file.
   return name === undefined || name.startsWith("utf-16") ? "utf-8" : name;
 }

@@ -1,10 +1,10 @@
 import type { XmlElement } from "./xml-element.ts";
 
 /**
- * A small XML 1.0 reader for machine-written documents such as CIBs: elements and attributes,
- * with positions. Comments, processing instructions, CDATA, a DOCTYPE and text are passed over
- * (a CIB keeps everything in attributes). It exists because a general DOM costs seconds and
- * hundreds of megabytes on status sections of tens of megabytes.
+ * A small XML 1.0 reader for CIBs and agent meta-data. It returns elements and attributes with
+ * their positions, and optionally text. Comments, processing instructions and a DOCTYPE are
+ * skipped. A general DOM would need seconds and hundreds of megabytes for a status section of tens
+ * of megabytes.
  */
 export interface XmlResult {
   readonly root?: XmlElement;
@@ -29,7 +29,7 @@ export interface XmlError {
 
 /** Deeper nesting than any CIB has; stops documents made to exhaust memory. */
 const DEPTH_MAX = 200;
-/** A CIB has a dozen; each is compared with those before it. */
+/** Bounds the quadratic check for duplicates. CIB elements have about a dozen attributes. */
 const ATTRIBUTES_MAX = 500;
 
 /** Reads a document. It never throws: a malformed one gives `error`, and no root. */
@@ -71,7 +71,7 @@ class XmlReader {
   readonly #text: string;
   readonly #options: XmlOptions;
   #at: number;
-  /** Names recur by the thousand: one string for each. */
+  /** Interns names, which recur thousands of times. */
   readonly #names = new Map<string, string>();
 
   constructor(text: string, options: XmlOptions) {

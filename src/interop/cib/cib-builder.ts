@@ -1,9 +1,9 @@
 import { SourceText } from "../../config/yaml/source-text.ts";
 import type { XmlElement } from "../../core/xml/xml-element.ts";
 
-/** A CIB that was made of another text, and what of that text has no place in it. */
+/** A CIB built from another format, with notes on the parts that could not be converted. */
 export interface ForeignCib {
-  /** Its elements stand where the text says what they say. */
+  /** Element offsets refer to the original text. */
   readonly cib: XmlElement;
   /** `line 12: …`, in the order of the text. */
   readonly notes: readonly string[];
@@ -27,7 +27,7 @@ export type SectionName = (typeof SECTIONS)[number];
 /** The attributes of an element; those that are undefined are left out. */
 export type Fields = Readonly<Record<string, string | undefined>>;
 
-/** A CIB in the making: what reads a foreign text puts Pacemaker's own objects together here. */
+/** Assembles a CIB from the elements that the readers of other formats produce. */
 export class CibBuilder {
   readonly #sections = new Map<SectionName, XmlElement[]>();
   readonly #notes: { readonly offset: number; readonly text: string }[] = [];
@@ -43,12 +43,12 @@ export class CibBuilder {
     else for (const each of elements) known.push(each);
   }
 
-  /** What a section has so far. */
+  /** Returns the elements added to a section so far. */
   of(section: SectionName): readonly XmlElement[] {
     return this.#sections.get(section) ?? [];
   }
 
-  /** Says what is left out, and what to do instead. */
+  /** Records a note for the user, usually about an omitted setting and its alternative. */
   note(offset: number, text: string): void {
     this.#notes.push({ offset, text });
   }
@@ -59,7 +59,7 @@ export class CibBuilder {
     const notes = this.#notes
       .toSorted((a, b) => a.offset - b.offset)
       .map(({ offset, text }) => `line ${this.#lines.positionAt(offset).line}: ${text}`);
-    // Of the last schema whose old spellings are brought up to date: such texts don't say theirs.
+    // These formats name no schema. Use the newest one whose legacy spellings are upgraded.
     const schema = { "validate-with": "pacemaker-2.10" };
     const cib = element("cib", 0, schema, [element("configuration", 0, {}, children)]);
     return { cib, notes };

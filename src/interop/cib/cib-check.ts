@@ -5,8 +5,8 @@ import { type Form, formOf } from "./cib-forms.ts";
 import type { CibSource } from "./cib-source.ts";
 
 /**
- * Tells of elements, attributes and values that no CIB has. They are warnings: Pacemaker passes over
- * all of them, and so do the readers. Gives the tree with what counts in place of wrong values.
+ * Warns of unknown elements, attributes and values, which Pacemaker and our readers ignore. Returns
+ * the tree with invalid values replaced by their effective ones.
  */
 export function checkForms(source: CibSource, element: XmlElement): XmlElement {
   const form = formOf(element.name);
@@ -23,7 +23,7 @@ export function checkForms(source: CibSource, element: XmlElement): XmlElement {
   return { ...valid, children };
 }
 
-/** Marks that Pacemaker itself leaves on any element. */
+/** Internal attributes that Pacemaker may add to any element. */
 const MARK = /^(__crm_.*|crm-debug-origin)$/;
 
 function checkAttributes(source: CibSource, element: XmlElement, form: Form): XmlElement {
@@ -57,7 +57,7 @@ function withValidChoice(
   return effect === undefined ? withAttribute(element, name, instead) : element;
 }
 
-/** What becomes of an element whose pattern is none. */
+/** The effect of an invalid pattern, by attribute. */
 const WITHOUT_PATTERN: Readonly<Record<string, string>> = {
   "rsc-pattern": "its constraint is ignored",
   "target-pattern": "it matches no node",

@@ -1,14 +1,16 @@
-/** What values an attribute has, and what becomes of any other. */
+/** The allowed values of an attribute, and the handling of other values. */
 export interface Choice {
   readonly values: RegExp;
   readonly hint: string;
-  /** What Pacemaker takes where the value is none of them; absent: as if nothing were said. */
+  /**
+   * The value that Pacemaker substitutes for an invalid one. If absent, the attribute is ignored.
+   */
   readonly instead?: string;
-  /** What becomes of such a value where neither says it; it is left to the policy engine. */
+  /** Describes the effect of an invalid value that is passed unchanged to the policy engine. */
   readonly effect?: string;
 }
 
-/** The choice that an attribute of an element is; absent where any value may be. */
+/** Returns the allowed values of an attribute, or undefined if it is unrestricted. */
 export function choiceOf(element: string, attribute: string): Choice | undefined {
   const choices = CHOICES[element];
   return choices !== undefined && Object.hasOwn(choices, attribute)
@@ -29,7 +31,7 @@ const ROLE: Choice = {
   hint: "Stopped, Started, Promoted or Unpromoted",
 };
 
-/** Pacemaker takes these by their exact spelling only. */
+/** Pacemaker compares these case-sensitively. */
 const KIND: Choice = {
   values: /^(Mandatory|Optional|Serialize)$/,
   hint: "Mandatory, Optional or Serialize",

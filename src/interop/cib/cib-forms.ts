@@ -1,11 +1,11 @@
-/** What an element of a CIB may have. */
+/** The attributes and children allowed in a CIB element. */
 export interface Form {
-  /** Absent: any. */
+  /** If absent, any attribute is allowed. */
   readonly attributes?: ReadonlySet<string>;
   readonly children: ReadonlySet<string>;
 }
 
-/** The form of an element by its name; absent where neither it nor its content is restricted. */
+/** Returns an element's form, or undefined if the element and its content are unrestricted. */
 export function formOf(name: string): Form | undefined {
   return FORMS.get(name);
 }
@@ -18,7 +18,7 @@ function form(attributes: string, children = ""): Form {
   return { attributes: words(attributes), children: words(children) };
 }
 
-/** Pacemaker's own notes: every release writes other attributes. */
+/** Allows any attribute, because Pacemaker's bookkeeping differs between releases. */
 function notes(children = ""): Form {
   return { children: words(children) };
 }
@@ -30,8 +30,8 @@ const CONTAINER = form(
 const CLONE = form("id description", "meta_attributes instance_attributes primitive group");
 
 /**
- * All that any of Pacemaker's schemas has, 1.0 to 4.0 (xml/*.rng of its source). Whether the schema
- * that a CIB names has it does not matter: the readers know all of them.
+ * The union of Pacemaker's schemas 1.0 to 4.0 (xml/*.rng in its source). The readers accept all of
+ * it, whichever schema a CIB names.
  */
 const FORMS: ReadonlyMap<string, Form> = new Map([
   ["cib", notes("configuration status")],

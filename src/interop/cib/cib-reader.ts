@@ -18,18 +18,18 @@ import { CibSource } from "./cib-source.ts";
 import { readStatus } from "./cib-status.ts";
 import { upgradeCib } from "./cib-upgrade.ts";
 
-/** What a Pacemaker CIB says, in our terms. */
+/** A Pacemaker CIB converted to paceline's model. */
 export interface CibResult {
   /** Absent if the text is not a CIB. */
   readonly definition?: PolicyDefinition;
   readonly status?: ClusterStatus;
   readonly alerts?: readonly AlertDefinition[];
-  /** There are access control lists, of which nothing is read. */
+  /** True if the CIB has access control lists, which are not imported. */
   readonly hasAcls?: boolean;
-  /** The time for which the CIB was saved, if it contains one: "now" for the engine. */
+  /** The CIB's `execution-date`, which the policy engine uses as the current time. */
   readonly executionDate?: WallTime;
   readonly diagnostics: readonly Diagnostic[];
-  /** The line of the text that says what has this id. */
+  /** Returns the source line of the element with this id. */
   readonly lineOf?: (id: string) => number | undefined;
 }
 
@@ -48,7 +48,7 @@ export function readCib(text: string): CibResult {
   return readCibElement(new CibSource(text), xml.root);
 }
 
-/** Reads a CIB that is there as an element, whether as XML or made of another text. */
+/** Reads a CIB from an element tree, either parsed from XML or built from another format. */
 export function readCibElement(source: CibSource, root: XmlElement): CibResult {
   if (root.name !== "cib") {
     const message = `the root element is <${root.name}>`;

@@ -47,7 +47,7 @@ function readResource(source: CibSource, element: XmlElement): ResourceDefinitio
   }
 }
 
-/** What every kind of resource has. */
+/** Reads the fields common to all kinds of resource. */
 function common(source: CibSource, element: XmlElement, id: string) {
   return {
     id,

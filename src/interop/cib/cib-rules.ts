@@ -22,7 +22,10 @@ export function optional<Key extends string>(
   return found;
 }
 
-/** A score attribute; undefined where absent or, with a diagnostic, unreadable. */
+/**
+ * Reads the `score` attribute. Returns undefined if it is absent or invalid, and reports the
+ * latter.
+ */
 export function readScore(source: CibSource, element: XmlElement): Score | undefined {
   const text = attribute(element, "score");
   if (text === undefined) return undefined;
@@ -59,7 +62,7 @@ function readAttributeSet(source: CibSource, element: XmlElement): AttributeSet 
   return rule === undefined ? { ...base, values } : { ...base, rule, values };
 }
 
-/** Of several rules in one block any suffices. */
+/** A block with several rules applies if any of them matches. */
 function combineRules(id: string, rules: readonly Rule[]): Rule | undefined {
   if (rules.length < 2) return rules[0];
   return { id: `${id}-any`, booleanOp: "or", conditions: rules };

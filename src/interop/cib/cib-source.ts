@@ -17,13 +17,13 @@ export class CibSource {
     this.#lines = new SourceText(text);
   }
 
-  /** What was found so far, in the order of the text. */
+  /** The diagnostics so far, in source order. */
   get diagnostics(): Diagnostic[] {
     const sorted = this.#found.toSorted((a, b) => a.offset - b.offset);
     return sorted.map(({ diagnostic }) => diagnostic);
   }
 
-  /** The line of what has this id in the configuration; undefined where nothing has it. */
+  /** Returns the line of the configuration element with this id, if one exists. */
   lineOf(id: string): number | undefined {
     if (this.#lineById === undefined) {
       this.#lineById = new Map();
@@ -36,7 +36,7 @@ export class CibSource {
     return this.#lineById.get(id);
   }
 
-  /** The tree that references are looked up in. */
+  /** Sets the tree in which references are resolved. */
   resolveIn(root: XmlElement): void {
     this.#root = root;
     this.#byId = undefined;
@@ -50,7 +50,7 @@ export class CibSource {
     this.#report("warning", code, at, message, hint);
   }
 
-  /** The attribute, or a diagnostic and undefined where it is missing or empty. */
+  /** Returns an attribute, or reports an error if it is missing or empty. */
   required(element: XmlElement, name: string): string | undefined {
     const value = attribute(element, name);
     if (value !== undefined && value !== "") return value;
@@ -58,7 +58,7 @@ export class CibSource {
     return undefined;
   }
 
-  /** The first child of these names; there should be no other, and none is looked at. */
+  /** Returns the first child with one of these names, and warns that any others are ignored. */
   onlyChild(element: XmlElement, names: readonly string[]): XmlElement | undefined {
     const [first, ...others] = element.children.filter((each) => names.includes(each.name));
     for (const other of others) {
@@ -68,7 +68,10 @@ export class CibSource {
     return first;
   }
 
-  /** The element itself, or what its id-ref names: an element of the same kind with that id. */
+  /**
+   * Follows `id-ref` to the element of the same kind with that id. Other elements are returned
+   * unchanged.
+   */
   resolve(element: XmlElement): XmlElement {
     const reference = attribute(element, "id-ref");
     if (reference === undefined) return element;

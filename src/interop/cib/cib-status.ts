@@ -17,7 +17,7 @@ import type { PolicyNode } from "../../model/definition/policy-definition.ts";
 import { readAttributeSets } from "./cib-rules.ts";
 import type { CibSource } from "./cib-source.ts";
 
-/** Reads the status section and what the head of the CIB says of the cluster's state. */
+/** Reads the cluster state from the status section and the attributes of <cib>. */
 export function readStatus(
   source: CibSource,
   cib: XmlElement,
@@ -60,12 +60,16 @@ function readNode(
     ...remoteFlags(element),
     attributes: flatten(source, transient, "instance_attributes"),
     ...(utilization.size === 0 ? {} : { utilization }),
-    // Without a name its history can't be distinguished from a namesake's: Pacemaker leaves it out, too.
+    // Like Pacemaker, ignore the history of an entry without `uname`, because its owner is
+    // ambiguous.
     history: uname === undefined ? [] : readHistory(source, element),
   };
 }
 
-/** Either booleans (before 2.1.7) or the times since when, 0 where it is not. */
+/**
+ * Reads membership, stored as booleans before Pacemaker 2.1.7 and as timestamps (0 for false)
+ * since.
+ */
 function membership(element: XmlElement): Partial<NodeStatus> {
   const member = sinceOrBoolean(attribute(element, "in_ccm"));
   const daemon = sinceOrBoolean(attribute(element, "crmd"));
@@ -139,7 +143,7 @@ function readHistory(source: CibSource, element: XmlElement): ResourceHistory[] 
   return history;
 }
 
-/** Where each attribute of lrm_rsc_op goes. */
+/** Maps the string attributes of lrm_rsc_op to record fields. */
 const RECORD_TEXTS: Readonly<Record<string, keyof OperationRecord>> = {
   "transition-key": "transitionKey",
   "transition-magic": "transitionMagic",
@@ -158,7 +162,7 @@ const RECORD_TEXTS: Readonly<Record<string, keyof OperationRecord>> = {
 
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** Status values that no result has: the engine passes over such records. */
+/** An invalid status, which makes the policy engine skip the record. */
 const NO_STATUS = -3;
 
 function readRecord(source: CibSource, element: XmlElement): OperationRecord | undefined {
@@ -217,7 +221,7 @@ function integer(text: string): number | undefined {
   return /^\s*[+-]?\d+/.test(text) ? Number.parseInt(text, 10) : undefined;
 }
 
-/** The third part of action:transition:rc:uuid; -1 (the code of "unknown") where it is corrupt. */
+/** Returns the third field of action:transition:rc:uuid, or undefined if the key is malformed. */
 function expectedRc(key: string | undefined): number | undefined {
   const found = key === undefined ? null : /^-?\d+:-?\d+:(-?\d+):/.exec(key);
   return found === null ? undefined : Number(found[1]);

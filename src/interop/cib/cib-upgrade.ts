@@ -1,9 +1,9 @@
 import { attribute, child, withAttribute, type XmlElement } from "../../core/xml/xml-element.ts";
 
 /**
- * Brings a CIB of an older schema (1.x, 2.x) to the forms of 3.x, as Pacemaker does when it loads
- * one: renamed cluster options, defaults that were cluster options once, `requires` of operations.
- * New forms pass unchanged. The old elements stay at their offsets, so positions hold.
+ * Upgrades a CIB from schema 1.x or 2.x to 3.x, as Pacemaker does on loading. It renames cluster
+ * options, moves some to the defaults, and moves `requires` out of operations. Elements keep their
+ * offsets, so diagnostics point to the original text.
  */
 export function upgradeCib(cib: XmlElement): XmlElement {
   const schema = /^pacemaker-(\d+)\.(\d+)$/.exec(attribute(cib, "validate-with") ?? "");
@@ -18,12 +18,12 @@ function replaceChild(parent: XmlElement, old: XmlElement, by: XmlElement): XmlE
 }
 
 interface Rename {
-  /** Empty: the option is gone. */
+  /** Empty if the option was removed. */
   readonly name: string;
   readonly section?: "rsc_defaults" | "op_defaults";
 }
 
-/** What became of cluster options at 3.0, dashes for underscores (which 2.x took as well). */
+/** Cluster options that changed in schema 3.0. Schema 2.x also accepted them with underscores. */
 const RENAMED: Readonly<Record<string, Rename>> = {
   "default-action-timeout": { name: "timeout", section: "op_defaults" },
   "default-migration-threshold": { name: "" },
@@ -83,7 +83,7 @@ function upgradeOption(pair: XmlElement, moved: Moved): XmlElement[] {
   const dashed = name?.replaceAll("_", "-");
   if (pair.name !== "nvpair" || name === undefined || dashed === undefined) return [pair];
   if (dashed === "default-resource-failure-stickiness") {
-    // Only "never again on this node" can be said as a migration threshold.
+    // Only -INFINITY has an equivalent migration threshold.
     const value = attribute(pair, "value");
     if (value === "-INFINITY") {
       moved.rsc_defaults.push(withPair(pair, "migration-threshold", "1"));
@@ -108,7 +108,7 @@ function withPair(pair: XmlElement, name: string, newValue?: string): XmlElement
   };
 }
 
-/** Adds what moved as a last block; what the defaults say already stays in force. */
+/** Appends the moved options as a new block. Existing defaults take precedence. */
 function addDefaults(
   configuration: XmlElement,
   name: "rsc_defaults" | "op_defaults",

@@ -2,7 +2,7 @@ import { type PolicyDefinition, primitivesIn } from "../../model/definition/poli
 import { unsupportedParts } from "../../model/definition/unsupported.ts";
 import { NOWHERE, type PlaceOf } from "./imported-options.ts";
 
-/** Agents that only work in Pacemaker's own surroundings, and what does the same here. */
+/** Agents that work only under Pacemaker, each with its replacement. */
 const INSTEAD: Readonly<Record<string, string>> = {
   ClusterMon: "`alerts:` reports events, and `paceline status` shows the cluster",
   NodeUtilization: "write the capacity of nodes under `nodes:` as `utilization`",

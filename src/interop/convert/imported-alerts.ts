@@ -4,25 +4,22 @@ import type { AttributeSet } from "../../model/definition/rule.ts";
 
 export interface ImportedAlerts {
   readonly alerts: readonly AlertSettings[];
-  /** What the operator should know. */
+  /** Notes for the operator. */
   readonly remarks: readonly string[];
 }
 
-/** Meta attributes of alerts that are options here, by the same names. */
+/** Alert meta attributes that become options of the same name. */
 const OPTIONS = ["timeout", "timestamp-format"];
 
 type Values = ReadonlyMap<string, string>;
 
-/** What holds for an alert, or for one recipient of it. */
+/** The settings of an alert or of one recipient. */
 interface Settings {
   readonly meta: Values;
   readonly params: Values;
 }
 
-/**
- * Alerts of a CIB for our file, with their agents as commands. A recipient that has options of its
- * own gets an alert of its own.
- */
+/** Converts CIB alerts to commands. A recipient with its own options becomes a separate alert. */
 export function importAlerts(definitions: readonly AlertDefinition[]): ImportedAlerts {
   const remarks: string[] = [];
   const alerts = definitions.flatMap((each) => importAlert(each, remarks));
@@ -56,7 +53,7 @@ function readRecipient(
   return undefined;
 }
 
-/** Undefined where it is switched off. */
+/** Returns undefined if the alert or recipient is disabled. */
 function readSettings(
   label: string,
   from: Pick<AlertDefinition, "meta" | "params">,
@@ -79,7 +76,7 @@ function readSettings(
   return { meta, params: plainValues(from.params) };
 }
 
-/** Of several sets the one with the highest score counts first. */
+/** Merges the sets without rules. The highest score takes precedence. */
 function plainValues(sets: readonly AttributeSet[]): Map<string, string> {
   const plain = sets.filter(({ rule }) => rule === undefined);
   const ascending = plain.toReversed().sort((a, b) => a.score - b.score);
@@ -108,7 +105,7 @@ function alertFor(
   return { name, command: shellQuoted(path), options };
 }
 
-/** Commands are the shell's here, and programs there. */
+/** Pacemaker executes the path directly, whereas paceline passes the command to a shell. */
 function shellQuoted(path: string): string {
   return /^[\w@%+=:,./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
 }

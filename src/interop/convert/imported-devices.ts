@@ -16,23 +16,22 @@ import { NOWHERE, type PlaceOf } from "./imported-options.ts";
 import { topologyOf } from "./imported-topology.ts";
 
 export interface ImportedDevices {
-  /** The definition without the resources that have become devices, and what was said of those. */
+  /** The policy without the converted resources and the references to them. */
   readonly policy: PolicyDefinition;
   readonly devices: readonly FencingDevice[];
-  /** What the operator should know, or has to do. */
+  /** Notes and instructions for the operator. */
   readonly remarks: readonly string[];
 }
 
-/** Parameters that Pacemaker takes for itself although their names do not say so. */
+/** Parameters that Pacemaker interprets itself although they lack the prefix pcmk_. */
 const OTHER_NAMES: Readonly<Record<string, string>> = {
   action: "pcmk_reboot_action",
   "stonith-timeout": "timeout",
 };
 
 /**
- * Makes devices (`fencing: devices:`) of Pacemaker's resources of the class stonith, as far as they
- * are fence agents that can be run by their names: they fence the same nodes, by the same actions and
- * parameters. What cannot be said that way stays a resource, which `config check` refuses.
+ * Converts stonith resources that use an executable fence agent to `fencing: devices:`, with the
+ * same targets, actions and parameters. The others remain resources, which `config check` reports.
  */
 export function importDevices(
   policy: PolicyDefinition,
@@ -62,7 +61,7 @@ export function importDevices(
   };
 }
 
-/** A primitive with all that it inherits. */
+/** Merges a primitive with its template. */
 export function withTemplate(primitive: PrimitiveDefinition, policy: PolicyDefinition) {
   const template = policy.templates.find(({ id }) => id === primitive.template);
   if (template === undefined) return primitive;
@@ -115,7 +114,7 @@ function readDevice(
   return { name: primitive.id, agent, targets, params, options };
 }
 
-/** Why a resource cannot become a device; undefined: it can. */
+/** Returns the reason why a resource cannot become a device, if there is one. */
 function reasonNotToImport(
   { params, meta: sets }: PrimitiveDefinition,
   agent: string,
@@ -145,7 +144,7 @@ function nodeNames(policy: PolicyDefinition): ReadonlySet<string> {
   return new Set([...policy.nodes.map(({ name }) => name), ...made]);
 }
 
-/** The remote or guest node that is there by the word of a resource. */
+/** Returns the remote or guest nodes that a resource defines. */
 function nodesMadeBy({ id, agent, meta }: PrimitiveDefinition): string[] {
   const guest = valuesOf(meta).get("remote-node");
   const isRemote = agent?.provider === "pacemaker" && agent.type === "remote";
@@ -171,12 +170,12 @@ function setOption(
   else if (before !== option.value) leaveOut(`${option.name} is ${before} for all actions`);
 }
 
-/** Of plain sets, the first that names something says what it is. */
+/** Merges attribute sets. The first occurrence of a name wins. */
 export function valuesOf(sets: readonly AttributeSet[]): Map<string, string> {
   return new Map([...sets].reverse().flatMap(({ values }) => [...values]));
 }
 
-/** The definition without those primitives, and without all that refers to them. */
+/** Removes these primitives and all references to them. */
 export function withoutResources(
   policy: PolicyDefinition,
   devices: ReadonlySet<string>,
@@ -226,7 +225,10 @@ function idsIn(resource: ResourceDefinition): string[] {
   return [resource.id, ...(resource.child === undefined ? [] : idsIn(resource.child))];
 }
 
-/** Every node may use every device: what said where one runs has no meaning any more. */
+/**
+ * Drops removed resources from a constraint. Devices need no placement, since any node can use
+ * them.
+ */
 function withoutGone(constraint: Constraint, gone: ReadonlySet<string>): Constraint | undefined {
   if (namesIn(constraint).some((name) => name !== undefined && gone.has(name))) return undefined;
   if (constraint.sets === undefined) return constraint;

@@ -13,7 +13,7 @@ import {
 import type { AttributeSet, Rule } from "../../model/definition/rule.ts";
 import { type ImportedOptions, NOWHERE, type PlaceOf } from "./imported-options.ts";
 
-/** What Pacemaker notes of a cluster that is running, and what `cluster:` says. */
+/** Options that Pacemaker maintains itself, and `cluster-name`, which becomes `cluster:`. */
 const BOOKKEEPING_OPTIONS = [
   "cluster-name",
   "cluster-infrastructure",
@@ -22,12 +22,12 @@ const BOOKKEEPING_OPTIONS = [
   "last-lrm-refresh",
 ];
 
-/** What crmsh prints in place of a password (`obscure_pattern` in its configuration). */
+/** The placeholder that crmsh prints for a password (`obscure_pattern` in its configuration). */
 const HIDDEN = /^\*{4,}$/;
 
 /**
- * The roles and meta attributes of a CIB by the names that are in use now. As with cluster options, what
- * nobody knows is left out, for a definition refuses it.
+ * Converts roles and meta attributes to their current names. Unknown attributes are omitted,
+ * because a definition rejects them.
  */
 export function importNames(policy: PolicyDefinition, placeOf: PlaceOf = NOWHERE): ImportedOptions {
   const unknown = new Set<string>();
@@ -78,7 +78,7 @@ function renamed(
   return new Map([...values].map(([name, value]) => [names[name] ?? name, value]));
 }
 
-/** Passwords that the text does not show. */
+/** Returns a remark on the passwords that crmsh has masked. */
 export function hiddenValues(policy: PolicyDefinition, placeOf: PlaceOf): readonly string[] {
   const hidden = policy.resources.flatMap(primitivesIn).flatMap(({ id, params }) => {
     const pairs = params.flatMap(({ values }) => [...values]);
@@ -122,7 +122,7 @@ function currentOperation(operation: OperationDefinition): OperationDefinition {
   };
 }
 
-/** Pacemaker 2.1 renamed two of the roles; it reads them in any case. */
+/** Pacemaker 2.1 renamed two roles. Role names are case-insensitive. */
 function currentRole(role: string | undefined): string | undefined {
   const former = role?.toLowerCase();
   if (former === "master") return "Promoted";

@@ -5,19 +5,19 @@ import type { AttributeSet } from "../../model/definition/rule.ts";
 
 export interface ImportedOptions {
   readonly policy: PolicyDefinition;
-  /** What the operator should know. */
+  /** Notes for the operator. */
   readonly remarks: readonly string[];
 }
 
-/** ` (line 12)`, for remarks; empty where it is not known where something stands. */
+/** Returns ` (line 12)` for use in a remark, or "" if the position is unknown. */
 export type PlaceOf = (id: string) => string;
 
 export const NOWHERE: PlaceOf = () => "";
 
 /**
- * The cluster options of a CIB by the names that are in use now. Those that nobody knows (agents and
- * administrators keep notes among them) mean nothing to a cluster; a definition refuses them, so they
- * are left out. Values stay as they are: of one that cannot be read, `config check` tells the line.
+ * Converts cluster options to their current names. Unknown options, often notes stored by agents or
+ * administrators, are omitted because a definition rejects them. Values are kept, so `config check`
+ * reports an invalid one with its line.
  */
 export function currentOptions(policy: PolicyDefinition): ImportedOptions {
   const given = new Set(policy.properties.flatMap(({ values }) => [...values.keys()]));
@@ -32,7 +32,10 @@ export function currentOptions(policy: PolicyDefinition): ImportedOptions {
   return { policy: { ...policy, properties }, remarks };
 }
 
-/** The same for Pacemaker's policy, which has another way with what failed everywhere. */
+/**
+ * Like `currentOptions`, and also keeps Pacemaker's handling of resources that failed on every
+ * node.
+ */
 export function importOptions(policy: PolicyDefinition): ImportedOptions {
   const current = currentOptions(policy);
   // Pacemaker retries nothing before `failure-timeout`.
@@ -65,7 +68,7 @@ export function withPlainValue(
   return sets.map((set) => (set === plain ? { ...set, values } : set));
 }
 
-/** As the policy engine has it: a former name counts where the one in use is not given. */
+/** As in the policy engine, a former name applies only if the current name is absent. */
 function currentValues(
   set: AttributeSet,
   given: ReadonlySet<string>,

@@ -85,7 +85,7 @@ function withDisk(
       `- these SBD disks are not used, as there is only one tie-breaker: ${disks.join(", ")}`,
     );
   }
-  // The disk decides splits in their place.
+  // The disk replaces these options as the tie-breaker.
   const others = Object.entries(quorum).filter(
     ([name]) => !/^(two-node|auto-tie-breaker)/.test(name),
   );

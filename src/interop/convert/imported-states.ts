@@ -7,18 +7,20 @@ import type {
 import type { AttributeSet } from "../../model/definition/rule.ts";
 import { type ImportedOptions, NOWHERE, type PlaceOf } from "./imported-options.ts";
 
-/** Node attributes that commands set, with ours for the same. */
+/** Node attributes that Pacemaker's commands set, each with the equivalent paceline command. */
 const NODE_STATES: Readonly<Record<string, string>> = {
   standby: "standby",
   maintenance: "maintenance",
 };
 
-/** Ids that `crm_resource --ban` and `--move` give (tools/crm_resource_ban.c of Pacemaker). */
+/**
+ * The ids that `crm_resource --ban` and `--move` generate (tools/crm_resource_ban.c in Pacemaker).
+ */
 const BY_COMMAND = /^cli-(ban|prefer|standby)-/;
 
 /**
- * Takes out what somebody set by hand in the old cluster, for the time being: in a definition it would stay
- * for good. Each becomes a remark with the command that sets it here.
+ * Removes temporary manual overrides, which would be permanent in a definition. Each becomes a
+ * remark with the equivalent paceline command.
  */
 export function importStates(
   policy: PolicyDefinition,

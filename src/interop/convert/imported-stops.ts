@@ -7,8 +7,8 @@ import type { AttributeSet } from "../../model/definition/rule.ts";
 import type { ImportedOptions, PlaceOf } from "./imported-options.ts";
 
 /**
- * Resources that were stopped or left alone, for the most part by hand. That stays in the definition, because they
- * would start before anybody could type the command that does the same here, which a remark names.
+ * Adds remarks on stopped and unmanaged resources, with the equivalent commands. The settings stay
+ * in the definition, because the resources would start before anyone could run those commands.
  */
 export function importStops(policy: PolicyDefinition, placeOf: PlaceOf): ImportedOptions {
   const remarks = [
@@ -26,7 +26,7 @@ const COMMANDS: readonly (readonly [name: string, command: string, was: string])
 
 function remarksFor(resource: ResourceDefinition, placeOf: PlaceOf): string[] {
   const { id, meta } = resource;
-  // The remarks on devices name those that were stopped.
+  // Stopped fence devices are reported by `importDevices`.
   if (resource.kind === "primitive" && resource.agent?.class === "stonith") return [];
   const own = COMMANDS.flatMap(([name, command, was]) => {
     const value = meta.map(({ values }) => values.get(name)).find((each) => each !== undefined);
@@ -56,7 +56,10 @@ function childrenOf(resource: ResourceDefinition): readonly ResourceDefinition[]
   return [resource.child];
 }
 
-/** `crm resource start` leaves `target-role=Started`, which says something only beside another role. */
+/**
+ * Removes the `target-role=Started` that `crm resource start` leaves, unless another target role is
+ * in use.
+ */
 function withoutStarted(policy: PolicyDefinition): PolicyDefinition {
   const all = (resource: ResourceDefinition): readonly AttributeSet[] => [
     ...resource.meta,

@@ -10,9 +10,9 @@ import type {
 type TargetNode = Pick<PolicyNode, "name" | "attributes">;
 
 /**
- * The levels of a CIB for our file. Pacemaker passes over a level whose device is not for the node that
- * is to be fenced; in our file that is an error, for some devices fence whom they always fence. Where
- * a level for several nodes is not for all of them, each node gets the levels that are for it.
+ * Converts the fencing levels of a CIB. Pacemaker skips a level whose device does not target the
+ * node. A definition rejects that, because some devices always fence the same machine. If a shared
+ * level does not suit all its nodes, the levels are therefore written per node.
  */
 export function topologyOf(
   policy: PolicyDefinition,
@@ -39,7 +39,7 @@ export function topologyOf(
   );
 }
 
-/** A level by name goes before one by pattern; of several patterns the first one counts. */
+/** Levels that name the node take precedence; otherwise the first matching pattern applies. */
 function levelsOf(levels: readonly TopologyLevel[], node: TargetNode): readonly TopologyLevel[] {
   const named = levels.filter(({ target }) => target === node.name);
   if (named.length > 0) return named;
@@ -66,7 +66,7 @@ function matches(level: TopologyLevel, node: TargetNode): boolean {
   );
 }
 
-/** Nothing that the definition says speaks against it. */
+/** Returns true unless the device's targets exclude the node. */
 function mayFence(device: FencingDevice | undefined, node: string): boolean {
   if (device === undefined || device.targets.length === 0) return true;
   return device.targets.includes(node);

@@ -2,23 +2,23 @@ import { formatDuration } from "../../core/written-duration.ts";
 import { GRACE_PERIOD } from "../../model/definition/grace-period.ts";
 import { type CorosyncSection, lastValue, readCorosyncText, sectionsOf } from "./corosync-text.ts";
 
-/** What a corosync.conf says of a cluster, in our terms. */
+/** A corosync.conf converted to paceline's settings. */
 export interface CorosyncCluster {
   readonly name?: string;
   readonly nodes: readonly CorosyncNode[];
-  /** Where there is no nodelist: what corosync 1 has of its nodes, addresses without names. */
+  /** The unnamed member addresses of corosync 1, used if there is no nodelist. */
   readonly members: readonly CorosyncMember[];
-  /** Sections of a definition, as plain values; empty where our defaults are the same. */
+  /** Sections of the definition. Settings that match paceline's defaults are omitted. */
   readonly messaging: Readonly<Record<string, string>>;
   readonly quorum: Readonly<Record<string, string | readonly string[]>>;
   readonly properties: Readonly<Record<string, string>>;
-  /** `line 12: …`: what is left out, and what to do instead. */
+  /** Notes on omitted settings and their alternatives: `line 12: …`. */
   readonly notes: readonly string[];
 }
 
 export interface CorosyncNode {
   readonly name: string;
-  /** As a CIB names it in `id`. */
+  /** The node id, as used in a CIB. */
   readonly id?: string;
   readonly addresses: readonly string[];
   readonly votes: number;
@@ -32,7 +32,7 @@ export interface CorosyncMember {
 const DEFAULT_TOKEN_MS = 3_000;
 const DEFAULT_COEFFICIENT_MS = 650;
 
-/** Options that concern the cluster and are reported; all others tune corosync itself. */
+/** Omitted options that deserve a note. All others only tune corosync itself. */
 const UNSUPPORTED_HINTS: Readonly<Record<string, string>> = {
   netmtu: "messaging: { max-datagram: … } sets the largest payload that is sent unfragmented",
   knet_mtu: "messaging: { max-datagram: … } sets the largest payload that is sent unfragmented",
@@ -43,7 +43,7 @@ export function readCorosyncConf(text: string): CorosyncCluster {
   return corosyncCluster(readCorosyncText(text));
 }
 
-/** The same of sections that were written in another form. */
+/** Converts parsed sections, which may also come from the JSON output of pcs. */
 export function corosyncCluster(root: CorosyncSection): CorosyncCluster {
   const notes: { readonly line: number; readonly text: string }[] = [];
   const note = (line: number, what: string) => notes.push({ line, text: what });
@@ -98,7 +98,7 @@ function membersOf(totem: CorosyncSection): CorosyncMember[] {
   });
 }
 
-/** Sections may be there several times. */
+/** Merges repeated sections. */
 function joined(sections: readonly CorosyncSection[]): CorosyncSection {
   return {
     name: sections[0]?.name ?? "",
@@ -154,7 +154,7 @@ function quorumOf(
   if (Number(expected?.value) > votes && votes > 0) settings["expected-votes"] = expected!.value;
   const two = lastValue(quorum, "two_node");
   const breaks = isOn("auto_tie_breaker");
-  // Corosync drops it by itself in these cases.
+  // Corosync also ignores two_node with a tie-breaker, or without exactly two voters.
   if (two?.value === "1" && voters.length === 2 && !breaks) settings["two-node"] = "true";
   else if (two?.value === "1") {
     note(two.line, "two_node is left out: it is for two votes without a tie-breaker");
@@ -183,7 +183,7 @@ function quorumOf(
   return settings;
 }
 
-/** A quorum device asks corosync-qnetd on a host outside; our arbiter is the same idea. */
+/** Converts a corosync-qnetd quorum device to an arbiter. */
 function deviceOf(quorum: CorosyncSection, note: Note): Record<string, string> {
   const [device] = sectionsOf(quorum, "device");
   if (device === undefined) return {};

@@ -18,8 +18,8 @@ interface OpenSection extends CorosyncSection {
 }
 
 /**
- * Reads a corosync.conf as corosync does (parse_section in exec/coroparse.c): line by line, `NAME {`,
- * `KEY: VALUE` and `}`, comments only on lines of their own. What is none of these is ignored.
+ * Parses a corosync.conf line by line, as corosync does (parse_section in exec/coroparse.c). It
+ * recognizes `NAME {`, `KEY: VALUE`, `}` and whole-line comments, and ignores other lines.
  */
 export function readCorosyncText(text: string): CorosyncSection {
   const root: OpenSection = { name: "", line: 0, values: [], sections: [] };

@@ -18,7 +18,7 @@ export function readAlert(words: CrmCursor): XmlElement {
       parts = [];
       recipients.push({ offset: at, value: words.take("a recipient"), parts });
     } else if (word === "}") {
-      // What follows applies to the alert itself again.
+      // The following words apply to the alert again.
       parts = children;
     } else if (word === "attributes" || word === "meta") {
       const kind = word === "meta" ? "meta_attributes" : "instance_attributes";

@@ -13,7 +13,10 @@ import {
   readPrimitive,
 } from "./crm-resources.ts";
 
-/** What `crm configure show` prints, as a CIB (crmsh, crmsh/parse.py and `crm configure help`). */
+/**
+ * Converts the output of `crm configure show` to a CIB (see crmsh/parse.py and `crm configure
+ * help`).
+ */
 export function readCrmConfigure(text: string): ForeignCib {
   const builder = new CibBuilder(text);
   const resources: CrmResource[] = [];
@@ -36,7 +39,7 @@ export function readCrmConfigure(text: string): ForeignCib {
   return builder.build();
 }
 
-/** `crm configure primitive …`, as it was typed into a shell. */
+/** Strips the prefix `crm configure` from a line copied from a shell. */
 function withoutShell(words: readonly CrmWord[]): readonly CrmWord[] {
   const at = words.findIndex(({ text }) => text === "configure");
   const isTyped = at > 0 && words.length > at + 1 && words[at - 1]?.text === "crm";
@@ -108,7 +111,7 @@ function readOther(builder: CibBuilder, words: CrmCursor, command: string, line:
       builder.add("acls", element("acl_role", line.start, {}));
       return;
     default:
-      // A prompt, or what else was copied along.
+      // The line is probably a prompt or other text that was copied by accident.
       builder.note(
         line.start,
         `${JSON.stringify(command)} is ignored: \`crm configure show\` prints no such line`,
@@ -171,7 +174,7 @@ function readTag(words: CrmCursor): XmlElement {
   return element("tag", offset, { id }, members);
 }
 
-/** Where an element that crmsh has no words for belongs. */
+/** The CIB section of each element that crmsh may print as raw XML. */
 const XML_SECTIONS: Readonly<Record<string, SectionName>> = {
   node: "nodes",
   rsc_location: "constraints",
@@ -185,12 +188,12 @@ const XML_SECTIONS: Readonly<Record<string, SectionName>> = {
 };
 
 /**
- * `xml <…>`: crmsh prints what it can't say in words as the CIB has it. Resources are returned, for others may name
- * them as their members.
+ * Reads `xml <…>`, which crmsh prints for objects that its syntax cannot express. Resources are
+ * returned instead of added, because they may be members of others.
  */
 function addXml(builder: CibBuilder, text: string, line: CrmLine): CrmResource[] {
   const offset = line.words[1]?.offset ?? line.end;
-  // Of the same length, so that places stay.
+  // Replace continuation backslashes with spaces, which preserves offsets.
   const xml = text.slice(offset, line.end).replace(/\\(?=[ \t\r]*(\n|$))/g, " ");
   const { root, error } = readXml(xml);
   if (root === undefined) throw new CrmSyntaxError(error?.message ?? "no XML", offset);
@@ -215,7 +218,7 @@ const CONTAINERS: Readonly<Record<string, readonly string[]>> = {
   bundle: ["primitive"],
 };
 
-/** Puts each resource into the one that names it. */
+/** Nests each resource in its group, clone or bundle. */
 function placed(resources: readonly CrmResource[], builder: CibBuilder): XmlElement[] {
   const byId = new Map(resources.map((each) => [attribute(each.element, "id") ?? "", each]));
   const memberOf = (owner: XmlElement, id: string): CrmResource | undefined => {

@@ -113,8 +113,8 @@ function reference({ text }: CrmWord, field: string, suffix: "role" | "action"):
 }
 
 /**
- * Sets of resources (class ResourceSet in crmsh/parse.py): `a b` in turn, `( a b )` in any order,
- * `[ a b ]` where one is enough. Another role or action begins another set.
+ * Reads resource sets (class ResourceSet in crmsh/parse.py): `a b` is sequential, `( a b )` is
+ * unordered, and `[ a b ]` requires only one member. A change of role or action starts a new set.
  */
 function readSets(words: readonly CrmWord[], suffix: string, owner: string): XmlElement[] {
   const sets: XmlElement[] = [];
@@ -149,7 +149,7 @@ function readSets(words: readonly CrmWord[], suffix: string, owner: string): Xml
   return sets;
 }
 
-/** Brackets may touch what they hold. */
+/** Splits off brackets that are attached to a word. */
 function withoutBrackets({ text, offset }: CrmWord): CrmWord[] {
   const parts = /^([[(]?)(.*?)([\])]?)$/s.exec(text)!.slice(1);
   return parts.filter((part) => part !== "").map((part) => ({ text: part, offset }));

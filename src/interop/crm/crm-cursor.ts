@@ -2,7 +2,7 @@ import type { XmlElement } from "../../core/xml/xml-element.ts";
 import { element, type Fields } from "../cib/cib-builder.ts";
 import type { CrmWord } from "./crm-lines.ts";
 
-/** A command that is not written as crmsh writes it. Never leaves the reader of the text. */
+/** A malformed crmsh command. `readCrmConfigure` catches it. */
 export class CrmSyntaxError extends Error {
   readonly offset: number;
 
@@ -12,7 +12,7 @@ export class CrmSyntaxError extends Error {
   }
 }
 
-/** Goes through the words of one command. */
+/** A cursor over the words of one command. */
 export class CrmCursor {
   readonly #words: readonly CrmWord[];
   #at = 0;
@@ -27,7 +27,7 @@ export class CrmCursor {
     return this.#at >= this.#words.length;
   }
 
-  /** Where the next word stands, or the last one. */
+  /** The offset of the next word, or of the last word at the end. */
   get offset(): number {
     return this.#words[this.#at]?.offset ?? this.#last;
   }
@@ -36,12 +36,11 @@ export class CrmCursor {
     return this.#words[this.#at]?.text;
   }
 
-  /** The word behind the next one. */
   get afterNext(): string | undefined {
     return this.#words[this.#at + 1]?.text;
   }
 
-  /** The next word, which must be there. */
+  /** Consumes the next word, and fails if there is none. */
   take(what: string): string {
     const word = this.#words[this.#at];
     if (word === undefined) return this.fail(`expected ${what} at its end`);
@@ -50,7 +49,7 @@ export class CrmCursor {
     return word.text;
   }
 
-  /** The next word, if it is of this form. */
+  /** Consumes the next word if it matches. */
   match(form: RegExp): RegExpExecArray | undefined {
     const found = this.next === undefined ? null : form.exec(this.next);
     if (found === null) return undefined;
@@ -58,7 +57,7 @@ export class CrmCursor {
     return found;
   }
 
-  /** All that is left. */
+  /** Consumes all remaining words. */
   rest(): readonly CrmWord[] {
     const words = this.#words.slice(this.#at);
     this.#at = this.#words.length;
@@ -70,7 +69,7 @@ export class CrmCursor {
   }
 }
 
-/** What begins the next part of a command (TERMINATORS in crmsh/parse.py). */
+/** Keywords that begin the next part of a command (TERMINATORS in crmsh/parse.py). */
 const PARTS =
   /^(params|meta|utilization|operations|op|op_params|op_meta|rule|attributes|network|storage|primitive|to|select|\}|\{)$/i;
 

@@ -7,23 +7,23 @@ export interface CrmWord {
 /** One command, on one line or on several that are joined by a backslash. */
 export interface CrmLine {
   readonly words: readonly CrmWord[];
-  /** From its first word to its end, as written. */
+  /** The offsets of the command in the source text. */
   readonly start: number;
   readonly end: number;
 }
 
-/** What a command begins with (crmsh, `parser_for` in crmsh/parse.py). */
+/** Keywords that begin a command (`parser_for` in crmsh/parse.py). */
 const COMMANDS =
   /^(node|primitive|group|clone|ms|master|rsc_template|bundle|location|coll?ocation|order|rsc_ticket|property|rsc_defaults|op_defaults|fencing[-_]topology|tag|alert|user|role|acl_target|acl_group|monitor|xml)$/i;
 
-/** Parts of a command that begin no command of their own. */
+/** Keywords that can only continue a command. */
 const PARTS =
   /^(params|meta|utilization|operations|op|op_params|op_meta|rule|attributes|network|storage|docker|podman|rkt|to|select)$/i;
 
 /**
- * The commands of a text that `crm configure show` printed. Words are quoted as for a shell (crmsh reads
- * them by Python's shlex). Where a backslash was lost on the way through a web page or a mail, what
- * begins no command belongs to the command before it.
+ * Splits the output of `crm configure show` into commands. Quoting follows the shell (crmsh uses
+ * Python's shlex). A continuation line is recognized even if a web page or mail has lost the
+ * backslash.
  */
 export function readCrmLines(text: string): CrmLine[] {
   const lines: CrmLine[] = [];
@@ -70,7 +70,7 @@ function continuesCommand(text: string, at: number): boolean {
   return PARTS.test(first) || (indent !== "" && !COMMANDS.test(first));
 }
 
-/** Up to the next blank outside quotes. A quote that is never closed stands for itself. */
+/** Reads up to the next unquoted space. An unclosed quote is an ordinary character. */
 function readWord(text: string, start: number): { readonly text: string; readonly end: number } {
   let word = "";
   let at = start;

@@ -2,13 +2,13 @@ import { attribute, type XmlElement } from "../../core/xml/xml-element.ts";
 import { element, type Fields } from "../cib/cib-builder.ts";
 import { type CrmCursor, readPairs, readValues } from "./crm-cursor.ts";
 
-/** A resource of a crm command; what it holds is named, and put in its place when all are known. */
+/** A resource from a crm command. Its members are resolved after all commands are read. */
 export interface CrmResource {
   readonly element: XmlElement;
   readonly members: readonly string[];
 }
 
-/** Names of blocks in crm commands, with Pacemaker's. */
+/** Maps crmsh block names to CIB elements. */
 const BLOCKS: Readonly<Record<string, string>> = {
   params: "instance_attributes",
   attributes: "instance_attributes",
@@ -25,7 +25,7 @@ const OPERATION_FIELDS = new Set(
   ),
 );
 
-/** Agents that Pacemaker itself brings, and resource-agents does not (`agents/ocf` of its source). */
+/** Agents shipped with Pacemaker but not with resource-agents (`agents/ocf` in its source). */
 const PACEMAKER_AGENTS = new Set(
   "attribute ClusterMon controld HealthCPU HealthIOWait HealthSMART ifspeed ping remote Stateful SysInfo SystemHealth".split(
     " ",
@@ -43,8 +43,8 @@ export function readPrimitive(words: CrmCursor, kind: string): CrmResource {
 }
 
 /**
- * `[CLASS:[PROVIDER:]]TYPE`. Of one that is not said crmsh looks what is installed, heartbeat first
- * (disambiguate_ra_type in crmsh/ra.py).
+ * Parses `[CLASS:[PROVIDER:]]TYPE`. Without a provider, crmsh searches the installed agents and
+ * prefers heartbeat (disambiguate_ra_type in crmsh/ra.py).
  */
 function agentFields(text: string): Fields {
   const parts = text.split(":");
@@ -74,7 +74,7 @@ function readDescription(words: CrmCursor): string | undefined {
   return words.match(/^description=(.+)$/is)?.[1];
 }
 
-/** The blocks behind the head of a command, in any order; one may begin without its name. */
+/** Reads the remaining blocks of a command, in any order. The first may omit its keyword. */
 export function readParts(words: CrmCursor, id: string, implied: string): XmlElement[] {
   const parts: XmlElement[] = [];
   const operations: XmlElement[] = [];

@@ -1,20 +1,20 @@
-/** What a Heartbeat 1 ha.cf says of a cluster. */
+/** The cluster settings of a Heartbeat 1 ha.cf. */
 export interface HaCf {
-  /** Host names, as `uname -n` has them. */
+  /** Host names, as printed by `uname -n`. */
   readonly nodes: readonly string[];
-  /** Resources go back to their own node when it returns. */
+  /** True if resources move back when their preferred node returns. */
   readonly failback: boolean;
   /** Addresses beyond the cluster; a node that reaches none of them is cut off. */
   readonly pings: readonly string[];
   /** From `deadtime`, as a duration of the definition. */
   readonly gracePeriod: string | undefined;
-  /** The disks of external/sbd, as far as they are named; undefined without SBD. */
+  /** The known disks of external/sbd; undefined without SBD. */
   readonly sbdDisks: readonly string[] | undefined;
-  /** `line 12: …`: what is left out, and what to do instead. */
+  /** Notes on omitted settings and their alternatives: `line 12: …`. */
   readonly notes: readonly string[];
 }
 
-/** Directives that mean something to a cluster without having a counterpart. */
+/** Hints for significant directives that cannot be converted. */
 const UNSUPPORTED_HINTS: Readonly<Record<string, string>> = {
   stonith: "add the device under fencing: devices: and remove fencing-enabled: false",
   stonith_host: "add the device under fencing: devices: and remove fencing-enabled: false",

@@ -3,12 +3,12 @@ import { GRACE_PERIOD } from "../../model/definition/grace-period.ts";
 import { CibBuilder, element, type ForeignCib, valueSet } from "../cib/cib-builder.ts";
 import type { HaCf } from "./ha-cf.ts";
 
-/** The check that Heartbeat's ipfail did, as the section `checks` of a definition has it. */
+/** Adds the `checks` section that replaces Heartbeat's ipfail. */
 export interface ForeignHaresources extends ForeignCib {
   readonly checks: Readonly<Record<string, unknown>>;
 }
 
-/** Scripts whose work an OCF agent does, with its parameters in the order of their arguments. */
+/** Scripts that have an equivalent OCF agent, with its parameters in argument order. */
 const OCF_AGENTS: Readonly<Record<string, readonly string[]>> = {
   Filesystem: ["device", "directory", "fstype", "options"],
   IPsrcaddr: ["ipaddress"],
@@ -16,10 +16,10 @@ const OCF_AGENTS: Readonly<Record<string, readonly string[]>> = {
   apache: ["configfile"],
 };
 
-/** A node's own resources pull less than staying does, unless they go back (`auto_failback`). */
+/** Stickiness outweighs the node preference. It is set only if `auto_failback` is off. */
 const PREFERENCE = "100";
 const STICKINESS = "1000";
-/** A node with a connection goes before both. */
+/** Connectivity outweighs both. */
 const CONNECTION = "5000";
 
 /**
@@ -79,13 +79,13 @@ function sbdResource(disks: readonly string[], id: string): XmlElement {
   return element("primitive", 0, { id, class: "stonith", type: "external/sbd" }, [params]);
 }
 
-/** A node that is left alone serves everything, as with Heartbeat. */
+/** As with Heartbeat, an isolated node runs all resources. */
 const PROPERTIES = [
   ["no-quorum-policy", "ignore"],
   ["stonith-enabled", "false"],
 ] as const;
 
-/** Without comments; a backslash at the end joins the next line. */
+/** Splits the text into lines of words, removing comments and joining continuation lines. */
 function linesOf(text: string): { readonly offset: number; readonly words: readonly string[] }[] {
   const lines: { offset: number; words: string[] }[] = [];
   let offset = 0;
@@ -151,9 +151,9 @@ function addressParams(text: string): (readonly [string, string])[] {
 }
 
 interface Agent {
-  /** What the resource is called, if nothing else is. */
+  /** The preferred resource id. */
   readonly name: string;
-  /** Its class. */
+  /** The agent class. */
   readonly of: "ocf" | "systemd" | "heartbeat";
   readonly type: string;
   readonly params: readonly (readonly [string, string])[];
@@ -167,7 +167,7 @@ function primitive(
   const id = uniqueId(name, ids);
   const provider = of === "ocf" ? "heartbeat" : undefined;
   const values = valueSet("instance_attributes", `${id}-params`, offset, params);
-  // Heartbeat 1 looks after nodes only; a service that died is noticed here.
+  // Heartbeat 1 monitors only nodes. Add a monitor, so that a failed service is detected.
   const monitor = element("op", offset, { id: `${id}-monitor`, name: "monitor", interval: "10s" });
   const operations = element("operations", offset, { id: `${id}-operations` }, [monitor]);
   const children = params.length === 0 ? [operations] : [values, operations];
@@ -183,7 +183,7 @@ function groupOf(
   return element("group", offset, { id: uniqueId(`${node}-services`, ids) }, members);
 }
 
-/** `vip`, then `vip-2` …: how often each was wanted is kept in `ids`. */
+/** Returns `vip`, then `vip-2`, and so on. `ids` counts the uses of each name. */
 function uniqueId(wanted: string, ids: Map<string, number>): string {
   const id = wanted.replace(/[^\w.-]/g, "_");
   const count = (ids.get(id) ?? 0) + 1;

@@ -6,8 +6,8 @@ import { type KeepalivedBlock, linesOf } from "./keepalived-text.ts";
 type Plain = Record<string, unknown>;
 
 /**
- * The addresses of an instance with its routes and rules: one resource, or one for each interface that they are on.
- * `same`: the instance as each host has it, whose interfaces may have other names.
+ * Converts the addresses, routes and rules of an instance to one vip per interface and label.
+ * `same` holds each host's version of the instance, since interface names may differ.
  */
 export function vipsOf(
   same: ReadonlyMap<string, VrrpInstance>,
@@ -53,7 +53,7 @@ function oneOrList(items: readonly string[]): unknown {
   return items.length === 1 ? items[0] : items;
 }
 
-/** Without a length keepalived takes the address alone. */
+/** Without a prefix length, keepalived uses /32 or /128. */
 function withLength({ ip }: VirtualAddress): string {
   return ip.includes("/") ? ip : `${ip}/${ip.includes(":") ? 128 : 32}`;
 }
@@ -61,14 +61,14 @@ function withLength({ ip }: VirtualAddress): string {
 const TYPES = /^(unicast|local|broadcast|multicast|throw|unreachable|prohibit|blackhole)$/;
 
 /**
- * A line of `virtual_routes` as ip(8) has it, the destination first; undefined: it has several gateways, or
- * no destination.
+ * Converts a line of `virtual_routes` to ip(8) syntax, destination first. Returns undefined if it
+ * has several gateways or no destination.
  */
 export function routeText(words: readonly string[]): string | undefined {
-  // ip(8) has no other word for `via`.
+  // ip(8) accepts only `via`.
   const rest = withoutTracking(words).map((word) => (word === "gw" ? "via" : word));
   const type = TYPES.test(rest[0] ?? "") ? [rest.shift()!] : [];
-  // `src ADDRESS` may stand before the destination.
+  // `src ADDRESS` may precede the destination.
   const source = rest[0] === "src" ? rest.splice(0, 2) : [];
   const at = rest.indexOf("to");
   const destination = at < 0 ? rest.shift() : rest.splice(at, 2)[1];
@@ -82,7 +82,7 @@ export function ruleText(words: readonly string[]): string {
   return withoutTracking(words).join(" ");
 }
 
-/** Whether keepalived watches that it stays; not part of the address. */
+/** Removes keepalived's tracking options, which ip(8) does not accept. */
 function withoutTracking(words: readonly string[]): string[] {
   const rest = words.filter((word) => word !== "no_track");
   const at = rest.indexOf("track_group");
@@ -102,7 +102,7 @@ const ADDRESS_ADVICE: Readonly<Record<string, string>> = {
 const MIXED =
   "is imported; keepalived 2 ignores it, because the first address is of another family";
 
-/** `10.0.0.1/24 dev eth0 label eth0:1` by line. */
+/** Reads the virtual addresses, one per line: `10.0.0.1/24 dev eth0 label eth0:1`. */
 export function addressesIn(
   inner: readonly KeepalivedBlock[],
   remarks: KeepalivedRemarks,
@@ -117,7 +117,7 @@ export function addressesIn(
     if (isAddress(ip) && !isSameFamily(ip, first?.words[0] ?? "")) remarks.say(line, MIXED, ip);
   }
   const ips = found.map(({ ip }) => ip.split("/")[0]);
-  // keepalived's own samples have one twice.
+  // Remove duplicates, which occur even in keepalived's own samples.
   return found.filter((_, at) => ips.indexOf(ips[at]) === at);
 }
 

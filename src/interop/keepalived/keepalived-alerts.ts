@@ -4,7 +4,7 @@ import { type KeepalivedBlock, linesOf, settingOf } from "./keepalived-text.ts";
 
 type Plain = Record<string, unknown>;
 
-/** Whether a block asks for mails; undefined: it does not say. */
+/** Returns a block's mail setting, or undefined if it has none. */
 export function mailsIn(
   inner: readonly KeepalivedBlock[],
   name = "smtp_alert",
@@ -14,8 +14,9 @@ export function mailsIn(
 }
 
 /**
- * The receivers, if instances or groups send mails. `asked`: what each of them says of it, where silence means the
- * setting of `global_defs`. Virtual servers send them unless that says no (check_data.c, validate_check_config).
+ * Returns the recipients if any instance or group sends mail. `asked` has the setting of each;
+ * undefined inherits from `global_defs`. Virtual servers send mail unless `global_defs` disables it
+ * (check_data.c, validate_check_config).
  */
 export function mailOf(
   globals: readonly KeepalivedBlock[],
@@ -40,7 +41,7 @@ export function mailOf(
   return { to, from: settingOf(globals, "notification_email_from") };
 }
 
-/** Mails as an alert. */
+/** Converts the mail settings to an alert. */
 export function alertsOf(hosts: readonly KeepalivedHost[]): Plain {
   const mail = hosts.find(({ mail: { to } }) => to.length > 0)?.mail;
   if (mail === undefined) return {};

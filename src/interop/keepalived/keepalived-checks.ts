@@ -4,9 +4,9 @@ import { has, type KeepalivedBlock, settingOf } from "./keepalived-text.ts";
 
 export interface Tracked {
   readonly check: string;
-  /** Undefined: as the check itself says. */
+  /** If undefined, the check's own weight applies. */
   readonly weight: number | undefined;
-  /** Whether an interface has its link. */
+  /** True for a check of an interface's link. */
   readonly isLink?: boolean;
 }
 
@@ -15,21 +15,24 @@ export interface TrackedCheck {
   readonly weight: number;
 }
 
-/** keepalived's own: each second, and one result is enough. */
+/** keepalived's defaults. */
 const DEFAULTS = { interval: "1s", rise: "1", fall: "1" } as const;
 
 const REVERSED = "`reverse` is not supported: write a check with the opposite command";
 
 const WEIGHT = [-254, 254] as const;
 
-/** Settings that are read, or have no effect on what a check finds. */
+/** Settings that are imported or do not affect the result. */
 const READ = new Set(
   "script interval timeout weight rise fall process file init_file full_command init_fail".split(
     " ",
   ),
 );
 
-/** `vrrp_script` and its like; undefined: the block is none, or has no counterpart, which is remarked. */
+/**
+ * Converts a `vrrp_script` or a similar block. Returns undefined for other blocks, and, with a
+ * remark, for unsupported ones.
+ */
 export function checkOf(
   block: KeepalivedBlock,
   remarks: KeepalivedRemarks,
@@ -74,7 +77,7 @@ function quoted(text: string): string {
   return /^[\w./-]+$/.test(text) ? text : `'${text}'`;
 }
 
-/** `</dev/tcp/127.0.0.1/80` works in bash alone, and checks run in sh. */
+/** Converts `</dev/tcp/127.0.0.1/80` to a TCP check, because it needs bash and checks run in sh. */
 function questionOf(script: string): Readonly<Record<string, string>> {
   const [, host = "", port] = /^<\s*\/dev\/tcp\/([^/\s]+)\/(\d+)$/.exec(script.trim()) ?? [];
   if (port === undefined) return { command: script };
@@ -89,7 +92,7 @@ function scriptSettings(
   const command = script.words.slice(1).join(" ");
   if (/\.\w+$/.test(script.words[1]?.split(/\s/)[0] ?? "")) remarks.say(script, STOPS_KEEPALIVED);
   const count = (name: string) => String(numberOf(inner, name, [1, 1000], remarks) ?? 1);
-  // 0 is 1 for keepalived.
+  // keepalived treats 0 as 1.
   const interval = Math.max(0.1, numberOf(inner, "interval", SECONDS, remarks) || 1);
   return {
     ...questionOf(command),
@@ -100,10 +103,13 @@ function scriptSettings(
   };
 }
 
-/** Many scripts have keepalived end itself, which gives the address away. */
+/** Many scripts stop keepalived in order to release the address. */
 const STOPS_KEEPALIVED = "must end with exit 1 where it stops keepalived to move the address";
 
-/** `track_script { check weight 5 }`, and interfaces beside the instance's own, which vip watches itself. */
+/**
+ * Reads tracking lists such as `track_script { check weight 5 }`. Skips the instance's own
+ * interface, which vip monitors.
+ */
 export function trackedIn(
   inner: readonly KeepalivedBlock[],
   checks: Map<string, TrackedCheck>,
@@ -120,7 +126,7 @@ export function trackedIn(
         remarks.leaveOut(line, why, `${kind} ${name}`);
         return [];
       };
-      // keepalived takes one of them from each line (vrrp_track.c, alloc_track_script).
+      // keepalived reads one name per line (vrrp_track.c, alloc_track_script).
       if (rest.length > 0 && rest[0] !== "weight") {
         return leaveOut(`keepalived ignores it for "${rest[0]}": each line may name only one`);
       }

@@ -8,15 +8,16 @@ import { trackedOf } from "./keepalived-tracking.ts";
 
 type Plain = Record<string, unknown>;
 
-/** A definition in the making, as plain values, and what a person still has to know. */
+/** An imported definition as plain values, with notes for the operator. */
 export interface ImportedCluster {
   readonly plain: Plain;
   readonly remarks: readonly string[];
 }
 
 /**
- * One definition for a pair (or more) of keepalived hosts. The addresses are where keepalived would have
- * them; instances that belong together by their virtual_router_id are one resource, a sync group is a group.
+ * Merges the configurations of several keepalived hosts into one definition that places addresses
+ * as keepalived would. Instances with the same virtual_router_id become one resource, and a sync
+ * group becomes a group.
  */
 export function clusterOf(
   hosts: readonly KeepalivedHost[],
@@ -69,9 +70,9 @@ export function clusterOf(
 }
 
 /**
- * Instances of different hosts belong together by their number and address family, not by their name. A number
- * is unique on one interface only (keepalived.conf(5), virtual_router_id): if a host has it several times, the addresses
- * tell which is which.
+ * Matches instances across hosts by router id and address family, not by name. A router id is
+ * unique only per interface (keepalived.conf(5), virtual_router_id), so repeated ids are
+ * distinguished by their addresses.
  */
 function keysOf(hosts: readonly KeepalivedHost[]): (instance: VrrpInstance) => string {
   const numberOf = ({ addresses, routerId, name }: VrrpInstance): string => {
@@ -135,7 +136,7 @@ function unitsOf(hosts: readonly KeepalivedHost[], resources: Plain): Unit[] {
 function membersOf(same: ReadonlyMap<string, VrrpInstance>, resources: Plain): string[] {
   const [first] = [...same.values()] as [VrrpInstance];
   if (first.addresses.length === 0) {
-    // Its scripts do the work, as where a provider's API moves the address.
+    // The notify scripts do the work, for example by moving an address through a cloud API.
     const id = uniqueId(first.name, resources);
     resources[id] = { agent: "dummy" };
     return [id];
@@ -202,14 +203,14 @@ function scoredOf(unit: Unit, hosts: readonly KeepalivedHost[]): Scored[] {
     const instances = unit.instances.get(name) ?? [];
     if (instances.length === 0) return [];
     const priority = Math.max(...instances.map((each) => each.priority));
-    // A sync group goes back when the last of its instances may.
+    // A sync group fails back after the longest delay of its instances.
     const failbacks = instances.map(({ failback }) => failback);
     const failback = failbacks.reduce((a, b) => (delayOf(b) > delayOf(a) ? b : a));
     return [{ node: name, priority, failback }];
   });
 }
 
-/** The checks that some resource asks for. */
+/** Returns the checks that at least one resource requires. */
 function checksOf(hosts: readonly KeepalivedHost[], resources: Plain): Plain {
   const used = new Set(
     Object.values(resources).flatMap((resource) => {
@@ -227,7 +228,10 @@ function checksOf(hosts: readonly KeepalivedHost[], resources: Plain): Plain {
   return checks;
 }
 
-/** Each called by the instance that has its address, and its port. All hosts have the same table. */
+/**
+ * Names each service after its port and the instance that holds its address. The first host's
+ * services apply to all.
+ */
 function servicesIn(hosts: readonly KeepalivedHost[], remarks: string[]): Plain {
   const [first, ...others] = hosts.filter((host) => host.services.length > 0);
   const services: Plain = {};

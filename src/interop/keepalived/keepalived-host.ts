@@ -10,7 +10,7 @@ import type { KeepalivedRemarks } from "./keepalived-remarks.ts";
 import { servicesOf } from "./keepalived-services.ts";
 import { has, type KeepalivedBlock, linesOf, settingOf } from "./keepalived-text.ts";
 
-/** What instances and groups refer to. */
+/** The global settings and checks that instances and groups use. */
 interface Known {
   readonly checks: Map<string, TrackedCheck>;
   /** `vrrp_strict`: no `preempt_delay` (vrrp.c, vrrp_complete_instance). */
@@ -21,7 +21,7 @@ interface Known {
 
 const REFRESH_RANGE = [0, 2 ** 32 - 1] as const;
 
-/** The priority of the host to which the addresses belong; it never waits, and no check counts for it. */
+/** The priority of the address owner, which always preempts and ignores the weights of checks. */
 export const OWNER = 255;
 
 export function readHost(
@@ -37,7 +37,8 @@ export function readHost(
   remarkGlobals(globals, remarks);
   const refresh = numberOf(globals, "vrrp_garp_master_refresh", REFRESH_RANGE, remarks);
   const known = { checks, refresh, isStrict: has(globals, "vrrp_strict") };
-  // In their order: keepalived tracks nothing that is defined below (vrrp_track.c, find_script_by_name).
+  // Order matters: keepalived tracks only checks defined earlier (vrrp_track.c,
+  // find_script_by_name).
   for (const block of blocks) {
     const [kind, id = ""] = block.words;
     const check = checkOf(block, remarks);
@@ -58,7 +59,7 @@ export function readHost(
   };
 }
 
-/** None: it has nothing that could run here, which is remarked. */
+/** Returns an empty list, with a remark, if all addresses of the instance are invalid. */
 function instanceOf(
   block: KeepalivedBlock,
   { checks, isStrict, refresh }: Known,
@@ -78,7 +79,7 @@ function instanceOf(
   const own = ["unicast_src_ip", "mcast_src_ip"].flatMap((word) => {
     return inner.filter((each) => each.words[0] === word && isHostAddress(each, 1, remarks));
   });
-  // An address watches its interface by itself.
+  // A vip monitors its own interface.
   const isWatched = addresses.length > 0 || nic === undefined || has(inner, "dont_track_primary");
   const ownLink = isWatched ? [] : [linkCheck(nic, 0, checks)];
   const instance = {
@@ -101,7 +102,7 @@ function instanceOf(
   return [instance];
 }
 
-/** keepalived takes no host names. */
+/** keepalived does not accept host names. */
 function isHostAddress(line: KeepalivedBlock, at: number, remarks: KeepalivedRemarks): boolean {
   const text = line.words[at] ?? "";
   if (isAddress(text)) return true;
@@ -109,7 +110,7 @@ function isHostAddress(line: KeepalivedBlock, at: number, remarks: KeepalivedRem
   return false;
 }
 
-/** Routes or rules; keepalived skips what has no address where one belongs. */
+/** Skips entries with an invalid address, as keepalived does. */
 function readRoutesOrRules(
   inner: readonly KeepalivedBlock[],
   list: "virtual_routes" | "virtual_rules",

@@ -1,11 +1,14 @@
 import type { KeepalivedRemarks } from "./keepalived-remarks.ts";
 import type { KeepalivedBlock } from "./keepalived-text.ts";
 
-/** What the statements of a keepalived.conf mean to paceline that have no setting of their own here. */
+/** Remarks for keepalived.conf statements that have no equivalent setting. */
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/));
 
-/** In a `vrrp_instance`, these are read, have no effect in paceline, or are done in another way by itself. */
+/**
+ * Keywords of a `vrrp_instance` that need no remark: they are imported, irrelevant or handled
+ * automatically.
+ */
 const NOT_NEEDED = words(
   `state interface virtual_router_id priority advert_int authentication virtual_ipaddress
    virtual_ipaddress_excluded virtual_routes virtual_rules track_script track_interface track_process track_file
@@ -37,7 +40,7 @@ const ADVICE: Readonly<Record<string, string>> = {
 const FIFO = "notify scripts with the name `any` get the same words as arguments";
 const UNIT = "a drop-in of pacelined.service can do it: systemctl edit pacelined";
 
-/** Of `global_defs`; what is not here has no effect on what runs where. */
+/** Advice for `global_defs`. The other keywords do not affect placement. */
 const GLOBAL_ADVICE: Readonly<Record<string, string>> = {
   script_user: "checks and notify scripts run as root",
   notify_fifo: FIFO,
@@ -53,7 +56,7 @@ const GLOBAL_ADVICE: Readonly<Record<string, string>> = {
 
 const HOST = "it belongs to the host's own network settings";
 
-/** Blocks outside of all others; undefined: the import reads it, or it has no effect here. */
+/** Advice for top-level blocks that are not imported. */
 const ROOT_ADVICE: Readonly<Record<string, string | undefined>> = {
   ...{ static_ipaddress: HOST, static_routes: HOST, static_rules: HOST },
   bfd_instance: ADVICE["track_bfd"],
@@ -87,7 +90,7 @@ export function remarkGlobals(
   }
 }
 
-/** Of a `vrrp_instance` or a `vrrp_sync_group`. */
+/** Adds remarks for the unsupported keywords of a `vrrp_instance` or `vrrp_sync_group`. */
 export function remarkInstance(
   inner: readonly KeepalivedBlock[],
   remarks: KeepalivedRemarks,

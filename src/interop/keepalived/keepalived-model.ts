@@ -1,7 +1,7 @@
 import type { Tracked, TrackedCheck } from "./keepalived-checks.ts";
 import type { ImportedService } from "./keepalived-services.ts";
 
-/** What one host's keepalived.conf says, as far as paceline has a counterpart. */
+/** The convertible settings of one host's keepalived.conf. */
 export interface KeepalivedHost {
   readonly name: string;
   readonly instances: readonly VrrpInstance[];
@@ -17,12 +17,13 @@ export interface VrrpInstance {
   readonly routerId: string;
   readonly priority: number;
   /**
-   * When it takes the addresses back from a host of lower priority. keepalived clears `nopreempt` and
-   * `preempt_delay` where there is `state MASTER`, and the latter beside the former (vrrp.c, vrrp_complete_instance).
+   * When the instance preempts a host of lower priority. keepalived ignores `nopreempt` and
+   * `preempt_delay` with `state MASTER`, and `preempt_delay` with `nopreempt` (vrrp.c,
+   * vrrp_complete_instance).
    */
   readonly failback: "always" | "never" | `after ${string}s`;
   readonly addresses: readonly VirtualAddress[];
-  /** As ip(8) takes them. */
+  /** Routes and rules are in ip(8) syntax. */
   readonly routes: readonly string[];
   readonly rules: readonly string[];
   readonly tracked: readonly Tracked[];
@@ -39,12 +40,12 @@ export interface VirtualAddress {
   readonly label: string | undefined;
 }
 
-/** Commands by the state that they are for, or any of them. */
+/** The notify commands by state. `any` runs for every state. */
 export interface Notify {
   readonly commands: Readonly<
     Partial<Record<"master" | "backup" | "fault" | "stop" | "any", string>>
   >;
-  /** Undefined: as `global_defs` says. */
+  /** If undefined, the setting of `global_defs` applies. */
   readonly mails: boolean | undefined;
 }
 
@@ -53,22 +54,22 @@ export interface SyncGroup {
   readonly members: readonly string[];
   readonly notify: Notify;
   readonly tracked: readonly Tracked[];
-  /** Checks with a weight count for its members' own priorities. */
+  /** True if weighted checks affect the priorities of the members. */
   readonly hasWeights: boolean;
 }
 
-/** Who gets mails, and of what. */
+/** The recipients and sender of notification mail. */
 export interface KeepalivedMail {
   readonly to: readonly string[];
   readonly from: string | undefined;
 }
 
-/** One resource of the new cluster, with the same instance of each host that has it. */
+/** A resource of the new cluster, with the corresponding VRRP instances of each host. */
 export interface Unit {
   readonly id: string;
-  /** The sync group that it is. */
+  /** The name of the sync group, if the resource represents one. */
   readonly group: string | undefined;
   readonly instances: ReadonlyMap<string, readonly VrrpInstance[]>;
-  /** In the order in which they start; the last of them is up when all is. */
+  /** The member ids in start order. */
   readonly members: readonly string[];
 }

@@ -2,7 +2,7 @@ import type { KeepalivedHost, Notify, Unit } from "./keepalived-model.ts";
 
 type Plain = Record<string, unknown>;
 
-/** The notify scripts of a sync group or an instance, which run as they are. */
+/** Converts the notify scripts of a sync group or instance. The scripts run unchanged. */
 export function notifySetting(
   { id, group, instances }: Unit,
   hosts: readonly KeepalivedHost[],

@@ -1,16 +1,16 @@
 import type { KeepalivedRemarks } from "./keepalived-remarks.ts";
 import type { KeepalivedBlock } from "./keepalived-text.ts";
 
-/** The least and the most that keepalived takes. */
+/** The range that keepalived accepts. */
 export type NumberRange = readonly [min: number, max: number];
 
-/** Seconds, also 0.5. */
+/** Fractions such as 0.5 are allowed. */
 export const SECONDS: NumberRange = [0, 4_000_000];
 export const COUNT: NumberRange = [0, 2_147_483_647];
 
 /**
- * A setting that is a number; the last one counts. What is none, or out of its range, keepalived complains of and
- * passes over (lib/parser.c, read_unsigned_strvec), so it is remarked, and as if it were not there.
+ * Reads a numeric setting; the last valid occurrence wins. Invalid and out-of-range values are
+ * ignored with a remark, as in keepalived (lib/parser.c, read_unsigned_strvec).
  */
 export function numberOf(
   inner: readonly KeepalivedBlock[],
@@ -30,8 +30,8 @@ export function numberOf(
 }
 
 /**
- * How long a check may take. Here it must end before the next one begins; `usual` is what keepalived takes where nothing
- * is said. 2 s are the default of our own checks.
+ * Converts a check's timeout, limiting it to the interval. `usual` has keepalived's defaults. The
+ * timeout is omitted if it equals paceline's default of 2 s.
  */
 export function timeoutIn(
   inner: readonly KeepalivedBlock[],

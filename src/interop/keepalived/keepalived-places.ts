@@ -8,12 +8,14 @@ export interface Place {
   readonly port: string;
 }
 
-/** A range becomes a service for each of its addresses; with more of them nobody could read the result. */
+/**
+ * Each address of a range becomes a service, so larger ranges would give an unreadable definition.
+ */
 const RANGE_MAX = 32;
 
 const ADDRESS = /^[\d.]+$|^[\da-f:.]*:[\da-f:.]*$/i;
 
-/** An address, or those of a group. */
+/** Returns the listen addresses of a virtual server, expanding groups and ranges. */
 export function placesOf(
   block: KeepalivedBlock,
   blocks: readonly KeepalivedBlock[],
@@ -28,7 +30,7 @@ export function placesOf(
       : [{ ...block, words: block.words.slice(1) }];
   return lines.flatMap(({ words: [address = "", port = "0"], file, line }) => {
     const addresses = addressesIn(address);
-    // A mark of the firewall, or all ports of an address.
+    // Firewall marks and port 0 (all ports) are not supported.
     if (addresses.length > 0 && port !== "0")
       return addresses.map((each) => ({ address: each, port }));
     const why = "a service has one address and one port: write one for each";
@@ -37,7 +39,7 @@ export function placesOf(
   });
 }
 
-/** One address, or those of `10.0.0.1-10` and `fd00::a-1f`, whose last part alone differs. */
+/** Expands a single address, or a range such as `10.0.0.1-10` or `fd00::a-1f`. */
 function addressesIn(text: string): readonly string[] {
   if (ADDRESS.test(text)) return [text];
   const [, network = "", first = "", last = ""] =
@@ -49,7 +51,7 @@ function addressesIn(text: string): readonly string[] {
   return Array.from({ length }, (_, i) => `${network}${(start + i).toString(base)}`);
 }
 
-/** With or without a length. */
+/** Accepts an optional prefix length. */
 export function isAddress(text: string): boolean {
   if (!text.includes(":")) return /^\d+(\.\d+){3}(\/\d+)?$/.test(text) && !isBrokenAddress(text);
   return /^[\da-f]*:[\da-f]*:[\da-f:.]*(\/\d+)?$/i.test(text);

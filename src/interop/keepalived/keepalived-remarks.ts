@@ -7,15 +7,15 @@ interface Remark {
   readonly what: string;
   /** Lines by file. */
   readonly places: Map<string, number[]>;
-  /** Why an instance or a virtual server is not imported at all. */
+  /** True if a whole instance or virtual server was omitted. */
   readonly isWhole: boolean;
 }
 
-/** What a person has to know of the hosts' files; the same thing is told once for all of its lines. */
+/** Collects notes for the operator. Identical notes are merged and list all their lines. */
 export class KeepalivedRemarks {
   readonly #remarks = new Map<string, Remark>();
 
-  /** `subject`: what the line is about, if its first word does not say so. */
+  /** `subject` defaults to the first word of the line. */
   say(place: Place, what: string, subject?: string): void {
     this.#add(place, what, subject, false);
   }
@@ -24,7 +24,7 @@ export class KeepalivedRemarks {
     this.say(place, `is left out: ${why}`, subject);
   }
 
-  /** The same for an instance or a virtual server, of which nothing remains. */
+  /** Records that a whole instance or virtual server is omitted. */
   leaveOutWhole(place: Place, why: string, subject?: string): void {
     this.#add(place, `is left out: ${why}`, subject, true);
   }
@@ -34,7 +34,7 @@ export class KeepalivedRemarks {
     return [...this.#remarks.values()].map(textOf);
   }
 
-  /** Why nothing may be left to import. */
+  /** The remark that best explains an empty import. */
   get reason(): string | undefined {
     const [first, ...others] = this.#remarks.values();
     const whole = [first, ...others].find((each) => each?.isWhole) ?? first;

@@ -5,25 +5,24 @@ type Plain = Record<string, unknown>;
 export interface Scored {
   readonly node: string;
   readonly priority: number;
-  /** When it takes the address back from another host. */
+  /** When this host preempts another. */
   readonly failback: string;
 }
 
-/** Where a resource runs: its own settings, and constraints where an order of nodes says too little. */
+/** The placement of a resource: its settings, plus constraints if `prefer` cannot express it. */
 export interface Placing {
   readonly settings: Plain;
   readonly constraints: readonly Plain[];
 }
 
-/** What a place in `prefer` counts more than the next one. */
+/** The score difference between consecutive nodes in `prefer`. */
 const PLACE = 10;
 
 /**
- * Where keepalived would have an address: on the host with the highest priority; a check with a weight counts for it
- * or against it, one without keeps the address off. `tracked`: the checks with their weights.
- *
- * Who passes counts `weight` more than who fails, whether keepalived adds it or takes it away: so a weight is always
- * written as a number above 0.
+ * Reproduces keepalived's placement: the highest priority wins, a weighted check adjusts the
+ * priority, and a failed check without a weight excludes the host. `tracked` maps checks to
+ * weights. Only the difference between passing and failing matters, so weights are written as
+ * positive numbers.
  */
 export function placingOf(
   resource: string,
@@ -45,7 +44,7 @@ export function placingOf(
     });
   const isOrder = isPlainOrder(ordered, weighted);
   const nodes = ordered.map(({ node }) => node);
-  // More than any difference between the places, as the weight is more than any between the priorities.
+  // The weight exceeded every priority difference, so it must exceed every `prefer` difference.
   const countOf = (weight: number) => (isOrder ? Math.max(weight, PLACE * nodes.length) : weight);
   const requires = requirement(
     required,
@@ -78,7 +77,9 @@ function reasonWithoutEffect(
   return stays ? "with nopreempt the holder keeps it" : undefined;
 }
 
-/** Whether the priorities only say an order: no two are alike, and who passes always comes before who fails. */
+/**
+ * Returns true if the priorities are distinct, and a passing host always outranks a failing one.
+ */
 function isPlainOrder(
   ordered: readonly Scored[],
   weighted: readonly (readonly [string, number])[],

@@ -12,7 +12,7 @@ export function isServerCheck({ words: [word = ""] }: KeepalivedBlock): boolean 
   return CHECKS.test(word);
 }
 
-/** Read, or without an effect here. */
+/** Keywords that are imported or irrelevant. */
 const READ = new Set(
   `connect_port connect_timeout retry nb_get_retry delay_before_retry delay_loop url path status_code virtualhost
    host helo_name type name misc_path misc_timeout sni_name enable_sni warmup alpha log_all_failures http_protocol
@@ -22,7 +22,7 @@ const READ = new Set(
 const TEXT = "`body: TEXT` in the check requires the response to contain that text";
 const OWN_WAY = "checks use the node's normal routing; use a command check to change that";
 
-/** What checks asked under keepalived, and can't here. */
+/** Advice for unsupported check settings. */
 const LOST: Readonly<Record<string, string>> = {
   ...{ digest: TEXT, regex: TEXT, regex_no_match: TEXT, regex_options: TEXT },
   ...{ regex_min_offset: TEXT, regex_max_offset: TEXT },
@@ -34,7 +34,7 @@ const LOST: Readonly<Record<string, string>> = {
   require_reply: "a ping check is used instead",
 };
 
-/** The check of a server, which has one here. */
+/** Converts a server's first check, because paceline supports one check per server. */
 export function serverCheckOf(
   server: KeepalivedBlock,
   service: KeepalivedBlock,
@@ -64,7 +64,7 @@ function remarkLost(
   remarks: KeepalivedRemarks,
 ): void {
   const { inner } = check;
-  // keepalived is content with an empty answer (check_dns.c), which most names have for this type.
+  // keepalived accepts an empty answer (check_dns.c), which most names return for SOA.
   if (check.words[0] === "DNS_CHECK" && has(inner, "name") && !has(inner, "type")) {
     remarks.say(check, "asks for an SOA record, which must exist; for a host: type: A");
   }
@@ -81,7 +81,7 @@ function remarkLost(
   }
 }
 
-/** Undefined: there is no such check; empty: whether the port is open. */
+/** Returns undefined for an unsupported check. An empty result means a TCP check. */
 function questionOf(
   { words: [kind], inner }: KeepalivedBlock,
   virtualhost: string | undefined,
@@ -127,7 +127,7 @@ function pageOf(
   };
 }
 
-/** The text that a regular expression means which has no special characters. */
+/** Returns the regular expression if it is a literal string without options. */
 function plainRegex(url: readonly KeepalivedBlock[]): string | undefined {
   const regex = settingOf(url, "regex");
   const isPlain = regex !== undefined && /^[^\\^$.|?*+()[\]{}]+$/.test(regex);
@@ -146,7 +146,7 @@ const RETRIES: Readonly<Record<string, readonly [retry: number, delay: number | 
   SSL_GET: [1, 3],
 };
 const RETRY = [1, 1] as const;
-/** Seconds, for a connection. */
+/** keepalived's default `connect_timeout`, in seconds. */
 const TIMEOUT = 5;
 
 function timingOf(
@@ -160,13 +160,13 @@ function timingOf(
       .find((value) => value !== undefined);
   };
   const [kind = ""] = check.words;
-  // SMTP_CHECK had it in a block `host`.
+  // Older SMTP_CHECK blocks have the port in a nested `host` block.
   const host = check.inner.find(({ words }) => words[0] === "host")?.inner ?? [];
   const port = numberOf([...host, ...check.inner], "connect_port", [1, 65_535], remarks);
   const [usualRetry, usualDelay] = RETRIES[kind] ?? RETRY;
-  // The second one is its former name.
+  // `nb_get_retry` is the former name of `retry`.
   const retry = inherited("retry", COUNT) ?? inherited("nb_get_retry", COUNT) ?? usualRetry;
-  // Without a word about it, more often than each minute, but not before an answer has to be there.
+  // Without `delay_loop`, check more often than keepalived's 60 s, but leave time for the timeout.
   const slow = Math.max(2, inherited("connect_timeout", SECONDS) ?? 0);
   const interval = inherited("delay_loop", SECONDS) || (slow > 2 ? slow : undefined);
   const delay = inherited("delay_before_retry", SECONDS) ?? usualDelay ?? interval;
@@ -174,7 +174,7 @@ function timingOf(
     ...(port === undefined ? {} : { port: String(port) }),
     ...(interval === undefined ? {} : { interval: `${interval}s` }),
     ...timeoutOf(check, levels, interval, remarks),
-    // There the first failure is no retry yet.
+    // keepalived does not count the first failure as a retry.
     fall: String(retry + 1),
     rise: "1",
     ...(retry === 0 || !delay || delay === (interval ?? 2) ? {} : { retry: `${delay}s` }),
@@ -187,7 +187,7 @@ function timeoutOf(
   interval: number | undefined,
   remarks: KeepalivedRemarks,
 ): Plain {
-  // A script has the whole interval if nothing is said (check_misc.c).
+  // A script's timeout defaults to the interval (check_misc.c).
   if (kind === "MISC_CHECK") {
     const usual = { interval: interval ?? 2, timeout: interval ?? 2 };
     return timeoutIn(inner, "misc_timeout", usual, remarks);

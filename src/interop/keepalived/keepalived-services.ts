@@ -6,7 +6,7 @@ import { has, type KeepalivedBlock, settingOf } from "./keepalived-text.ts";
 
 type Plain = Record<string, unknown>;
 
-/** A virtual server as `services` has it. */
+/** A virtual server converted to an entry of `services`. */
 export interface ImportedService extends Place {
   readonly settings: Plain;
 }
@@ -14,8 +14,9 @@ export interface ImportedService extends Place {
 const MODES: Readonly<Record<string, string>> = { NAT: "nat", DR: "direct", TUN: "tunnel" };
 
 /**
- * ipvsadm(8) has the meaning of each; those with a choice by load become the one that there is. Turns (rr, wrr)
- * become our default, which is as even, and has connections outlive the loss of a director.
+ * Maps the schedulers of ipvsadm(8). All load-based ones become least-connections. Round robin (rr,
+ * wrr) becomes the default scheduler, which is equally even and lets connections survive the loss
+ * of a director.
  */
 const SCHEDULERS: Readonly<Record<string, string | undefined>> = {
   ...{ rr: undefined, wrr: undefined, dh: undefined, twos: undefined },
@@ -25,12 +26,12 @@ const SCHEDULERS: Readonly<Record<string, string | undefined>> = {
   ),
 };
 
-/** keepalived's, in seconds, where `persistence_timeout` has no value. */
+/** keepalived's default for `persistence_timeout` without a value, in seconds. */
 const PERSISTENCE = 360;
 /** IPVS_WEIGHT_LIMIT. */
 const WEIGHT = [0, 65_535] as const;
 
-/** Read, or without an effect here. */
+/** Keywords that are imported or irrelevant. */
 const READ = new Set(
   `lvs_sched lb_algo lvs_method lb_kind persistence_timeout protocol virtualhost connect_timeout retry nb_get_retry
    delay_before_retry delay_loop quorum hysteresis sorry_server real_server weight nat_mask snmp_name smtp_alert
@@ -50,7 +51,7 @@ const LOST: Readonly<Record<string, string>> = {
 const WITHOUT_PROTOCOL =
   "has no protocol, which is UDP for keepalived: remove `protocol: udp` if it is for TCP";
 
-/** The virtual servers of a configuration; what has no counterpart is remarked, with its place. */
+/** Converts the virtual servers, with remarks on unsupported settings. */
 export function servicesOf(
   blocks: readonly KeepalivedBlock[],
   remarks: KeepalivedRemarks,
@@ -73,7 +74,10 @@ export function servicesOf(
     });
 }
 
-/** A group may have addresses of both families, with servers of both. None forwards to its own address. */
+/**
+ * Keeps the servers of the service's address family, since a group may mix families. Drops a server
+ * that has the service's own address.
+ */
 function withOwnServers(
   block: KeepalivedBlock,
   place: Place,
@@ -108,7 +112,7 @@ function settingsOf(
   const mode = modeOf(inner, remarks);
   const servers = inner.filter(({ words }) => words[0] === "real_server");
   remarkLost(inner, servers, remarks);
-  // Packets that are not translated keep their port, whatever is written here.
+  // Only NAT can change the port.
   const isKept = mode !== "nat";
   const checks = servers.map((server) => serverCheckOf(server, block, remarks));
   const isShared = new Set(checks.map((check) => JSON.stringify(check))).size === 1;
@@ -152,7 +156,7 @@ function remarkLost(
   }
 }
 
-/** The last of a setting under one of its names. */
+/** Returns the last statement with one of these names. */
 function lastOf(
   inner: readonly KeepalivedBlock[],
   ...names: readonly string[]
@@ -175,14 +179,14 @@ function schedulerOf(inner: readonly KeepalivedBlock[], remarks: KeepalivedRemar
   const [, algorithm = ""] = place?.words ?? ["", "wlc"];
   const scheduler = SCHEDULERS[algorithm];
   if (place !== undefined && !(algorithm in SCHEDULERS)) {
-    // One server at a time: `fo`, `ovf`.
+    // Schedulers such as `fo` and `ovf` use one server at a time.
     const why = "all servers get connections; configure a standby server as `sorry`";
     remarks.say(place, `${algorithm} is left out: ${why}`);
   }
   return scheduler === undefined ? {} : { scheduler };
 }
 
-/** keepalived refuses 0, and goes on without. */
+/** keepalived rejects 0 and continues without persistence. */
 function persistenceOf(inner: readonly KeepalivedBlock[], remarks: KeepalivedRemarks): Plain {
   const place = lastOf(inner, "persistence_timeout");
   if (place === undefined) return {};
@@ -201,8 +205,8 @@ function weightsOf(
 }
 
 /**
- * The sum of the weights that the servers which work must have (keepalived.conf(5), quorum); where one server is
- * enough, nothing.
+ * Converts the minimum total weight of healthy servers (keepalived.conf(5), quorum). It is omitted
+ * if any one server suffices.
  */
 function quorumOf(
   inner: readonly KeepalivedBlock[],
@@ -228,11 +232,11 @@ interface Server {
   readonly address: string;
   readonly place: string;
   readonly weight: number;
-  /** Its own; undefined: that of the service. */
+  /** If undefined, the service's check applies. */
   readonly check: unknown;
 }
 
-/** A list of addresses where nothing more is to be said; else by name, which is the address. */
+/** Returns a list of addresses, or a map keyed by address if any server has its own settings. */
 function serversOf(servers: readonly Server[]): unknown {
   const isPlain = ({ weight, check }: Server) => weight === 1 && check === undefined;
   if (servers.every(isPlain)) return servers.map(({ place }) => place);

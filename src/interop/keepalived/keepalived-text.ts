@@ -1,6 +1,6 @@
 import { type KeepalivedPlace, KeepalivedVariables, repeatedLine } from "./keepalived-variables.ts";
 
-/** A statement of a keepalived.conf: its words, and what stands in its braces. */
+/** A keepalived.conf statement with the statements nested in its braces. */
 export interface KeepalivedBlock {
   readonly words: readonly string[];
   readonly file: string;
@@ -11,27 +11,27 @@ export interface KeepalivedBlock {
 export interface KeepalivedSource {
   readonly file: string;
   readonly text: string;
-  /** Where the file lies on the host that it is for. */
+  /** The file's directory on its original host. */
   readonly directory: string;
 }
 
 export interface KeepalivedText {
   readonly blocks: readonly KeepalivedBlock[];
-  /** `FILE:LINE: what is wrong`; the file is not usable. */
+  /** Fatal errors, as `FILE:LINE: message`. */
   readonly errors: readonly string[];
   /** Hosts that have lines of their own (`@node1 priority 100`): the file is read once for each. */
   readonly hosts: readonly string[];
-  /** What was read by a guess, and is to be looked at. */
+  /** Assumptions that the operator should review. */
   readonly remarks: readonly string[];
 }
 
-/** The files that an `include` names, seen from the file that holds it. */
+/** Resolves an `include` pattern relative to the including file. */
 export type ReadIncluded = (pattern: string, from: KeepalivedSource) => readonly KeepalivedSource[];
 
 const INCLUDES_MAX = 100;
 const LINES_MAX = 200_000;
 const DEPTH_MAX = 50;
-/** So deep variables may name others. */
+/** The maximum depth of variable expansion. */
 const VARIABLES_MAX = 10;
 
 /**
@@ -55,7 +55,6 @@ interface Open {
   readonly inner: Open[];
 }
 
-/** Where a line stands. */
 interface Origin {
   readonly source: KeepalivedSource;
   readonly line: number;
@@ -84,7 +83,7 @@ class Reader {
     for (let at = 0; at < lines.length && this.#errors.length === 0; at++) {
       const line = at + 1;
       let content = withoutComment(lines[at]!);
-      // A definition goes on in the next line after a backslash.
+      // A trailing backslash continues a variable definition.
       while (
         /^(@\S+\s+)?\$\w+\s*=/.test(content) &&
         content.endsWith("\\") &&
@@ -116,8 +115,8 @@ class Reader {
   }
 
   /**
-   * What a variable holds is read like lines of the file: it may define and name others, and have lines for one host
-   * (keepalived.conf(5), Parameter substitution).
+   * Processes a line. Expanded variables are processed again, because they may contain definitions,
+   * other variables and `@host` lines (keepalived.conf(5), Parameter substitution).
    */
   #take(content: string, origin: Origin, depth: number): void {
     if (this.#errors.length > 0) return;
@@ -144,7 +143,7 @@ class Reader {
   }
 
   #repeat(content: string, origin: Origin, depth: number): void {
-    // Its numbers may be variables; those of the rest have other values each time.
+    // Expand only the sequence's arguments now. The rest is expanded in each iteration.
     const end = content.indexOf(")") + 1;
     const head = this.#variables.replaceIn(content.slice(0, end), origin.source.directory);
     const repeated = repeatedLine(head + content.slice(end));
@@ -193,7 +192,7 @@ class Reader {
       if (!isBrace) current.push(text);
       else if (text === "{") {
         const before = this.#path.at(-1)!.inner;
-        // An opening brace may stand in a line of its own.
+        // An opening brace may be on its own line.
         if (current.length > 0) finish();
         const opened = before.at(-1);
         if (opened === undefined || this.#path.length > DEPTH_MAX) {
@@ -221,7 +220,7 @@ class Reader {
     const found = this.#readIncluded(pattern, origin.source);
     if (found.length === 0) {
       const missing = `there is no file ${pattern}`;
-      // A folder for more files is often empty, which keepalived does not mind.
+      // keepalived accepts a wildcard that matches no file.
       if (!/[*?[{]/.test(pattern)) this.#refuse(origin, missing);
       else this.#remarks.add(`include (${origin.source.file}:${origin.line}): ${missing}`);
     }
@@ -229,7 +228,9 @@ class Reader {
   }
 }
 
-/** `!` and `#` begin a comment wherever they stand, but for in quotes and after a backslash (lib/parser.c, decomment). */
+/**
+ * Removes a comment, which begins at any unquoted, unescaped `!` or `#` (lib/parser.c, decomment).
+ */
 function withoutComment(line: string): string {
   let isQuoted = false;
   for (let i = 0; i < line.length; i++) {
@@ -247,7 +248,7 @@ interface Word {
 
 const WORDS = /"((?:[^"\\]|\\.)*)"?|'([^']*)'|([{}])|((?:\$\{[^{}]*\}|[^\s"{}])+)/g;
 
-/** Quotes hold a word together; a brace is a word of its own wherever it stands. */
+/** Splits a line into words. Quoted text is one word, and so is each brace. */
 function wordsOf(content: string): Word[] {
   return [...content.matchAll(WORDS)].map(([, double, single, brace, bare]) => {
     const quoted = double?.replace(/\\(["\\])/g, "$1") ?? single;
@@ -256,7 +257,7 @@ function wordsOf(content: string): Word[] {
   });
 }
 
-/** The last word that a setting has: later ones count. */
+/** Returns the value of the last occurrence of a setting. */
 export function settingOf(inner: readonly KeepalivedBlock[], name: string): string | undefined {
   return inner.findLast(({ words }) => words[0] === name)?.words[1];
 }
@@ -265,7 +266,7 @@ export function has(inner: readonly KeepalivedBlock[], name: string): boolean {
   return inner.some(({ words }) => words[0] === name);
 }
 
-/** What stands in the braces of a statement, line by line. */
+/** Returns the lines inside all blocks with this name. */
 export function linesOf(inner: readonly KeepalivedBlock[], name: string): KeepalivedBlock[] {
   return inner.filter(({ words }) => words[0] === name).flatMap((block) => block.inner);
 }

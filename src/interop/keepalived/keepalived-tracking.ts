@@ -3,9 +3,9 @@ import { OWNER } from "./keepalived-host.ts";
 import type { KeepalivedHost, Unit } from "./keepalived-model.ts";
 
 /**
- * What keeps an address off a host (0), or how much priority it costs, by check. keepalived ignores scripts with a
- * weight for the members of a sync group, and for the owner of the address (vrrp.c, vrrp_complete_instance); an
- * interface has no weight there. The group itself may track with weights.
+ * Maps each tracked check to its weight; 0 means that a failure excludes the host. For sync group
+ * members and the address owner, keepalived ignores weighted scripts and the weights of interfaces
+ * (vrrp.c, vrrp_complete_instance). The group itself may use weights.
  */
 export function trackedOf(
   unit: Unit,
@@ -37,7 +37,7 @@ export function trackedOf(
   return found;
 }
 
-/** A check without effect in keepalived can be left out. */
+/** Builds the remark for a check that is omitted because it had no effect in keepalived. */
 export function ineffectiveCheckRemark(check: string, resource: string, reason: string): string {
   return `- ${check} is left out: it never moved ${resource}, because ${reason}; to make the check move it: requires: ${check}`;
 }

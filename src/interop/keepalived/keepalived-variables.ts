@@ -1,8 +1,8 @@
-/** The words that keepalived replaces before it reads a line (keepalived.conf(5), Parameter substitution). */
+/** Variable expansion as described in keepalived.conf(5), "Parameter substitution". */
 
-/** What a configuration knows of the host that it is read for. */
+/** The host for which a configuration is read. */
 export interface KeepalivedPlace {
-  /** The short host name, or what `keepalived -i` says. */
+  /** The short host name, or the argument of `keepalived -i`. */
   readonly host: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
@@ -12,7 +12,7 @@ const NAMED = /\$(?:\{(\w+)((?:[ \t]+\w+)*)\}|(\w+))/g;
 export class KeepalivedVariables {
   readonly #place: KeepalivedPlace;
   readonly #values = new Map<string, string>();
-  /** What was replaced by a guess; a person has to look at it. */
+  /** Remarks on guessed values, which the operator should review. */
   readonly guesses = new Set<string>();
 
   constructor(place: KeepalivedPlace) {
@@ -23,7 +23,7 @@ export class KeepalivedVariables {
     this.#values.set(name, value);
   }
 
-  /** `directory`: of the file that holds this text, on the host itself. Unknown names stay as they are. */
+  /** Expands the known variables. `directory` is the file's directory on its original host. */
   replaceIn(text: string, directory: string): string {
     return text.replace(NAMED, (whole, braced: string, words: string, bare: string) => {
       const name = braced ?? bare;
@@ -90,7 +90,7 @@ export function repeatedLine(content: string): RepeatedLine | undefined {
   return { names: [name], values: sequence(range, kind === "SEQx" ? 16 : 10), rest };
 }
 
-/** Names and values stand alone, or several of them in braces. */
+/** Splits a list whose items are single words or tuples in braces. */
 function setsIn(inner: string): string[][] {
   return [...inner.matchAll(/\{([^{}]*)\}|([^\s,{}]+)/g)].map(([, several, single]) => {
     return several === undefined ? [single!] : several.split(",").map((text) => text.trim());

@@ -35,11 +35,14 @@ const CONSTRAINTS: readonly (readonly [heading: RegExp, reader: ConstraintReader
 const NOTHING = /^No .* (set|defined|configured)$/;
 
 export interface PcsConfig extends ForeignCib {
-  /** There are quorum options: the corosync.conf has them, too, and addresses. */
+  /**
+   * True if the output lists quorum options. They are imported from corosync.conf, with the
+   * addresses.
+   */
   readonly hasQuorum: boolean;
 }
 
-/** What `pcs config` prints, from pcs 0.9 on, as a CIB. */
+/** Converts the output of `pcs config` (pcs 0.9 and later) to a CIB. */
 export function readPcsConfig(text: string): PcsConfig {
   const builder = new CibBuilder(text);
   const reader = new PcsReader(builder);
@@ -144,7 +147,9 @@ class PcsReader {
     this.#builder.add("crm_config", valueSet("cluster_property_set", id, offset, values));
   }
 
-  /** `Meta Attrs: ID score=10` with values and a rule below; once plain values. */
+  /**
+   * Reads `Meta Attrs: ID score=10` with its values and rule. Older releases print only the values.
+   */
   #addDefaults(section: SectionName, below: readonly PcsLine[]): void {
     const isPlain = (line: PcsLine) => !/^Meta Attr/.test(headingOf(line)?.name ?? "");
     const plain = below.filter(isPlain);
@@ -196,7 +201,10 @@ class PcsReader {
     }
   }
 
-  /** `Alert: ID` with `Path:` below (pcs/cli/alert/output.py); once `Alert: ID (path=…)`. */
+  /**
+   * Reads `Alert: ID` with `Path:` below (pcs/cli/alert/output.py), or the older `Alert: ID
+   * (path=…)`.
+   */
   #addAlert(line: PcsLine): void {
     const [, id, path] = /^Alert: (\S+)(?: \(path=(.*)\))?$/.exec(line.text) ?? [];
     if (id === undefined) {

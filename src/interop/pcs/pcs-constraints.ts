@@ -3,7 +3,7 @@ import { element, type Fields } from "../cib/cib-builder.ts";
 import { headingOf, type PcsLine, pairsBelow, readPcsPairs } from "./pcs-lines.ts";
 import { readPcsRule } from "./pcs-rules.ts";
 
-/** What reads one line below the heading of its kind; nothing: the line is not understood. */
+/** Reads one entry of a constraint section. Returns an empty list if it is not recognized. */
 export type ConstraintReader = (
   line: PcsLine,
   ownId: string,
@@ -34,7 +34,7 @@ export const readPcsLocation: ConstraintReader = (line, ownId, note) => {
   const target = { [pattern === undefined ? "rsc" : "rsc-pattern"]: resource, role };
   const fields = { id, ...target, node, ...Object.fromEntries(pairsBelow(line, "")) };
   if (score !== undefined) {
-    // Printed without its sign.
+    // pcs prints the score without its sign.
     const signed = verb === "avoids" ? `-${score}` : score;
     return [element("rsc_location", line.offset, { ...fields, score: signed })];
   }
@@ -67,7 +67,7 @@ function readFormer(line: PcsLine, ownId: string, target: Fields): readonly XmlE
       return [element("rsc_location", each.offset, { id, ...target, node, score, ...more })];
     });
   }
-  // The oldest releases name no constraint around a rule.
+  // The oldest releases print a rule without an enclosing constraint.
   if (isRule(line)) return withRules({ ...line, below: [line] }, ownId, { id: ownId, ...target });
   const [, id = ownId, options = ""] = /^(\S+)(?:\s+\(?(.*?)\)?)?$/.exec(heading.rest) ?? [];
   return withRules(line, id, { id, ...target, ...Object.fromEntries(readPcsPairs(options)) });

@@ -4,17 +4,18 @@ import { CibBuilder, element, type Fields, type ForeignCib } from "../cib/cib-bu
 import { type CorosyncCluster, corosyncCluster } from "../corosync/corosync-conf.ts";
 import type { CorosyncSection } from "../corosync/corosync-text.ts";
 
-/** Plain data of JSON: whatever is not of the form that pcs writes reads as absent. */
+/** A JSON object. Values of an unexpected type are treated as absent. */
 type Json = Readonly<Record<string, unknown>>;
 
 export interface PcsJson extends ForeignCib {
-  /** Of `pcs cluster config`. */
+  /** The result of `pcs cluster config`, if the text includes it. */
   readonly corosync?: CorosyncCluster;
 }
 
 /**
- * What `pcs … --output-format=json` prints, as a CIB: the data transfer objects of pcs/common/pacemaker.
- * Each command prints its part; several of them may follow one another in the text. Undefined: not JSON.
+ * Converts the output of `pcs … --output-format=json` (the data transfer objects of
+ * pcs/common/pacemaker) to a CIB. The text may concatenate the output of several commands. Returns
+ * undefined if it is not JSON.
  */
 export function readPcsJson(text: string): PcsJson | undefined {
   const builder = new CibBuilder(text);
@@ -33,7 +34,7 @@ export function readPcsJson(text: string): PcsJson | undefined {
   return { ...builder.build(), ...(corosync === undefined ? {} : { corosync }) };
 }
 
-/** The objects of a text that follow one another, by their outer braces. */
+/** Locates the top-level objects in concatenated JSON. */
 function documentsIn(text: string): { readonly start: number; readonly end: number }[] {
   const found: { start: number; end: number }[] = [];
   const marks = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}]/gs;
@@ -76,7 +77,7 @@ class PcsJsonReader {
     else builder.note(this.#start, `this part is left out: ${Object.keys(value).join(", ")}`);
   }
 
-  /** Where the text names its id: JSON.parse keeps no places. */
+  /** Builds an element positioned at its id in the text, because JSON.parse keeps no offsets. */
   #element(name: string, of: Json, fields: Fields, children: readonly XmlElement[] = []) {
     const id = textOf(of, "id") ?? textOf(record(of, "attributes"), "constraint_id");
     const at =
@@ -316,13 +317,13 @@ function textOf(of: Json, key: string): string | undefined {
   return ["string", "number", "boolean"].includes(typeof value) ? String(value) : undefined;
 }
 
-/** One text, or a list of them. */
+/** Reads a string or a list of strings. */
 function texts(of: Json, key: string): readonly string[] {
   const value = of[key];
   return [value].flat().filter((each) => typeof each === "string");
 }
 
-/** All plain values, by the names that a CIB has for them. */
+/** Returns the scalar fields under their CIB attribute names. */
 function fieldsOf(of: Json): Fields {
   return Object.fromEntries(
     Object.keys(of).map((key) => [key.replaceAll("_", "-"), textOf(of, key)]),

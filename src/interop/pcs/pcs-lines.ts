@@ -1,6 +1,6 @@
-/** A line of `pcs config` with what is indented below it. */
+/** A line of `pcs config` with its indented child lines. */
 export interface PcsLine {
-  /** Without blanks around it, and without the id in parentheses behind it. */
+  /** The trimmed text, without a trailing id in parentheses. */
   readonly text: string;
   readonly id?: string;
   readonly offset: number;
@@ -8,7 +8,7 @@ export interface PcsLine {
   readonly below: readonly PcsLine[];
 }
 
-/** `Resources: …`: what is in front of the first colon, and what follows it. */
+/** A line such as `Resources: …`, split at its first colon. */
 export interface PcsHeading {
   readonly name: string;
   readonly rest: string;
@@ -24,10 +24,10 @@ interface WrittenLine {
   readonly content: string;
 }
 
-/** The narrowest terminal in use; a little less, for people cut blanks off. */
+/** Slightly less than the narrowest common terminal, to allow for trimmed spaces. */
 const TERMINAL_COLUMNS = 76;
 
-/** The lines of a text by their indentation; comments and empty lines are none. */
+/** Builds a tree of lines from their indentation, skipping comments and empty lines. */
 export function readPcsLines(text: string): readonly PcsLine[] {
   const top: OpenLine[] = [];
   const open: OpenLine[] = [];
@@ -41,8 +41,8 @@ export function readPcsLines(text: string): readonly PcsLine[] {
 }
 
 /**
- * Printed on a terminal, a line that is too long goes on in the next one, four blanks further in
- * (smart_wrap_text in pcs/cli/common/output.py); what belongs below a line stands two further in.
+ * Joins lines that pcs wrapped for a terminal. Continuations are indented by four spaces
+ * (smart_wrap_text in pcs/cli/common/output.py), child lines by two.
  */
 function unwrapped(text: string): WrittenLine[] {
   const lines: WrittenLine[] = [];
@@ -115,7 +115,7 @@ function unquote(text: string): string {
   return text.length > 1 && text.startsWith("'") && text.endsWith("'") ? text.slice(1, -1) : text;
 }
 
-/** The pairs of a line and of the lines below it that are no headings. */
+/** Returns the pairs in `rest` and in the child lines that are not headings. */
 export function pairsBelow(line: PcsLine, rest: string): (readonly [string, string])[] {
   const below = line.below.filter((each) => headingOf(each) === undefined);
   return [rest, ...below.map(({ text }) => text)].flatMap(readPcsPairs);

@@ -10,7 +10,7 @@ const KINDS: Readonly<Record<string, string>> = {
   Bundle: "bundle",
 };
 
-/** Headings of values, in all releases, with Pacemaker's names. */
+/** Maps the attribute headings of all pcs releases to CIB elements. */
 const VALUES: Readonly<Record<string, string>> = {
   Attributes: "instance_attributes",
   "Meta Attrs": "meta_attributes",
@@ -19,8 +19,8 @@ const VALUES: Readonly<Record<string, string>> = {
 };
 
 /**
- * `Resource: ID (class=… provider=… type=…)`, `Group: ID` and their like, with what is below them
- * (pcs/cli/resource/output.py). `unknown` gets every line that has no meaning here.
+ * Reads `Resource: ID (class=… provider=… type=…)`, `Group: ID` and similar entries
+ * (pcs/cli/resource/output.py). Calls `unknown` for each unrecognized line.
  */
 export function readPcsResource(
   line: PcsLine,
@@ -33,7 +33,7 @@ export function readPcsResource(
     return undefined;
   }
   const [, id = heading.rest, agent = ""] = /^(\S+)\s+\(([^)]*)\)$/.exec(heading.rest) ?? [];
-  // The id of a group stands alone: nothing in parentheses was mistaken for it.
+  // If the heading has no id, use the one in trailing parentheses.
   const name = id === "" ? (line.id ?? "") : id;
   const fields: Record<string, string> = { id: name, ...Object.fromEntries(readPcsPairs(agent)) };
   const children: XmlElement[] = [];
@@ -77,7 +77,9 @@ function readPart(
   }
 }
 
-/** Behind the heading stands the id of the block, or, in older releases, what is in it. */
+/**
+ * Reads an attribute block. The heading is followed by its id, or in older releases by its values.
+ */
 export function readPcsValues(
   line: PcsLine,
   rest: string,
@@ -93,7 +95,7 @@ function mapping(kind: string) {
     element(kind, offset, { id, ...Object.fromEntries(readPcsPairs(text)) });
 }
 
-/** A bundle's network and its ports are two headings and one element. */
+/** Merges a bundle's network and port mappings, which pcs prints separately. */
 function joinedNetwork(children: readonly XmlElement[]): readonly XmlElement[] {
   const [first, ...others] = children.filter(({ name }) => name === "network");
   if (first === undefined || others.length === 0) return children;
@@ -106,8 +108,8 @@ function joinedNetwork(children: readonly XmlElement[]): readonly XmlElement[] {
 }
 
 /**
- * `monitor: ID` with its options below; in older releases `monitor interval=10s (ID)`, the first of them
- * behind the heading.
+ * Reads `monitor: ID` with its options below. Older releases print `monitor interval=10s (ID)`,
+ * with the first operation on the heading's line.
  */
 function readOperations(line: PcsLine, rest: string, owner: string): XmlElement {
   const first = rest === "" ? [] : [{ ...line, text: rest, below: [] }];

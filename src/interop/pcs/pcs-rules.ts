@@ -8,9 +8,9 @@ const EDGE = /^date (lt|gt) (\S+)$/;
 const RANGE = /^date in_range (?:(\S+) )?to (\S+)(?: (.*))?$/;
 
 /**
- * `Rule: boolean-op=and score=50` with its expressions below (pcs/cli/rule.py; what they look like:
- * pcs/lib/cib/rule/cib_to_str.py). Undefined where one of them is not understood: half a rule would say
- * something else.
+ * Reads `Rule: boolean-op=and score=50` and its expressions (pcs/cli/rule.py,
+ * pcs/lib/cib/rule/cib_to_str.py). Returns undefined if any expression is not recognized, because a
+ * partial rule would have another meaning.
  */
 export function readPcsRule(line: PcsLine, ownId: string): XmlElement | undefined {
   const id = line.id ?? ownId;
