@@ -33,7 +33,7 @@ test("each of them is checked", () => {
     expect.stringContaining('"10.0.0.x" is not an address'),
   ]);
   expect(load("ip: [10.0.0.9/24, 10.0.0.1/24]").problems).toEqual([
-    expect.stringContaining("also that of node a"),
+    expect.stringContaining("already used by node a"),
   ]);
 });
 
@@ -41,7 +41,7 @@ test("a link-local address may be on several interfaces, and once on each", () =
   const on = (nic: string) => `ip: "fe80::1/64", nic: ${nic}`;
   expect(load(on("eth0"), on("eth1"), 'ip: "fe80::1%eth2/64"').problems).toEqual([]);
   expect(load(on("eth0"), on("eth0")).problems).toEqual([
-    expect.stringContaining("also that of resource vip0"),
+    expect.stringContaining("already used by resource vip0"),
   ]);
   expect(load(on("eth0"), 'ip: "fe80::1%eth0/64"').problems).toHaveLength(1);
 });

@@ -102,7 +102,7 @@ test("what was stopped by hand does not start by the import, and the command for
   );
   const found = await imported(importCrmCommand, file("crm", text), ADDRESSES);
   expect(found).toContain("meta: { target-role: Stopped, is-managed: false }");
-  expect(found).toContain('nginx was stopped (line 7), and "target-role: Stopped" keeps it so');
+  expect(found).toContain('nginx was stopped (line 7), and "target-role: Stopped" preserves that');
   expect(found).toContain("paceline resource stop nginx\n");
   expect(found).toContain("paceline resource unmanage nginx\n");
   expect(found).toContain("# - maintenance-mode was on");

@@ -119,7 +119,7 @@ test("words around an address are read as ip(8) has them", () => {
   }`;
   const text = imported([`a=${file("a.conf", instance(100, more))}`], ADDRESS);
   expect(text).toContain("params: { ip: [ 10.0.1.1/24, 10.0.1.2/24 ], nic: eth1 }");
-  expect(text).toContain("# - peer 10.0.1.3 (a.conf:8) is left out: a route can lead to it");
+  expect(text).toContain("# - peer 10.0.1.3 (a.conf:8) is left out: add a route to the peer");
   expect(text).toContain("# - 10.0.1.400/24 (a.conf:9) is left out: it is not an address");
 });
 
@@ -164,7 +164,7 @@ test.each([
   }`;
   const text = imported([`a=${file("a.conf", defs + instance(100, own))}`], ADDRESS);
   expect(text.includes("recipients: [ ops@example.org ]")).toBe(expected);
-  expect(text.includes("# - smtp_server (a.conf:5) is left out: alerts mail")).toBe(expected);
+  expect(text.includes("# - smtp_server (a.conf:5) is left out: alerts send mail")).toBe(expected);
 });
 
 test("of hosts without a file only the address is known, which is told", () => {

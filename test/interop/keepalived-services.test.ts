@@ -227,8 +227,14 @@ test.each([
     "inhibit_on_failure (FILE:11) is left out: the connections of a server end when it is down",
   ],
   [http("url {\n path /\n digest 9b3a\n }"), "digest (FILE:14) is left out: `body: TEXT` in the"],
-  [http("url {\n path /\n }\n url {\n path /two\n }"), "url (FILE:15) is left out: a check asks"],
-  [http("connect_ip 10.0.0.4"), "connect_ip (FILE:12) is left out: a check asks the server's own"],
+  [
+    http("url {\n path /\n }\n url {\n path /two\n }"),
+    "url (FILE:15) is left out: a check requests",
+  ],
+  [
+    http("connect_ip 10.0.0.4"),
+    "connect_ip (FILE:12) is left out: checks connect to the server's own",
+  ],
   [
     "virtual_server 10.0.0.100 53 {\n real_server 10.0.0.3 53 {\n DNS_CHECK {\n name www.example.org\n }\n }\n }",
     "DNS_CHECK (FILE:11) asks for an SOA record, which must exist; for a host: type: A",
@@ -287,7 +293,11 @@ test.each([
   ["lbs_sched rr", "", "lbs_sched (FILE:11) is left out: services have no such setting"],
   ["", "lvs_method DR", "lvs_method (FILE:13) is left out: packets reach all servers"],
   ["", "weight 1;", 'weight (FILE:13) is left out: "1;" is not a number from 0 to 65535'],
-  ["real_server 10.0.0.100 81 {\n }", "", "real_server (FILE:11) is left out: it has the address"],
+  [
+    "real_server 10.0.0.100 81 {\n }",
+    "",
+    "real_server (FILE:11) is left out: a service cannot forward",
+  ],
   ["real_server web1 81 {\n }", "", 'real_server (FILE:11) is left out: "web1" is not an address'],
 ])("a service says what it leaves out: %j %j", (service, server, expected) => {
   const text = `virtual_server 10.0.0.100 80 {\n protocol TCP\n ${service}\n real_server 10.0.0.3 80 {\n ${server}\n }\n }`;

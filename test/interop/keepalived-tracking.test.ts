@@ -85,14 +85,18 @@ test.each([
   [
     "script x\n weight 5 reverse",
     "track_script {\n up\n }",
-    "vrrp_script (FILE:1) up is left out: with `reverse`",
+    "vrrp_script (FILE:1) up is left out: `reverse` is not supported",
   ],
   [
     "script x\n user www-data",
     "track_script {\n up\n }",
     "user (FILE:3) is left out: checks run as root",
   ],
-  ["script x", "track_script {\n other\n }", "track_script other (FILE:9) is left out: nothing of"],
+  [
+    "script x",
+    "track_script {\n other\n }",
+    "track_script other (FILE:9) is left out: it is not defined earlier",
+  ],
   [
     "script x",
     "track_interface {\n eth9 weight 3 reverse\n }",
@@ -191,7 +195,9 @@ test("of several notify scripts for a state keepalived runs the first", () => {
   const more = "notify_master /one.sh\n notify_master /two.sh";
   const text = imported([`a=${file("a.conf", instance(100, more))}`], ADDRESS);
   expect(text).toContain("notify: { master: /one.sh }");
-  expect(text).toContain("# - notify_master (a.conf:7) is left out: keepalived runs the first");
+  expect(text).toContain(
+    "# - notify_master (a.conf:7) is left out: keepalived runs only the first",
+  );
 });
 
 // keepalived 2.2.7 raises a priority of 100 to 105 by a 5 in the file, if nothing is said of a weight.
@@ -212,6 +218,6 @@ test.each([
 test("a script that is defined below what tracks it does not count", () => {
   const below = `${instance(100, "track_script {\n up\n }")}\nvrrp_script up {\n script x\n }`;
   const text = imported([`a=${file("a.conf", below)}`], ADDRESS);
-  expect(text).toContain("# - track_script up (a.conf:7) is left out: nothing of that name is");
+  expect(text).toContain("# - track_script up (a.conf:7) is left out: it is not defined earlier");
   expect(text).not.toContain("requires:");
 });
