@@ -169,7 +169,7 @@ export class DeviceTask {
   #unverified(outcome: DeviceOutcome): string {
     if (this.#runsOnTarget()) return `done on ${this.#use.target}`;
     const isWait = this.#use.device.agent === "watchdog";
-    return isWait ? outcome.detail : "not verified: it cannot tell";
+    return isWait ? outcome.detail : "not verified: the device reports no state";
   }
 
   /** Handles the host check, which says whether the device can switch the node, and by which plug. */

@@ -171,7 +171,7 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
     );
     job.keys.push(key);
     this.#jobs.set(target, job);
-    const wait = delayMs > 0 ? ` in ${Math.ceil(delayMs / 1_000)} s, unless it joins before` : "";
+    const wait = delayMs > 0 ? ` in ${Math.ceil(delayMs / 1_000)} s, unless it joins first` : "";
     const message = `${operation} of ${target}${wait}: ${request.reason}`;
     this.#outputs.push(note("warn", "fencing", message, { target, operation, delayMs }));
   }
@@ -239,7 +239,7 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
       const isKnown = levelsFor(this.#settings, target).length > 0;
       return operation === "on" && isKnown
         ? `no device gives ${target} power: it gets access when it joins`
-        : `no fencing device is for ${target}`;
+        : `no fencing device is configured for ${target}`;
     }
     if (operation === "on" || job.byHand) return undefined;
     const hold = this.#breaker.held(target, now);

@@ -208,7 +208,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
       return;
     }
     if (this.#instances.isCrowded(request, this.#limits)) {
-      this.#answers.refuse(request, "queue-full", "too many operations wait on this node");
+      this.#answers.refuse(request, "queue-full", "too many operations are queued on this node");
       return;
     }
     const instance = this.#instances.of(request.resource);
@@ -330,7 +330,11 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     const instance = this.#runs.get(runId);
     const run = instance?.run;
     if (instance === undefined || run?.runId !== runId) {
-      this.#outputs.note("debug", "run-unknown", `nobody waits for the agent run ${runId}`);
+      this.#outputs.note(
+        "debug",
+        "run-unknown",
+        `ignored the result of unknown agent run ${runId}`,
+      );
       return;
     }
     this.#runs.delete(runId);
@@ -351,7 +355,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
       if (run.overdue) {
         this.#runs.delete(run.runId);
         instance.run = undefined;
-        const message = `${operation} of ${resource} never ended; the next operation runs beside it`;
+        const message = `${operation} of ${resource} never ended; the next operation runs concurrently with it`;
         this.#outputs.note("error", "run-lost", message);
         continue;
       }

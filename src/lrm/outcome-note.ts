@@ -62,11 +62,11 @@ export function repeatNote(request: OperationRequest, recorded: RecordedOutcome)
 }
 
 function probed(resource: string, recorded: RecordedOutcome): string {
-  if (recorded.rc === OCF.notRunning) return `${resource} does not run here, as its probe found`;
+  if (recorded.rc === OCF.notRunning) return `probe found ${resource} stopped here`;
   if (!isActiveCode(recorded.rc))
     return `the probe of ${resource} reports: ${describeRecorded(recorded)}`;
   const role = recorded.rc === OCF.success ? "" : ` (${describeExitCode(recorded.rc)})`;
-  return `${resource} runs here already${role}, as its probe found`;
+  return `probe found ${resource} already running here${role}`;
 }
 
 function describeRecorded({ rc, status, exitReason }: RecordedOutcome): string {

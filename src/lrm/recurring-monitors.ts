@@ -31,7 +31,7 @@ export class RecurringMonitors {
     const label = monitorLabel(request.operation, request.intervalMs);
     const earlier = instance.monitors.get(label);
     if (earlier !== undefined && earlier.last === undefined) {
-      this.#answers.refuse(earlier.request, "superseded", "the same operation was requested anew");
+      this.#answers.refuse(earlier.request, "superseded", "the same operation was requested again");
     }
     const nextAt = now + request.startDelayMs;
     instance.monitors.set(label, { request, callId, nextAt, last: undefined });

@@ -74,8 +74,8 @@ test("an instance of a clone that no node is left for is not missing", () => {
     ),
   );
   expect(rows.map((row) => [row.id, row.stoppedReason])).toEqual([
-    ["ping:0", "is to start on node1"],
-    ["ping:1", "is to start on node2"],
+    ["ping:0", "will start on node1"],
+    ["ping:1", "will start on node2"],
     ["ping:2", null],
   ]);
 });

@@ -95,7 +95,7 @@ describe("npm run demo", { timeout: 120_000 }, () => {
         // What the program sets before it tries a user namespace: it takes it for tried.
         PACELINE_DEMO_USER_NAMESPACE: "1",
       });
-      expect(text).toContain("three daemons on loopback, a dummy resource");
+      expect(text).toContain("three daemons on loopback with a dummy resource");
       expect(text).toMatch(/The daemon of node\d is killed/);
       expect(text.match(/demo +Started +node\d/g)?.length).toBeGreaterThanOrEqual(2);
       expect(end, text).toBe(0);

@@ -212,7 +212,9 @@ describe("levels", () => {
   test("no device: refused at once and said", () => {
     const lab = new FenceLab(settings([]));
     lab.fence("a");
-    expect(lab.results()).toMatchObject([{ ok: false, detail: "no fencing device is for a" }]);
+    expect(lab.results()).toMatchObject([
+      { ok: false, detail: "no fencing device is configured for a" },
+    ]);
   });
 });
 

@@ -129,8 +129,8 @@ describe("held back", () => {
     lab.configure(BMC, { loop: { limit: 4, windowMs: 60 * 60_000 } });
     expect(fencingHoldWords(lab.fencer.held(lab.now).get("a")!)).toBe(
       "a was fenced 5 times within 1h (fencing-loop-limit, fencing-loop-window): for the next " +
-        "29min the cluster does not fence it by itself, and what it may still run starts nowhere else. " +
-        "Find out why it is lost again and again, then run `paceline fence off a` " +
+        "29min the cluster does not fence it automatically, and its resources are not started elsewhere. " +
+        "Find out why it is lost repeatedly, then run `paceline fence off a` " +
         "or, if it is off, `paceline fence confirm a`",
     );
   });

@@ -77,7 +77,7 @@ describe("exit codes", () => {
     [6, "invalid configuration", false],
     [7, "not running", false],
     [8, "promoted", true],
-    [137, "ended as by signal 9", false],
+    [137, "terminated by signal 9", false],
     [190, "running, but degraded", true],
     [255, "unknown exit code 255", false],
   ])("%i is %s", (rc, text, active) => {

@@ -27,7 +27,7 @@ const reason = (text: string) => ({ rc: 1, stderr: `ocf-exit-reason:${text}\n` }
 test.each<[string, Partial<OperationRequest>, Partial<AgentOutcome>, string]>([
   ["info", {}, {}, "db started in 12 ms"],
   ["info", { operation: "stop" }, {}, "db stopped in 12 ms"],
-  ["info", { operation: "announce" }, {}, "db announced once more in 12 ms"],
+  ["info", { operation: "announce" }, {}, "db announced again in 12 ms"],
   ["info", { operation: "migrate_to" }, {}, "db migrated away in 12 ms"],
   ["debug", { operation: "notify" }, {}, "notify of db done in 12 ms"],
   ["warn", {}, { rc: 1 }, "start of db failed after 12 ms: error"],
@@ -40,9 +40,9 @@ test.each<[string, Partial<OperationRequest>, Partial<AgentOutcome>, string]>([
     "start of db failed after 20000 ms: did not end within 20000 ms and was killed",
   ],
   ["warn", MONITOR, { rc: 7 }, "monitor of db failed after 12 ms: not running"],
-  ["debug", PROBE, { rc: 7 }, "db does not run here, as its probe found"],
-  ["info", PROBE, {}, "db runs here already, as its probe found"],
-  ["info", PROBE, { rc: 8 }, "db runs here already (promoted), as its probe found"],
+  ["debug", PROBE, { rc: 7 }, "probe found db stopped here"],
+  ["info", PROBE, {}, "probe found db already running here"],
+  ["info", PROBE, { rc: 8 }, "probe found db already running here (promoted)"],
   ["info", PROBE, { rc: 5 }, "the probe of db reports: not installed"],
 ])("%s %j %j: %s", (level, request, outcome, message) => {
   expect(told(request, outcome)).toMatchObject({ level, event: "operation-done", message });

@@ -72,7 +72,7 @@ describe.skipIf(lacks(NAMESPACES))("bad input to real daemons", { timeout: 120_0
       const warning = await until("status tells of it", async () =>
         (await report(node))?.warnings.find(({ code }) => code === "HEARD_ELSEWHERE"),
       );
-      expect(warning.message).toContain("calls itself node3 speaks from 10.77.0.4:7700");
+      expect(warning.message).toContain("calls itself node3 sends from 10.77.0.4:7700");
     }
     expect(first.isRunning).toBe(true);
     expect(activeDummies(first)).toHaveLength(1);

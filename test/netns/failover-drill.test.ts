@@ -121,7 +121,7 @@ describe.skipIf(lacks(NAMESPACES))(
       // A coordinator that is cut off itself tells the others once it is back.
       await until("the history tells of it", async () => {
         const { stdout } = await other.paceline("history");
-        return /drill: \S+ has node\d cut off from the other nodes for/.test(stdout);
+        return /drill: \S+ cut node\d off from the other nodes for/.test(stdout);
       });
       const onItself = await lab.node(victim).paceline("drill", "vip", "--hard", "--yes");
       expect(onItself.stderr).toContain("run the drill on another node");

@@ -47,7 +47,7 @@ describe.skipIf(lacks(NAMESPACES, IPMI))(
         const { stdout } = await other.paceline("status");
         return stdout.includes(`fencing of ${owner.name} failed`) ? stdout : undefined;
       });
-      expect(status).toContain("starts nowhere else");
+      expect(status).toContain("not started elsewhere");
       expect(status).toContain(`paceline fence confirm ${owner.name}`);
       expect(await lab.holders()).toEqual([]);
       lab.simOf(owner).start();

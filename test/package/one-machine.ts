@@ -104,7 +104,7 @@ export function testInstallation({ build, defaults, ...format }: typeof DEB): vo
       });
 
       test("leaves nothing when it is removed with its state", async () => {
-        expect(await container.must(...format.remove)).toContain("paceline stops");
+        expect(await container.must(...format.remove)).toContain("Stopping paceline");
         expect((await container.run("pgrep", "-f", "^/usr/lib/paceline")).stdout).toBe("");
         await container.must("sh", "-c", format.forget);
         expect(await traces()).toBe(before);

@@ -36,7 +36,7 @@ test("a fence loop is broken: held, said with what to do, and open to a person",
   expect(cluster.runUntil(() => fencings() === 5, 5 * MINUTE)).toBe(true);
   cluster.runFor(5 * MINUTE);
   expect(fencings()).toBe(5);
-  const what = /was fenced 5 times within 15min .*starts nowhere else.*paceline fence off node3/;
+  const what = /was fenced 5 times within 15min .*not started elsewhere.*paceline fence off node3/;
   const { held, holds } = statusOf(cluster).fencing;
   expect(held).toMatch(what);
   expect(holds).toEqual([

@@ -31,7 +31,7 @@ test("a leave that waits for a fencing says so, and ends with a person's word", 
   const [warning] = statusOf(cluster).warnings.filter(({ code }) => code === "LEAVE_WAITS");
   expect(warning).toMatchObject({
     node: "node2",
-    message: "node2 wants to leave: on-node2 goes first, and waits for the fencing of node3",
+    message: "node2 wants to leave: on-node2 must stop first, which waits for the fencing of node3",
     hint: expect.stringContaining("paceline fence confirm node3"),
   });
   expect(told(" leave-waits: ")).toEqual([

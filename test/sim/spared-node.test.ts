@@ -23,6 +23,6 @@ test("a node that is not fenced because its vote is needed: status does not blam
   const failed = statusOf(cluster).warnings.find(({ code }) => code === "FENCING_FAILED");
   expect(failed?.message).toContain("without node2 only 1 of 3 votes are left");
   expect(failed?.hint).toBe(
-    "bring the other nodes back; or cut its power all the same: paceline fence reboot node2",
+    "bring the other nodes back; or fence it anyway: paceline fence reboot node2",
   );
 });

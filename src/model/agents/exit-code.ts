@@ -53,7 +53,7 @@ const MEANINGS: ReadonlyMap<number, string> = new Map([
 export function describeExitCode(rc: number): string {
   const known = MEANINGS.get(rc);
   if (known !== undefined) return known;
-  if (rc > 128 && rc < 160) return `ended as by signal ${rc - 128}`;
+  if (rc > 128 && rc < 160) return `terminated by signal ${rc - 128}`;
   return `unknown exit code ${rc}`;
 }
 

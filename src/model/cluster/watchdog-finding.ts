@@ -22,7 +22,7 @@ const WORDS: Words<WatchdogFinding> = {
   HARDWARE: ({ path, afterMs }) => `${path} resets this machine after ${afterMs / 1_000} s`,
   PROCESS_RESETS: ({ afterMs }) => `a process resets this machine after ${afterMs / 1_000} s`,
   PROCESS_STOPS: ({ afterMs }) =>
-    `a process stops all resources after ${afterMs / 1_000} s, but cannot be certain of it`,
+    `a process stops all resources after ${afterMs / 1_000} s, but cannot guarantee it`,
   PROCESS_GONE: ({ detail }) => `the watchdog process is gone: ${detail}`,
 };
 

@@ -36,7 +36,7 @@ export function readInterfaceFault(text: string | undefined): InterfaceFault | u
 
 /** Describes the fault as a clause. */
 export function interfaceFaultWords(fault: InterfaceFault): string {
-  if (fault.code === "no-route") return "no interface leads to it";
+  if (fault.code === "no-route") return "no interface has a route to it";
   return `interface ${fault.interface} ${INTERFACE_WORDS[fault.code]}`;
 }
 
@@ -44,7 +44,7 @@ const INTERFACE_WORDS = {
   "no-carrier": "has no carrier",
   down: "is down",
   missing: "does not exist",
-  unsteady: "loses its carrier again and again",
+  unsteady: "keeps losing its carrier",
 } as const;
 
 function isInterfaceCode(code: string | undefined): code is keyof typeof INTERFACE_WORDS {

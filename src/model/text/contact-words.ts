@@ -13,14 +13,14 @@ const CONTACT: Words<Contact> = {
     `${by} continues without this side, which is cut off from ${nodes.join(", ")}`,
   MENDED: ({ nodes, leftMs }) =>
     `in contact with ${nodes.join(", ")} again, and joins in ${spanText(leftMs)} if that lasts`,
-  ELSEWHERE: ({ address }) => `speaks from ${address}, which is not one of its addresses`,
+  ELSEWHERE: ({ address }) => `sends from ${address}, which is not one of its addresses`,
   UNREADABLE: ({ cause }) => UNREADABLE[cause],
   JOINING: () => "about to join",
 };
 
 const UNREADABLE = {
   key: "heard, but it has a different key",
-  version: "heard, but its release is too far from this one",
+  version: "heard, but its release is incompatible with this one",
 } as const;
 
 /** Returns undefined without a code, or for a code from a newer release. */
@@ -43,6 +43,6 @@ export function contactAdvice(node: string, contact: Contact): string | undefine
     case "JOINING":
       return undefined;
     default:
-      return `find out what is in the way: paceline node check ${node}`;
+      return `check the connection: paceline node check ${node}`;
   }
 }

@@ -14,8 +14,8 @@ export function forwardingWords(service: string, remark: ForwardingRemark): Forw
   switch (remark.code) {
     case "TAKES_TURNS":
       return text(
-        "works as with scheduler: round-robin, because nftables cannot count the connections of each server",
-        "install ipvsadm where the kernel has IPVS (modprobe ip_vs), and use another mode than masquerade; or choose another scheduler",
+        "falls back to scheduler: round-robin, because nftables cannot count the connections of each server",
+        "install ipvsadm where the kernel has IPVS (modprobe ip_vs), and use a mode other than masquerade; or choose another scheduler",
       );
     case "NEEDS_IPVS":
       return text(
@@ -46,8 +46,8 @@ export function forwardingWords(service: string, remark: ForwardingRemark): Forw
       );
     case "REFUSED":
       return text(
-        `is not forwarded as it should be: the kernel did not accept the rules: ${detail}`,
-        "see whether the kernel has what they need: nft list ruleset; lsmod",
+        `is not forwarded correctly: the kernel did not accept the rules: ${detail}`,
+        "check that the kernel supports them: nft list ruleset; lsmod",
       );
   }
 }

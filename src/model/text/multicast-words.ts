@@ -9,4 +9,4 @@ export function groupMissed(nodes: readonly string[], group: string): string {
 }
 
 export const GROUP_HINT =
-  "a switch with IGMP snooping needs a querier, and a firewall must let the group pass; or write `messaging: { transport: unicast }`";
+  "a switch with IGMP snooping needs a querier, and a firewall must allow the group; or set `messaging: { transport: unicast }`";

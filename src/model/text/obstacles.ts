@@ -93,7 +93,7 @@ export function obstacleOf(score: NodeScore, stateOf: StateOf): Hindrance | unde
   if (state !== undefined) return { state };
   if (score.score >= 0) return undefined;
   const worst = score.parts.toSorted((a, b) => a.score - b.score)[0];
-  return { low: worst ?? { source: "all that counts there", score: score.score } };
+  return { low: worst ?? { source: "all scores combined", score: score.score } };
 }
 
 export function partWords({ source, detail }: ScorePart): string {

@@ -11,7 +11,7 @@ const CHANGES: Readonly<Record<string, string>> = {
 const OTHERS: Readonly<Record<string, string>> = {
   reload: "reloaded",
   "reload-agent": "reloaded",
-  announce: "announced once more",
+  announce: "announced again",
 };
 
 /** Whether the operation changes a resource's state. Monitors and notifications do not. */

@@ -44,14 +44,15 @@ function nodeWords(placement: Placement, stateOf: StateOf, node: string): string
   const also = away === undefined || obstacle === away ? [] : [away];
   if (obstacle !== undefined) return [`not on ${node}: ${[...also, obstacle].join("; ")}`];
   const chosen = placement.scores.find((each) => placement.next.nodes.includes(each.node));
-  if (chosen === undefined) return [`${node} is suitable; what keeps it stopped is shown above`];
+  if (chosen === undefined)
+    return [`${node} is suitable; the reason why it is stopped is shown above`];
   const [here, there] = [formatScore(score.score), formatScore(chosen.score)];
   return chosen.score > score.score
     ? [
         `not on ${node}: it scores ${here} there and ${there} on ${chosen.node}${becauseOf(chosen, score)}`,
       ]
     : [
-        `not on ${node}: it scores as much on ${chosen.node}, which runs less or comes first by name`,
+        `not on ${node}: it scores the same on ${chosen.node}, which runs fewer resources or comes first by name`,
       ];
 }
 
@@ -71,7 +72,7 @@ function chosenWords({ current, scores }: Placement, stateOf: StateOf, chosen: s
   const equals = rivals.filter((each) => each.score === score.score).map((each) => each.node);
   const reason = current.nodes.includes(chosen)
     ? "and it is there already"
-    : "and that node runs less or comes first by name";
+    : "and that node runs fewer resources or comes first by name";
   return `${verb} ${chosen}: it scores the same on ${listed(equals)}, ${reason}`;
 }
 

@@ -36,7 +36,7 @@ const WORDS: Readonly<Record<QuorumReason, (facts: QuorumFacts) => string>> = {
   "tie-breaker": ({ breaker }) => `an even split, and ${breaker} is here (auto-tie-breaker)`,
   "even-split": ({ breaker }) =>
     breaker === undefined
-      ? "an even split, and nothing that decides it"
+      ? "an even split, and no tie-breaker is configured"
       : `an even split, and ${breaker} is not here (auto-tie-breaker)`,
   "others-dismissed": ({ missing }) => `half of the votes, and ${missing.join(", ")} cannot act`,
   "needs-dismissal": ({ needsDismissal }) =>

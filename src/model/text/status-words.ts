@@ -21,7 +21,7 @@ import { listed, obstacleWords } from "./obstacles.ts";
 
 const NODE: Words<NodeReason> = {
   RESTARTING: ({ leftMs }) =>
-    `its daemon restarts, what runs there stays: waited for ${Math.ceil(leftMs / 1000)} s more`,
+    `its daemon restarts and its resources keep running; waiting up to ${Math.ceil(leftMs / 1000)} s more`,
   NEW: () => "new in the definition: has not joined yet",
   LEFT: ({ active = [] }) =>
     active.length === 0 ? "left cleanly" : `left, and still runs ${active.join(", ")}`,
@@ -75,7 +75,7 @@ const STOPPED: Words<StoppedReason> = {
   NO_DC: () => "there is no DC: nothing is decided",
   NO_QUORUM: () => "this partition has no quorum",
   UNKNOWN: ({ nodes }) => `the status of ${listed(nodes)} has not arrived`,
-  STARTS: ({ nodes }) => `is to start on ${nodes.join(", ")}`,
+  STARTS: ({ nodes }) => `will start on ${nodes.join(", ")}`,
   UNMANAGED: () => "it is unmanaged, so it is not started",
   NO_CANDIDATE: () => "no node is allowed to run it",
   NO_NODE: ({ obstacles }) => joined(obstacleWords(obstacles)),
@@ -112,7 +112,7 @@ const BLOCKED: Words<BlockedReason> = {
   TICKET_FROZEN: ({ ticket }) => `ticket ${ticket} is lost, and its loss-policy is freeze`,
   LEFT_ACTIVE: ({ node }) =>
     `${node} left and still runs it; it starts nowhere else until ${node} is back or confirmed off`,
-  WAITS_FOR_OPERATOR: () => "it waits until somebody acts",
+  WAITS_FOR_OPERATOR: () => "it is waiting for an operator",
 };
 
 export function blockedWords(reason: BlockedReason): string | undefined {
@@ -130,7 +130,7 @@ export function quorumWaitWords(wait: QuorumWait): string | undefined {
 
 const TRANSITION: Words<TransitionWait> = {
   RESTARTING: ({ nodes }) => `the daemon of ${nodes.join(", ")} to be back`,
-  LETTING_GO: ({ nodes }) => `${nodes.join(", ")} to release what runs there`,
+  LETTING_GO: ({ nodes }) => `${nodes.join(", ")} to release resources`,
   GRACE_PERIOD: ({ nodes, leftMs }) =>
     `the grace period of ${nodes.join(", ")}, which ends in ${Math.ceil(leftMs / 1000)} s`,
   OWN_GRACE: ({ leftMs }) =>
@@ -147,8 +147,8 @@ const HOLD: Words<FencingHold> = {
     `${target} was fenced ${times} times within ${formatDuration(windowMs)} ` +
     `(${FENCING_LOOP_LIMIT}, ${FENCING_LOOP_WINDOW}): for the next ` +
     `${formatDuration(Math.max(1, Math.ceil(leftMs / 60_000)) * 60_000)} the cluster does not fence ` +
-    `it by itself, and what it may still run starts nowhere else. ` +
-    `Find out why it is lost again and again, then run \`paceline fence off ${target}\` ` +
+    `it automatically, and its resources are not started elsewhere. ` +
+    `Find out why it is lost repeatedly, then run \`paceline fence off ${target}\` ` +
     `or, if it is off, \`paceline fence confirm ${target}\``,
 };
 

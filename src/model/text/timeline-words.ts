@@ -79,11 +79,11 @@ const WORDS: Words<TimelineFact> = {
     return `definition ${version} is in force, by ${author}${why}`;
   },
   DRILL_CUT_OFF: ({ node, forMs, author }) =>
-    `drill: ${author} has ${node} cut off from the other nodes for ${spanText(forMs)}`,
+    `drill: ${author} cut ${node} off from the other nodes for ${spanText(forMs)}`,
   DRILL_ENDED: ({ name, outcome, detail, author }) =>
     `drill of ${name} ${outcome}: ${detail} (${author})`,
   ADDRESS_TAKEN: ({ resource, node, address }) =>
-    `${address} of ${resource} was taken away on ${node}, not by the cluster: it is put up again`,
+    `${address} of ${resource} was removed on ${node} outside the cluster, and is being restored`,
   ADDRESS_FOUND: ({ resource, node, address }) =>
     `${address} of ${resource} is up on ${node}, and the cluster did not put it there: it checks whether ${resource} runs here`,
   CHECK_TURNED: ({ node, check, target, passes }) => {
@@ -95,7 +95,7 @@ const WORDS: Words<TimelineFact> = {
   SERVICE_WORKS: ({ service, working, servers }) =>
     `service ${service} works again: ${working} of ${servers} servers work`,
   SERVICE_FAILED: ({ service, working, servers, quorum, weight, isSorry }) => {
-    const rest = isSorry ? "; the server of last resort serves" : "";
+    const rest = isSorry ? "; the sorry server takes its connections" : "";
     return `service ${service} does not work: ${quorumText(working, servers, quorum, weight)}${rest}`;
   },
 };

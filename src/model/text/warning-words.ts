@@ -45,7 +45,7 @@ const WARNINGS: {
   }),
   CUT_OFF: ({ until }) => ({
     message: `this node is cut off from the others for a drill, until ${new Date(until).toISOString()}`,
-    hint: "nothing to do: it ends by itself; `paceline history` on another node says who asked for it",
+    hint: "nothing to do: it ends automatically; `paceline history` on another node shows who requested it",
   }),
   EXPELLED: ({ until }) => ({
     message: `this node kept falling silent, and is expelled until ${new Date(until).toISOString()}`,
@@ -83,25 +83,25 @@ const WARNINGS: {
     hint: FAULT_HINTS[fault.code],
   }),
   HEARD_ELSEWHERE: ({ node, address }) => ({
-    message: `a daemon that calls itself ${node} speaks from ${address}, which is not an address of ${node} here: it is ignored`,
-    hint: `if it belongs to a copy of this cluster, give that one a name (cluster:), a key, fencing devices and a tie-breaker of its own, or it switches off the machines of this one; if ${node} has moved, write its new address under nodes: in cluster.yaml on every node, then: systemctl restart paceline`,
+    message: `a daemon that calls itself ${node} sends from ${address}, which is not an address of ${node} here: it is ignored`,
+    hint: `if it belongs to a copy of this cluster, give the copy its own name (cluster:), key, fencing devices and tie-breaker, or it may fence the machines of this cluster; if ${node} has moved, write its new address under nodes: in cluster.yaml on every node, then: systemctl restart paceline`,
   }),
   NAME_CONFLICT: ({ node, address, agoMs }) => ({
     message: `another daemon ran as ${node} too, at ${address}, last heard ${Math.round(agoMs / 1000)} s ago; it was told to stop`,
     hint: "give each host its own name with --node, and start it again",
   }),
   PLAN_FAILED: ({ times, detail }) => ({
-    message: `no plan can be made${times === 1 ? "" : ` (tried ${times} times)`}, a defect of the policy engine: ${detail}; what runs is left as it is`,
+    message: `no plan can be made${times === 1 ? "" : ` (tried ${times} times)`}, a defect of the policy engine: ${detail}; running resources are left unchanged`,
     hint: "please report it, with the log of this node; undo the last change if there was one",
   }),
   UNFENCING_FAILED: ({ target, times, detail }) => ({
-    message: `unfencing of ${target} ${failedText(times)}: ${detail}; what requires it does not start there`,
+    message: `unfencing of ${target} ${failedText(times)}: ${detail}; resources that require unfencing do not start there`,
     hint: `repair the device (paceline fence test ${target}); it is retried automatically`,
   }),
   FENCING_FAILED: ({ target, times, detail, isSpared }) => ({
-    message: `fencing of ${target} ${failedText(times)}: ${detail}; what it may still run starts nowhere else`,
+    message: `fencing of ${target} ${failedText(times)}: ${detail}; its resources are not started elsewhere`,
     hint: isSpared
-      ? `bring the other nodes back; or cut its power all the same: paceline fence reboot ${target}`
+      ? `bring the other nodes back; or fence it anyway: paceline fence reboot ${target}`
       : `repair the device; or if you know that ${target} is off: paceline fence confirm ${target}`,
   }),
   FENCE_DEVICE_DISTRUSTED: ({ device, target }) => ({
@@ -130,10 +130,10 @@ const WARNINGS: {
   }),
   FENCING_LOOP: ({ target, times, windowMs }) => ({
     message:
-      `${target} was fenced ${times} times in a day, and each time the cluster did it by ` +
-      `itself; ${FENCING_LOOP_WINDOW} is too short to see a loop in that`,
+      `${target} was fenced ${times} times in a day, each time automatically; ` +
+      `${FENCING_LOOP_WINDOW} is too short to detect this as a loop`,
     hint:
-      "find out why it is lost again and again; to stop such loops: " +
+      "find out why it is lost repeatedly; to stop such loops: " +
       `properties: { ${FENCING_LOOP_WINDOW}: ${formatDuration(windowMs)} } or more`,
   }),
   STARTED_AT_BOOT: ({ unit, resources, nodes }) => ({
@@ -145,10 +145,10 @@ const WARNINGS: {
     hint: `start its daemon: systemctl start paceline; or if you know that ${node} is off: paceline fence confirm ${node}`,
   }),
   LEAVE_WAITS: ({ node, resources, targets, patienceMs }) => ({
-    message: `${node} wants to leave: ${resources.join(", ")} goes first, and waits for the fencing of ${targets.join(", ")}`,
+    message: `${node} wants to leave: ${resources.join(", ")} must stop first, which waits for the fencing of ${targets.join(", ")}`,
     hint:
-      `if you know that ${targets.join(", ")} is off: paceline fence confirm ${targets[0]}; else ${node} stops it ` +
-      `by itself and goes, ${patienceMs / 1_000} s after it was told to`,
+      `if you know that ${targets.join(", ")} is off: paceline fence confirm ${targets[0]}; otherwise ${node} stops its resources ` +
+      `and leaves ${patienceMs / 1_000} s after the request`,
   }),
 };
 

@@ -54,7 +54,7 @@ async function main(): Promise<void> {
   } catch (error) {
     // Ctrl-C also kills running commands, whose failure may arrive before our own signal.
     await sleep(100);
-    for (const node of lab.nodes) say(`\n-- last of the log of ${node.name}\n${node.logTail(30)}`);
+    for (const node of lab.nodes) say(`\n-- end of the log of ${node.name}\n${node.logTail(30)}`);
     throw error;
   } finally {
     lab.close();
@@ -88,7 +88,7 @@ async function show(lab: Lab): Promise<void> {
   say();
   await printed(others[0], "status");
 
-  heading(`The cable of ${owner.name} is mended: it rejoins, and nothing moves back`);
+  heading(`The cable of ${owner.name} is reconnected: it rejoins, and nothing moves back`);
   lab.setCable(owner, true);
   await settled(lab, lab.nodes);
   await printed(owner, "status");

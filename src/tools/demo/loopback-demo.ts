@@ -14,7 +14,7 @@ const NAMES = ["node1", "node2", "node3"];
  */
 export async function loopbackDemo(): Promise<void> {
   process.stdout.write(
-    "Neither root nor a user namespace is to be had here: three daemons on loopback, a dummy resource.\n",
+    "Neither root nor user namespaces are available, so this demo runs three daemons on loopback with a dummy resource.\n",
   );
   const { path: directory } = scratchDirectory("paceline-demo");
   const daemons = new Map<string, ChildProcess>();

@@ -71,7 +71,7 @@ function undoAll(): void {
       undo();
     } catch (error) {
       // Continue with the remaining cleanups.
-      process.stderr.write(`not cleared up: ${String(error)}\n`);
+      process.stderr.write(`cleanup failed: ${String(error)}\n`);
     }
   }
 }

@@ -69,7 +69,7 @@ Description: cluster resource manager
  Keeps virtual IPs and services running on the healthy machines of a small
  cluster: one daemon per machine, one YAML file, one command.
  .
- Brings the Node.js that it runs on.
+ Includes its own Node.js runtime.
 `;
 }
 

@@ -79,7 +79,7 @@ export function manualPages(root: string): ManualPage[] {
 }
 
 const SERVICE = `.PP
-The service starts it with the options in PACELINE_OPTIONS, of /etc/default/paceline or
+The service starts it with the options in PACELINE_OPTIONS, set in /etc/default/paceline or
 /etc/sysconfig/paceline.`;
 
 const FILES = `.TP
@@ -90,7 +90,7 @@ the definition of the cluster
 the secret that all nodes share
 .TP
 .I /var/lib/paceline
-what the daemon remembers`;
+the stored state of the daemon`;
 
 function seeTopics(names: readonly string[]): string {
   return names.map((name) => `,\n.BR paceline\\-${name} (7)`).join("");

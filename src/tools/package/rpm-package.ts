@@ -64,7 +64,7 @@ Suggests: resource-agents, fence-agents-all, nftables, ipvsadm
 %description
 Keeps virtual IPs and services running on the healthy machines of a small
 cluster: one daemon per machine, one YAML file, one command.
-Brings the Node.js that it runs on.
+Includes its own Node.js runtime.
 
 %install
 cp -a ${tree}/. %{buildroot}/

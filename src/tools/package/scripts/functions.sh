@@ -57,8 +57,8 @@ END
 stop_for_good() {
 	if [ -d /run/systemd/system ]; then
 		if systemctl is-active --quiet paceline.service; then
-			echo "paceline stops: what it runs here moves to the other nodes, or ends."
-			echo "What is in maintenance or unmanaged goes on running."
+			echo "Stopping paceline: the resources of this node move to other nodes or stop."
+			echo "Resources that are unmanaged or in maintenance keep running."
 		fi
 		for unit in $units; do
 			systemctl --quiet disable --now "$unit" || true
