@@ -44,6 +44,7 @@ async function build({ commit, directory }: ReleasedBuild): Promise<void> {
   mkdirSync(work, { recursive: true });
   const archive = execFileSync("git", ["-C", ROOT, "archive", commit], { maxBuffer: 2 ** 28 });
   execFileSync("tar", ["-x", "-C", work], { input: archive });
+  // Releases 0.1 and 0.2 import @xmldom/xmldom, which is a development dependency for this reason.
   symlinkSync("../../..", join(work, "node_modules"));
   await transpile(join(work, "src"), join(work, "dist"));
   // 0.2 bundles its daemon with this script; 0.1 has no bundle.
