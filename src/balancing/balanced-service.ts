@@ -10,11 +10,11 @@ import type { ForwardedService, ServiceForwarding } from "../model/network/forwa
 import type {
   ForwardingFault,
   ServerState,
-  ServiceStanding,
+  ServiceStatus,
 } from "../model/network/service-health.ts";
 import type { ServiceFact } from "../model/reports/timeline-fact.ts";
 import { forwardingWords } from "../model/text/forwarding-words.ts";
-import { type ToldFact, toldFact } from "../model/text/timeline-words.ts";
+import { type LoggedFact, loggedFact } from "../model/text/timeline-words.ts";
 import type { CheckResult, TakenOut } from "./balancer-events.ts";
 import { ServerHealth } from "./server-health.ts";
 import {
@@ -48,7 +48,7 @@ export class BalancedService {
   #hasQuorum = false;
   /** The last reported state; undefined before the first report. */
   #wasWorking: boolean | undefined;
-  #standing: ServiceStanding | undefined;
+  #standing: ServiceStatus | undefined;
   #forwarded: ForwardedService | undefined;
 
   /** Servers keep their state from `before`, even under a new name or with a new check. */
@@ -143,8 +143,8 @@ export class BalancedService {
   }
 
   /** Updates the state of every server; returns the changes worth reporting. */
-  judge(now: Instant, wall: WallTime): ToldFact<ServiceFact>[] {
-    const news: ToldFact<ServiceFact>[] = [];
+  judge(now: Instant, wall: WallTime): LoggedFact<ServiceFact>[] {
+    const news: LoggedFact<ServiceFact>[] = [];
     const wasReady = this.#isReady;
     for (const server of this.#servers.values()) {
       const state = server.takenOut === undefined ? server.health.state : "maintenance";
@@ -164,14 +164,14 @@ export class BalancedService {
     return [...news, ...this.#quorumNews()];
   }
 
-  #changeNews({ settings, state, health }: Server): ToldFact<ServiceFact> {
+  #changeNews({ settings, state, health }: Server): LoggedFact<ServiceFact> {
     const names = { service: this.settings.name, server: settings.name };
     const why = health.detail === undefined ? {} : { detail: health.detail };
     const fact = { code: "SERVER_CHANGED", ...names, state, ...why } as const;
-    return toldFact(state === "down" ? "warn" : "info", "server", fact, { ...names, state });
+    return loggedFact(state === "down" ? "warn" : "info", "server", fact, { ...names, state });
   }
 
-  #quorumNews(): ToldFact<ServiceFact>[] {
+  #quorumNews(): LoggedFact<ServiceFact>[] {
     const { name: service, quorum, quorumWeight, servers, sorry } = this.settings;
     const isWorking = this.#hasQuorum;
     if (!this.isReady || isWorking === this.#wasWorking) return [];
@@ -186,7 +186,7 @@ export class BalancedService {
     const figures = { working, servers: servers.length, quorum, ...weight, isSorry };
     const fact = { code, service, ...figures } as const;
     const level = isWorking ? "info" : "error";
-    return [toldFact(level, "service", fact, { service, working, quorum })];
+    return [loggedFact(level, "service", fact, { service, working, quorum })];
   }
 
   /** The time of the next slow-start step, if any. */
@@ -214,7 +214,7 @@ export class BalancedService {
   }
 
   /** The same object as long as nothing has changed. */
-  standing(now: Instant, kernel: ServiceForwarding | undefined): ServiceStanding {
+  standing(now: Instant, kernel: ServiceForwarding | undefined): ServiceStatus {
     const balanced = this.#balanced(now);
     const { name, quorumWeight } = this.settings;
     const isSorry = this.#isSorry;

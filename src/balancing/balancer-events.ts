@@ -5,9 +5,9 @@ import type {
   ServiceSettings,
 } from "../model/definition/service-definition.ts";
 import type { ForwardingTable, ServiceForwarding } from "../model/network/forwarding.ts";
-import type { ServiceStanding } from "../model/network/service-health.ts";
+import type { ServiceStatus } from "../model/network/service-health.ts";
 import type { ServiceFact } from "../model/reports/timeline-fact.ts";
-import type { ToldFact } from "../model/text/timeline-words.ts";
+import type { LoggedFact } from "../model/text/timeline-words.ts";
 
 /** `drain`: connections may end; `disable`: they are cut. */
 export type TakenOut = "drain" | "disable";
@@ -52,6 +52,6 @@ export type BalancerOutput =
   /** A node attribute that decides where the address runs; undefined: the service was removed. */
   | { readonly kind: "attribute"; readonly name: string; readonly value: string | undefined }
   /** The state of all services on this node; unchanged ones are the same objects. */
-  | { readonly kind: "standing"; readonly services: readonly ServiceStanding[] }
+  | { readonly kind: "standing"; readonly services: readonly ServiceStatus[] }
   /** A change worth reporting to people; `resource` holds the address of the service. */
-  | ({ readonly kind: "news"; readonly resource: string } & ToldFact<ServiceFact>);
+  | ({ readonly kind: "news"; readonly resource: string } & LoggedFact<ServiceFact>);

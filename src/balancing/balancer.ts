@@ -9,7 +9,7 @@ import {
   serviceAttribute,
 } from "../model/definition/service-definition.ts";
 import type { ForwardedService, ServiceForwarding } from "../model/network/forwarding.ts";
-import type { ServiceStanding } from "../model/network/service-health.ts";
+import type { ServiceStatus } from "../model/network/service-health.ts";
 import { BalancedService } from "./balanced-service.ts";
 import type { BalancerInput, BalancerOutput, TakenOut } from "./balancer-events.ts";
 import { ReachReports } from "./reach-reports.ts";
@@ -73,7 +73,7 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
   #lastRunId = 0;
   /** The last outputs, by service. */
   #forwarded: Map<string, ForwardedService> | undefined;
-  #standing = new Map<string, ServiceStanding>();
+  #standing = new Map<string, ServiceStatus>();
   #stepAt: Instant | undefined;
 
   constructor(options: BalancerOptions) {

@@ -2,7 +2,7 @@ import type { ServerSettings, ServiceSettings } from "../model/definition/servic
 import {
   type ForwardedServer,
   type ForwardedService,
-  hasOwnClients,
+  hasClientAffinity,
 } from "../model/network/forwarding.ts";
 import type { ServerState } from "../model/network/service-health.ts";
 
@@ -106,7 +106,7 @@ function sharesOf(
     servers.filter(isCounted).reduce((total, { settings }) => total + settings.weight, 0);
   const up = sum(({ state }) => state === "up");
   const isEnough =
-    !hasOwnClients(service) && up > 0 && up >= sum(({ state }) => state === "suspected");
+    !hasClientAffinity(service) && up > 0 && up >= sum(({ state }) => state === "suspected");
   const isRefusing = ({ state, isRefused }: BalancedServer) => state === "suspected" && isRefused;
   const hasOthers = sum((each) => works(each) && !isRefusing(each)) > 0;
   const scale = scaleOf(servers);

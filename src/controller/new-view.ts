@@ -1,7 +1,7 @@
 import type { Note } from "../core/note.ts";
 import type { MembershipOutput } from "../membership/membership-io.ts";
 import type { LostNode, View } from "../membership/view.ts";
-import { toldFact } from "../model/text/timeline-words.ts";
+import { loggedFact } from "../model/text/timeline-words.ts";
 import type { NodeFacts } from "./contracts/node-facts.ts";
 import { updateOutdatedPeers } from "./definition/definition-gossip.ts";
 import { settleDepartures } from "./fencing/departures.ts";
@@ -35,7 +35,7 @@ function asSilent(node: NodeFacts, entry: Note): Note {
   const { node: name, reason } = entry.fields as Pick<LostNode, "node" | "reason">;
   const graceMs = peerGraceMs(node, name);
   if (graceMs === 0 || reason === "left" || reason === "restarted") return entry;
-  return toldFact(
+  return loggedFact(
     "warn",
     entry.event,
     { code: "NODE_LOST", node: name, reason, graceMs },

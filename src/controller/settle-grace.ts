@@ -2,7 +2,7 @@ import { note } from "../core/note.ts";
 import { spanText } from "../core/span-text.ts";
 import type { Millis } from "../core/units.ts";
 import { GRACE_OVER } from "../model/definition/grace-period.ts";
-import { toldFact } from "../model/text/timeline-words.ts";
+import { loggedFact } from "../model/text/timeline-words.ts";
 import { quickness } from "../policy/quick-resources.ts";
 import { isDc, isQuorate } from "./contracts/node-facts.ts";
 import type { Silence, ThisNode } from "./contracts/this-node.ts";
@@ -76,7 +76,7 @@ function settleOwnGrace(parts: NodeParts, graceMs: Millis): void {
   const ms = isQuorate(node) && executor.servesDc ? grace.own.renew(node) : undefined;
   if (ms !== undefined && ms < graceMs) {
     const values = { node: node.self, ms: Math.round(ms), graceMs };
-    const told = toldFact("warn", "interruption", { code: "INTERRUPTION", ...values }, values);
+    const told = loggedFact("warn", "interruption", { code: "INTERRUPTION", ...values }, values);
     node.out.push(told.note);
     node.incidents.witnessed(told.fact, node.wall(), { node: node.self });
   }
@@ -126,7 +126,7 @@ function reportLoss(node: ThisNode, silence: Silence): void {
     silentMs: Math.round(node.now - silence.since),
     isOff: silence.isOff,
   };
-  const told = toldFact("warn", "grace-over", { code: "GRACE_OVER", ...values }, values);
+  const told = loggedFact("warn", "grace-over", { code: "GRACE_OVER", ...values }, values);
   const entry = node.incidents.timeline.step(node.wall(), "detection", told.fact, {
     node: silence.name,
   });

@@ -2,7 +2,7 @@ import { textHash } from "../core/text-hash.ts";
 import { familyOf } from "./nft-names.ts";
 
 /** The endpoint from which a node synchronizes IPVS connections with its peers. */
-export interface SyncPlace {
+export interface SyncEndpoint {
   readonly cluster: string;
   /** The address of this node in the cluster, and the interface that has it. */
   readonly address: string;
@@ -31,7 +31,7 @@ const GROUP_6 = "ff02::81";
  * daemon that is not listed there belongs to another program, and is left alone.
  */
 export function syncSteps(
-  wanted: SyncPlace | undefined,
+  wanted: SyncEndpoint | undefined,
   running: string,
   undone: readonly string[],
 ): SyncSteps {

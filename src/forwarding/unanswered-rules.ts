@@ -1,7 +1,7 @@
 import {
   type ForwardedServer,
   type ForwardedService,
-  hasOwnClients,
+  hasClientAffinity,
 } from "../model/network/forwarding.ts";
 import { addressType, familyOf, nftName, SYN } from "./nft-names.ts";
 import { dynamicSet, type NftParts } from "./nft-table.ts";
@@ -26,7 +26,7 @@ export const UNANSWERED = [
 export function canAvoid(service: ForwardedService): boolean {
   const { length } = openServers(service);
   return (
-    service.protocol === "tcp" && !hasOwnClients(service) && length > 1 && length <= SERVERS_MAX
+    service.protocol === "tcp" && !hasClientAffinity(service) && length > 1 && length <= SERVERS_MAX
   );
 }
 

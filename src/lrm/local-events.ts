@@ -12,7 +12,7 @@ import type {
   StartedResource,
 } from "../model/agents/operation.ts";
 import type { AnnounceMode } from "../model/network/announcement.ts";
-import type { ServiceStanding } from "../model/network/service-health.ts";
+import type { ServiceStatus } from "../model/network/service-health.ts";
 import type { AgentEnvironment } from "./ocf-environment.ts";
 import type { StopPlan } from "./own-stops.ts";
 
@@ -53,7 +53,7 @@ export type LocalInput =
       readonly changes: readonly { readonly name: string; readonly value: string | undefined }[];
     }
   /** How this node sees the servers of every service. */
-  | { readonly kind: "set-services"; readonly services: readonly ServiceStanding[] }
+  | { readonly kind: "set-services"; readonly services: readonly ServiceStatus[] }
   /** Resources that an earlier daemon started and did not stop. They are probed before being reported. */
   | { readonly kind: "remembered"; readonly resources: readonly StartedResource[] }
   /** Announces the addresses of these instances again; by default, all that are up here. */

@@ -7,7 +7,7 @@ import type {
   OperationResult,
 } from "../model/agents/operation.ts";
 import type { OperationRecord } from "../model/cluster/cluster-status.ts";
-import type { ServiceStanding } from "../model/network/service-health.ts";
+import type { ServiceStatus } from "../model/network/service-health.ts";
 import { AgentKnowledge } from "./agent-knowledge.ts";
 import {
   countsFailures,
@@ -43,7 +43,7 @@ export class LocalRecords {
   readonly #history = new OperationHistory();
   readonly #attributes = new Map<string, string>();
   #sorted: LocalStatus["attributes"] | undefined;
-  #services: readonly ServiceStanding[] = [];
+  #services: readonly ServiceStatus[] = [];
   #revision = 0;
   #changed = false;
 

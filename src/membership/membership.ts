@@ -1,7 +1,7 @@
 import type { Machine } from "../core/machine.ts";
 import { earliest, Timers } from "../core/timers.ts";
 import type { Instant, Millis } from "../core/units.ts";
-import { leavesOut, type PeerEvent } from "../model/cluster/peer.ts";
+import { excludesNodes, type PeerEvent } from "../model/cluster/peer.ts";
 import type { QuorumSettings } from "../model/definition/definition.ts";
 import { heardElsewhere } from "./heard-elsewhere.ts";
 import { chooseDecision, latestDc } from "./hub-choice.ts";
@@ -154,7 +154,9 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   #isAboutOutsider(input: MembershipInput): boolean {
     if (input.kind !== "peer" || !("advert" in input.event)) return false;
     const { node, advert } = input.event;
-    return !this.#view?.members.includes(node) && !this.#dismissed.has(node) && !leavesOut(advert);
+    return (
+      !this.#view?.members.includes(node) && !this.#dismissed.has(node) && !excludesNodes(advert)
+    );
   }
 
   /** Whether some member still hears each of the view's `elsewhere` nodes. */

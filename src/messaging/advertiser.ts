@@ -1,6 +1,6 @@
 import { note } from "../core/note.ts";
 import type { Instant, Millis } from "../core/units.ts";
-import { type AdvertBody, saysTheSame } from "../model/cluster/peer.ts";
+import { type AdvertBody, equalsIgnoringHints } from "../model/cluster/peer.ts";
 import { AdvertWriter } from "../wire/advert-memory.ts";
 import type { Advert, Heard } from "../wire/message.ts";
 import type { Endpoint, MessagingContext } from "./peers/messaging-context.ts";
@@ -55,7 +55,7 @@ export class Advertiser {
 
   /** Sets the advertised content. It is sent at once unless only its hints have changed. */
   say(body: AdvertBody): void {
-    const isNews = this.#body === undefined || !saysTheSame(this.#body, body);
+    const isNews = this.#body === undefined || !equalsIgnoringHints(this.#body, body);
     this.#body = body;
     this.#context.priority = body.priority;
     if (isNews) this.#context.contentChanged = true;

@@ -9,7 +9,7 @@ import type {
 } from "../../src/balancing/balancer-events.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { parseDuration } from "../../src/core/written-duration.ts";
-import type { ServiceStanding } from "../../src/model/network/service-health.ts";
+import type { ServiceStatus } from "../../src/model/network/service-health.ts";
 import { forwardedByKernel } from "../support/kernel-answer.ts";
 import { type ScenarioCommand, testScenarios } from "../support/scenario-file.ts";
 
@@ -29,7 +29,7 @@ class Stage {
   });
   #now = 0;
   #said: string[] = [];
-  #standing: readonly ServiceStanding[] = [];
+  #standing: readonly ServiceStatus[] = [];
   isHolder = true;
   hasLink = true;
 

@@ -3,7 +3,10 @@ import { createServer as createHttp } from "node:http";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { afterEach, expect, test } from "vitest";
 import { probeServer } from "../../src/io/probes/server-probe.ts";
-import type { HttpQuestion, ServerCheck } from "../../src/model/definition/service-definition.ts";
+import type {
+  HttpCheckOptions,
+  ServerCheck,
+} from "../../src/model/definition/service-definition.ts";
 
 const PACE = { intervalMs: 1_000, timeoutMs: 3_000, rise: 1, fall: 1 };
 const open: { close(): unknown }[] = [];
@@ -55,7 +58,7 @@ test("HTTP: status, text and the name of the site count", async () => {
       response.end(`this is ${request.headers.host}`);
     }),
   );
-  const http = (more: Partial<HttpQuestion>) =>
+  const http = (more: Partial<HttpCheckOptions>) =>
     ask({ kind: "http", path: "/", tls: false, status: [{ from: 200, to: 399 }], ...more }, port);
   expect(await http({ host: "www.example.org", body: "www.example.org" })).toEqual({ ok: true });
   expect(await http({ path: "/bad" })).toEqual({ ok: false, detail: "answered 503" });

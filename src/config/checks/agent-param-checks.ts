@@ -3,7 +3,7 @@ import { parseBoolean } from "../../core/written-boolean.ts";
 import { parseDuration } from "../../core/written-duration.ts";
 import type { AgentMetaData, AgentParameter } from "../../model/agents/agent-meta-data.ts";
 import { formatAgentName } from "../../model/agents/agent-name.ts";
-import { wantedInstead } from "../../model/agents/parameter-content.ts";
+import { expectedValueWords } from "../../model/agents/parameter-content.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
 import type { AgentUse, WrittenParam } from "../values/load-context.ts";
 import { booleanHint, choiceHint } from "../values/value-hints.ts";
@@ -141,7 +141,7 @@ function wantedByAgent(known: AgentParameter, text: string): string | undefined 
   const { type, choices = [] } = known;
   const isChoice = choices.includes(text) || text === "" || choices.length === 0;
   if (type === "select" && !isChoice) return `one of ${choices.join(", ")}`;
-  return wantedInstead(known, text);
+  return expectedValueWords(known, text);
 }
 
 /** Follows fencing.py: choices ignore case, seconds are digits, and y and n are not booleans. */
@@ -150,7 +150,7 @@ function wantedByFencing(known: AgentParameter, text: string): string | undefine
     return /^[+-]?\d*$/.test(text.trim()) ? undefined : "a whole number of seconds";
   }
   if (known.type === "boolean" && /^[yn]$/i.test(text)) return "true or false";
-  return wantedInstead(known, text);
+  return expectedValueWords(known, text);
 }
 
 /** Detects a missing comma: `{ configfile: /etc/x port=80 }` is a single parameter. */

@@ -1,7 +1,7 @@
 import { didYouMean } from "../../core/suggestion.ts";
 import { parseBoolean } from "../../core/written-boolean.ts";
 import { DURATION_HINT, parseDuration } from "../../core/written-duration.ts";
-import { type ParameterContent, wantedInstead } from "../../model/agents/parameter-content.ts";
+import { expectedValueWords, type ParameterContent } from "../../model/agents/parameter-content.ts";
 import { parsePrefix } from "../../model/network/ip-literal.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { booleanHint, choiceHint } from "../values/value-hints.ts";
@@ -109,7 +109,7 @@ function wantedOf(content: ParameterContent, name: string, text: string) {
       hint: didYouMean(text.replace(/^SIG/i, ""), SIGNALS, "such as TERM or INT"),
     };
   }
-  const what = wantedInstead(content, text);
+  const what = expectedValueWords(content, text);
   if (what === undefined) return undefined;
   const { type, choices = [] } = content;
   const hints = { boolean: booleanHint(text), select: choiceHint(text, choices) };

@@ -2,7 +2,7 @@ import { formatDuration } from "../../core/written-duration.ts";
 import {
   DEFAULT_STATUS,
   DNS_TYPES,
-  type HttpQuestion,
+  type HttpCheckOptions,
   type ServerCheck,
 } from "../../model/definition/service-definition.ts";
 import type { LoadContext } from "../values/load-context.ts";
@@ -146,7 +146,11 @@ function subjectOf(fields: MapFields, kind: Kind): Word | undefined {
   return fields.words(kind)?.[0];
 }
 
-function readHttp(context: LoadContext, fields: MapFields, kind: "http" | "https"): HttpQuestion {
+function readHttp(
+  context: LoadContext,
+  fields: MapFields,
+  kind: "http" | "https",
+): HttpCheckOptions {
   const subject = subjectOf(fields, kind);
   const path = subject?.text ?? "/";
   if (!/^\/\S*$/.test(path)) {
@@ -181,7 +185,7 @@ function readHttp(context: LoadContext, fields: MapFields, kind: "http" | "https
 function readStatus(
   context: LoadContext,
   { text, span }: Word,
-): HttpQuestion["status"][number] | undefined {
+): HttpCheckOptions["status"][number] | undefined {
   const hundred = /^([1-5])xx$/i.exec(text)?.[1];
   if (hundred !== undefined) return { from: Number(hundred) * 100, to: Number(hundred) * 100 + 99 };
   const [, from = "", to = from] = /^([1-5]\d\d)(?:\s*-\s*([1-5]\d\d))?$/.exec(text) ?? [];

@@ -1,6 +1,6 @@
 import type { AgentTimeouts, LocalStatus } from "../../model/agents/operation.ts";
 import type { ResourceHistory } from "../../model/cluster/cluster-status.ts";
-import type { ServiceStanding } from "../../model/network/service-health.ts";
+import type { ServiceStatus } from "../../model/network/service-health.ts";
 
 /** The difference between two revisions of a node's status. */
 export interface StatusDelta {
@@ -17,7 +17,7 @@ export interface StatusDelta {
   /** The complete agent timeouts, if they changed. */
   readonly timeouts?: AgentTimeouts;
   /** The services in which the state of a server changed. */
-  readonly services?: readonly ServiceStanding[];
+  readonly services?: readonly ServiceStatus[];
   /** The names of all services in order, if the list changed. */
   readonly serviceNames?: readonly string[];
 }
@@ -78,7 +78,7 @@ function attributesDelta(
   return attributes;
 }
 
-type Services = readonly ServiceStanding[];
+type Services = readonly ServiceStatus[];
 
 function servicesDelta(
   from: Services = [],

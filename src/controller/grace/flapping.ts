@@ -1,6 +1,6 @@
 import type { Instant, Millis } from "../../core/units.ts";
 import { lossBound } from "../../model/cluster/watchdog-times.ts";
-import { toldFact } from "../../model/text/timeline-words.ts";
+import { loggedFact } from "../../model/text/timeline-words.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { Silence, ThisNode } from "../contracts/this-node.ts";
 import { watchdogWait } from "../settings/fencer-settings.ts";
@@ -54,7 +54,7 @@ export class Flapping {
         by,
         order: { kind: "cut-off", key, term: by.term, forMs, isExpelled: true },
       });
-      const { fact, note } = toldFact(
+      const { fact, note } = loggedFact(
         "warn",
         "node-expelled",
         { code: "NODE_EXPELLED", node: name, silentMs: Math.round(silentMs) },

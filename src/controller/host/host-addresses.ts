@@ -3,7 +3,7 @@ import type { Instant, Millis } from "../../core/units.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { NetworkState } from "../../model/network/network-state.ts";
 import type { AddressFact } from "../../model/reports/timeline-fact.ts";
-import { toldFact } from "../../model/text/timeline-words.ts";
+import { loggedFact } from "../../model/text/timeline-words.ts";
 import { type AddressResource, addressResources } from "../../policy/address-resources.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
@@ -160,7 +160,7 @@ function witnessed(
   about: Pick<AddressFact, "code" | "resource" | "address">,
 ): void {
   const { resource, address } = about;
-  const { fact, note } = toldFact(
+  const { fact, note } = loggedFact(
     "warn",
     event,
     { ...about, node: node.self },

@@ -1,5 +1,5 @@
 import { RAFT_DEFAULTS } from "../../consensus/raft-types.ts";
-import { type AdvertBody, saysTheSame } from "../../model/cluster/peer.ts";
+import { type AdvertBody, equalsIgnoringHints } from "../../model/cluster/peer.ts";
 
 /** The advertised state of the node, apart from the view. */
 export interface AdvertFacts {
@@ -49,7 +49,7 @@ export class AdvertWriter {
 }
 
 function isSame(a: AdvertBody, b: AdvertBody): boolean {
-  return saysTheSame(a, b) && a.activeDigest === b.activeDigest;
+  return equalsIgnoringHints(a, b) && a.activeDigest === b.activeDigest;
 }
 
 function digestOf(active: readonly string[]): string {

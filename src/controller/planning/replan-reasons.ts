@@ -1,9 +1,9 @@
 import type { WallTime } from "../../core/units.ts";
-import { readTrace, tracedBy } from "../../model/cluster/agent-trace.ts";
+import { readTrace, tracedResource } from "../../model/cluster/agent-trace.ts";
 import type { Cib, CibCommand, DefinitionVersion } from "../../model/cluster/cib.ts";
-import type { HandFact } from "../../model/reports/timeline-fact.ts";
+import type { OperatorFact } from "../../model/reports/timeline-fact.ts";
 import { overrideWords } from "../../model/text/override-words.ts";
-import { type ToldFact, ticketWords, toldFact } from "../../model/text/timeline-words.ts";
+import { type LoggedFact, loggedFact, ticketWords } from "../../model/text/timeline-words.ts";
 
 /** Describes the causes of plans for the log, and operators' changes for the timeline. */
 
@@ -54,18 +54,18 @@ export function manualChanges(
   before: Cib,
   command: CibCommand | undefined,
   now: WallTime,
-): ToldFact<HandFact>[] {
+): LoggedFact<OperatorFact>[] {
   switch (command?.kind) {
     case "set-override": {
       const { override } = command;
       const fact = { code: "OVERRIDE_SET", override } as const;
-      return [toldFact("info", "override-set", fact, { id: override.id })];
+      return [loggedFact("info", "override-set", fact, { id: override.id })];
     }
     case "set-ticket": {
       const { ticket, author } = command;
       const by = author === undefined ? {} : { author };
       const fact = { code: "TICKET_SET", ticket, ...by } as const;
-      return [toldFact("info", "ticket", fact, { ticket: ticket.id })];
+      return [loggedFact("info", "ticket", fact, { ticket: ticket.id })];
     }
     case "set-attribute":
       return isTrace(command) ? [traceChange(command)] : [];
@@ -75,7 +75,7 @@ export function manualChanges(
         .map((override) => {
           const isOver = override.expires !== undefined && override.expires <= now;
           const code = isOver ? "OVERRIDE_EXPIRED" : "OVERRIDE_REMOVED";
-          return toldFact("info", "override-removed", { code, override }, { id: override.id });
+          return loggedFact("info", "override-removed", { code, override }, { id: override.id });
         });
     default:
       return [];
@@ -85,19 +85,19 @@ export function manualChanges(
 type SetAttribute = Extract<CibCommand, { kind: "set-attribute" }>;
 
 function isTrace({ node, name }: SetAttribute): boolean {
-  return node === undefined && tracedBy(name) !== undefined;
+  return node === undefined && tracedResource(name) !== undefined;
 }
 
-function traceChange({ name, value }: SetAttribute): ToldFact<HandFact> {
+function traceChange({ name, value }: SetAttribute): LoggedFact<OperatorFact> {
   const trace = value === undefined ? undefined : readTrace({ name, value });
-  const resource = tracedBy(name) ?? "";
-  const fact: HandFact =
+  const resource = tracedResource(name) ?? "";
+  const fact: OperatorFact =
     trace === undefined ? { code: "TRACE_ENDED", resource } : { code: "TRACE_BEGUN", trace };
-  return toldFact("info", "trace", fact, { resource });
+  return loggedFact("info", "trace", fact, { resource });
 }
 
 /** The fact for a newly applied definition. */
-export function definitionFact({ version, author, comment }: DefinitionVersion): HandFact {
+export function definitionFact({ version, author, comment }: DefinitionVersion): OperatorFact {
   const why = comment === undefined ? {} : { comment };
   return { code: "DEFINITION_APPLIED", version, author, ...why };
 }

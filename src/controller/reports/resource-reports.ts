@@ -13,7 +13,7 @@ import type {
   ResourceReport,
   TransitionReport,
 } from "../../model/reports/status-report.ts";
-import { nowhereReason, type StateOf } from "../../model/text/obstacles.ts";
+import { type StateOf, unplacedReason } from "../../model/text/obstacles.ts";
 import { stoppedWords } from "../../model/text/status-words.ts";
 import { historyOf } from "../contracts/status-delta.ts";
 import { chainTo, failcountsOf, metaValue } from "../state/failure-reports.ts";
@@ -280,7 +280,7 @@ function stoppedReason(
   if (!quorum.quorate && quorum.policy !== "ignore") return { code: "NO_QUORUM" };
   if (placement === undefined) return undefined;
   if (placement.next.nodes.length > 0) return { code: "STARTS", nodes: placement.next.nodes };
-  return nowhereReason(placement, source.stateOf);
+  return unplacedReason(placement, source.stateOf);
 }
 
 /** Values of no-quorum-policy that leave resources active on a side without quorum. */

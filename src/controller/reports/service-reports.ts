@@ -7,7 +7,7 @@ import {
   type ServiceSettings,
   serverId,
 } from "../../model/definition/service-definition.ts";
-import type { ServerStanding, ServiceStanding } from "../../model/network/service-health.ts";
+import type { ServerStatus, ServiceStatus } from "../../model/network/service-health.ts";
 import type { ServerReport, ServiceReport } from "../../model/reports/service-report.ts";
 
 export interface ServiceSource {
@@ -40,7 +40,7 @@ export function serviceReports(
 
 interface Seen {
   readonly node: string;
-  readonly standing: ServiceStanding;
+  readonly standing: ServiceStatus;
 }
 
 function reportOf(
@@ -97,7 +97,7 @@ function weightOf(
   return { quorumWeight: { working, isEnough } };
 }
 
-function of(view: Seen | undefined, server: string): ServerStanding | undefined {
+function of(view: Seen | undefined, server: string): ServerStatus | undefined {
   return view?.standing.servers.find(({ name }) => name === server);
 }
 

@@ -5,7 +5,7 @@ import type { DrillResult } from "../../model/definition/drill-result.ts";
 import type { TimelineEntry } from "../../model/reports/control.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import type {
-  HandFact,
+  OperatorFact,
   ServiceFact,
   TimelineFact,
   Undone,
@@ -83,7 +83,7 @@ export class IncidentRecorder {
   }
 
   /** Records an operator's change, which explains the cluster's next actions. */
-  byHand(fact: HandFact, wall: WallTime): void {
+  byHand(fact: OperatorFact, wall: WallTime): void {
     this.#publish(this.timeline.note(wall, fact));
   }
 

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { errorText } from "../../core/error-text.ts";
-import { type SyncPlace, type SyncSteps, syncSteps } from "../../forwarding/connection-sync.ts";
+import { type SyncEndpoint, type SyncSteps, syncSteps } from "../../forwarding/connection-sync.ts";
 import { DIRECT_TABLE } from "../../forwarding/direct-rules.ts";
 import { type DividedTable, divide, wantsIpvs } from "../../forwarding/forwarding-backends.ts";
 import { ipvsCommands, serviceKey } from "../../forwarding/ipvs-commands.ts";
@@ -83,7 +83,7 @@ export class Forwarder {
   readonly #warned = new Set<string>();
   #nodeAddresses: readonly string[] = [];
   /** This node's cluster and address; undefined in a single-node cluster. */
-  #place: Omit<SyncPlace, "interface"> | undefined;
+  #place: Omit<SyncEndpoint, "interface"> | undefined;
 
   constructor(options: ForwarderOptions) {
     this.#options = options;

@@ -2,7 +2,10 @@ import { type IncomingMessage, request as requestHttp } from "node:http";
 import { request as requestHttps } from "node:https";
 import { isIP } from "node:net";
 import { unescape as percentDecoded } from "node:querystring";
-import { DEFAULT_STATUS, type HttpQuestion } from "../../model/definition/service-definition.ts";
+import {
+  DEFAULT_STATUS,
+  type HttpCheckOptions,
+} from "../../model/definition/service-definition.ts";
 
 /** The wanted text must occur within this many characters of the body. */
 const BODY_MAX = 1024 * 1024;
@@ -31,7 +34,7 @@ export async function askUrl(text: string, signal: AbortSignal): Promise<void> {
 
 /** Sends one request and follows no redirect. Throws the reason for a failure. */
 export async function askHttp(
-  question: HttpQuestion,
+  question: HttpCheckOptions,
   target: HttpTarget,
   signal: AbortSignal,
 ): Promise<void> {

@@ -1,4 +1,4 @@
-import { saysTheSame } from "../../model/cluster/peer.ts";
+import { equalsIgnoringHints } from "../../model/cluster/peer.ts";
 import type { Advert } from "../../wire/message.ts";
 import { PeerDetector } from "../detector/peer-detector.ts";
 import type { MessagingContext } from "./messaging-context.ts";
@@ -74,7 +74,7 @@ export class PeerLifecycle {
       return;
     }
     const hears = hearsOf(advert);
-    if (isSameSet(peer.hears, hears) && saysTheSame(peer.advert!, advert.body)) {
+    if (isSameSet(peer.hears, hears) && equalsIgnoringHints(peer.advert!, advert.body)) {
       peer.advert = advert.body;
       return;
     }

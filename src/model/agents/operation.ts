@@ -2,7 +2,7 @@ import type { Millis } from "../../core/units.ts";
 import type { OperationRecord, ResourceHistory } from "../cluster/cluster-status.ts";
 import type { Feature } from "../cluster/feature.ts";
 import type { AgentName } from "../definition/policy-definition.ts";
-import type { ServiceStanding } from "../network/service-health.ts";
+import type { ServiceStatus } from "../network/service-health.ts";
 
 /** An operation that the DC sends to a node's LRM. The LRM refuses requests from an older term. */
 export interface OperationRequest {
@@ -135,7 +135,7 @@ export interface LocalStatus {
   /** The timeouts that local agents advertise; absent until one has been read. */
   readonly timeouts?: AgentTimeouts;
   /** This node's view of the servers of each service; absent without services. */
-  readonly services?: readonly ServiceStanding[];
+  readonly services?: readonly ServiceStatus[];
   /** The optional features that the daemon supports. */
   readonly features?: readonly Feature[];
 }

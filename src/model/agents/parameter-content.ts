@@ -9,7 +9,7 @@ export interface ParameterContent {
 }
 
 /** Describes the expected value; undefined if `value` is valid or the type is unknown. */
-export function wantedInstead(
+export function expectedValueWords(
   { type, choices = [] }: ParameterContent,
   value: string,
 ): string | undefined {

@@ -25,7 +25,7 @@ export function traceAttribute(resource: string): string {
 }
 
 /** The resource that a trace attribute refers to; undefined for other attributes. */
-export function tracedBy(name: string): string | undefined {
+export function tracedResource(name: string): string | undefined {
   return name.startsWith(PREFIX) ? name.slice(PREFIX.length) : undefined;
 }
 
@@ -35,7 +35,7 @@ export function writeTrace({ resource: _, ...trace }: AgentTrace): string {
 
 /** Parses a trace attribute; undefined for other attributes. */
 export function readTrace({ node, name, value }: AttributeRecord): AgentTrace | undefined {
-  const resource = tracedBy(name);
+  const resource = tracedResource(name);
   if (node !== undefined || resource === undefined) return undefined;
   try {
     const found = JSON.parse(value) as Omit<AgentTrace, "resource"> | null;

@@ -26,7 +26,7 @@ export interface AdvertBody {
  * Compares two advertisements. Hints change twice per operation, so they travel with the next
  * regular frame and cause no event.
  */
-export function saysTheSame(a: AdvertBody, b: AdvertBody): boolean {
+export function equalsIgnoringHints(a: AdvertBody, b: AdvertBody): boolean {
   return (
     a.priority === b.priority &&
     a.viewId === b.viewId &&
@@ -38,7 +38,7 @@ export function saysTheSame(a: AdvertBody, b: AdvertBody): boolean {
 }
 
 /** Whether the view id lists excluded nodes (`membership/view-id.ts`). */
-export function leavesOut({ viewId }: AdvertBody): boolean {
+export function excludesNodes({ viewId }: AdvertBody): boolean {
   return viewId.includes("!");
 }
 

@@ -38,7 +38,7 @@ export type ServerCheck = {
   readonly port?: number;
 } & (
   | { readonly kind: "tcp" | "ping" }
-  | ({ readonly kind: "http" } & HttpQuestion)
+  | ({ readonly kind: "http" } & HttpCheckOptions)
   /** The command receives SERVER_NAME, SERVER_ADDRESS and SERVER_PORT. */
   | { readonly kind: "command"; readonly command: string }
   /** Any answer without an error passes. It must contain records if `name` is expected to have any. */
@@ -46,7 +46,7 @@ export type ServerCheck = {
   | { readonly kind: "smtp"; readonly hello: string }
 );
 
-export interface HttpQuestion {
+export interface HttpCheckOptions {
   readonly path: string;
   readonly tls: boolean;
   /** The value of the Host header. */
@@ -61,7 +61,7 @@ export interface HttpQuestion {
   readonly credentials?: string;
 }
 
-export const DEFAULT_STATUS: HttpQuestion["status"] = [{ from: 200, to: 399 }];
+export const DEFAULT_STATUS: HttpCheckOptions["status"] = [{ from: 200, to: 399 }];
 
 export const DNS_TYPES = ["A", "AAAA", "CNAME", "MX", "NS", "PTR", "SOA", "SRV", "TXT"] as const;
 export type DnsType = (typeof DNS_TYPES)[number];

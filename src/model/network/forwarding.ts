@@ -27,7 +27,7 @@ export interface ForwardedService {
 }
 
 /** Whether each client is bound to one server, which may hold its session. */
-export function hasOwnClients({
+export function hasClientAffinity({
   persistence,
   scheduler,
 }: Pick<ForwardedService, "persistence" | "scheduler">): boolean {

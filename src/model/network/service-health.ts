@@ -8,7 +8,7 @@ import type { WallTime } from "../../core/units.ts";
 export type ServerState = "unknown" | "up" | "suspected" | "down" | "maintenance";
 
 /** How a node sees a server. */
-export interface ServerStanding {
+export interface ServerStatus {
   readonly name: string;
   readonly state: ServerState;
   readonly since: WallTime;
@@ -19,9 +19,9 @@ export interface ServerStanding {
 }
 
 /** How a node sees the servers of a service. */
-export interface ServiceStanding {
+export interface ServiceStatus {
   readonly name: string;
-  readonly servers: readonly ServerStanding[];
+  readonly servers: readonly ServerStatus[];
   readonly faults?: readonly ForwardingFault[];
   /** The sorry server gets the connections while this node holds the address. */
   readonly isSorry?: true;

@@ -82,7 +82,7 @@ export type TimelineFact =
     }
   /** The work that an incident left unfinished is now done. */
   | { readonly code: "SOLVED" }
-  | HandFact
+  | OperatorFact
   | AddressFact
   | CheckFact
   | ServiceFact;
@@ -97,7 +97,7 @@ export interface CheckFact {
 }
 
 /** A change made by an operator. */
-export type HandFact =
+export type OperatorFact =
   | Coded<"OVERRIDE_SET" | "OVERRIDE_REMOVED" | "OVERRIDE_EXPIRED", { readonly override: Override }>
   | { readonly code: "TICKET_SET"; readonly ticket: TicketRecord; readonly author?: string }
   | { readonly code: "TRACE_BEGUN"; readonly trace: AgentTrace }

@@ -8,7 +8,7 @@ import type { Obstacle, StoppedReason } from "../reports/status-codes.ts";
 export type StateOf = (node: string) => string | undefined;
 
 /** The reason why a resource is assigned to no node. */
-export function nowhereReason(
+export function unplacedReason(
   { scores, managed }: Placement,
   stateOf: StateOf,
 ): Extract<StoppedReason, { code: "UNMANAGED" | "NO_CANDIDATE" | "NO_NODE" | "HELD_BACK" }> {

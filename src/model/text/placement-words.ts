@@ -3,12 +3,12 @@ import type { NodeScore, Placement, ScorePart } from "../reports/plan.ts";
 import {
   awayWords,
   listed,
-  nowhereReason,
   obstacleOf,
   obstacleText,
   obstacleWords,
   partWords,
   type StateOf,
+  unplacedReason,
 } from "./obstacles.ts";
 import { stoppedWords } from "./status-words.ts";
 
@@ -93,6 +93,6 @@ function givenBy({ source }: ScorePart, { parts }: NodeScore): number {
 }
 
 function nowhereWords(placement: Placement, stateOf: StateOf): string[] {
-  const reason = nowhereReason(placement, stateOf);
+  const reason = unplacedReason(placement, stateOf);
   return "obstacles" in reason ? obstacleWords(reason.obstacles) : [stoppedWords(reason) ?? ""];
 }

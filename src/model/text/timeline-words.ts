@@ -106,17 +106,17 @@ export function timelineWords(fact: TimelineFact): string {
 }
 
 /** An event for both the timeline and the log. */
-export interface ToldFact<F extends TimelineFact = TimelineFact> {
+export interface LoggedFact<F extends TimelineFact = TimelineFact> {
   readonly fact: F;
   readonly note: Note;
 }
 
-export function toldFact<F extends TimelineFact>(
+export function loggedFact<F extends TimelineFact>(
   level: NoteLevel,
   event: string,
   fact: F,
   fields: Note["fields"] & object,
-): ToldFact<F> {
+): LoggedFact<F> {
   return { fact, note: note(level, event, timelineWords(fact), fields) };
 }
 
