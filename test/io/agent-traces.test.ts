@@ -7,7 +7,8 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { QuickVip } from "../../src/io/addresses/quick-vip.ts";
 import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
 import type { AgentCommand, AgentOutcome } from "../../src/model/agents/operation.ts";
 import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
@@ -95,3 +96,21 @@ test.skipIf(lacks(SHELL_LIBRARY)).each(["bash", "dash"])(
     expect(readdirSync(join(home.path, "trace"))).toEqual(["web"]);
   },
 );
+
+test("a traced address is still handled by the address helper", async () => {
+  const helper = vi.spyOn(QuickVip.prototype, "run").mockResolvedValue(0);
+  executor = new AgentExecutor({
+    runnerDir: join(home.path, "runners"),
+    traceDir: join(home.path, "trace"),
+    onDone: (_, result) => outcome(result),
+  });
+  onTestFinished(() => {
+    executor.close();
+    helper.mockRestore();
+  });
+  // The agent would fail, because the command has no address.
+  const result = await run("", { agent: { class: "ocf", provider: "paceline", type: "vip" } });
+  expect(result.rc).toBe(0);
+  expect(trace()).toContain("address helper performed this operation");
+  expect(trace()).toContain("OCF_RESKEY_password=******\n");
+});

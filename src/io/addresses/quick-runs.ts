@@ -35,7 +35,7 @@ export class QuickRuns {
   ): boolean {
     const { runId, action, env, timeoutMs } = command;
     // An agent of the same name may take precedence over ours.
-    if (file !== `${OWN_AGENT_DIR}/vip` || command.trace === true) return false;
+    if (file !== `${OWN_AGENT_DIR}/vip`) return false;
     const startedAt = performance.now();
     const run = { isCancelled: false };
     this.#running.set(runId, run);

@@ -81,6 +81,13 @@ export class AgentTraces {
     return { env: traced, ended };
   }
 
+  /** Traces an operation that the address helper performed instead of the agent. */
+  recordHelperRun(command: AgentCommand, outcome: AgentOutcome): void {
+    const startedAt = new Date(Date.now() - outcome.durationMs);
+    const steps = "The daemon's address helper performed this operation; the agent did not run.";
+    this.#write(command, outcome, { env: command.env, steps, startedAt });
+  }
+
   /** A write error loses the trace but does not affect the resource. */
   #write(command: AgentCommand, outcome: AgentOutcome, more: Details): void {
     const directory = join(this.#directory, traceFolder(command.resource));

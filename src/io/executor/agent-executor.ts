@@ -119,7 +119,10 @@ export class AgentExecutor {
     }
     const isQuick = this.#quick?.begin(command, found.file, (outcome, rest) => {
       if (outcome === undefined) this.#inTurn(rest, () => this.#launchProcess(rest, found));
-      else this.#options.onDone(runId, outcome);
+      else {
+        if (command.trace === true) this.#traces?.recordHelperRun(command, outcome);
+        this.#options.onDone(runId, outcome);
+      }
     });
     return isQuick === true ? "light" : this.#launchProcess(command, found);
   }
