@@ -5,9 +5,8 @@ import { getPriority, setPriority } from "node:os";
 const NICE = -10;
 
 /**
- * Raises the daemon's priority, if permitted, so that it reacts promptly to the loss of a node. This includes V8's
- * compiler threads, because garbage collection waits for them: if they starve on a busy host, even the real-time
- * messaging thread can stall for seconds.
+ * Raises the daemon's priority, if permitted, so that it reacts promptly to the loss of a node. This includes all
+ * threads: one that starves on a busy host could hold a lock that the messaging thread needs.
  */
 export function raisePriority(): void {
   try {

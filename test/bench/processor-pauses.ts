@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { COLLECT_ALONE } from "../../src/io/runtime/thread-priority.ts";
+import { SINGLE_THREADED_GC } from "../../src/io/runtime/thread-priority.ts";
 import { spawnBound } from "../../src/tools/lab/at-end.ts";
 
 const SLEEP_MS = 10;
@@ -26,7 +26,14 @@ const WITNESS = `
 export function watchProcessors(): () => number[] {
   const pauses: number[] = [];
   const witnesses = allowedProcessors().map((processor) => {
-    const args = ["--cpu-list", String(processor), process.execPath, COLLECT_ALONE, "-e", WITNESS];
+    const args = [
+      "--cpu-list",
+      String(processor),
+      process.execPath,
+      SINGLE_THREADED_GC,
+      "-e",
+      WITNESS,
+    ];
     const witness = spawnBound("taskset", args, { stdio: ["ignore", "pipe", "inherit"] });
     if (witness.stdout !== null)
       createInterface(witness.stdout).on("line", (line) => pauses.push(Number(line)));

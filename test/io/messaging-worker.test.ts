@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import type { Note } from "../../src/core/note.ts";
-import { COLLECT_ALONE } from "../../src/io/runtime/thread-priority.ts";
+import { SINGLE_THREADED_GC } from "../../src/io/runtime/thread-priority.ts";
 import { MessagingWorker } from "../../src/io/transport/messaging-worker.ts";
 import type { MessagingConfig, PeerEvent } from "../../src/model/cluster/peer.ts";
 import { nodeFlagsOf } from "../../src/tools/node-flags.ts";
@@ -117,18 +117,18 @@ describe("the messaging thread", () => {
   });
 
   test("gets no real-time priority in a process whose threads wait for helpers", async () => {
-    expect(process.execArgv).not.toContain(COLLECT_ALONE);
+    expect(process.execArgv).not.toContain(SINGLE_THREADED_GC);
     port += 10;
     const a = start("a");
     await until(() => a.refusals.length > 0);
     expect(a.refusals[0]?.fields).toMatchObject({
-      reason: `node was started without ${COLLECT_ALONE}`,
+      reason: `node was started without ${SINGLE_THREADED_GC}`,
     });
   });
 
   test("runs in a daemon that has itself started without such helpers", () => {
     const program = fileURLToPath(new URL("../../src/daemon/main.ts", import.meta.url));
-    expect(nodeFlagsOf(program)).toContain(COLLECT_ALONE);
+    expect(nodeFlagsOf(program)).toContain(SINGLE_THREADED_GC);
   });
 
   test("tells the time of the main thread's monotonic clock", async () => {

@@ -2,7 +2,7 @@ import { OWN_AGENT_DIR } from "../agents/agent-lookup.ts";
 import { helperWatch } from "../process/helper-watch.ts";
 import { byLine } from "../process/process-output.ts";
 import { type HelperProcess, startHelper } from "../process/start-process.ts";
-import { putFirst } from "../runtime/thread-priority.ts";
+import { raiseHelperPriority } from "../runtime/thread-priority.ts";
 
 /** An address on an interface. */
 export interface PlacedAddress {
@@ -115,7 +115,7 @@ export class AddressKeeper {
     });
     this.#child = child;
     helperWatch.watch(NAME, child);
-    if (child.pid !== undefined) putFirst(child.pid);
+    if (child.pid !== undefined) raiseHelperPriority(child.pid);
     child.on("error", () => this.#ended(child));
     child.on("exit", () => this.#ended(child));
     child.stdout?.on(

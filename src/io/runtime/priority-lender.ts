@@ -11,8 +11,8 @@ const RETRY_MS: Millis = 1_000;
 const NAME = "priority lender";
 
 /**
- * The helper that lends the main thread real-time priority: agents/lib/perl/priority-lender, whose first lines
- * document it. To be used by the messaging thread, once that has real time itself.
+ * Runs agents/lib/perl/priority-lender, which lends the main thread real-time priority for a takeover. That saves
+ * about 25 ms on a saturated host. The messaging thread creates it once it has real-time priority itself.
  */
 export class PriorityLender {
   readonly #onNote: (note: Note) => void;
@@ -28,7 +28,7 @@ export class PriorityLender {
     this.#start([]);
   }
 
-  /** Never waits. */
+  /** Requests a loan without blocking. */
   borrow(): void {
     this.#child?.stdin?.write("\n");
   }
@@ -50,7 +50,7 @@ export class PriorityLender {
       });
       this.#watch(this.#child);
     } catch (error) {
-      // As for want of memory. The heartbeats of this thread must go on.
+      // For example, out of memory. This thread must keep sending heartbeats.
       this.#giveUp(String(error));
     }
   }
@@ -67,8 +67,8 @@ export class PriorityLender {
     child.on("close", (_code, signal) => {
       this.#child = undefined;
       if (signal === null) this.#giveUp(reason);
-      // A filter of system calls would end the next one too (seccomp(2), SECCOMP_RET_KILL_PROCESS).
-      else if (signal === "SIGSYS") this.#giveUp("a filter of system calls forbids it");
+      // A system call filter would kill the next helper too (seccomp(2), SECCOMP_RET_KILL_PROCESS).
+      else if (signal === "SIGSYS") this.#giveUp("a system call filter forbids it");
       else this.#retry = setTimeout(() => this.#start(["again"]), RETRY_MS);
     });
   }

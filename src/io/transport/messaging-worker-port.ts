@@ -11,8 +11,8 @@ export interface ThreadStart {
   readonly keys: readonly ClusterKey[];
   /** Carries the main thread's commands; see `thread-stream.ts`. */
   readonly memory: SharedArrayBuffer;
-  /** The process was started with COLLECT_ALONE; see `thread-priority.ts`. */
-  readonly collectsAlone: boolean;
+  /** The process was started with SINGLE_THREADED_GC; see `thread-priority.ts`. */
+  readonly hasSingleThreadedGc: boolean;
 }
 
 /** From the main thread to the messaging thread. */

@@ -18,7 +18,7 @@ import { randomSeed } from "../../wire/seal.ts";
 import { InterimSealer } from "../guardian/interim-sealer.ts";
 import { monotonic } from "../host/monotonic-clock.ts";
 import { PriorityLender } from "../runtime/priority-lender.ts";
-import { goFirst, goRealTime } from "../runtime/thread-priority.ts";
+import { raiseThreadPriority, requestRealTime } from "../runtime/thread-priority.ts";
 import { ThreadReader } from "../runtime/thread-stream.ts";
 import { answerDoorbell } from "../runtime/thread-wakeup.ts";
 import {
@@ -72,7 +72,7 @@ class MessagingThread {
 
   constructor(
     port: MessagePort,
-    { config, incarnation, keys, memory, collectsAlone }: ThreadStart,
+    { config, incarnation, keys, memory, hasSingleThreadedGc }: ThreadStart,
   ) {
     this.#port = port;
     this.#config = config;
@@ -82,7 +82,7 @@ class MessagingThread {
     this.#cut = new CutMessaging(this.#machine);
     this.#tellInterim();
     // Before the first frame: a node that has spoken once is missed when it is late.
-    const refusal = goRealTime(collectsAlone);
+    const refusal = requestRealTime(hasSingleThreadedGc);
     if (refusal !== undefined) this.#tell([refusal]);
     this.#lender = refusal ? undefined : new PriorityLender((note) => this.#tell([note]));
     this.#post({ kind: "started" });
@@ -205,6 +205,6 @@ class MessagingThread {
 }
 
 if (parentPort !== null) {
-  goFirst();
+  raiseThreadPriority();
   new MessagingThread(parentPort, workerData as ThreadStart);
 }

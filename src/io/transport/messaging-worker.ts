@@ -11,7 +11,7 @@ import type {
 } from "../../model/cluster/peer.ts";
 import type { ClusterKey } from "../../wire/cluster-key.ts";
 import { PACKAGE_ROOT } from "../package-root.ts";
-import { COLLECT_ALONE } from "../runtime/thread-priority.ts";
+import { SINGLE_THREADED_GC } from "../runtime/thread-priority.ts";
 import { ThreadWriter, threadMemory } from "../runtime/thread-stream.ts";
 import { Doorbell } from "../runtime/thread-wakeup.ts";
 import { MessagePacker } from "./message-packer.ts";
@@ -59,8 +59,8 @@ export class MessagingWorker {
   constructor(options: MessagingWorkerOptions) {
     const { config, incarnation, keys } = options;
     const memory = threadMemory();
-    const collectsAlone = process.execArgv.includes(COLLECT_ALONE);
-    const workerData: ThreadStart = { config, incarnation, keys, memory, collectsAlone };
+    const hasSingleThreadedGc = process.execArgv.includes(SINGLE_THREADED_GC);
+    const workerData: ThreadStart = { config, incarnation, keys, memory, hasSingleThreadedGc };
     // Once for all commands of a step, and after its agents were started: the thread takes the processor at once.
     this.#commands = new ThreadWriter(memory, () => queueMicrotask(() => this.#wake()));
     const file = new URL("dist/bundle/messaging-thread-start.cjs", PACKAGE_ROOT);
