@@ -15,7 +15,7 @@ import type { OrderExecutor } from "../state/order-executor.ts";
 import { ASK_MS, continuesAlone, leaseMs, UNKNOWN_ID } from "./standing-order.ts";
 
 /** The log event that lists a node's standing orders. */
-export const ORDERS_HELD = "standing-orders-held";
+const ORDERS_HELD = "standing-orders-held";
 
 interface Held {
   readonly id: number;
