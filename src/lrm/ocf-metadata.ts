@@ -16,9 +16,8 @@ const ITEMS_MAX = 1000;
 const DESCRIPTION_MAX = 16 * 1024;
 
 /**
- * Reads an agent's meta-data. Whatever the agent printed, the answer is a value: meta-data after
- * other output is found, what is malformed is refused with a reason. No entities are expanded but
- * XML's own, so a small document can't grow.
+ * Parses an agent's meta-data, and never throws. Surrounding output is skipped, and malformed XML
+ * yields an error. Only XML's predefined entities are expanded, so a small document cannot grow.
  */
 export function parseMetaData(text: string): MetaDataResult {
   if (text.length > TEXT_MAX) return failure(`more than ${TEXT_MAX / 1024} KB of meta-data`);
@@ -86,7 +85,7 @@ function itemsOf(root: XmlElement, list: string, item: string): XmlElement[] {
   return named.slice(0, ITEMS_MAX);
 }
 
-/** A description without the line breaks that only fit the source. */
+/** Returns the trimmed text of a child element. */
 function descriptionOf(element: XmlElement, name: string): string {
   const text = child(element, name)?.text ?? "";
   return text.trim().slice(0, DESCRIPTION_MAX);

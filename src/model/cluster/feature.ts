@@ -37,7 +37,7 @@ export const FEATURES = [
 ] as const;
 
 /** The part of a status report that lists features. */
-interface FeaturesTold {
+interface FeatureReport {
   readonly dc: string | null;
   readonly nodes: readonly { readonly name: string; readonly features?: readonly Feature[] }[];
 }
@@ -47,7 +47,7 @@ interface FeaturesTold {
  * one cannot route the request.
  */
 export function missingFeature(
-  { nodes, dc }: FeaturesTold,
+  { nodes, dc }: FeatureReport,
   node: string,
   feature: Feature,
 ): { readonly message: string; readonly hint: string } | undefined {
@@ -55,8 +55,8 @@ export function missingFeature(
   if (dc === null) return undefined;
   const { features } = nodes.find((each) => each.name === node) ?? {};
   if (features?.includes(feature)) return undefined;
-  const coordinator = nodes.find(({ name }) => name === dc);
-  const who = coordinator?.features === undefined ? dc : node;
+  const dcNode = nodes.find(({ name }) => name === dc);
+  const who = dcNode?.features === undefined ? dc : node;
   return {
     message: `the daemon on ${who} runs an earlier release, which cannot do that`,
     hint: "upgrade paceline there, and restart its daemon: systemctl restart paceline",

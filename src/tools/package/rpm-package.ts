@@ -39,7 +39,7 @@ function specText(release: Release, files: readonly PackagedFile[], tree: string
   const functions = readFileSync(join(ROOT, "src/tools/package/scripts/functions.sh"), "utf8");
   // In a spec a percent sign begins a macro.
   const script = (text: string): string => `${functions}\n${text}`.replaceAll("%", "%%");
-  // Those of paceline and Node.js come first.
+  // The licenses of paceline and Node.js come first.
   const licenses = new Set([
     "Apache-2.0",
     "MIT",
