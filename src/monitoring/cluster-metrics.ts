@@ -15,12 +15,12 @@ export function clusterMetrics(observed: Observed): Metric[] {
     gauge("info", "The answering daemon.", [sample({ node: self, version }, 1)]),
     gauge(
       "healthy",
-      "1: a working part of a working cluster, as /healthz says.",
+      "1: this node is a working member of a working cluster, as in /healthz.",
       single(healthProblems(observed).length === 0),
     ),
     gauge(
       "data_age_seconds",
-      "Time since the DC told this node how the cluster is; +Inf: never.",
+      "Time since this node received the cluster's status from the DC; +Inf: never.",
       single(ageMs / 1_000),
     ),
     ...peerMetrics(observed),
@@ -48,12 +48,12 @@ function peerMetrics({ peers }: Observed): Metric[] {
     ),
     gauge(
       "peer_loss_ratio",
-      "Share of the peer's advertisements that were lost lately, of 1.",
+      "Share of the peer's advertisements that were lost recently, from 0 to 1.",
       of(({ lossShare }) => lossShare),
     ),
     gauge(
       "peer_jitter_seconds",
-      "How late an advertisement of the peer came lately, at most.",
+      "The longest recent delay of an advertisement from the peer.",
       of(({ latenessMs }) => (latenessMs === undefined ? undefined : latenessMs / 1_000)),
     ),
   ];
@@ -74,7 +74,7 @@ function quorumMetrics({ quorum, dc, term, definition }: StatusReport): Metric[]
     gauge("definition_version", "The definition in force.", single(definition?.version)),
     gauge(
       "tie_breaker_up",
-      "1: what decides even splits answers.",
+      "1: the tie-breaker responds.",
       single(quorum.tieBreaker === null ? null : quorum.tieBreaker.state === "ok"),
     ),
   ];
@@ -110,7 +110,7 @@ function wholeMetrics(report: StatusReport): Metric[] {
     ...fencingMetrics(report),
     gauge(
       "check_ok",
-      "1: the check is well on that node.",
+      "1: the check passes on that node.",
       checks.map(({ name, node, ok }) => sample({ check: name, node }, ok)),
     ),
     gauge(
@@ -123,7 +123,7 @@ function wholeMetrics(report: StatusReport): Metric[] {
       "1: changes are under way.",
       single(transition.state === "running"),
     ),
-    gauge("warnings", "What `paceline status` warns of, by code.", warned),
+    gauge("warnings", "The number of warnings in `paceline status`, by code.", warned),
   ];
 }
 
@@ -141,7 +141,7 @@ function resourceMetrics({ resources }: StatusReport): Metric[] {
     ),
     gauge(
       "resource_down",
-      "1: it should run, and does not. Absent while its state is unknown.",
+      "1: the resource should be running but is not. Absent while its state is unknown.",
       known
         .filter((row) => !isUnknown(row))
         .map(({ id, role, stoppedReason }) =>
@@ -150,29 +150,29 @@ function resourceMetrics({ resources }: StatusReport): Metric[] {
     ),
     gauge(
       "resource_failed",
-      "1: its last operation failed.",
+      "1: the resource's last operation failed.",
       flag(({ failed }) => failed),
     ),
     gauge(
       "resource_blocked",
-      "1: it is blocked until somebody acts.",
+      "1: the resource is blocked until an operator intervenes.",
       flag(({ blocked }) => blocked !== null),
     ),
     gauge(
       "resource_managed",
-      "0: it is unmanaged, so the cluster neither starts nor stops it.",
+      "0: the resource is unmanaged, so the cluster neither starts nor stops it.",
       flag(({ managed }) => managed),
     ),
     gauge(
       "resource_failures",
-      "Failures that are remembered against it on that node; 1000000 is INFINITY.",
+      "The resource's failcount on that node; 1000000 is INFINITY.",
       known.flatMap(({ id, failcounts }) =>
         failcounts.map(({ node, count }) => sample({ resource: id, node }, count)),
       ),
     ),
     gauge(
       "expected_failover_seconds",
-      "The outage to expect, by measured times, when its node is lost or it fails itself.",
+      "The expected outage if the resource fails or its node is lost, from measured times.",
       known.flatMap(({ id, failover: { nodeLost, failed } = {} }) => [
         ...(nodeLost ? [sample({ resource: id, cause: "node-lost" }, nodeLost.ms / 1_000)] : []),
         ...(failed ? [sample({ resource: id, cause: "failed" }, failed.ms / 1_000)] : []),
@@ -180,7 +180,7 @@ function resourceMetrics({ resources }: StatusReport): Metric[] {
     ),
     gauge(
       "resource_drill_timestamp_seconds",
-      "When it was last part of a drill.",
+      "When the resource was last part of a drill.",
       known.flatMap(({ id, lastDrill }) =>
         lastDrill === undefined
           ? []
@@ -189,7 +189,7 @@ function resourceMetrics({ resources }: StatusReport): Metric[] {
     ),
     gauge(
       "resource_role_timestamp_seconds",
-      "When it entered its role.",
+      "When the resource entered its current role.",
       known.flatMap(({ id, since }) =>
         since === null ? [] : [sample({ resource: id }, since / 1_000)],
       ),
@@ -203,8 +203,12 @@ function fencingMetrics({ fencing }: StatusReport): Metric[] {
   );
   const pending = fencing.history.filter(({ outcome }) => outcome === "pending");
   return [
-    gauge("fencing_enabled", "1: nodes that can't be trusted are fenced.", single(fencing.enabled)),
-    gauge("fencing_pending", "Fencings that are under way or wait.", single(pending.length)),
+    gauge("fencing_enabled", "1: fencing is enabled.", single(fencing.enabled)),
+    gauge(
+      "fencing_pending",
+      "Fencing actions that are running or waiting.",
+      single(pending.length),
+    ),
     gauge(
       "fencing_held",
       "1: fencing is held back, because a node was fenced too often.",

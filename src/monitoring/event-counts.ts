@@ -79,21 +79,18 @@ export class EventCounts {
     return [
       this.#operations.metric("operations", "Operations that this node has run, by their results."),
       this.#durations.metric("operation_duration", "How long the operations of this node took."),
-      this.#incidents.metric(
-        "incidents",
-        "Incidents that are over; failover: another node took over.",
-      ),
+      this.#incidents.metric("incidents", "Completed incidents; failover: another node took over."),
       this.#phases.metric("incident_phase_duration", "How long each phase of the incidents took."),
       gauge(
         "last_failover_timestamp_seconds",
-        "When the last failover was over.",
+        "When the last failover ended.",
         single(this.#lastFailover === undefined ? undefined : this.#lastFailover / 1_000),
       ),
       this.#interruptions.metric(
         "interruptions",
         "Losses of quorum that ended within the grace period, by node.",
       ),
-      this.#fencings.metric("fencings", "Fencings that are over, by their outcomes."),
+      this.#fencings.metric("fencings", "Completed fencing actions, by outcome."),
     ];
   }
 

@@ -59,7 +59,7 @@ export function changeFor(
     const ended = overrides.filter((each) => each.target === target && kinds.includes(each.kind));
     if (ended.length > 0) return { remove: ended.map(({ id }) => id) };
     const message = `nothing of that kind was set by hand for ${target}`;
-    const hint = "what the definition says is changed by `paceline config edit`";
+    const hint = "to change the definition, run `paceline config edit`";
     return { ok: false, code: "NOTHING_SET", message, hint };
   }
   if (action === "cleanup") return { cleanup: { resource: target } };
@@ -107,7 +107,7 @@ export function pageOffers(report: StatusReport): Offer[] {
   const ofNodes = movePlaces(report).map((target): Offer => {
     const standby: Offer["choices"][number] = isSet(target, "standby")
       ? { words: "end standby", action: "online" }
-      : { words: "put in standby: all moves away", action: "standby" };
+      : { words: "put in standby: all resources move away", action: "standby" };
     return { label: `node ${target}`, target, choices: [standby, maintenance(target)] };
   });
   const tops = new Map(resources.filter(({ orphan }) => !orphan).map((row) => [topOf(row), row]));

@@ -19,7 +19,7 @@ export function serviceMetrics({ services = [] }: StatusReport): Metric[] {
   return [
     gauge(
       "service_up",
-      "1: as many servers work as the service needs, and its address is up.",
+      "1: the service has enough working servers, and its address is up.",
       services.map((service) =>
         sample({ service: service.name }, hasQuorum(service) && service.node !== null),
       ),

@@ -33,7 +33,7 @@ test("what goes wrong is told with the agent's reason, and what would come of it
   expect(steps.filter(({ ok }) => !ok)[0]).toMatchObject({
     ...{ action: "monitor", when: "after the start", rc: 7 },
     said: "7, not running: told to fail with 7; it should be 0 (ok)",
-    otherwise: expect.stringContaining("started anew"),
+    otherwise: expect.stringContaining("restarted repeatedly"),
   });
 });
 

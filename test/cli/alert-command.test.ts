@@ -32,7 +32,7 @@ test.each([
   const { exit, out } = await run("alert test tell");
   expect(exit).toBe(0);
   expect(out.trimEnd().split("\n")).toHaveLength(lines.length);
-  expect(out).toMatch(/^tell.*: taken after \d+ ms$/m);
+  expect(out).toMatch(/^tell.*: delivered after \d+ ms$/m);
   expect(readFileSync(join(directory, "out"), "utf8")).toBe(`${lines.join("\n")}\n`);
 });
 

@@ -23,7 +23,7 @@ test("a check that fails: what it says itself, and what would follow", async () 
   const { exit, out } = await run("check test app");
   expect(exit).toBe(1);
   expect(out).toMatch(
-    /^app: FAILS on node1\nit took .+\nif this goes on:\n *move +vip +node1 → node2\n$/,
+    /^app: FAILS on node1\nit took .+\nif this result persists:\n *move +vip +node1 → node2\n$/,
   );
   const asked = daemon.requests.flatMap((each) => (each.method === "what-if" ? each : []));
   expect(asked[0]?.attribute).toEqual({ node: "node1", name: "app", value: "0" });

@@ -208,7 +208,7 @@ describe("config", () => {
     for (const editor of ["false", "sed -i s/resources/resuorces/"]) {
       const { exit, err } = await run("config edit", { env: { EDITOR: editor }, typed: ["n"] });
       expect(exit).not.toBe(0);
-      const kept = /kept in (\S+)\/cluster.yaml/.exec(err)?.[1];
+      const kept = /saved in (\S+)\/cluster.yaml/.exec(err)?.[1];
       expect(kept).toContain("paceline-edit-");
       rmSync(kept!, { recursive: true });
     }

@@ -20,7 +20,7 @@ describe("paceline drill", () => {
     const { exit, out, err, questions } = await run("drill db", { typed: ["n"] });
     expect({ exit, err }).toEqual({ exit: 1, err: "nothing was done\n" });
     expect(out).toMatch(/^the drill makes these moves.*\n {2}move {2}db {2}node1 → node2\n$/);
-    expect(questions).toEqual(["db is out of service for a moment, twice. Continue? [y/N] "]);
+    expect(questions).toEqual(["db will be briefly unavailable twice. Continue? [y/N] "]);
     const alone = await run("drill db");
     expect(alone.exit).toBe(2);
     expect(alone.err).toContain("no terminal to ask on");

@@ -17,7 +17,7 @@ describe("resource fail", () => {
     ]);
     expect(out).toBe(
       "db counts as failed on node1: the cluster recovers it as after a failed monitor\n" +
-        "→ how it went: paceline history; to forget it: paceline resource cleanup db\n",
+        "→ to see the result: paceline history; to clear the failure: paceline resource cleanup db\n",
     );
   });
 

@@ -36,7 +36,7 @@ describe("fence", () => {
       result: report({ quorum: { ...quorum, votes: 2, expected: 3, needed: 2, options: [] } }),
     };
     const { questions } = await run("fence off node2", { typed: ["n"] });
-    expect(questions[0]).toContain("Only 1 of 3 votes are left then, and 2 are needed.");
+    expect(questions[0]).toContain("Only 1 of 3 votes would remain, and 2 are needed.");
   });
 
   test("does it with --yes and says how it went", async () => {
@@ -94,7 +94,7 @@ describe("fence", () => {
     daemon.answers.fence = { ok: true, result };
     const { questions, out } = await run("fence confirm node2", { typed: ["y"] });
     expect(questions[0]).toContain("Is node2 really off? If it still runs, its resources will run");
-    expect(out).toMatch(/^node2 counts as off now: \S+ confirmed it, and what ran there starts/);
+    expect(out).toMatch(/^node2 counts as off now: \S+ confirmed it, and its resources start/);
   });
 
   test("status: every device, whether it answered its last check, and how long ago", async () => {
@@ -119,9 +119,9 @@ describe("fence", () => {
     const { out } = await run("fence status");
     expect(out).toBe(`fencing is enabled
 held back: node2 was fenced 5 times
-bmc1  ipmi  node2  answers                 12 min ago  power is on
-bmc2  ipmi  node2  FAILS                   1 min ago  timed out
-bmc3  ipmi  node2  not asked yet by node1  paceline fence test NODE asks now
+bmc1  ipmi  node2  answers                   12 min ago  power is on
+bmc2  ipmi  node2  FAILS                     1 min ago  timed out
+bmc3  ipmi  node2  not checked yet by node1  paceline fence test NODE checks it now
 `);
   });
 

@@ -53,7 +53,7 @@ describe("node", () => {
     await run("node standby --wait node2");
     expect(daemon.changes).toMatchObject([{ override: { id: "standby:node2" } }]);
     expect(daemon.requests).toContainEqual({ method: "wait", timeoutMs: 60_000 });
-    expect((await run("node standby node2 --wait 5x")).err).toContain("A span looks like 30s");
+    expect((await run("node standby node2 --wait 5x")).err).toContain("A duration looks like 30s");
   });
 
   test("drain waits by itself, and is content when nothing is left", async () => {
@@ -252,7 +252,7 @@ describe("resource", () => {
     expect(exit).toBe(1);
     expect(err).toContain("db still runs on node1");
     expect(err).toContain(
-      "db may stay stopped (it ends by itself in 60 s): paceline resource start db\n",
+      "db may stay stopped (the stop expires in 60 s): paceline resource start db\n",
     );
   });
 

@@ -113,7 +113,7 @@ resources:
     const { exit, out, err } = await run(["report", "--bundle", file]);
     expect(exit).toBe(0);
     expect(err).toMatch(/^missing: log of wit1: the daemon on wit1 runs an earlier release.*\n$/);
-    expect(out).toContain("for their logs run the same on wit1\n");
+    expect(out).toContain("to collect the missing logs, run the same command on wit1\n");
     expect(statSync(file).mode & 0o777).toBe(0o600);
     const names = execFileSync("tar", ["-tzf", file], { encoding: "utf8" }).trim().split("\n");
     expect(names.map((name) => name.replace("paceline-node1/", "")).sort()).toEqual([

@@ -68,10 +68,10 @@ describe("paceline simulate", () => {
 
   test("--explain says why it is where it is, and why not elsewhere", async () => {
     const { out } = await simulated({ standby: ["node1"], explain: "web" });
-    expect(out).toContain("web: Started on node1 now, Started on node2 then");
+    expect(out).toContain("web: Started on node1 now, Started on node2 afterwards");
     expect(out).toMatch(/node2 .*chosen/);
     const { out: elsewhere } = await simulated({ explain: "web@node2" });
-    expect(elsewhere).toContain("and stays so");
+    expect(elsewhere).toContain(", unchanged");
     expect(elsewhere).not.toContain("node1  ");
     await expect(simulated({ explain: "wob" })).rejects.toThrow("no resource wob");
     await expect(simulated({ explain: "web@node7" })).rejects.toThrow("no node node7");
@@ -149,7 +149,7 @@ describe("paceline import cib", () => {
     expect(await importCibCommand(context, withDevice, { devicesAsResources: true })).toBe(0);
     const { definition } = loadDefinition(texts.out, { simulation: true });
     expect(definition?.policy.resources.map((each) => each.id)).toEqual(["web", "power"]);
-    expect(texts.out).toContain("not to be applied");
+    expect(texts.out).toContain("do not apply it");
   });
 
   test("options by former names keep their values; what no cluster knows is left out, and said", async () => {

@@ -13,7 +13,7 @@ test("a grant is asked for, with what comes of it: no is no", async () => {
   const { exit, out, questions } = await run("ticket grant site-a", { typed: ["n"] });
   expect(exit).toBe(1);
   expect(out).toContain("start  db");
-  expect(questions[0]).toContain("If one has, what needs it runs twice");
+  expect(questions[0]).toContain("Otherwise its resources will run at both sites");
   expect(daemon.changes).toMatchObject([{ method: "ticket", dryRun: true }]);
 });
 

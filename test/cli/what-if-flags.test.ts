@@ -117,7 +117,7 @@ describe("paceline explain of a simulation", () => {
   test("says why it is to go there, and what that waits for", async () => {
     const { exit, out } = await run("explain web", "--standby", "node1");
     expect(exit).toBe(0);
-    expect(out).toContain("web: Started on node1 now, Started on node2 then");
+    expect(out).toContain("web: Started on node1 now, Started on node2 afterwards");
     expect(out).toContain("it goes to node2: no other node may run it");
     expect(out).toContain("start of web on node2 (it moves from node1) waits for stop of web");
   });

@@ -125,7 +125,9 @@ ${ring(0, "10.0.0.1", "10.0.0.2")}${ring(1, "10.1.0.1", "10.1.0.2")}}\n`;
       corosync,
     });
     expect(found).toContain("node2: { id: 2, addresses: [ 10.0.0.2 ] }");
-    expect(found).toContain("line 6: whose address 10.0.0.1 is, it does not say: --address NODE=");
+    expect(found).toContain(
+      "line 6: the node with the address 10.0.0.1 is not named: --address NODE=",
+    );
   });
 
   test("are given, or in the CIB", async () => {
@@ -143,7 +145,7 @@ describe("a cib.xml beside a corosync.conf", () => {
     const cib = file("both/cib.xml", CIB);
     const conf = file("both/corosync.conf", COROSYNC);
     const found = await imported(importCorosyncCommand, conf);
-    expect(found).toContain("both/cib.xml was read as well (another one: --cib FILE)");
+    expect(found).toContain("both/cib.xml was read as well (to use another file: --cib FILE)");
     const other = await imported(importCibCommand, cib);
     expect(withoutRemarks(found)).toBe(withoutRemarks(other));
   });
@@ -152,7 +154,9 @@ describe("a cib.xml beside a corosync.conf", () => {
     const other = file("other/corosync.conf", COROSYNC.replaceAll("name: node", "name: db"));
     file("other/cib.xml", CIB);
     const found = await imported(importCorosyncCommand, other);
-    expect(found).toContain("other/cib.xml was not read: it is of a cluster with other nodes");
+    expect(found).toContain(
+      "other/cib.xml was not read: it belongs to a cluster with different nodes",
+    );
     expect(found).not.toContain("resources:");
     file("other/cib.xml", "<html></html>");
     expect(await imported(importCorosyncCommand, other)).toContain("add --cib cib.xml");

@@ -107,7 +107,7 @@ test("letters that are only guessed are told of", () => {
   const conf = file("a.conf", Buffer.from(`# B\u00fcro\n${instance(100)}`, "latin1"));
   const { context, texts } = capture();
   importKeepalivedCommand(context, [`a=${conf}`], { address: ["a=10.0.0.1"] });
-  expect(texts.err).toContain("is not UTF-8: letters such as those of line 1 are read as");
+  expect(texts.err).toContain("is not UTF-8: characters such as those on line 1 are read as");
 });
 
 test.each([
@@ -127,7 +127,7 @@ test.each([
   ["~SEQ(N, 1, 0, 5) vrrp_instance $N\n", ":1: ~SEQ(N, 1, 0, 5) is not a sequence"],
   ["global_defs {\n}\n", "has no vrrp_instance"],
   ["totem {\n  version: 2\n}\n", "is a corosync.conf"],
-  ["cluster: c\nnodes: { a: 10.0.0.1 }\n", "is already a definition of paceline"],
+  ["cluster: c\nnodes: { a: 10.0.0.1 }\n", "is already a paceline definition"],
 ])("%j is refused with its place", (text, expected) => {
   const { context } = capture();
   expect(() => importKeepalivedCommand(context, [`a=${file("a.conf", text)}`], {})).toThrow(

@@ -64,7 +64,7 @@ describe.skipIf(lacks(NAMESPACES))(
       const file = join(node.directory, `told-${Date.now()}.tar.gz`);
       const { code, stdout } = await node.paceline("report", "--bundle", file);
       expect(code).toBe(0);
-      expect(stdout.split("\n").at(-2)).toMatch(new RegExp(`the same on ${killed.name}$`));
+      expect(stdout.split("\n").at(-2)).toMatch(new RegExp(`the same command on ${killed.name}$`));
       const history = execFileSync("tar", ["-xzOf", file, `paceline-${node.name}/history.txt`]);
       expect(history.toString()).toContain("work started on");
     });

@@ -69,7 +69,7 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
       // It has heard nobody yet, so there is no definition in force.
       const file = ["--config", two.configFile];
       const here = await two.paceline("node", "check", "node1", ...file);
-      expect(here.stdout).toMatch(/what node1 sends to UDP port 7700 here is dropped/);
+      expect(here.stdout).toMatch(/packets from node1 to UDP port 7700 of this host are dropped/);
       expect(await two.exec("nft", "delete table ip wall")).toMatchObject({ code: 0 });
       await whole(one);
       expect(await one.paceline("node", "check")).toMatchObject({ code: 0 });

@@ -40,7 +40,7 @@ describe.skipIf(lacks(NAMESPACES))("a support bundle of a real cluster", () => {
     const { code, stdout, stderr } = await two!.paceline("report", "--bundle", file);
     expect(code).toBe(0);
     expect(stderr).toBe("missing: log of node1: node1 can't be reached from node2\n");
-    expect(stdout).toContain("for their logs run the same on node1\n");
+    expect(stdout).toContain("to collect the missing logs, run the same command on node1\n");
     const unpacked = async (name: string) =>
       (await run("tar", ["-xzOf", file, `paceline-node2/${name}`])).stdout;
     expect(await unpacked("missing.txt")).toContain("log of node1: ");

@@ -126,7 +126,7 @@ describe("a failure for which a resource is blocked", () => {
       [
         "db is Started on node1",
         `  blocked: stop on node1 failed at ${clockText(failure.at, NOW)}, 11 s ago: error (told to fail)`,
-        "  → paceline resource cleanup db, once it is well",
+        "  → paceline resource cleanup db, once the cause is fixed",
         "",
       ].join("\n"),
     );
@@ -187,7 +187,7 @@ test("what an agent printed is told line by line, and changes nothing on the ter
     explainView({ report: { ...WAITS, runs }, status: report(), rows }, createPaint(false));
   const told = view([resource("db")]);
   expect(told).toContain(`
-What its agent said last
+Latest agent results
   start of db on node1: error (exit code 1): no disk  ${clockText(NOW - 60_000, NOW)}, 1 min ago, took 120 ms
       stderr: one
       stderr: two

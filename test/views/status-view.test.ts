@@ -56,7 +56,7 @@ describe("what is wrong", () => {
   test("data that is old is said first: a dead coordinator must not read as well", () => {
     const [first] = texts({ ageMs: 15_000 });
     expect(first?.[0]).toBe("error");
-    expect(first?.[1]).toBe("what follows is 15 s old: the DC is silent");
+    expect(first?.[1]).toBe("this status is 15 s old: the DC is silent");
   });
 
   test("no quorum, with the numbers and what is waited for", () => {
@@ -107,7 +107,7 @@ describe("what is wrong", () => {
       {
         failcounts: [{ node: "node2", count: 3, threshold: 3, lastFailure: NOW, clearsAt: null }],
       },
-      "web is kept off node2 after 3 failures, until you say otherwise",
+      "web is kept off node2 after 3 failures, until it is cleaned up",
     ],
   ])("a resource that is %s comes with a command", (_name, more, text) => {
     const found = findProblems(report({ resources: [resource("web", more)] }));
@@ -313,7 +313,10 @@ test.each<[ResourceReport["trouble"], string]>([
     { code: "STRAY_ADDRESS", node: "node2", interface: "eth0", address: "10.0.0.100/24" },
     "10.0.0.100/24 of web is up on node2 as well as on node1, and the cluster does not run it there; monitor on node1: not running",
   ],
-  [{ code: "FROM_LATER" } as never, "web is not well (FROM_LATER); monitor on node1: not running"],
+  [
+    { code: "FROM_LATER" } as never,
+    "web has a problem (FROM_LATER); monitor on node1: not running",
+  ],
 ])("a resource in trouble is a problem, though it runs: %j", (trouble, text) => {
   const failure = {
     ...{ resource: "web", node: "node1", operation: "monitor", intervalMs: 10_000, rc: 7 },
@@ -354,7 +357,7 @@ test("what failed everywhere and is tried again says when", () => {
   const row = { ...STOPPED, stoppedReason: "no node may run it", failcounts };
   const helpOf = (nextTry: number) =>
     findProblems(report({ resources: [resource("web", { ...row, nextTry })] }))[0]?.help;
-  const command = "or at once: paceline resource cleanup web";
+  const command = "to retry now: paceline resource cleanup web";
   expect(helpOf(NOW + 20_000)).toBe(`it is tried again in 20 s; ${command}`);
   expect(helpOf(NOW)).toBe(`it is tried again now; ${command}`);
 });

@@ -41,7 +41,7 @@ async function agentsOf(filter: string): Promise<string[]> {
     const units = (await systemdUnits()).map((name) => name.replace(/^systemd/, "service"));
     return [...new Set([...scripts("/etc/init.d", "service"), ...units])].sort();
   }
-  throw usageError(`there is no class of agents ${agentClass}`, "ocf, systemd, lsb, service");
+  throw usageError(`there is no agent class ${agentClass}`, "ocf, systemd, lsb, service");
 }
 
 function scripts(directory: string, agentClass: string): string[] {
@@ -80,7 +80,7 @@ export async function describeAgent(
 ): Promise<{ readonly path: string; readonly metaData: AgentMetaData }> {
   const name = formatAgentName(agent);
   if (agent.class !== "ocf") {
-    throw usageError(`${name} has no meta-data`, "only OCF agents describe themselves");
+    throw usageError(`${name} has no meta-data`, "only OCF agents provide meta-data");
   }
   const path = findAgent(agent);
   if (path instanceof Error) {
@@ -93,7 +93,7 @@ export async function describeAgent(
   }
   const answer = await readMetaData(agent);
   if ("error" in answer) {
-    throw new CliError("BAD_META_DATA", `${name} does not describe itself: ${answer.error}`, path);
+    throw new CliError("BAD_META_DATA", `${name} returns no meta-data: ${answer.error}`, path);
   }
   const parsed = parseMetaData(answer.xml);
   if (!parsed.ok) {

@@ -26,15 +26,15 @@ export interface StepResult {
   readonly otherwise?: string;
 }
 
-const RUNS = "it would count as failed and be started anew, again and again";
-const AGAIN = "a cluster that repeats an order after a lost answer would see a failure";
+const RUNS = "it would count as failed and be restarted repeatedly";
+const AGAIN = "a cluster that repeats an operation after a lost reply would see a failure";
 
 /** The first step, which checks that the resource is stopped. */
 export const PROBE: TrialStep = {
   action: "monitor",
   when: "before the start",
   wanted: [OCF.notRunning],
-  otherwise: "it would count as running here already, or its node as unfit for it",
+  otherwise: "the cluster would treat it as already running here, or as unable to run here",
   isVital: true,
 };
 
@@ -85,7 +85,7 @@ export function stepsOf(actions: ReadonlySet<string>, required: readonly string[
   }
   for (const action of ["reload-agent", "reload"]) {
     if (!actions.has(action)) continue;
-    add(action, "", ok, "a changed parameter would end in a restart");
+    add(action, "", ok, "a changed parameter would cause a restart");
     add("monitor", `after ${action}`, ok, RUNS);
     break;
   }

@@ -118,7 +118,7 @@ function sentText(context: CliContext, name: string, sent: Sent): string {
   const whom = recipient === undefined ? "" : ` to ${recipient}`;
   const what = task === undefined ? "" : ` (${task})`;
   const result = ok
-    ? `${context.paint("green", "taken")} after ${spanText(tookMs)}`
+    ? `${context.paint("green", "delivered")} after ${spanText(tookMs)}`
     : `${context.paint("red", "FAILED")}: ${plain(error)}`;
   return `${plain(`${name}${whom}${what}`)}: ${result}`;
 }

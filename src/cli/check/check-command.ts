@@ -90,7 +90,7 @@ function trialView(context: CliContext, trial: Trial): string[] {
   return [
     ...results,
     `it took ${spanText(tookMs)}`,
-    ...consequence(context, "if this goes on", trial),
+    ...consequence(context, "if this result persists", trial),
     ...(passed ? consequence(context, "if it failed here", ifFailed) : []),
   ];
 }

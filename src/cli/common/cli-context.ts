@@ -74,5 +74,8 @@ export async function confirmOrThrow(
   yes: boolean,
 ): Promise<boolean> {
   if (yes || context.interactive) return await confirm(context, question, yes);
-  throw usageError(`not done, because there is no terminal to ask on: ${question}`, "if so: --yes");
+  throw usageError(
+    `not done, because there is no terminal to ask on: ${question}`,
+    "to confirm, add --yes",
+  );
 }

@@ -26,7 +26,7 @@ export interface OverrideOptions extends WaitOptions {
 
 /** The options of every command that sets an override. */
 export const OVERRIDE: readonly OptionSpec[] = [
-  ["--reason <text>", "why: shown by status until it is undone"],
+  ["--reason <text>", "the reason, which status shows until the change is undone"],
   ["--expires <span>", "undo it automatically after 30min, 2h, 1d …", readSpan],
   WAIT,
 ];
@@ -35,13 +35,13 @@ export interface YesOptions {
   readonly yes?: boolean;
 }
 
-export const YES: OptionSpec = ["-y, --yes", "do not ask"];
+export const YES: OptionSpec = ["-y, --yes", "do not ask for confirmation"];
 
 /** Commander calls this only for a value; a bare `--wait` comes as `true`. */
 export function readSpan(value: string): Millis {
   const span = parseDuration(value);
   if (span === undefined || span <= 0 || span > 10 * 365 * 86_400_000) {
-    throw new InvalidArgumentError("A span looks like 30s, 10min, 2h or 1d.");
+    throw new InvalidArgumentError("A duration looks like 30s, 10min, 2h or 1d.");
   }
   return span;
 }

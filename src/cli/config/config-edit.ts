@@ -15,7 +15,7 @@ import { type ApplyOptions, applySource } from "./config-command.ts";
  */
 export async function editConfig(context: CliContext, options: ApplyOptions): Promise<ExitCode> {
   const editor = context.env["VISUAL"] || context.env["EDITOR"] || "vi";
-  if (context.json) throw usageError("config edit is for people; programs use config apply");
+  if (context.json) throw usageError("config edit is interactive; in scripts, use config apply");
   const inForce = await withClient(context, (client) => client.request({ method: "config-show" }));
   const directory = await mkdtemp(join(tmpdir(), "paceline-edit-"));
   let keep = false;
@@ -35,7 +35,7 @@ export async function editConfig(context: CliContext, options: ApplyOptions): Pr
     keep = true;
     throw error;
   } finally {
-    if (keep) context.err(`what you wrote is kept in ${directory}/cluster.yaml\n`);
+    if (keep) context.err(`your changes are saved in ${directory}/cluster.yaml\n`);
     else await rm(directory, { recursive: true, force: true });
   }
 }
@@ -51,7 +51,7 @@ async function editUntilValid(
     if (countDiagnostics(source).errors === 0) return source;
     showDiagnostics(context, source);
     if (!(await confirm(context, "Edit again?", false))) {
-      throw new CliError("INVALID_DEFINITION", "it has errors: nothing was changed");
+      throw new CliError("INVALID_DEFINITION", "the definition has errors: nothing was changed");
     }
   }
 }
@@ -67,5 +67,6 @@ async function runEditor(editor: string, file: string): Promise<void> {
     stderr: "inherit",
   });
   if (startError !== undefined) throw startError;
-  if (code !== 0) throw new CliError("EDITOR_FAILED", `the editor (${editor}) ended with ${code}`);
+  if (code !== 0)
+    throw new CliError("EDITOR_FAILED", `the editor (${editor}) exited with status ${code}`);
 }

@@ -40,20 +40,23 @@ export function addConfigCommands(program: Command, maker: CommandMaker): void {
     "make a file the definition of the whole cluster",
     async (context, [file], options) => (await load()).applyConfig(context, file, options),
     [
-      ["--comment <text>", "what this change is for: kept in the history"],
+      ["--comment <text>", "a description of the change, kept in the history"],
       ["--base <version>", "refuse unless this version is in force", readCount],
       ["--dry-run", "only show what would change"],
       YES,
       WAIT,
     ],
   );
-  maker.add(config, "history", "earlier definitions: when, by whom, what for", async (context) =>
-    (await load()).configHistory(context),
+  maker.add(
+    config,
+    "history",
+    "list earlier definitions with time, author and comment",
+    async (context) => (await load()).configHistory(context),
   );
   maker.add<ApplyOptions>(
     config,
     "rollback <version>",
-    "make an earlier definition the one in force again",
+    "restore an earlier definition",
     async (context, [version], options) => (await load()).rollback(context, version, options),
     [["--dry-run", "only show what would change"], YES, WAIT],
   );
@@ -63,6 +66,6 @@ export function addConfigCommands(program: Command, maker: CommandMaker): void {
     "edit the definition in force with $EDITOR, check it, apply it",
     async (context, _args, options) =>
       (await import("./config-edit.ts")).editConfig(context, options),
-    [["--comment <text>", "what this change is for: kept in the history"], YES, WAIT],
+    [["--comment <text>", "a description of the change, kept in the history"], YES, WAIT],
   );
 }

@@ -117,8 +117,8 @@ async function isAgreed(
   say("the drill makes these moves, and then reverses them:\n");
   for (const line of changesView(changes, context.paint)) say(`${line}\n`);
   if (warning !== undefined) say(`${warning}\n`);
-  const what = name === node ? `What runs on ${node}` : name;
-  const question = `${what} is out of service for a moment, twice. Continue?`;
+  const what = name === node ? `Every resource on ${node}` : name;
+  const question = `${what} will be briefly unavailable twice. Continue?`;
 
   return await confirmOrThrow(context, question, yes);
 }

@@ -77,7 +77,7 @@ async function removeWithRetries(
       const what = overrides.map(overrideText).join(", ");
       const message = `not moved back (${shownError(error).message}): ${what}`;
       const commands = [...new Set(overrides.map((each) => overrideRemoval(each)))].join("; ");
-      const hint = `${commands}; otherwise it ends by itself in ${spanText(OVERRIDE_LIFETIME_MS)}`;
+      const hint = `${commands}; otherwise the override expires in ${spanText(OVERRIDE_LIFETIME_MS)}`;
       throw new CliError("NOT_PUT_BACK", message, hint);
     }
   }

@@ -61,6 +61,6 @@ export async function recordDrill(
       client.request({ method: "drill", action: "record", result, detail, author }),
     );
   } catch (error) {
-    context.err(`the result is missing in the timeline: ${shownError(error).message}\n`);
+    context.err(`cannot record the result in the timeline: ${shownError(error).message}\n`);
   }
 }

@@ -40,7 +40,7 @@ function refuseTrouble(report: StatusReport): void {
     throw new CliError("NOT_WELL", message, worst.help);
   }
   if (report.transition.state === "idle") return;
-  throw new CliError("BUSY", "no drill while the cluster is at work", "paceline wait");
+  throw new CliError("BUSY", "no drill while changes are in progress", "paceline wait");
 }
 
 function drillOfNode(report: StatusReport, node: string): Drill {

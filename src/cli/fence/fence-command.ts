@@ -109,7 +109,7 @@ function deviceRow(
   const { lastCheck } = device;
   const state =
     lastCheck === null
-      ? context.paint("dim", dc === null ? "not asked yet" : `not asked yet by ${plain(dc)}`)
+      ? context.paint("dim", dc === null ? "not checked yet" : `not checked yet by ${plain(dc)}`)
       : context.paint(lastCheck.ok ? "green" : "red", lastCheck.ok ? "answers" : "FAILS");
   return [
     plain(device.name),
@@ -117,7 +117,7 @@ function deviceRow(
     plain(device.targets.join(", ")),
     state,
     lastCheck === null
-      ? context.paint("dim", "paceline fence test NODE asks now")
+      ? context.paint("dim", "paceline fence test NODE checks it now")
       : plain(`${agoText(lastCheck.at, at)}  ${lastCheck.detail}`),
   ];
 }
@@ -189,7 +189,7 @@ function quorumCost({ nodes, quorum }: StatusReport, name: string): string {
   const left = quorum.votes - node.votes;
   const isPair = quorum.options.includes("two-node") && left * 2 >= quorum.expected;
   if (left >= quorum.needed || isPair) return "";
-  return ` Only ${left} of ${quorum.expected} votes are left then, and ${quorum.needed} are needed.`;
+  return ` Only ${left} of ${quorum.expected} votes would remain, and ${quorum.needed} are needed.`;
 }
 
 async function ask(
@@ -206,7 +206,8 @@ async function ask(
   if (context.json) printJson(context, report);
   const detail = report.detail === undefined ? "" : `: ${plain(report.detail)}`;
   if (report.outcome === "failed") {
-    const hint = "paceline fence status shows the devices; paceline fence history what was tried";
+    const hint =
+      "paceline fence status shows the devices; paceline fence history shows the attempts";
     throw new CliError("FENCING_FAILED", `${action} of ${target} failed${detail}`, hint);
   }
   if (!context.json) {
@@ -214,7 +215,7 @@ async function ask(
     const by = report.device === undefined ? "" : ` by ${plain(report.device)}`;
     context.out(
       action === "confirm"
-        ? `${plain(target)} counts as off now: ${plain(author)} confirmed it, and what ran there starts elsewhere\n`
+        ? `${plain(target)} counts as off now: ${plain(author)} confirmed it, and its resources start elsewhere\n`
         : `${action} of ${plain(target)} ${report.outcome.replaceAll("-", " ")}${by}${took}${detail}\n`,
     );
   }

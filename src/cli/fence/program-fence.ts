@@ -17,8 +17,11 @@ export function addFenceCommands(program: Command, maker: CommandMaker): void {
     "fence",
     "power nodes off and on, test the devices, show what was fenced",
   );
-  maker.add(fence, "history", "what was fenced, when, why, and how it went", async (context) =>
-    (await load()).fenceHistory(context),
+  maker.add(
+    fence,
+    "history",
+    "list fencing actions with time, reason and outcome",
+    async (context) => (await load()).fenceHistory(context),
   );
   maker.add(
     fence,
@@ -34,7 +37,7 @@ export function addFenceCommands(program: Command, maker: CommandMaker): void {
   );
   const switching = [
     ["off", "cut a node's power"],
-    ["on", "give a node power again"],
+    ["on", "power a node on"],
     ["reboot", "cut a node's power and start it again"],
     [
       "confirm",

@@ -25,7 +25,7 @@ export async function importCorosyncCommand(
   const cluster = readCorosync(file, context.err);
   const beside = cibBeside(file, cluster);
   if (beside?.isSame) {
-    const notes = [`${beside.path} was read as well (another one: --cib FILE)`];
+    const notes = [`${beside.path} was read as well (to use another file: --cib FILE)`];
     return await importCibCommand(context, beside.path, { ...rest, corosync: file }, notes);
   }
   const given = givenAddresses(options.address ?? []);
@@ -46,7 +46,7 @@ export async function importCorosyncCommand(
   const resources =
     beside === undefined
       ? "- the resources are in the CIB: add --cib cib.xml (cibadmin --query > cib.xml)"
-      : `- ${beside.path} was not read: it is of a cluster with other nodes; --cib names the right one`;
+      : `- ${beside.path} was not read: it belongs to a cluster with different nodes; --cib names the right one`;
   const lines = [...notes.map((note) => `- ${note}`), ...remarks, resources];
   const head = "Imported from corosync. Before use:";
   const text = writePlain(plain, [head, ...lines, "- check it: paceline config check"]);

@@ -55,16 +55,17 @@ export interface ForeignCluster {
   readonly isUnchanged?: boolean;
 }
 
-const AS_RESOURCES = "- fencing devices are resources in it: to compare plans, not to be applied";
+const AS_RESOURCES =
+  "- fencing devices are kept as resources: use this file to compare plans, and do not apply it";
 
-const QUORUM = "- its quorum options are in the corosync.conf: name that with --corosync";
+const QUORUM = "- its quorum options are in the corosync.conf: pass that file with --corosync";
 
 /** Pacemaker starts nothing with fencing enabled and no device. */
 const PART =
   "- the text has no cluster options; without a fencing device the old cluster must have had stonith-enabled=false";
 
 const ACLS =
-  "- access control lists are left out: `access:` lets in two groups beside root, one to look";
+  "- access control lists are left out: `access:` admits two groups besides root, one of them read-only";
 
 /** Writes the converted definition, headed by a comment that lists the remaining manual steps. */
 export function writeImported(
@@ -158,7 +159,7 @@ function withProperties(
 
 function notesOf({ notes, members }: CorosyncCluster): readonly string[] {
   const unnamed = members.map(({ addresses: [address], line }) => {
-    return `line ${line}: whose address ${address} is, it does not say: --address NODE=${address}`;
+    return `line ${line}: the node with the address ${address} is not named: --address NODE=${address}`;
   });
   return [...notes, ...unnamed];
 }

@@ -30,8 +30,8 @@ export function corosyncBeside(
   if (!existsSync(path)) return undefined;
   const corosync = readCorosync(path, err);
   return isSameCluster(nodes, corosync)
-    ? { corosync, remark: `- ${path} was read as well (another one: --corosync FILE)` }
-    : { remark: `- ${path} was not read: it is of a cluster with other nodes` };
+    ? { corosync, remark: `- ${path} was read as well (to use another file: --corosync FILE)` }
+    : { remark: `- ${path} was not read: it belongs to a cluster with different nodes` };
 }
 
 export interface CibBeside {

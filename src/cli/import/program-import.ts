@@ -44,7 +44,7 @@ export function addImportCommands(program: Command, maker: CommandMaker): void {
       (await import("./import-keepalived.ts")).importKeepalivedCommand(context, files, options),
     [
       ["--node <name=file>", "the file of a host (once for each)", collect],
-      ["--cluster <name>", "the cluster's name (default: by the first instance)"],
+      ["--cluster <name>", "the cluster's name (default: derived from the first instance)"],
       ["--address <node=address>", "an address of a node, where the file has none", collect],
       ["-o, --output <file>", "write to this file (default: print)"],
     ],
@@ -77,7 +77,7 @@ function addTextImports(group: Command, maker: CommandMaker): void {
       (await import("./import-corosync.ts")).importCorosyncCommand(context, file ?? "", options),
     [
       ...COMMON,
-      ["--cib <file>", "the resources, if they lie elsewhere: a CIB, or what crm or pcs printed"],
+      ["--cib <file>", "read the resources from this file: a CIB, or the output of crm or pcs"],
     ],
   );
   maker.add<ImportHaresourcesOptions>(

@@ -78,7 +78,7 @@ function silence(checked: CheckedLink, { mute }: CheckSurroundings): Finding {
     case "EPERM":
       return {
         code: "REFUSED_HERE",
-        message: `a firewall of this host refuses what is sent to UDP port ${port}`,
+        message: `a firewall of this host rejects packets to UDP port ${port}`,
         hint: `allow it: nft list ruleset; ufw allow out ${port}/udp`,
       };
     case "EHOSTUNREACH":
@@ -140,7 +140,7 @@ function clock({ node, trial }: CheckedLink, { self }: CheckSurroundings): Findi
 
 function noWayBack({ node, port }: CheckedLink, { self, mute }: CheckSurroundings): Finding[] {
   if (mute.includes(self)) return [];
-  const message = `${self} is heard by ${node}, but what ${node} sends to UDP port ${port} here is dropped`;
+  const message = `${self} is heard by ${node}, but packets from ${node} to UDP port ${port} of this host are dropped`;
   return [{ code: "PORT_HERE", message, hint: `here: ${letPass(port)}` }];
 }
 
@@ -151,7 +151,7 @@ function size({ node, trial }: CheckedLink, { maxDatagram }: CheckSurroundings):
     {
       code: "SIZE",
       message: `datagrams of more than ${largest} bytes are dropped on the way to or from ${node} (max-datagram: ${maxDatagram})`,
-      hint: `correct the MTU on the way, or write messaging: { max-datagram: ${largest} } in cluster.yaml`,
+      hint: `correct the path MTU, or write messaging: { max-datagram: ${largest} } in cluster.yaml`,
     },
   ];
 }

@@ -100,7 +100,7 @@ async function whereAmI(context: CliContext, options: NodeCheckOptions): Promise
   const self = running?.report.node ?? ownNode(definition, host);
   if (self === undefined || !definition.nodes.some((node) => node.name === self)) {
     const names = definition.nodes.map((node) => node.name).join(", ");
-    const hint = `say which one this host is: --as NAME (${names})`;
+    const hint = `specify this host's node name: --as NAME (${names})`;
     throw new CliError("NOT_FOUND", `${file} does not name this host, ${self ?? host.name}`, hint);
   }
   return { definition, self, ...(running && { report: running.report }) };
@@ -183,7 +183,7 @@ async function tryAll(
     if (!isTold && here.report === undefined) {
       const names = [...new Set(silent)].join(", ");
       const span = spanText(until - performance.now());
-      context.err(`no answer yet from ${names}: run the same there within ${span}\n`);
+      context.err(`no answer yet from ${names}: run the same command there within ${span}\n`);
     }
     isTold = true;
     await sleep(500);

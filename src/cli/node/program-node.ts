@@ -29,7 +29,7 @@ export function addNodeCommands(program: Command, maker: CommandMaker): void {
   maker.add<OverrideOptions>(
     node,
     "online [node]",
-    "end a standby",
+    "end standby",
     async (context, [name], options) => (await load()).onlineNode(context, name, options),
     [WAIT],
   );
@@ -50,7 +50,7 @@ export function addNodeCommands(program: Command, maker: CommandMaker): void {
   maker.add<OverrideOptions>(
     node,
     "ready [node]",
-    "end a maintenance",
+    "end maintenance",
     async (context, [name], options) => (await load()).readyNode(context, name, options),
     [WAIT],
   );
@@ -73,7 +73,7 @@ function addRepairCommands(node: Command, maker: CommandMaker): void {
       (await import("./node-check.ts")).checkNodes(context, name, options),
     [
       ["--config <file>", "use this file (default: the definition in force)"],
-      ["--as <name>", "this host's name in it, before its daemon runs (default: the hostname)"],
+      ["--as <name>", "this host's node name, before its daemon runs (default: the hostname)"],
       ["--wait <span>", "how long to retry nodes that do not answer", readSpan],
     ],
   );

@@ -27,7 +27,7 @@ export async function failResource(
       context.out(
         `${resource} counts as failed on ${node}: the cluster recovers it as after a failed monitor\n`,
       );
-      const help = `how it went: paceline history; to forget it: paceline resource cleanup ${resource}`;
+      const help = `to see the result: paceline history; to clear the failure: paceline resource cleanup ${resource}`;
       context.out(`${context.paint("cyan", `→ ${help}`)}\n`);
     }
     const timeoutMs = waitMs(options);
@@ -62,7 +62,7 @@ function theInstance(
     throw new CliError(
       "SEVERAL",
       isOne ? `${target} runs on ${nodes}` : `${target} consists of ${names.join(", ")}`,
-      isOne ? `say which: --node ${node}` : `name one of them: paceline resource fail ${names[0]}`,
+      isOne ? `choose one: --node ${node}` : `name one of them: paceline resource fail ${names[0]}`,
     );
   }
   if (row.blocked !== null) {
@@ -74,7 +74,7 @@ function theInstance(
   }
   if (!row.managed) {
     const why = `${row.id} is unmanaged: the cluster would not recover it`;
-    throw new CliError("UNMANAGED", why, `paceline explain ${row.id} says why it is`);
+    throw new CliError("UNMANAGED", why, `paceline explain ${row.id} shows why`);
   }
   requireFeature(status, node, "fail");
   return { resource: row.id, node };

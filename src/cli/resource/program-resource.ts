@@ -23,13 +23,13 @@ export function addResourceCommands(program: Command, maker: CommandMaker): void
   ) => maker.add<PlaceOptions>(resource, spec, description, action, options);
   add(
     "migrate <resource> [node]",
-    "move to a node; without one: away from where it is",
+    "move a resource to a node (default: away from its current node)",
     async (context, [id, node], options) => (await load()).migrate(context, id, node, options),
     [ROLE, ...OVERRIDE],
   ).alias("move");
   add(
     "ban <resource> [node]",
-    "keep off a node; without one: off the node where it is",
+    "keep a resource off a node (default: its current node)",
     async (context, [id, node], options) => (await load()).ban(context, id, node, options),
     [ROLE, ...OVERRIDE],
   );
@@ -44,23 +44,23 @@ export function addResourceCommands(program: Command, maker: CommandMaker): void
   );
   add(
     "start <resource>",
-    "undo a stop, or start what the definition keeps stopped",
+    "undo a stop, or start a resource that the definition keeps stopped",
     async (context, [id], options) => (await load()).start(context, id, options),
   );
   add(
     "restart <resource>",
-    "stop, wait, start, wait",
+    "stop and start a resource, waiting for each step",
     async (context, [id], options) => (await load()).restart(context, id, options),
     [WAIT],
   );
   add(
     "unmanage <resource>",
-    "leave it as it is: it is monitored, but neither started nor stopped",
+    "keep monitoring a resource, but neither start nor stop it",
     async (context, [id], options) => (await load()).unmanage(context, id, options),
   );
   add(
     "maintenance <resource>",
-    "leave it as it is, without monitoring it",
+    "do not start, stop or monitor a resource",
     async (context, [id], options) => (await load()).maintain(context, id, options),
   );
   add(
@@ -94,7 +94,10 @@ function addAgentVerbs(add: Add): void {
       const { traceResource } = await import("./trace-command.ts");
       return await traceResource(context, id, state, options);
     },
-    [["--operation <name>", "only this one: start, stop, monitor …"], ...OVERRIDE.slice(0, 2)],
+    [
+      ["--operation <name>", "trace only this operation: start, stop, monitor …"],
+      ...OVERRIDE.slice(0, 2),
+    ],
   );
   add(
     "fail <resource>",
@@ -104,8 +107,8 @@ function addAgentVerbs(add: Add): void {
       return await failResource(context, id, options);
     },
     [
-      ["--node <node>", "the instance there, where several run"],
-      ["--reason <text>", "why: shown with the failure"],
+      ["--node <node>", "the node of the instance, if several are running"],
+      ["--reason <text>", "the reason, which is shown with the failure"],
       WAIT,
     ],
   );

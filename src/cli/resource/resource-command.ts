@@ -163,7 +163,7 @@ export async function restart(
     const rows = knownRows(report, target);
     if (rows.some((row) => !row.managed)) {
       const why = `${target} is unmanaged: it would not be stopped`;
-      throw new CliError("UNMANAGED", why, `paceline explain ${target} says why it is`);
+      throw new CliError("UNMANAGED", why, `paceline explain ${target} shows why`);
     }
     const stopOptions = { reason: "restart", expires: timeoutMs * 2, wait: timeoutMs };
     const quiet = { ...context, json: false, out: () => undefined };
@@ -174,7 +174,7 @@ export async function restart(
     } catch (error) {
       // The resource is meant to run, so a stop that failed now must not take effect later.
       await client.request({ method: "override-remove", ids: [stopId] }).catch(() => {
-        const until = `it ends by itself in ${timeoutMs / 500} s`;
+        const until = `the stop expires in ${timeoutMs / 500} s`;
         context.err(`${target} may stay stopped (${until}): paceline resource start ${target}\n`);
       });
       throw error;
@@ -223,7 +223,7 @@ export async function manage(
     if (rows.every((row) => row.managed)) return nothingToDo(context, `${id} is managed`);
     throw new CliError(
       "IN_DEFINITION",
-      `${id} is unmanaged by the definition, by a group or clone around it, or by its node`,
+      `${id} is unmanaged by the definition, by its group or clone, or by its node`,
       "paceline status lists what was set by hand; paceline config edit changes the definition",
     );
   });
@@ -326,7 +326,7 @@ function theNode(target: string, nodes: readonly string[]): string {
     throw new CliError(
       "SEVERAL_NODES",
       `${target} runs on ${nodes.join(", ")}`,
-      "name the node, or with --role Promoted mean the promoted instance",
+      "name the node, or use --role Promoted for the promoted instance",
     );
   }
   return only;

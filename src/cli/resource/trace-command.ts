@@ -39,7 +39,7 @@ export async function traceResource(
   options: TraceOptions,
 ): Promise<ExitCode> {
   if (state !== "on" && state !== "off") {
-    throw usageError("say on or off", `paceline resource trace ${target} on`);
+    throw usageError("specify on or off", `paceline resource trace ${target} on`);
   }
   const { operation } = options;
   if (operation !== undefined && !OPERATIONS.includes(operation)) {

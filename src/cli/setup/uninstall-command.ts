@@ -73,7 +73,7 @@ async function stopServices(context: CliContext, yes: boolean): Promise<boolean>
   const active: string[] = [];
   for (const unit of UNITS) if (await systemctl("is-active", "--quiet", unit)) active.push(unit);
   if (active.includes(UNITS[0])) {
-    const question = "What the cluster runs here moves to the other nodes, or stops. Continue?";
+    const question = "The resources on this node will move to the other nodes, or stop. Continue?";
     if (!context.interactive && !yes) {
       throw usageError(
         "paceline runs here: its resources would move to the other nodes, or stop",

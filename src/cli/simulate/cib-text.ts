@@ -48,7 +48,7 @@ function guessed(path: string, bytes: Uint8Array, err: (text: string) => void): 
   const text = new TextDecoder("windows-1252").decode(bytes);
   const line = 1 + text.split(/\r\n|\n|\r/).findIndex((each) => /[^\0-\x7f]/.test(each));
   err(
-    `warning: ${path} is not UTF-8: letters such as those of line ${line} are read as Windows-1252\n` +
+    `warning: ${path} is not UTF-8: characters such as those on line ${line} are read as Windows-1252\n` +
       "→ if they come out wrong, save the file as UTF-8 first\n",
   );
   return text;
@@ -58,7 +58,7 @@ function guessed(path: string, bytes: Uint8Array, err: (text: string) => void): 
 export function refuseOtherKind(path: string, text: string, importer: string): void {
   if (isOwnDefinition(text)) {
     const hint = `paceline config check ${path}`;
-    throw new CliError("FOREIGN_FILE", `${path} is already a definition of paceline`, hint);
+    throw new CliError("FOREIGN_FILE", `${path} is already a paceline definition`, hint);
   }
   const found = foreignFile(text);
   if (found === undefined || found.importer === importer) return;

@@ -34,7 +34,7 @@ export function readUsableCib(path: string): UsableCib {
 }
 
 function unreadable(problem: string): Diagnostic {
-  const message = `some letters of the file can't be read: ${problem}`;
+  const message = `some characters of the file cannot be decoded: ${problem}`;
   const hint = "save it as UTF-8, or let its first line name the encoding";
   return { code: "NOT_UTF8", severity: "warning", message, hint };
 }

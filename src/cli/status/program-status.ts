@@ -15,7 +15,7 @@ export function addStatusCommands(program: Command, maker: CommandMaker): void {
     async (context, _args, options) =>
       (await import("./status-command.ts")).statusCommand(context, options),
     [
-      ["-w, --watch", "stay and show every change"],
+      ["-w, --watch", "keep running and show every change"],
       ["--check", "exit with 1 if something is wrong, but not for warnings (for monitoring)"],
       ["-v, --verbose", "also how long each resource may be down at worst, and what takes longest"],
     ],
@@ -44,7 +44,7 @@ export function addStatusCommands(program: Command, maker: CommandMaker): void {
       (await import("./report-command.ts")).reportCommand(context, options),
     [
       ["--since <span>", "how far to look back: 12h, 7d … (default: 30d)", readSpan],
-      ["--html", "print a page for a browser, or for paper"],
+      ["--html", "print the report as an HTML page"],
       ["--bundle <file>", "write a .tar.gz to send to support, with secrets masked"],
     ],
   );

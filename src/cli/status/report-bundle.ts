@@ -62,7 +62,8 @@ export async function bundleCommand(
     for (const problem of problems) context.err(`missing: ${problem}\n`);
     context.out(`wrote ${file}: ${names.join(", ")}\n`);
     context.out("known secrets are masked; read it before you send it\n");
-    if (others.length > 0) context.out(`for their logs run the same on ${others.join(", ")}\n`);
+    if (others.length > 0)
+      context.out(`to collect the missing logs, run the same command on ${others.join(", ")}\n`);
   }
   return EXIT.ok;
 }

@@ -6,15 +6,22 @@ import type { TicketOptions } from "./ticket-command.ts";
 const load = () => import("./ticket-command.ts");
 
 const CHANGES = [
-  ["grant", "let this cluster run what needs the ticket; no other site may have it"],
-  ["revoke", "take the ticket from this cluster; what needs it stops, or follows its loss-policy"],
-  ["standby", "stop what needs the ticket, but keep other sites from getting it"],
-  ["activate", "end a standby"],
+  ["grant", "let this cluster run the resources that need the ticket; no other site may have it"],
+  [
+    "revoke",
+    "take the ticket from this cluster; dependent resources stop, or follow their loss-policy",
+  ],
+  ["standby", "stop the resources that need the ticket, but keep other sites from getting it"],
+  ["activate", "end standby"],
 ] as const;
 
 /** `paceline ticket …`: verbs as in crmsh's `site ticket`. */
 export function addTicketCommands(program: Command, maker: CommandMaker): void {
-  const ticket = commandGroup(program, "ticket", "which site may run what needs a ticket");
+  const ticket = commandGroup(
+    program,
+    "ticket",
+    "control which site runs the resources that need a ticket",
+  );
   maker.add(ticket, "list", "the tickets that constraints need, and their state", async (context) =>
     (await load()).listTickets(context),
   );

@@ -73,7 +73,7 @@ async function confirmChange(
     return true;
   }
   const question = isGrant
-    ? `Is it certain that no other site has the ticket ${plain(ticket.id)}? If one has, what needs it runs twice.`
+    ? `Is it certain that no other site has the ticket ${plain(ticket.id)}? Otherwise its resources will run at both sites.`
     : fenced.length > 0
       ? `This cuts the power of ${plain(fenced.join(", "))} at once (loss-policy: fence). Continue?`
       : "Continue?";

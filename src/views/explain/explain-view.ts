@@ -49,7 +49,7 @@ export function explainView(explained: Explained, paint: Paint): string {
     ({ code, resource }) => code !== "blocked" || !said.has(resource ?? ""),
   );
   if (notices.length > 0) {
-    lines.push("", paint("bold", "What the policy engine says"));
+    lines.push("", paint("bold", "Notices from the policy engine"));
     lines.push(...notices.map((notice) => `  ${notice.level}: ${plain(notice.message)}`));
   }
   return `${lines.join("\n")}\n`;
@@ -124,7 +124,7 @@ function blockedLines(
   const why = cause === undefined ? plain(words ?? blocked.reason) : failureLine(cause, status);
   const lines = [`  ${paint("red", "blocked")}: ${why}`];
   if (blocked.command === null) return lines;
-  const once = cause === undefined ? "" : ", once it is well";
+  const once = cause === undefined ? "" : ", once the cause is fixed";
   return [...lines, `  ${paint("cyan", `→ ${plain(blocked.command)}`)}${once}`];
 }
 

@@ -19,7 +19,7 @@ export function runLines(
   if (shown.length === 0) return [];
   return [
     "",
-    paint("bold", "What its agent said last"),
+    paint("bold", "Latest agent results"),
     ...shown.flatMap((run) => of(run, now, paint)),
   ];
 }

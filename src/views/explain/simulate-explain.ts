@@ -59,7 +59,7 @@ function stateIn(nodes: readonly NodeReport[]): StateOf {
 
 function placeText({ current, next }: Placement): string {
   const [now, then] = [stateText(current), stateText(next)];
-  return now === then ? `${now}, and stays so` : `${now} now, ${then} then`;
+  return now === then ? `${now}, unchanged` : `${now} now, ${then} afterwards`;
 }
 
 function stateText({ role, nodes }: Placement["current"]): string {
@@ -76,6 +76,6 @@ function flagLines({ managed, blocked, failed, orphan }: Placement): string[] {
     failed ? "  it has failed" : "",
     blocked ? "  it is blocked: nothing is done with it until somebody repairs it" : "",
     managed || blocked ? "" : "  it is unmanaged: it is neither started nor stopped",
-    orphan ? "  the definition does not have it any more" : "",
+    orphan ? "  it is no longer defined" : "",
   ].filter((line) => line !== "");
 }

@@ -8,7 +8,7 @@ const NAMED_MAX = 5;
 /** Renders the quorum and the predicted duration of a what-if report. */
 export function whatIfLines({ changes, quorate, phases, unmeasured }: WhatIfReport): string[] {
   const lines = changes.length === 0 ? ["nothing would move, start or stop"] : [];
-  if (!quorate) lines.push("the nodes left would have no quorum: no-quorum-policy decides");
+  if (!quorate) lines.push("the remaining nodes would have no quorum: no-quorum-policy decides");
   if (phases.length > 0) {
     const total = phases.reduce((sum, { ms }) => sum + ms, 0);
     // The only time that is predicted for a decision is the wait for a release.

@@ -116,8 +116,8 @@ function incidentRow(
   const end = tookMs === null ? "not over yet" : spanText(tookMs);
   return [
     clockText(from, at),
-    left ? `${end}, not all was well` : end,
-    isFailover ? "failover" : "on the spot",
+    left ? `${end}, recovery incomplete` : end,
+    isFailover ? "failover" : "in place",
     plain(fault),
     phasesText(phases),
   ];

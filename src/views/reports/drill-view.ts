@@ -59,10 +59,10 @@ export function cutOffText(
   { node, forMs }: Extract<DrillRequest, { action: "cut-off" }>,
   { fencing }: StatusReport,
 ): string {
-  const cut = `${node} is cut off from the other nodes for ${spanText(forMs)}, and stops what it runs`;
+  const cut = `${node} is cut off from the other nodes for ${spanText(forMs)}, and stops its resources`;
   return fencing.enabled
     ? `${cut}; fencing may switch it off`
-    : `${cut}; without fencing, what stops slowly may run on two nodes meanwhile`;
+    : `${cut}; without fencing, a resource that stops slowly may run on two nodes meanwhile`;
 }
 
 /** A short summary of a move, for the timeline. */

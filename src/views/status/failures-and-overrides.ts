@@ -65,7 +65,7 @@ export function overrideRemoval(override: Override, report?: StatusReport): stri
 
 /** Says whether an override is stale, or whether a requested move has completed. */
 function overrideProgress(override: ListedOverride, report: StatusReport): string {
-  if (override.isStale) return "has no effect: the definition does not have it";
+  if (override.isStale) return "has no effect: its target is no longer defined";
   if (override.kind !== "migrate") return "";
   const of = report.resources.filter(
     (each) =>

@@ -37,7 +37,7 @@ function clusterProblems(report: StatusReport): Problem[] {
     found.push(
       problem(
         "error",
-        `what follows is ${spanText(ageMs)} old: the DC is silent`,
+        `this status is ${spanText(ageMs)} old: the DC is silent`,
         `ask another node, or look at this one: journalctl -u paceline --since "${clockText(at - ageMs, at)}"`,
       ),
     );
@@ -49,7 +49,7 @@ function clusterProblems(report: StatusReport): Problem[] {
         "error",
         `this side has no quorum: ${votes} (no-quorum-policy: ${quorum.policy})`,
         isCutOffItself(report)
-          ? "repair the link of this node first, as shown below: the other nodes may be well, and serve"
+          ? "repair the link of this node first, as shown below: the other nodes may still be serving clients"
           : "bring back the nodes that are missing below, or their network; if one is off for good: paceline fence confirm NODE",
       ),
     );
@@ -59,7 +59,7 @@ function clusterProblems(report: StatusReport): Problem[] {
   if (waiting !== null) found.push(problem("warn", `this side is ${waiting}`));
   found.push(...tieBreakerProblems(quorum.tieBreaker));
   if (dc === null && quorum.quorate) {
-    const help = "this takes a moment after a start; if it stays, see journalctl -u paceline";
+    const help = "this takes a moment after a start; if it persists, see journalctl -u paceline";
     found.push(problem("error", "the cluster has no DC", help));
   }
   const held = transitionWait(report.transition);

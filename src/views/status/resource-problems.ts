@@ -121,7 +121,7 @@ function cleanupHelp({ resource, nextTry }: ResourceReport, { at }: StatusReport
   const command = `paceline resource cleanup ${resource}`;
   if (nextTry === undefined) return `when the cause is gone: ${command}`;
   const when = nextTry - at < 1_000 ? "now" : `in ${spanText(nextTry - at)}`;
-  return `it is tried again ${when}; or at once: ${command}`;
+  return `it is tried again ${when}; to retry now: ${command}`;
 }
 
 function stoppedProblem(
@@ -236,7 +236,7 @@ function countProblems(resource: ResourceReport, said: boolean, report: StatusRe
   // The preceding problem already gives the remedy.
   if (said && isForGood) return [];
   const until = isForGood
-    ? "until you say otherwise"
+    ? "until it is cleaned up"
     : `until ${clockText(Math.min(...ends), report.at)}`;
   const times = barred.some((count) => count.count >= INFINITY_SCORE)
     ? "a fatal failure"
@@ -246,7 +246,7 @@ function countProblems(resource: ResourceReport, said: boolean, report: StatusRe
     problem(
       said ? "info" : "warn",
       `${resource.id} is kept off ${nodes} after ${times}, ${until}`,
-      `to let it back at once: paceline resource cleanup ${resource.resource}${where}`,
+      `to allow it there again now: paceline resource cleanup ${resource.resource}${where}`,
     ),
   ];
 }

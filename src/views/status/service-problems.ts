@@ -80,7 +80,7 @@ function serverProblem(
   if (state === "down")
     return [problem("warn", `server ${name} of ${service} has been down${when}${why}`)];
   if (state === "suspected") {
-    return [problem("info", `server ${name} of ${service} fails now and then${why}`)];
+    return [problem("info", `server ${name} of ${service} fails intermittently${why}`)];
   }
   return [];
 }

@@ -37,7 +37,7 @@ const TROUBLES: {
       longestMs === undefined ? "" : `, and never took longer than ${spanText(longestMs)}`;
     return {
       text: `${operation} of ${id} on ${node} has run for ${spanText(at - since)}${usual}`,
-      help: `look at ${resource} on ${node}; it is ended at its timeout`,
+      help: `look at ${resource} on ${node}; the operation is killed at its timeout`,
     };
   },
   FLAPPING: ({ times, since, last }, { id, resource }, { at }) => ({
@@ -61,7 +61,7 @@ export function troubleProblem(
     help,
     severity = "error",
   } = told ?? {
-    text: `${resource.id} is not well (${trouble.code})`,
+    text: `${resource.id} has a problem (${trouble.code})`,
     help: `paceline explain ${resource.resource}`,
   };
   return problem(severity, `${text}${cause && `; ${cause}`}`, help);
