@@ -40,7 +40,7 @@ export function serviceExplanation(
   return [
     `${paint("bold", plain(name))} listens on ${listenText(service)}: ${who} (${service.mode}, ${service.scheduler})`,
     `  ${hasQuorum(service) ? `${working} of ${servers.length} servers work` : lack}`,
-    ...(isSorry ? ["  the server of last resort gets all new connections"] : []),
+    ...(isSorry ? ["  the sorry server gets all new connections"] : []),
     ...servers.map((server) => `  ${serverSentence(server, sum, at, isSorry)}`),
     `  its address is held by ${plain(resource)}:`,
   ];

@@ -64,7 +64,7 @@ function forwardingProblems({ faults = [], node: holder }: ServiceReport, self: 
 function quorumProblem(service: ServiceReport): Problem[] {
   const { name, working, quorum, quorumWeight, servers, isSorry, seenBy } = service;
   if (hasQuorum(service) || seenBy === null) return [];
-  const rest = isSorry === true ? "; the server of last resort serves" : "";
+  const rest = isSorry === true ? "; the sorry server takes its connections" : "";
   const what = quorumText(working, servers.length, quorum, quorumWeight?.working);
   const text = `service ${name} does not work: ${what}${rest}`;
   return [problem("error", text, HELP)];

@@ -38,7 +38,7 @@ function headRow(service: ServiceReport, paint: Paint): string[] {
     listenText(service),
     node === null ? paint("red", "nowhere") : `on ${plain(node)}`,
     hasQuorum(service) ? count : paint("red", count),
-    isSorry ? paint("red", "the server of last resort serves") : "",
+    isSorry ? paint("red", "the sorry server takes its connections") : "",
   ];
 }
 
