@@ -4,7 +4,7 @@ import { spanText } from "../../core/span-text.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import type { Millis } from "../../core/units.ts";
 import { type AlertMessage, alertMessages, deliver } from "../../io/alerts/alert-delivery.ts";
-import { alertWords, troubleAttribute } from "../../model/definition/alert-selection.ts";
+import { alertListOption, troubleAttribute } from "../../model/definition/alert-selection.ts";
 import type { AlertSettings } from "../../model/definition/definition.ts";
 import { maskValue } from "../../model/definition/secret-mask.ts";
 import { plain } from "../../views/format/paint.ts";
@@ -71,7 +71,7 @@ function samplesFor(
 ): readonly AlertMessage[] {
   const desc = `test message of paceline alert test, by ${authorOf(context)}`;
   const common = { node, desc, test: "true" };
-  const [selected = "nodes"] = alertWords(settings, "select", ["nodes"]);
+  const [selected = "nodes"] = alertListOption(settings, "select", ["nodes"]);
   const subject = settings.options.get("on") ?? selected;
   const result = { rc: "0", task: "monitor" };
   switch (subject) {

@@ -1,6 +1,6 @@
 import { errorText } from "../../core/error-text.ts";
 import { parseDuration } from "../../core/written-duration.ts";
-import { alertWords } from "../../model/definition/alert-selection.ts";
+import { alertListOption } from "../../model/definition/alert-selection.ts";
 import type { AlertSettings } from "../../model/definition/definition.ts";
 import { runShell } from "../process/shell-command.ts";
 import { alertTime } from "./alert-time.ts";
@@ -34,7 +34,7 @@ export function alertMessages(
   variables: AlertMessage,
   { at, sequence, version }: AlertStamp,
 ): AlertMessage[] {
-  return alertWords(settings, "recipients", [""]).map((recipient) => ({
+  return alertListOption(settings, "recipients", [""]).map((recipient) => ({
     ...variables,
     ...(recipient === "" ? {} : { recipient }),
     node_sequence: String(sequence),

@@ -4,7 +4,7 @@ import type { AlertSettings } from "./definition.ts";
 const USUAL = ["nodes", "fencing", "resources"];
 
 /** Splits a list option into words. Returns `otherwise` if it is unset or empty. */
-export function alertWords(
+export function alertListOption(
   settings: AlertSettings,
   option: string,
   otherwise: readonly string[],
@@ -22,9 +22,9 @@ export const TURNS = "incident-turns";
 /** Whether an alert selects a subject. If it lists attributes, only those match. */
 export function isAbout(settings: AlertSettings, subject: string, attribute?: string): boolean {
   if (settings.options.get("on") === "incidents") return subject === TURNS;
-  if (!alertWords(settings, "select", USUAL).includes(subject)) return false;
+  if (!alertListOption(settings, "select", USUAL).includes(subject)) return false;
   if (attribute === undefined) return true;
-  return alertWords(settings, "attributes", [attribute]).includes(attribute);
+  return alertListOption(settings, "attributes", [attribute]).includes(attribute);
 }
 
 /** The transient node attribute that says why an alert is not delivered from that node. */
