@@ -24,6 +24,7 @@ test.each<[string, CheckedLink["trial"], Partial<CheckedLink>, RegExp]>([
   ["UNKNOWN_HERE", heard({ knows: false }), {}, /paceline config apply/],
   ["CLOCK", heard({ offsetMs: -9_000 }), {}, /chrony/],
   ["SIZE", { small: WELL, largest: 1200 }, {}, /max-datagram: 1200/],
+  ["HOST_PROBE", { small: WELL, answersHostProbe: false }, {}, /ufw allow 33434\/udp/],
   ["MULTICAST", { small: WELL, group: NONE }, {}, /transport: unicast/],
 ])("%s: %j", (code, trial, more, hint) => {
   const checked = { node: "node2", link: 0, address: "10.0.0.2", port: 7700, trial, ...more };

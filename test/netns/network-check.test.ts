@@ -1,11 +1,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
+import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { dropAtSwitch } from "../support/lab-switch.ts";
-import { BRIDGE_FILTER, lacks, NAMESPACES } from "../support/prerequisites.ts";
+import { BRIDGE_FILTER, lacks, NAMESPACES, REAL_TIME } from "../support/prerequisites.ts";
 
 const DEFINITION = `cluster: checked
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
@@ -137,5 +138,36 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
       const { stdout } = await one.paceline("node", "check", "node2");
       expect(stdout).toContain("node2 has another key");
     });
+  },
+);
+
+test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, REAL_TIME))(
+  "node check reports a filtered host probe, missing Perl and refused real-time priority, and still succeeds",
+  async () => {
+    const [all, one] = threeNodes();
+    for (const node of all.nodes) node.start();
+    await whole(one);
+    const cli = [process.execPath, join(ROOT, "dist/cli/main.js"), "--run-dir", one.runDir];
+    const check = [...cli, "node", "check", "node2", "--config", one.configFile];
+    const healthy = await one.exec(...check, "--json");
+    expect(JSON.parse(healthy.stdout)).toMatchObject({ links: [{ findings: [] }], host: [] });
+
+    dropAtSwitch(all, "udp dport 33434");
+    const { code, stdout } = await one.exec(
+      ...[
+        "unshare",
+        "--mount",
+        "sh",
+        "-c",
+        'mount --bind /dev/null /usr/bin/perl && exec "$@"',
+        "sh",
+      ],
+      ...["prlimit", "--rtprio=0", "setpriv", "--bounding-set=-sys_nice", "--inh-caps=-sys_nice"],
+      ...check,
+    );
+    expect(stdout).toContain("UDP port 33434 of node2 or its ICMP reply is filtered");
+    expect(stdout).toContain("node1 (this host): Perl is missing");
+    expect(stdout).toContain("node1 (this host): real-time priority is refused");
+    expect(code).toBe(0);
   },
 );

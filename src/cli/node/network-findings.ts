@@ -1,3 +1,4 @@
+import { HOST_PROBE_PORT } from "../../io/transport/host-prober.ts";
 import type { LinkTrial } from "../../io/transport/network-trial.ts";
 import { letPass } from "../../model/text/firewall-words.ts";
 
@@ -46,7 +47,7 @@ export function findingsOf(checked: CheckedLink, around: CheckSurroundings): rea
   }
   const found = [...strangeName(checked, around), ...clock(checked, around)];
   if (!isBack) return [...found, ...noWayBack(checked, around)];
-  return [...found, ...size(checked, around), ...group(checked, around)];
+  return [...found, ...size(checked, around), ...group(checked, around), ...hostProbe(checked)];
 }
 
 function otherKey({ node }: CheckedLink, { self, keyFile }: CheckSurroundings): Finding {
@@ -164,6 +165,18 @@ function group({ node, trial }: CheckedLink, { self }: CheckSurroundings): Findi
       code: "MULTICAST",
       message: `multicast does not pass from ${way}`,
       hint: "give the switch an IGMP querier, or write messaging: { transport: unicast } in cluster.yaml",
+    },
+  ];
+}
+
+function hostProbe({ node, trial }: CheckedLink): Finding[] {
+  if (trial.answersHostProbe !== false) return [];
+  return [
+    {
+      code: "HOST_PROBE",
+      severity: "info",
+      message: `UDP port ${HOST_PROBE_PORT} of ${node} or its ICMP reply is filtered, so a stalled daemon there is treated like a dead host`,
+      hint: `allow ICMP "port unreachable", and on ${node}: ${letPass(HOST_PROBE_PORT)}`,
     },
   ];
 }

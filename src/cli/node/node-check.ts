@@ -16,6 +16,7 @@ import { type CliContext, printJson, withClient } from "../common/cli-context.ts
 import { CliError, shownError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { checkBytes, readDefinition } from "../common/definition-source.ts";
+import { hostFindings } from "./host-findings.ts";
 import { type CheckedLink, type Finding, findingsOf } from "./network-findings.ts";
 
 export interface NodeCheckOptions {
@@ -78,7 +79,7 @@ export async function checkNodes(
     const side = { here, config, keys: read.keys };
     const results = await tryAll(context, side, wanted, until);
     const isWell = results.every(({ findings }) => findings.every(isHarmless));
-    show(context, results, config);
+    show(context, results, config, await hostFindings());
     await answers?.quiet();
     return isWell ? EXIT.ok : EXIT.failed;
   } finally {
@@ -223,26 +224,36 @@ function isHarmless({ severity }: Finding): boolean {
   return severity === "info";
 }
 
-function show(context: CliContext, results: readonly Result[], config: MessagingConfig): void {
+function show(
+  context: CliContext,
+  results: readonly Result[],
+  config: MessagingConfig,
+  host: readonly Finding[],
+): void {
   if (context.json) {
     const links = results.map(({ node, link, address, port, findings }) => {
       return { node, link, address, port, ok: findings.every(isHarmless), findings };
     });
-    printJson(context, { node: config.self, ok: links.every(({ ok }) => ok), links });
+    printJson(context, { node: config.self, ok: links.every(({ ok }) => ok), links, host });
     return;
   }
   const tried = ["name", "key", "clock", "port", `datagrams of ${config.maxDatagram} bytes`];
   if (config.transport === "multicast") tried.push("multicast");
   for (const { node, address, port, findings } of results) {
     const where = `${node} (${address}, UDP port ${port})`;
-    if (findings.length === 0) {
+    if (findings.every(({ code }) => code === "HOST_PROBE")) {
       context.out(
         `${context.paint("green", "✓")} ${where}: ${tried.join(", ")}: all well both ways\n`,
       );
     }
-    for (const { message, hint, severity } of findings) {
-      const mark = severity === "info" ? context.paint("dim", "·") : context.paint("red", "✗");
-      context.out(`${mark} ${where}: ${message}\n    → ${hint}\n`);
-    }
+    showFindings(context, where, findings);
+  }
+  showFindings(context, `${config.self} (this host)`, host);
+}
+
+function showFindings(context: CliContext, where: string, findings: readonly Finding[]): void {
+  for (const { message, hint, severity } of findings) {
+    const mark = severity === "info" ? context.paint("dim", "·") : context.paint("red", "✗");
+    context.out(`${mark} ${where}: ${message}\n    → ${hint}\n`);
   }
 }

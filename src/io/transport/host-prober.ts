@@ -6,7 +6,7 @@ import type { HostAnswer } from "../../messaging/peers/remote-peer.ts";
 import { familyOf } from "./udp-link.ts";
 
 /** The base port of traceroute(8): nothing listens on it, and firewalls that allow traceroute pass it. */
-const UNUSED_PORT = 33434;
+export const HOST_PROBE_PORT = 33434;
 
 /** An answer that takes longer is of no use at any usual interval. */
 const ANSWER_WITHIN_MS: Millis = 1_000;
@@ -33,7 +33,7 @@ export class HostProber {
       this.#onAnswer({ kind: "host-probe-answered", node, answer });
     this.#ask(from, to, bytes, tell("no-daemon"));
     if (asksHost)
-      this.#ask(from, { address: to.address, port: UNUSED_PORT }, NOTHING, tell("runs"));
+      this.#ask(from, { address: to.address, port: HOST_PROBE_PORT }, NOTHING, tell("runs"));
   }
 
   /** Stops this host from answering host probes for `forMs`, as if its cable were unplugged. */
@@ -41,7 +41,7 @@ export class HostProber {
     for (const address of addresses) {
       const socket = this.#socket(address, forMs);
       socket.on("error", () => this.#close(socket));
-      socket.bind({ address, port: UNUSED_PORT, exclusive: true });
+      socket.bind({ address, port: HOST_PROBE_PORT, exclusive: true });
     }
   }
 

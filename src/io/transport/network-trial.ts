@@ -4,6 +4,7 @@ import { ArbiterSealer } from "../../wire/arbiter-frame.ts";
 import type { ClusterKey } from "../../wire/cluster-key.ts";
 import { randomSeed } from "../../wire/seal.ts";
 import { LEAST_TRIAL_BYTES, openTrial, sealTrial, type TrialWay } from "../../wire/trial-frame.ts";
+import { HOST_PROBE_PORT } from "./host-prober.ts";
 import { TrialSocket } from "./trial-socket.ts";
 import { groupOn } from "./udp-link.ts";
 
@@ -35,6 +36,8 @@ export interface LinkTrial {
   readonly largest?: number;
   /** Absent if the peer does not answer or multicast is not used. */
   readonly group?: Attempt;
+  /** Absent if the link does not work in both directions. */
+  readonly answersHostProbe?: boolean;
 }
 
 export interface TrialOptions {
@@ -51,11 +54,12 @@ export async function tryLink(options: TrialOptions): Promise<LinkTrial> {
   const small = await attempt("address", LEAST_TRIAL_BYTES);
   if (small.heard === undefined || !small.isBack) return { small };
   const passes = async (bytes: number) => (await attempt("address", bytes)).isBack;
-  const [isWhole, group] = await Promise.all([
+  const [isWhole, group, answersHostProbe] = await Promise.all([
     passes(maxDatagram),
     transport === "multicast" ? attempt("group", LEAST_TRIAL_BYTES) : undefined,
+    tryHostProbe(options),
   ]);
-  const seen = { small, ...(group === undefined ? {} : { group }) };
+  const seen = { small, answersHostProbe, ...(group === undefined ? {} : { group }) };
   if (isWhole) return seen;
   let [largest, tooLarge] = [LEAST_TRIAL_BYTES, maxDatagram];
   while (tooLarge - largest > GRAIN_BYTES) {
@@ -64,6 +68,30 @@ export async function tryLink(options: TrialOptions): Promise<LinkTrial> {
     else tooLarge = middle;
   }
   return { ...seen, largest };
+}
+
+/** Whether the peer's kernel answers a host probe. The attempts outlast Linux's ICMP rate limit of one per second. */
+function tryHostProbe(options: TrialOptions): Promise<boolean> {
+  return new Promise((resolve) => {
+    const finish = (isAnswered: boolean): void => {
+      clearInterval(repeat);
+      clearTimeout(timeout);
+      socket.close();
+      resolve(isAnswered);
+    };
+    const socket = new TrialSocket({
+      address: addressOf(options, options.config.self),
+      peer: { address: addressOf(options, options.peer), port: HOST_PROBE_PORT },
+      onBytes: () => undefined,
+      onError: (code) => finish(code === "ECONNREFUSED"),
+    });
+    const repeat = setInterval(() => socket.send(new Uint8Array(0)), EVERY_MS);
+    const timeout = setTimeout(() => finish(false), TIMES * EVERY_MS + LATE_MS);
+  });
+}
+
+function addressOf({ config, link }: TrialOptions, name: string): string {
+  return config.nodes.find((node) => node.name === name)?.addresses[link] ?? "";
 }
 
 let ids = randomSeed() % 2 ** 32;
@@ -82,12 +110,13 @@ class Exchange {
   constructor(options: TrialOptions, way: TrialWay, bytes: number) {
     this.#options = options;
     const { config, keys, peer, link } = options;
-    const addressOf = (name: string) =>
-      config.nodes.find((node) => node.name === name)?.addresses[link] ?? "";
     const port = config.port + link;
-    const own = addressOf(config.self);
+    const own = addressOf(options, config.self);
     this.#isGroup = way === "group";
-    const to = { address: this.#isGroup ? groupOn(own, config.group) : addressOf(peer), port };
+    const to = {
+      address: this.#isGroup ? groupOn(own, config.group) : addressOf(options, peer),
+      port,
+    };
     const sealer = new ArbiterSealer(randomSeed());
     const word = { word: "try", id: this.#id, from: config.self, way, back: true } as const;
     this.#socket = new TrialSocket({
