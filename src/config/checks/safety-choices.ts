@@ -295,7 +295,7 @@ function enabledFindings(
       severity: "warning" as const,
       code: "NODE_NOT_FENCEABLE",
       span: node.span,
-      message: `no fencing device is for ${node.name}: its resources stay down if it is lost`,
+      message: `no fencing device is configured for ${node.name}: its resources stay down if it is lost`,
       hint: `add it to the targets of a device, or give it one of its own`,
     }));
 }

@@ -95,7 +95,7 @@ function checkScheduler(
   { name, mode, scheduler, span }: ServiceSource,
 ): void {
   if (scheduler !== "least-connections" || mode !== "masquerade") return;
-  const message = `service ${name} works as with scheduler: round-robin, because mode masquerade cannot count the connections of each server`;
+  const message = `service ${name} falls back to scheduler: round-robin, because mode masquerade cannot count the connections of each server`;
   const hint = "write scheduler: round-robin, or mode: nat";
   context.report.warning("SCHEDULER_UNUSED", span, message, hint);
 }

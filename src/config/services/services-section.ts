@@ -109,7 +109,7 @@ const SERVER_KEYS: Readonly<Record<string, string>> = {
 
 function isName(context: LoadContext, name: string, span: Span, noun: string): boolean {
   if (noun === "server" && name === SORRY) {
-    const message = `no server can have the name ${SORRY}, which stands for the server of last resort`;
+    const message = `no server can have the name ${SORRY}, which is reserved for the sorry server`;
     const hint = "give it another name, or write sorry: 10.0.0.19:80 next to servers";
     context.report.error("BAD_ID", span, message, hint);
     return false;
