@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { tryLink } from "../../src/io/transport/network-trial.ts";
-import { TrialAnswerer } from "../../src/io/transport/trial-responder.ts";
+import { TrialResponder } from "../../src/io/transport/trial-responder.ts";
 import { UdpTransport } from "../../src/io/transport/udp-transport.ts";
 import type { MessagingConfig } from "../../src/model/cluster/peer.ts";
 
@@ -35,7 +35,7 @@ function answer(config: MessagingConfig, keys = [KEY], dropped = Number.POSITIVE
     },
     onNote: () => undefined,
   });
-  const answerer = new TrialAnswerer({
+  const answerer = new TrialResponder({
     config,
     keys,
     send: (link, to, bytes) => transport.send(link, to, bytes),

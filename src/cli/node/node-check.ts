@@ -2,11 +2,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { takenForOwn, takenForOwnWords } from "../../config/checks/own-network.ts";
 import { spanText } from "../../core/span-text.ts";
 import type { Millis } from "../../core/units.ts";
-import { isThere } from "../../io/host/neighbour-lookup.ts";
+import { hostExists } from "../../io/host/neighbour-lookup.ts";
 import { ownInterfaces, ownNode, thisHost } from "../../io/host/own-node.ts";
 import { readKeyFile } from "../../io/storage/key-file.ts";
 import { tryLink } from "../../io/transport/network-trial.ts";
-import { TrialAnswerer } from "../../io/transport/trial-responder.ts";
+import { TrialResponder } from "../../io/transport/trial-responder.ts";
 import { UdpTransport } from "../../io/transport/udp-transport.ts";
 import type { MessagingConfig } from "../../model/cluster/peer.ts";
 import type { Definition } from "../../model/definition/definition.ts";
@@ -135,7 +135,7 @@ function configOf({ cluster, messaging, nodes }: Definition, self: string): Mess
  * Answers link tests as a daemon does, so that hosts can test each other before any daemon runs.
  */
 function answerOthers(config: MessagingConfig, keys: readonly ClusterKey[]) {
-  const answerer = new TrialAnswerer({
+  const answerer = new TrialResponder({
     config,
     keys,
     send: (link, to, bytes) => transport.send(link, to, bytes),
@@ -204,7 +204,7 @@ async function tryOne(
 ): Promise<Result> {
   const trial = await tryLink({ config, keys, peer: node, link });
   const isUnanswered = trial.small.heard === undefined && trial.small.error === undefined;
-  const there = isUnanswered ? await isThere(address) : undefined;
+  const there = isUnanswered ? await hostExists(address) : undefined;
   const [taken] = takenForOwn(ownInterfaces(), new Map([[node, [address]]]));
   const checked = {
     ...{ node, link, address, port: config.port + link, trial, isThere: there },

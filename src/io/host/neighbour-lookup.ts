@@ -5,7 +5,7 @@ import { runTool } from "../process/run-tool.ts";
  * the neighbour table then has the answer (ip-neighbour(8)). Otherwise a ping is tried. Returns
  * undefined if that is inconclusive.
  */
-export async function isThere(address: string): Promise<boolean | undefined> {
+export async function hostExists(address: string): Promise<boolean | undefined> {
   const known = await output("ip", ["neigh", "show", "to", address.split("%")[0] ?? ""]);
   if (known?.includes("lladdr")) return true;
   if (known !== undefined && /FAILED|INCOMPLETE/.test(known)) return false;

@@ -27,7 +27,7 @@ import {
   type ThreadStart,
   type ToThread,
 } from "./messaging-worker-port.ts";
-import { TrialAnswerer } from "./trial-responder.ts";
+import { TrialResponder } from "./trial-responder.ts";
 import { UdpTransport } from "./udp-transport.ts";
 
 /** Drives the messaging machine with the real clock, one timer and real sockets. */
@@ -36,7 +36,7 @@ class MessagingThread {
   readonly #machine: MessagingMachine;
   readonly #cut: CutMessaging;
   readonly #transport: UdpTransport;
-  readonly #trials: TrialAnswerer;
+  readonly #trials: TrialResponder;
   readonly #commands: ThreadReader;
   readonly #interim = new InterimSealer((frames) => this.#post({ kind: "interim", frames }));
   readonly #lender: PriorityLender | undefined;
@@ -52,7 +52,7 @@ class MessagingThread {
   #isClosed = false;
   readonly #onTimer = (): void => {
     this.#timerAt = undefined;
-    // A bell that was not heard is made up for.
+    // Catch up in case a doorbell datagram was lost.
     this.#listen();
     if (this.#isClosed) return;
     const deadline = this.#machine.nextDeadline();
@@ -61,7 +61,7 @@ class MessagingThread {
     else this.#step({ kind: "tick" });
   };
   #turn: NodeJS.Immediate | undefined;
-  /** Once for all frames of a turn of the event loop: each message wakes the main thread. */
+  /** Runs once per turn of the event loop, because each message wakes the main thread. */
   readonly #endTurn = (): void => {
     this.#turn = undefined;
     if (this.#isClosed) return;
@@ -81,19 +81,19 @@ class MessagingThread {
     this.#machine = new MessagingMachine({ config, incarnation, keys, random, now: monotonic() });
     this.#cut = new CutMessaging(this.#machine);
     this.#tellInterim();
-    // Before the first frame: a node that has spoken once is missed when it is late.
+    // Do this before the first frame: after that, peers would notice the delay.
     const refusal = requestRealTime(hasSingleThreadedGc);
     if (refusal !== undefined) this.#tell([refusal]);
     this.#lender = refusal ? undefined : new PriorityLender((note) => this.#tell([note]));
     this.#post({ kind: "started" });
     const send = (link: number, to: Endpoint, bytes: Uint8Array): void =>
       this.#transport.send(link, to, bytes);
-    this.#trials = new TrialAnswerer({ config, keys, send });
+    this.#trials = new TrialResponder({ config, keys, send });
     this.#transport = new UdpTransport({
       config,
       onDatagram: (link, from, bytes, isByGroup) => {
         if (this.#trials.take(link, from, bytes)) return;
-        // Before this node speaks, every peer would look like one that does not hear it.
+        // Until this node advertises, every peer would appear unable to hear it.
         if (!this.#speaks) return;
         this.#step({ kind: "datagram", link, from, bytes, isByGroup });
       },
@@ -131,7 +131,7 @@ class MessagingThread {
       return;
     }
     if (message.kind === "configure") {
-      // Most definitions change nothing here, and would have up to 2000 frames sealed anew.
+      // Most definition changes do not affect messaging; avoid sealing up to 2000 frames again.
       if (JSON.stringify(message.config) === JSON.stringify(this.#config)) return;
       this.#config = message.config;
       this.#transport.configure(message.config);
@@ -149,14 +149,14 @@ class MessagingThread {
     for (const output of this.#cut.step(monotonic(), input)) {
       if (output.kind === "transmit") this.#transport.send(output.link, output.to, output.bytes);
       else if (output.kind === "host-probe") this.#transport.probeHost(output);
-      else if (output.kind === "join-group") this.#transport.joinAnew();
+      else if (output.kind === "join-group") this.#transport.rejoinGroup();
       else if (output.kind === "main-loop-timeout") process.kill(process.pid, "SIGKILL");
       else this.#untold.push(output);
     }
     this.#turn ??= setImmediate(this.#endTurn);
   }
 
-  /** A timer that fires for nothing costs a wake-up, which is more than to set it anew. */
+  /** Resets the timer, which is cheaper than a needless wake-up. */
   #arm(): void {
     const deadline = this.#machine.nextDeadline();
     if (deadline === undefined || deadline === this.#timerAt) return;

@@ -17,12 +17,12 @@ import { Doorbell } from "../runtime/thread-wakeup.ts";
 import { MessagePacker } from "./message-packer.ts";
 import type { FromThread, ThreadStart, ToThread } from "./messaging-worker-port.ts";
 
-/** A thread that does not end by itself is ended after this. */
+/** The thread is terminated if it has not exited within this time. */
 const CLOSE_TIMEOUT_MS = 1000;
 
 /**
- * Bounds for the thread's heap, so that a defect there cannot take the machine's memory. The young
- * generation is kept small because the thread lives long and makes little that lasts.
+ * Limits the thread's heap, so that a leak cannot exhaust the machine's memory. The young
+ * generation is small because few of the thread's objects survive.
  */
 const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 96, maxYoungGenerationSizeMb: 4 };
 
@@ -31,21 +31,21 @@ export interface MessagingWorkerOptions {
   /** Must rise with each start of this node. */
   readonly incarnation: number;
   readonly keys: readonly ClusterKey[];
-  /** What happened in one turn of the thread. */
+  /** Receives the events of one turn of the thread. */
   readonly onEvents: (events: readonly (PeerEvent | Note)[]) => void;
   /** The thread runs; its first frame is about to be sent. */
   readonly onStart?: () => void;
-  /** What may be sent when this daemon is gone, again whenever keys or peers change. */
+  /** Receives the stand-in heartbeats, and new ones whenever keys or peers change. */
   readonly onInterim?: (frames: InterimFrames) => void;
-  /** The thread died: without it this node is dead to its peers, and the daemon should end too. */
+  /** The thread died. Peers will consider this node dead, so the daemon should exit. */
   readonly onFailure: (error: Error) => void;
   /** The compiled thread; found in `dist/bundle` unless a test says otherwise. */
   readonly threadFile?: URL;
 }
 
 /**
- * The main thread's handle of the messaging thread. The thread of its own keeps advertisements going
- * while the main loop computes a large plan or collects garbage.
+ * The main thread's handle to the messaging thread, which keeps advertising while the main loop
+ * computes a large plan or collects garbage.
  */
 export class MessagingWorker {
   readonly #worker: Worker;
@@ -61,7 +61,8 @@ export class MessagingWorker {
     const memory = threadMemory();
     const hasSingleThreadedGc = process.execArgv.includes(SINGLE_THREADED_GC);
     const workerData: ThreadStart = { config, incarnation, keys, memory, hasSingleThreadedGc };
-    // Once for all commands of a step, and after its agents were started: the thread takes the processor at once.
+    // Wake the thread once per step, after its agents have started, because the thread preempts
+    // this one.
     this.#commands = new ThreadWriter(memory, () => queueMicrotask(() => this.#wake()));
     const file = new URL("dist/bundle/messaging-thread-start.cjs", PACKAGE_ROOT);
     this.#worker = new Worker(options.threadFile ?? file, {
@@ -78,7 +79,7 @@ export class MessagingWorker {
       else options.onEvents(this.#packer.received(message.events));
     });
     const fail = (error: Error): void => {
-      // An error is followed by the end of the thread, which is no second failure.
+      // The exit that follows an error is not a second failure.
       if (!this.#isClosing) options.onFailure(error);
       this.#isClosing = true;
     };
@@ -104,12 +105,12 @@ export class MessagingWorker {
     this.#post({ kind: "keys", keys });
   }
 
-  /** Nobody is heard, and nothing is sent, for that time: the thread sees to its end by itself. */
+  /** Drops all traffic for `forMs`. The thread ends the isolation by itself. */
   cutOff(forMs: Millis): void {
     this.#post({ kind: "cut-off", forMs });
   }
 
-  /** How every peer is heard, as the thread measures it. */
+  /** The thread's measurements of each peer's link quality. */
   quality(): Promise<readonly PeerQuality[]> {
     this.#post({ kind: "quality" });
     return new Promise((resolve) => this.#questions.push(resolve));
@@ -119,7 +120,7 @@ export class MessagingWorker {
     this.#questions.shift()?.(peers);
   }
 
-  /** Ends the thread. A goodbye that was asked for is finished; none is said by itself. */
+  /** Ends the thread after any goodbye in progress. It does not send a goodbye itself. */
   async close(): Promise<void> {
     this.#isClosing = true;
     this.#post({ kind: "close" });

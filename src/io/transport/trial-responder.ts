@@ -15,7 +15,7 @@ const BACKS_MAX = 32;
 /** A sender whose frames can't be read gets a reply no more often than this. */
 const UNREADABLE_EVERY_MS: Millis = 50;
 
-export interface TrialAnswererOptions {
+export interface TrialResponderOptions {
   readonly config: MessagingConfig;
   readonly keys: readonly ClusterKey[];
   /** Sends from the cluster's port. */
@@ -25,8 +25,8 @@ export interface TrialAnswererOptions {
 type Try = Extract<TrialWord, { word: "try" }>;
 
 /** Answers network trials (see `TrialWord`), independently of the messaging machine. */
-export class TrialAnswerer {
-  readonly #send: TrialAnswererOptions["send"];
+export class TrialResponder {
+  readonly #send: TrialResponderOptions["send"];
   readonly #sealer = new ArbiterSealer(randomSeed());
   readonly #backs = new Set<TrialSocket>();
   #config: MessagingConfig;
@@ -35,7 +35,7 @@ export class TrialAnswerer {
   /** The time of the last trial received. */
   triedAt = Number.NEGATIVE_INFINITY;
 
-  constructor({ config, keys, send }: TrialAnswererOptions) {
+  constructor({ config, keys, send }: TrialResponderOptions) {
     this.#config = config;
     this.#keys = keys;
     this.#send = send;

@@ -131,7 +131,7 @@ export class UdpLink {
   }
 
   /** Rejoining makes the kernel send a membership report without waiting for a query. */
-  joinAnew(): void {
+  rejoinGroup(): void {
     const joined = this.#joined;
     if (joined === undefined || this.#group === undefined) return;
     try {

@@ -84,8 +84,8 @@ export class UdpTransport {
   }
 
   /** Joins the multicast group again, so that switches learn of it once more. */
-  joinAnew(): void {
-    for (const link of this.#links) link.joinAnew();
+  rejoinGroup(): void {
+    for (const link of this.#links) link.rejoinGroup();
   }
 
   close(): void {
