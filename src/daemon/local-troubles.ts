@@ -7,9 +7,9 @@ import type { NodeSettings } from "../model/definition/definition.ts";
 import type { Diagnostic } from "../model/definition/diagnostic.ts";
 import type { ServiceForwarding } from "../model/network/forwarding.ts";
 import type { StatusWarning } from "../model/reports/status-report.ts";
-import { letPass } from "../model/text/firewall-words.ts";
+import { openPortCommands } from "../model/text/firewall-words.ts";
 import { forwardingWords } from "../model/text/forwarding-words.ts";
-import { GROUP_HINT, groupMissed } from "../model/text/multicast-words.ts";
+import { MULTICAST_HINT, multicastMissedWords } from "../model/text/multicast-words.ts";
 
 /** Dropped frames are reported once a minute, so two minutes without a report mean that they have stopped. */
 const FRAMES_CEASE_MS: Millis = 2 * 60_000;
@@ -39,7 +39,7 @@ const LINKS: Readonly<Record<string, string>> = {
   EADDRNOTAVAIL:
     "no interface of this host has that address: see `ip addr`; if the host has moved, write its new address under `nodes` in cluster.yaml on every node, then: systemctl restart paceline",
   EADDRINUSE: "another program or daemon is using that port: see `ss -ulpn`",
-  EPERM: `allow that port in both directions: ${letPass("PORT")}`,
+  EPERM: `allow that port in both directions: ${openPortCommands("PORT")}`,
   EACCES: "the daemon may not open that port: run it as root, or choose a port above 1023",
 };
 const LINK_HINT = "look at the interface and its address: `ip addr`";
@@ -179,7 +179,14 @@ export class LocalTroubles {
       const nodes = [...missing].filter(([, told]) => at - told < FRAMES_CEASE_MS);
       if (nodes.length === 0) return [];
       const names = nodes.map(([name]) => name);
-      return [this.#warning("MULTICAST_MISSED", "warn", groupMissed(names, group), GROUP_HINT)];
+      return [
+        this.#warning(
+          "MULTICAST_MISSED",
+          "warn",
+          multicastMissedWords(names, group),
+          MULTICAST_HINT,
+        ),
+      ];
     });
   }
 

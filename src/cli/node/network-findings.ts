@@ -1,6 +1,6 @@
 import { HOST_PROBE_PORT } from "../../io/transport/host-prober.ts";
 import type { LinkTrial } from "../../io/transport/network-trial.ts";
-import { letPass } from "../../model/text/firewall-words.ts";
+import { openPortCommands } from "../../model/text/firewall-words.ts";
 
 /** The result of testing one link to one peer. */
 export interface CheckedLink {
@@ -60,7 +60,7 @@ function otherKey({ node }: CheckedLink, { self, keyFile }: CheckSurroundings): 
 
 function silence(checked: CheckedLink, { mute }: CheckSurroundings): Finding {
   const { node, address, port, trial, isThere } = checked;
-  const pass = `on ${node}: ${letPass(port)}`;
+  const pass = `on ${node}: ${openPortCommands(port)}`;
   if (mute.includes(node)) {
     return {
       code: "OLDER",
@@ -142,7 +142,7 @@ function clock({ node, trial }: CheckedLink, { self }: CheckSurroundings): Findi
 function noWayBack({ node, port }: CheckedLink, { self, mute }: CheckSurroundings): Finding[] {
   if (mute.includes(self)) return [];
   const message = `${self} is heard by ${node}, but packets from ${node} to UDP port ${port} of this host are dropped`;
-  return [{ code: "PORT_HERE", message, hint: `here: ${letPass(port)}` }];
+  return [{ code: "PORT_HERE", message, hint: `here: ${openPortCommands(port)}` }];
 }
 
 function size({ node, trial }: CheckedLink, { maxDatagram }: CheckSurroundings): Finding[] {
@@ -176,7 +176,7 @@ function hostProbe({ node, trial }: CheckedLink): Finding[] {
       code: "HOST_PROBE",
       severity: "info",
       message: `UDP port ${HOST_PROBE_PORT} of ${node} or its ICMP reply is filtered, so a stalled daemon there is treated like a dead host`,
-      hint: `allow ICMP "port unreachable", and on ${node}: ${letPass(HOST_PROBE_PORT)}`,
+      hint: `allow ICMP "port unreachable", and on ${node}: ${openPortCommands(HOST_PROBE_PORT)}`,
     },
   ];
 }

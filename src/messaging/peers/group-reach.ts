@@ -1,6 +1,6 @@
 import { note } from "../../core/note.ts";
 import type { Instant, Millis } from "../../core/units.ts";
-import { groupMissed } from "../../model/text/multicast-words.ts";
+import { multicastMissedWords } from "../../model/text/multicast-words.ts";
 import { suspectAfter } from "../detector/detector-timing.ts";
 import { continuesStreak, MISSING, NOT_MISSING, PINGS } from "./group-fallback.ts";
 import type { MessagingContext } from "./messaging-context.ts";
@@ -75,7 +75,7 @@ export class GroupReach {
     link.copiesUntil = now + COPIES_MS;
     const group = links.length > 1 ? `${config.group} on link ${index}` : config.group;
     const fields = { node: name, group };
-    this.#context.emit(note("warn", "group-missed", groupMissed([name], group), fields));
+    this.#context.emit(note("warn", "group-missed", multicastMissedWords([name], group), fields));
   }
 
   /** The peer answered a ping on that link. */

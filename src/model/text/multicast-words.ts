@@ -1,5 +1,5 @@
 /** Describes reachable nodes that do not receive this node's multicast frames. */
-export function groupMissed(nodes: readonly string[], group: string): string {
+export function multicastMissedWords(nodes: readonly string[], group: string): string {
   const sorted = [...nodes].sort().join(", ");
   const [does, gets] =
     nodes.length === 1
@@ -8,5 +8,5 @@ export function groupMissed(nodes: readonly string[], group: string): string {
   return `${sorted} ${does} not receive what this node sends to the multicast group ${group}; ${gets}`;
 }
 
-export const GROUP_HINT =
+export const MULTICAST_HINT =
   "a switch with IGMP snooping needs a querier, and a firewall must allow the group; or set `messaging: { transport: unicast }`";
