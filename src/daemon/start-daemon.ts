@@ -20,5 +20,5 @@ await program.runCommandLine();
 function runDirOf(all: readonly string[]): string {
   const at = all.findLastIndex((arg) => arg === "--run-dir" || arg.startsWith("--run-dir="));
   if (at < 0) return "/run/paceline";
-  return all[at]?.split("=")[1] ?? all[at + 1] ?? "/run/paceline";
+  return all[at]?.match(/=(.*)/)?.[1] ?? all[at + 1] ?? "/run/paceline";
 }

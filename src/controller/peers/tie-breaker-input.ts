@@ -49,13 +49,13 @@ export function fromArbitration(
   }
 }
 
-/** Queries the tie-breaker. It counts as unreachable while this node is cut off for a drill. */
+/** Queries the tie-breaker. It counts as unreachable while this node is cut off for a drill or an expulsion. */
 function askTieBreaker(node: ThisNode, cutOff: CutOff, ask: TieBreakerAsk): void {
   if (cutOff.until === undefined) {
     node.out.push({ kind: "ask-tie-breaker", ask });
     return;
   }
-  const answer = { kind: "failed", detail: "this node is cut off for a drill" } as const;
+  const answer = { kind: "failed", detail: "this node has cut itself off" } as const;
   node.events.add("arbitration", { kind: "answer", id: ask.id, answer });
 }
 
