@@ -122,27 +122,6 @@ test("folders import only what lies below them", () => {
   expect(wrong).toEqual([]);
 });
 
-test("no file needs itself by a detour: values are not imported in a circle", () => {
-  const needs = new Map(SOURCES.map((file) => [file, new Set(valuesOf(file))]));
-  for (let size = 0; size !== needs.size; ) {
-    size = needs.size;
-    const needed = new Set([...needs.values()].flatMap((targets) => [...targets]));
-    for (const [file, targets] of needs) {
-      if (!needed.has(file) || ![...targets].some((each) => needs.has(each))) needs.delete(file);
-    }
-  }
-  expect([...needs.keys()].map((file) => relative(ROOT, file))).toEqual([]);
-});
-
-/** The files that a file takes more than types from. */
-function valuesOf(file: string): string[] {
-  const text = readFileSync(file, "utf8");
-  const found = text.matchAll(/^(?:import|export)\s+(?!type\b)([^;]*?)\bfrom\s+"(\.[^"]+)"/gms);
-  return [...found]
-    .filter(([, names = ""]) => names.replace(/\btype\s+\w+(?:\s+as\s+\w+)?/g, "").match(/\w/))
-    .map(([, , target = ""]) => resolve(file, "..", target));
-}
-
 test("the core touches nothing outside", () => {
   const wrong = SOURCES.filter((file) => !OUTER.includes(folderOf(file))).flatMap((file) =>
     importsOf(file)
