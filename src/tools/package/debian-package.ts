@@ -5,7 +5,7 @@ import { gzipSync } from "node:zlib";
 import { NEEDRESTART_FILE } from "../../cli/setup/install-steps.ts";
 import { ROOT } from "../build/checkout.ts";
 import { XZ_LEVEL } from "./package-formats.ts";
-import { runTool } from "./packaging-tools.ts";
+import { packageScript, runTool } from "./packaging-tools.ts";
 import type { Release } from "./release.ts";
 import type { Architecture } from "./runtime.ts";
 import { type PackagedFile, writeTree } from "./staged-tree.ts";
@@ -50,8 +50,7 @@ function template(name: string): string {
 
 /** A maintainer script (https://www.debian.org/doc/debian-policy/ch-maintainerscripts.html). */
 function scriptText(name: (typeof SCRIPTS)[number]): string {
-  const read = (file: string): string => readFileSync(template(file), "utf8");
-  return `#!/bin/sh\nset -e\n\n${read("functions.sh")}\n${read(name)}`;
+  return `#!/bin/sh\nset -e\n\n${packageScript("functions.sh")}\n${packageScript(name)}`;
 }
 
 function controlText(release: Release, architecture: string, size: number): string {

@@ -1,4 +1,7 @@
 import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { ROOT } from "../build/checkout.ts";
 
 /** A failure that the user can fix. It is printed without a stack trace. */
 export class PackagingError extends Error {}
@@ -13,4 +16,9 @@ export function runTool(program: string, args: readonly string[]): string {
 
 export function isInstalled(program: string): boolean {
   return spawnSync(program, ["--version"], { stdio: "ignore" }).error === undefined;
+}
+
+/** Reads a file of the `scripts` folder. */
+export function packageScript(name: string): string {
+  return readFileSync(join(ROOT, "src/tools/package/scripts", name), "utf8");
 }

@@ -1,9 +1,8 @@
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { ROOT } from "../build/checkout.ts";
 import { bundledPackages } from "../build/licenses.ts";
 import { XZ_LEVEL } from "./package-formats.ts";
-import { runTool } from "./packaging-tools.ts";
+import { packageScript, runTool } from "./packaging-tools.ts";
 import type { Release } from "./release.ts";
 import type { Architecture } from "./runtime.ts";
 import { type PackagedFile, writeTree } from "./staged-tree.ts";
@@ -36,7 +35,7 @@ export function buildRpm(
 
 /** https://rpm-software-management.github.io/rpm/manual/spec.html; $1: how many will be installed. */
 function specText(release: Release, files: readonly PackagedFile[], tree: string): string {
-  const functions = readFileSync(join(ROOT, "src/tools/package/scripts/functions.sh"), "utf8");
+  const functions = packageScript("functions.sh");
   // In a spec a percent sign begins a macro.
   const script = (text: string): string => `${functions}\n${text}`.replaceAll("%", "%%");
   // The licenses of paceline and Node.js come first.
@@ -70,13 +69,7 @@ Includes its own Node.js runtime.
 cp -a ${tree}/. %{buildroot}/
 
 %post
-${script(`activate
-if [ "$1" -gt 1 ]; then restart_running
-else
-	[ ! -d /run/systemd/system ] || systemctl daemon-reload || true
-	next_steps
-fi
-forget_earlier`)}
+${script(packageScript("rpm-post"))}
 
 %preun
 ${script(`if [ "$1" -eq 0 ]; then stop_for_good; fi`)}

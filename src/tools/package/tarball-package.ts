@@ -2,15 +2,10 @@ import { join } from "node:path";
 import { programFiles } from "../../cli/setup/install-steps.ts";
 import { ROOT } from "../build/checkout.ts";
 import { XZ_LEVEL } from "./package-formats.ts";
-import { runTool } from "./packaging-tools.ts";
+import { packageScript, runTool } from "./packaging-tools.ts";
 import type { Release } from "./release.ts";
 import type { Architecture, Runtime } from "./runtime.ts";
 import { type PackagedFile, writeTree } from "./staged-tree.ts";
-
-const LAUNCHER = `#!/bin/sh
-here=$(dirname "$(readlink -f "$0")")
-exec "$here/bin/node" --max-semi-space-size=2 "$here/dist/cli/main.js" "$@"
-`;
 
 /** The contents of the tarball. `./paceline install` copies them into place. */
 export function tarballFiles(runtime: Runtime): PackagedFile[] {
@@ -18,7 +13,7 @@ export function tarballFiles(runtime: Runtime): PackagedFile[] {
     ...programFiles(ROOT, ""),
     { path: "/bin/node", mode: 0o755, content: runtime.binary },
     { path: "/bin/LICENSE", mode: 0o644, content: runtime.license },
-    { path: "/paceline", mode: 0o755, content: Buffer.from(LAUNCHER) },
+    { path: "/paceline", mode: 0o755, content: Buffer.from(packageScript("launcher")) },
   ];
 }
 
