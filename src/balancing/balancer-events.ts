@@ -49,7 +49,7 @@ export type BalancerOutput =
   | { readonly kind: "check-server"; readonly run: CheckRun }
   /** The whole forwarding table of the kernel from now on. */
   | { readonly kind: "forward"; readonly table: ForwardingTable }
-  /** A node attribute that decides where the address runs; undefined: the service was removed. */
+  /** A node attribute that decides where the address runs; undefined if the service was removed. */
   | { readonly kind: "attribute"; readonly name: string; readonly value: string | undefined }
   /** The state of all services on this node; unchanged ones are the same objects. */
   | { readonly kind: "standing"; readonly services: readonly ServiceStatus[] }

@@ -23,7 +23,7 @@ export class ReachReports {
   readonly #told = new Map<string, number>();
   readonly #due = new Map<string, Instant>();
 
-  /** The number to report now; undefined: nothing new, or not yet. */
+  /** The number to report now; undefined if nothing is new, or it is too early. */
   report(
     now: Instant,
     service: string,

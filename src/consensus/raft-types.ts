@@ -171,7 +171,7 @@ export type RaftRole = "follower" | "pre-candidate" | "candidate" | "leader";
 
 export interface Write {
   readonly key: string;
-  /** undefined: remove the key. */
+  /** Undefined removes the key. */
   readonly bytes: Uint8Array | undefined;
 }
 

@@ -7,7 +7,7 @@ export interface WrittenDateTime {
   readonly hour: number;
   readonly minute: number;
   readonly second: number;
-  /** Seconds east of UTC; undefined: local time. */
+  /** Seconds east of UTC; undefined means local time. */
   readonly offset: number | undefined;
 }
 

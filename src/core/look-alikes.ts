@@ -11,7 +11,7 @@ export interface LookAlike {
     /** A legitimate character, reported only to explain another error. */
     | "sign";
   readonly name: string;
-  /** The ASCII characters that were most likely meant; empty: none. */
+  /** The ASCII characters that were most likely meant; empty if there is none. */
   readonly meant: string;
 }
 

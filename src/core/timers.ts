@@ -1,6 +1,6 @@
 import type { Instant } from "./units.ts";
 
-/** The first of these times; undefined: there is none. */
+/** The first of these times; undefined if there is none. */
 export function earliest(times: Iterable<Instant | undefined>): Instant | undefined {
   let first: Instant | undefined;
   for (const at of times) if (at !== undefined && (first === undefined || at < first)) first = at;

@@ -96,7 +96,7 @@ export class DeviceTask {
     }
   }
 
-  /** True: the answer was for this task. */
+  /** True if the answer was for this task. */
   done(now: Instant, runId: number, outcome: DeviceOutcome): boolean {
     if (runId !== this.#runId) return false;
     this.#runId = undefined;

@@ -38,7 +38,7 @@ function hasServer({ servers }: ForwardedService, address?: string, port?: strin
   return servers.some((each) => each.address === address && each.port === Number(port));
 }
 
-/** Whether a change of a service can leave such entries. */
+/** Whether a change of a service can leave conntrack entries that lead to the wrong place. */
 export function leavesStrayFlows(
   before: ForwardedService | undefined,
   now: ForwardedService,

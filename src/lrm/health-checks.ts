@@ -22,7 +22,7 @@ export interface ProbeResult {
 
 export type ChecksOutput =
   | { readonly kind: "probe"; readonly check: CheckSettings }
-  /** The node attribute that carries the check's result; undefined: the check is gone. */
+  /** The node attribute that carries the check's result; undefined if the check is gone. */
   | { readonly kind: "attribute"; readonly name: string; readonly value: string | undefined }
   | CheckTurned;
 

@@ -377,7 +377,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     this.#outputs.say((counts ? outcomeNote : repeatNote)(run.request, outcome, end));
   }
 
-  /** False: the result of a recurring operation does not count. */
+  /** False if the result of a recurring operation does not count. */
   #record(instance: LocalInstance, run: AgentRun, outcome: RecordedOutcome): boolean {
     for (const each of this.#probes.dueAfter(run.request)) this.#probeLocally(each);
     if (run.monitor !== undefined) {

@@ -83,7 +83,7 @@ export class RecurringMonitors {
     return true;
   }
 
-  /** False: the result does not count, and the operation runs again soon. */
+  /** False if the result does not count, and the operation runs again soon. */
   finish(
     now: Instant,
     instance: LocalInstance,

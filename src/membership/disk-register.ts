@@ -26,7 +26,7 @@ export interface DiskSlot {
   readonly instance: number;
   /** Highest ballot begun (Disk Paxos: mbal). */
   readonly ballot: number;
-  /** Ballot with which `value` was accepted (bal); 0: none. */
+  /** Ballot with which `value` was accepted (bal); 0 if there is none. */
   readonly accepted: number;
   readonly value: readonly string[] | undefined;
   /** The latest decided state that this node knows. */

@@ -43,7 +43,7 @@ import type { TieBreakVerdict } from "./quorum.ts";
  * only permits fencing the others; a bad one forbids it.
  */
 export interface ArbitrationSettings {
-  /** Undefined: no tie-breaker. */
+  /** Undefined if there is no tie-breaker. */
   readonly means: TieBreakerMeans | undefined;
   /** The address or path, for messages. */
   readonly place: string;
@@ -146,12 +146,12 @@ export class SplitArbitration implements Machine<ArbitrationInput, ArbitrationOu
     return this.#nextAt;
   }
 
-  /** Undefined: the definition has no tie-breaker. */
+  /** Undefined if the definition has no tie-breaker. */
   get means(): TieBreakerMeans | undefined {
     return this.#settings.means;
   }
 
-  /** Undefined: the definition has no tie-breaker. */
+  /** Undefined if the definition has no tie-breaker. */
   report(): ArbitrationReport | undefined {
     const { means, place } = this.#settings;
     if (means === undefined) return undefined;

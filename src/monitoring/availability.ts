@@ -18,7 +18,7 @@ export interface AvailabilityReport {
   readonly from: WallTime | null;
   /** The time of the first recorded entry; null if there is none. */
   readonly recordedFrom: WallTime | null;
-  /** False: the timeline does not reach back as far as was asked. */
+  /** False if the timeline does not reach back as far as was asked. */
   readonly isWhole: boolean;
   readonly resources: readonly ResourceAvailability[];
   /** Newest first. */
@@ -41,7 +41,7 @@ export interface ResourceAvailability {
   readonly outages: number;
   /** Downtime from deliberate stops and moves. */
   readonly plannedMs: Millis;
-  /** Null: none is on record. */
+  /** Null if none is on record. */
   readonly lastDrill: LastDrill | null;
 }
 

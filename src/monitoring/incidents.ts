@@ -13,7 +13,7 @@ export interface IncidentPhase {
 export interface Incident {
   readonly id: string;
   readonly from: WallTime;
-  /** Undefined: it is still open. */
+  /** Undefined if it is still open. */
   readonly to?: WallTime;
   /** The incident ended with a resource stopped or blocked. */
   readonly left: boolean;

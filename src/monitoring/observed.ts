@@ -6,7 +6,7 @@ import type { StatusReport } from "../model/reports/status-report.ts";
 export interface Observed {
   readonly self: string;
   readonly version: string;
-  /** The last answer to `status`; undefined: there was none yet. */
+  /** The last answer to `status`; undefined if there was none yet. */
   readonly report: StatusReport | undefined;
   /** The time since the last status from the DC or acting DC; undefined if none has arrived. */
   readonly ageMs: Millis | undefined;

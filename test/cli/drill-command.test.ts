@@ -99,7 +99,7 @@ describe("paceline drill", () => {
         failures: [failed],
       },
       "drill db",
-      "no drill while something is wrong",
+      "cannot start a drill while the cluster has a problem",
     ],
   ])("nothing is asked of the cluster where %s", async (_, more, line, message) => {
     daemon.status = report({ nodes: NODES, ...more });

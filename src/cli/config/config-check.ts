@@ -80,7 +80,7 @@ function summary(source: CheckedSource, warnings: number): string {
 
 const YEAR_SECONDS = 366 * 86_400;
 
-/** When each drill of the definition is due next; null: not within a year. */
+/** When each drill of the definition is due next; null if it is not due within a year. */
 function nextDrills(
   definition: Definition | undefined,
   now: WallTime,

@@ -36,11 +36,11 @@ export function drillOf(report: StatusReport, name: string): Drill {
 function refuseTrouble(report: StatusReport): void {
   const [worst] = findProblems(report);
   if (worst?.severity === "error") {
-    const message = `no drill while something is wrong: ${worst.text}`;
+    const message = `cannot start a drill while the cluster has a problem: ${worst.text}`;
     throw new CliError("NOT_WELL", message, worst.help);
   }
   if (report.transition.state === "idle") return;
-  throw new CliError("BUSY", "no drill while changes are in progress", "paceline wait");
+  throw new CliError("BUSY", "cannot start a drill while changes are in progress", "paceline wait");
 }
 
 function drillOfNode(report: StatusReport, node: string): Drill {

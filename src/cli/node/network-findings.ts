@@ -29,7 +29,7 @@ export interface Finding {
   readonly code: string;
   readonly message: string;
   readonly hint: string;
-  /** Absent: it is an error. */
+  /** Absent if it is an error. */
   readonly severity?: "info";
 }
 

@@ -37,7 +37,7 @@ const QUIET_MS: Millis = 3_000;
 interface Here {
   readonly definition: Definition;
   readonly self: string;
-  /** Absent: no daemon runs here. */
+  /** Absent if no daemon runs here. */
   readonly report?: StatusReport;
 }
 

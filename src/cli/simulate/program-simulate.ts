@@ -9,15 +9,19 @@ export const SIMULATED: readonly OptionSpec[] = [
   ["--at <time>", "plan for this time (ISO 8601; default: the time in the CIB, or now)"],
   [
     "--node-fail <node>",
-    "what if this node is lost (can be repeated, like the other options below)",
+    "assume that this node is lost (can be repeated, like the other options below)",
     collect,
   ],
-  ["--node-up <node>", "what if this node comes up", collect],
-  ["--standby <node>", "what if this node goes into standby", collect],
-  ["--op-fail <operation>", "what if RESOURCE_OPERATION_INTERVALMS@NODE[=EXITCODE] fails", collect],
-  ["--ticket <change>", "what if TICKET=granted|revoked|standby|active", collect],
-  ["--quorum <yes|no>", "what if there is quorum, or none"],
-  ["--utilization <change>", "what if NODE:NAME=NUMBER is its capacity", collect],
+  ["--node-up <node>", "assume that this node comes up", collect],
+  ["--standby <node>", "assume that this node goes into standby", collect],
+  [
+    "--op-fail <operation>",
+    "assume that RESOURCE_OPERATION_INTERVALMS@NODE[=EXITCODE] fails",
+    collect,
+  ],
+  ["--ticket <change>", "assume TICKET=granted|revoked|standby|active", collect],
+  ["--quorum <yes|no>", "assume that the cluster has or lacks quorum"],
+  ["--utilization <change>", "assume the capacity NODE:NAME=NUMBER", collect],
 ];
 
 const OPTIONS: readonly OptionSpec[] = [

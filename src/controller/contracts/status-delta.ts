@@ -8,7 +8,7 @@ export interface StatusDelta {
   readonly incarnation: number;
   readonly fromRevision: number;
   readonly revision: number;
-  /** Changed or new attributes; null: removed. */
+  /** Changed or new attributes; null if removed. */
   readonly attributes: Readonly<Record<string, string | null>>;
   /** Histories that changed or are new. */
   readonly history: readonly ResourceHistory[];

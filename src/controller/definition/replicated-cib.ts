@@ -27,7 +27,7 @@ export type ReplicatedCibOutput =
   | {
       readonly kind: "cib-changed";
       readonly before: Cib;
-      /** Undefined: the whole CIB was replaced. */
+      /** Undefined if the whole CIB was replaced. */
       readonly command: CibCommand | undefined;
       /** The command was committed before this node received it, so it may describe a past state. */
       readonly isLate: boolean;

@@ -123,7 +123,7 @@ function probe(
     record(answers);
     const good = answers.filter((answer) => answer.ok);
     const isFine = action === "test" ? good.length === answers.length : good.length > 0;
-    const none = `no fencing device is for ${target}`;
+    const none = `no fencing device is configured for ${target}`;
     const said = answers.map((answer) => `${answer.device}: ${answer.detail}`).join("; ");
     const report: FenceReport = {
       target,

@@ -109,7 +109,7 @@ export class CollectedStatus {
     return this.#stays.get(node) ?? [];
   }
 
-  /** The incarnation in which a node said goodbye; undefined: it has not, or is a member again. */
+  /** The incarnation in which a node said goodbye; undefined if it has not, or is a member again. */
   goodbye(node: string): number | undefined {
     return this.#goodbyes.get(node);
   }

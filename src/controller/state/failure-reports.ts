@@ -95,7 +95,7 @@ export function failcountsOf(
   return reports;
 }
 
-/** `failure-timeout` in force for a resource; 0: never forgotten. */
+/** `failure-timeout` in force for a resource; 0 if failures never expire. */
 function failureTimeoutMs(policy: PolicyDefinition, resource: string): number {
   return parseDuration(metaValue(policy, resource, "failure-timeout") ?? "") ?? 0;
 }

@@ -1,3 +1,4 @@
+import { readableShellWord } from "../../core/shell-word.ts";
 import type { AlertDefinition, AlertRecipient } from "../../model/definition/alert-definition.ts";
 import type { AlertSettings } from "../../model/definition/definition.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
@@ -102,10 +103,5 @@ function alertFor(
   }
   for (const [option, value] of meta) options.set(option, value);
   for (const [variable, value] of params) options.set(`env.${variable}`, value);
-  return { name, command: shellQuoted(path), options };
-}
-
-/** Pacemaker executes the path directly, whereas paceline passes the command to a shell. */
-function shellQuoted(path: string): string {
-  return /^[\w@%+=:,./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
+  return { name, command: readableShellWord(path), options };
 }

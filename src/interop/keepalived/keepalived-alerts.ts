@@ -1,3 +1,4 @@
+import { readableShellWord } from "../../core/shell-word.ts";
 import type { KeepalivedHost, KeepalivedMail } from "./keepalived-model.ts";
 import type { KeepalivedRemarks } from "./keepalived-remarks.ts";
 import { type KeepalivedBlock, linesOf, settingOf } from "./keepalived-text.ts";
@@ -45,7 +46,7 @@ export function mailOf(
 export function alertsOf(hosts: readonly KeepalivedHost[]): Plain {
   const mail = hosts.find(({ mail: { to } }) => to.length > 0)?.mail;
   if (mail === undefined) return {};
-  const sender = mail.from === undefined ? "" : ` -f ${mail.from}`;
+  const sender = mail.from === undefined ? "" : ` -f ${readableShellWord(mail.from)}`;
   return {
     mail: {
       select: ["resources", "nodes"],

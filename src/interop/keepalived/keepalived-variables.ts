@@ -73,7 +73,7 @@ export interface RepeatedLine {
 
 /**
  * `~SEQ(NAME, start, step, end) REST`, `~SEQx(…)` in hexadecimal, and `~LST({A, B}, {1, 2}, {3, 4}) REST`
- * (lib/parser.c, add_seq and add_lst); undefined: it is not well-formed.
+ * (lib/parser.c, add_seq and add_lst); undefined if it is not well-formed.
  */
 export function repeatedLine(content: string): RepeatedLine | undefined {
   const [, kind, inner = "", rest = ""] =

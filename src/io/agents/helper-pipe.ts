@@ -11,8 +11,8 @@ import { Socket } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorText } from "../../core/error-text.ts";
+import { shellWord } from "../../core/shell-word.ts";
 import { byLine } from "../process/process-output.ts";
-import { shellWord } from "../process/shell-word.ts";
 import { runBlocking } from "../process/start-process.ts";
 
 /** A request from agents/lib/helper-client. */

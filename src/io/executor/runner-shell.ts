@@ -1,11 +1,11 @@
 import { closeSync, constants as files, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { Socket } from "node:net";
 import { constants as system } from "node:os";
+import { shellWord } from "../../core/shell-word.ts";
 import { AGENT_PROCESS_VARIABLE } from "../agents/agent-orphans.ts";
 import { helperWatch } from "../process/helper-watch.ts";
 import { killGroup } from "../process/process-group.ts";
 import { byLine, type OutputTail } from "../process/process-output.ts";
-import { shellWord } from "../process/shell-word.ts";
 import { PIPES, type RunnerSpawner } from "./runner-spawner.ts";
 
 /** A run in a runner shell. The last callback is one of `onEnd`, `onRefused` and `onLost`. */

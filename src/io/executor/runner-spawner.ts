@@ -1,7 +1,7 @@
+import { shellWord } from "../../core/shell-word.ts";
 import { helperWatch } from "../process/helper-watch.ts";
 import { killGroup } from "../process/process-group.ts";
 import { byLine } from "../process/process-output.ts";
-import { shellWord } from "../process/shell-word.ts";
 import { type HelperProcess, startHelper } from "../process/start-process.ts";
 
 /** The callbacks of a request for a new shell. */

@@ -18,7 +18,8 @@ export interface FenceDeviceRunnerOptions {
   readonly path?: string;
 }
 
-const OUTPUT_MAX = 16 * 1024;
+/** Metadata and lists of plugs must fit whole. */
+const OUTPUT_MAX = 1024 * 1024;
 const DRAIN_MS = 50;
 const METADATA_TIMEOUT_MS = 10_000;
 
@@ -129,7 +130,7 @@ export class FenceDeviceRunner {
   }
 }
 
-/** Extracts the facts that we need from a fence agent's metadata. */
+/** Scans a fence agent's metadata without parsing it, so that malformed XML cannot prevent a fencing. */
 export function readMetadata(metadata: string): AgentKnowledge {
   const on = /<action\s[^>]*\bname="on"[^>]*>/.exec(metadata)?.[0] ?? "";
   const powerTimeout = defaultOf(metadata, "power_timeout");

@@ -1,6 +1,6 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { shellWord } from "./shell-word.ts";
+import { shellWord } from "../../core/shell-word.ts";
 
 /*
  * Agents and scripts run in the control group that the unit names in PACELINE_RESOURCE_CGROUP, so that a

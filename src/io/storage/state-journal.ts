@@ -24,7 +24,7 @@ const RECORD_HEADER = 12;
 
 export interface StateWrite {
   readonly key: string;
-  /** undefined: remove the key. */
+  /** Undefined removes the key. */
   readonly bytes: Uint8Array | undefined;
 }
 

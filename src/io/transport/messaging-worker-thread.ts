@@ -41,7 +41,7 @@ class MessagingThread {
   readonly #interim = new InterimSealer((frames) => this.#post({ kind: "interim", frames }));
   readonly #lender: PriorityLender | undefined;
   readonly #unhang: () => void;
-  /** When the pending timer fires; undefined: none is pending. */
+  /** When the pending timer fires; undefined if none is pending. */
   #timerAt: Instant | undefined;
   #timer: NodeJS.Timeout | undefined;
   readonly #untold: (PeerEvent | Note)[] = [];

@@ -75,7 +75,7 @@ export class UdpLink {
   /** The socket that receives multicast. */
   #joined: Socket | undefined;
   #retry: NodeJS.Timeout | undefined;
-  /** Null: not known yet. */
+  /** Null if not known yet. */
   #problem: LinkProblem | undefined | null = null;
   #isClosed = false;
   #refusedAt = Number.NEGATIVE_INFINITY;

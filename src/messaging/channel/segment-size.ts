@@ -14,7 +14,7 @@ const RAISE_MS: Millis = 600_000;
 export class SegmentSize {
   readonly wanted: number;
   readonly safe: number;
-  /** Whether the wanted size passes; undefined: it is not known yet. */
+  /** Whether the wanted size passes; undefined if it is not known yet. */
   passes: boolean | undefined;
   #probe: { readonly transmission: number; readonly at: Instant } | undefined;
   #sent = 0;

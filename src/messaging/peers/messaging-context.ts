@@ -109,7 +109,7 @@ export class MessagingContext {
     return outputs;
   }
 
-  /** The first node by name that is alive as seen from here; undefined: this node itself. */
+  /** The first node by name that is alive as seen from here; undefined means this node itself. */
   firstUp(): string | undefined {
     for (const peer of this.peers.values()) {
       if (peer.name > this.self) return undefined;

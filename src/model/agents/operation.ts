@@ -64,7 +64,7 @@ export interface AgentCommand {
   readonly timeoutMs: Millis;
   /** As in the request. */
   readonly isRetry?: boolean;
-  /** The exit code that counts as success; absent: 0. */
+  /** The exit code that counts as success; absent means 0. */
   readonly expectedRc?: number;
   /** Record a trace of the run. */
   readonly trace?: boolean;

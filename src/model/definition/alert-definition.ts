@@ -5,7 +5,7 @@ export interface AlertDefinition extends AlertOptions {
   readonly id: string;
   /** The path of the agent. */
   readonly path: string;
-  /** nodes, fencing, resources, attributes; empty: all but the last. */
+  /** Any of nodes, fencing, resources and attributes. An empty list selects the first three. */
   readonly select: readonly string[];
   /** The attributes to report; empty for all. */
   readonly attributes: readonly string[];

@@ -16,7 +16,6 @@ export interface Definition {
   /** The input of the policy engine: resources, constraints, properties and defaults. */
   readonly policy: PolicyDefinition;
   readonly checks: readonly CheckSettings[];
-  /** Absent: none. */
   readonly services?: readonly ServiceSettings[];
   readonly fencing: FencingSettings;
   readonly alerts: readonly AlertSettings[];
@@ -54,7 +53,7 @@ export interface MonitoringSettings {
 
 export type NoQuorumPolicy = "stop" | "freeze" | "ignore" | "demote" | "suicide";
 
-/** These values are also in `policy.properties`, as strings. `…IsDefault`: the file does not set it. */
+/** These values are also in `policy.properties`, as strings. `…IsDefault` is true if the file omits the value. */
 export interface SafetyChoices {
   readonly noQuorumPolicy: NoQuorumPolicy;
   readonly noQuorumPolicyIsDefault: boolean;
@@ -87,7 +86,7 @@ export interface MessagingSettings {
 
 /** votequorum(5)'s options by their names. */
 export interface QuorumSettings {
-  /** Undefined: the sum of the votes of all nodes. */
+  /** Undefined means the sum of the votes of all nodes. */
   readonly expectedVotes?: number;
   readonly twoNode: boolean;
   readonly waitForAll: boolean;

@@ -28,7 +28,7 @@ export interface AttributeExpression {
   /** lt gt lte gte eq ne defined not_defined; anything else is reported by the engine. */
   readonly operation: string;
   readonly value?: string;
-  /** string integer number version; undefined: the default of the operation. */
+  /** One of string, integer, number and version. The default depends on the operation. */
   readonly type?: string;
   /** literal (default), param or meta. */
   readonly valueSource?: string;

@@ -51,7 +51,7 @@ export interface HttpCheckOptions {
   readonly tls: boolean;
   /** The value of the Host header. */
   readonly host?: string;
-  /** The name by which a TLS server chooses its certificate; absent: `host`. */
+  /** The name by which a TLS server chooses its certificate; absent means `host`. */
   readonly sni?: string;
   /** The accepted status codes, as inclusive ranges. */
   readonly status: readonly { readonly from: number; readonly to: number }[];

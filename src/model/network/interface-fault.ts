@@ -18,7 +18,7 @@ export function interfaceFaultName(resource: string): string {
   return `${PREFIX}${resource}`;
 }
 
-/** The resource that an attribute is about; undefined: it is another kind of attribute. */
+/** The resource that an attribute is about; undefined if it is another kind of attribute. */
 export function interfaceFaultResource(attribute: string): string | undefined {
   return attribute.startsWith(PREFIX) ? attribute.slice(PREFIX.length) : undefined;
 }

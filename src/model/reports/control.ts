@@ -179,7 +179,7 @@ export interface WhatIfReport {
   readonly changes: readonly SummaryRow[];
   /** Moves that `failback: after` would cause later, if any. */
   readonly later?: readonly LaterMove[];
-  /** False: the nodes that are left would have no quorum. */
+  /** False if the nodes that are left would have no quorum. */
   readonly quorate: boolean;
   /** The expected phases in order, without those that take no time. */
   readonly phases: readonly WhatIfPhase[];

@@ -182,7 +182,7 @@ export interface WarningValues {
   readonly STATE_LOST: { readonly nodes: readonly string[]; readonly absent: readonly string[] };
   readonly STATE_CONFLICT: { readonly node: string; readonly others: readonly string[] };
   readonly STATE_NOT_WRITTEN: { readonly node: string; readonly detail: string };
-  /** `nodes` cannot write, so every commit takes all of `needed`; empty: no commit is possible. */
+  /** `nodes` cannot write, so every commit takes all of `needed`; empty if no commit is possible. */
   readonly NO_FAILOVER: { readonly nodes: readonly string[]; readonly needed: readonly string[] };
   /** A drill isolates this node until that time. */
   readonly CUT_OFF: { readonly until: WallTime };

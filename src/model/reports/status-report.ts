@@ -57,7 +57,7 @@ export interface StatusReport {
   readonly nodes: readonly NodeReport[];
   readonly resources: readonly ResourceReport[];
   readonly overrides: readonly ListedOverride[];
-  /** Resources whose agents are traced; absent: none, or the DC is older. */
+  /** Resources whose agents are traced; absent if there are none, or the DC is older. */
   readonly traces?: readonly AgentTrace[];
   /** The trace directory of the answering node, with a folder per resource. */
   readonly traceDirectory?: string;
@@ -68,7 +68,7 @@ export interface StatusReport {
   readonly failures: readonly FailureReport[];
   readonly fencing: FencingReport;
   readonly checks: readonly CheckReport[];
-  /** Absent: there are none, or the DC is older. */
+  /** Absent if there are none, or the DC is older. */
   readonly services?: readonly ServiceReport[];
   /** The most severe come first. */
   readonly warnings: readonly StatusWarning[];
@@ -130,7 +130,7 @@ export interface NodeReport {
   readonly role: "full" | "witness";
   readonly votes: number;
   readonly isDc: boolean;
-  /** Grows with every start of its daemon; null: never seen. */
+  /** Grows with every start of its daemon; null if never seen. */
   readonly incarnation: number | null;
   readonly version: string | null;
   readonly links: readonly LinkReport[];
@@ -197,7 +197,7 @@ export interface ResourceReport {
   readonly worstFailover?: FailoverTimes;
   /** How long it waits when its node is silent, and why: 0 if it is quick. Absent without a grace period. */
   readonly grace?: { readonly ms: Millis; readonly why?: GraceReason };
-  /** Absent: the timeline knows of none, or the DC is older. */
+  /** Absent if the timeline knows of none, or the DC is older. */
   readonly lastDrill?: LastDrill;
 }
 
@@ -243,7 +243,7 @@ export interface FailcountReport {
   readonly node: string;
   /** 1000000 is INFINITY. */
   readonly count: number;
-  /** migration-threshold; null: none. */
+  /** migration-threshold; null if there is none. */
   readonly threshold: number | null;
   readonly lastFailure: WallTime | null;
   /** The time at which failure-timeout clears the count; null for never. */
@@ -268,7 +268,7 @@ export interface FailureReport {
   readonly node: string;
   readonly operation: string;
   readonly intervalMs: Millis;
-  /** OCF exit code; null: none, it timed out or could not be run. */
+  /** OCF exit code; null if it timed out or could not be run. */
   readonly rc: number | null;
   /** In words: "not running", "timed out after 20 s", "generic error". */
   readonly result: string;

@@ -30,7 +30,7 @@ export class Node {
   expectedUp = false;
   isDc = false;
   maintenance = false;
-  /** False: `resource-discovery-enabled=false`, only for remote and guest nodes. */
+  /** False if `resource-discovery-enabled=false`, only for remote and guest nodes. */
   discoveryEnabled = true;
   remoteRequiresReset = false;
   remoteWasFenced = false;
@@ -159,7 +159,7 @@ export class ResourceConstraints {
 
 /** The node and role chosen for a resource, and the scores behind the choice. */
 export class Assignment {
-  /** The node chosen; undefined: none, or not yet (`provisional`). */
+  /** The node chosen; undefined if there is none, or it is still `provisional`. */
   node: Node | undefined;
   nextRole: RoleRank = ROLE.unknown;
   /** No node has been chosen yet. */
@@ -290,7 +290,7 @@ export class Action {
   #lastAfter: Link | undefined;
   requiredBefore = 0;
   runnableBefore = 0;
-  /** Exit code that will count as success; undefined: 0. */
+  /** Exit code that will count as success; undefined means 0. */
   expectedRc: number | undefined;
   /** Part of a migration: waits for fencing as the start would. */
   requiresFencing = false;

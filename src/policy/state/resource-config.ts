@@ -22,7 +22,7 @@ export class ResourceConfig {
   failbackMs: Millis | undefined;
   /** 0 disables the threshold. */
   migrationThreshold = 1_000_000;
-  /** 0: failures do not expire. */
+  /** 0 if failures do not expire. */
   failureTimeoutMs = 0;
   multipleActive: MultipleActive = "stop_start";
   /** With `restart`, even an optional ordering restarts the resource after its predecessor. */

@@ -35,7 +35,7 @@ export interface Demand {
 /** One resource's failcount on one node. */
 export interface Failcount {
   readonly count: Score;
-  /** Seconds since the epoch; 0: unknown. */
+  /** Seconds since the epoch; 0 if unknown. */
   readonly lastFailure: number;
 }
 

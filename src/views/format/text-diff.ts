@@ -7,7 +7,7 @@ const CONTEXT = 3;
 const EDITS_MAX = 5_000;
 
 /**
- * The difference of two texts as in `diff -u`, without the file names; empty: they are the same. The
+ * The difference of two texts as in `diff -u`, without the file names; empty if they are the same. The
  * lines are shown as `mask` renders each text, which must keep the line breaks.
  */
 export function textDiff(before: string, after: string, mask = (text: string) => text): string[] {

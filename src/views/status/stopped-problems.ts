@@ -4,7 +4,7 @@ import { listed } from "../../model/text/obstacles.ts";
 import { stoppedWords } from "../../model/text/status-words.ts";
 import { isGone, type Problem } from "./problem.ts";
 
-/** Why a resource is stopped although it should run; null: it runs, or is meant not to. */
+/** Why a resource is stopped although it should run; null if it runs, or is meant not to. */
 export function stoppedText({ whyStopped, stoppedReason }: ResourceReport): string | null {
   return (whyStopped === undefined ? undefined : stoppedWords(whyStopped)) ?? stoppedReason;
 }
