@@ -12,8 +12,9 @@ export interface Blockage {
   readonly remedy: string;
 }
 
-/** Clients on the bridges of local containers and guests do not make a service reachable. */
-const GUEST_INTERFACE = /^(?:docker|br-|veth|virbr|cni|podman|lx[cd]br|incusbr)/;
+/** Clients on this host or on the bridges of its containers and guests do not make a service reachable. */
+const GUEST_INTERFACE =
+  /^(?:lo$|docker|br-(?:[0-9a-f]{12}|\*)|veth|virbr|cni|podman|lx[cd]br|incusbr)/;
 
 /** The name under which the filter table of iptables-legacy appears in a ruleset. */
 export const LEGACY_FILTER = "legacy filter";
@@ -32,6 +33,8 @@ interface Outcome {
 export class ForeignFirewall {
   readonly #hooks: readonly { name: string; table: ListedTable; chain: string }[];
   readonly #rules = new Map<string, readonly FirewallRule[]>();
+  /** The clients' interface may have no address, or not exist, until this node holds the service's address. */
+  readonly #namedInterfaces: readonly string[];
   /** Changes with any table that filters forwarded packets. */
   readonly fingerprint: string;
 
@@ -43,6 +46,7 @@ export class ForeignFirewall {
           .filter(([, { hook }]) => hook?.includes("hook forward "))
           .map(([chain]) => ({ name, table, chain })),
       );
+    this.#namedInterfaces = this.#hooks.flatMap(({ table }) => inputInterfaces(table));
     this.fingerprint = JSON.stringify(
       this.#hooks.map(({ name, table }) => [name, ...table.chains]),
     );
@@ -52,7 +56,7 @@ export class ForeignFirewall {
   blockages(service: ForwardedService, paths: HostPaths): (Blockage | undefined)[] {
     const family = familyOf(service.address);
     const hooks = this.#hooks.filter(({ name }) => [family, "inet"].includes(name.split(" ")[0]!));
-    const fronts = paths.interfaces.filter(
+    const fronts = [...new Set([...paths.interfaces, ...this.#namedInterfaces])].filter(
       (name) => name === paths.front || !GUEST_INTERFACE.test(name),
     );
     return service.servers.map((server, index) => {
@@ -94,6 +98,13 @@ export class ForeignFirewall {
       return this.#rules.get(line)!;
     });
   }
+}
+
+/** Returns the names and patterns that the rules of a table compare with a packet's input interface. */
+function inputInterfaces({ chains }: ListedTable): string[] {
+  const text = [...chains.values()].flatMap(({ rules }) => rules).join("\n");
+  const lists = [...text.matchAll(/\biif(?:name)? (?:vmap )?(\{[^}]*\}|["\w]\S*)/g)];
+  return lists.flatMap(([, list]) => list!.replace(/ : [^,]*|[{}" ]/g, "").split(","));
 }
 
 /** Returns the first packet of a connection and, for TCP, its reply. A UDP service may never reply. */

@@ -44,6 +44,7 @@ test.each([
     "ct state new ip daddr 10.1.0.0/24 accept; ip saddr 10.2.0.0/24 ct state established accept",
     "",
   ],
+  ['iif "lo" accept; iifname "br-0123456789ab" accept; ct state established accept', ""],
   ["goto sub; accept", 'log prefix "accept"'],
 ])("a drop policy blocks despite %j", (rules, sub) => {
   expect(blockageIn(listed("drop", rules, sub))).toEqual({
@@ -56,6 +57,10 @@ test.each([
   "ct status dnat counter accept",
   'iifname "eth*" accept comment "drop"',
   'iifname "wg0" accept; ct state established accept',
+  'iifname "eth2" oifname "eth1" accept; iifname "eth1" oifname "eth2" accept',
+  'iifname { "lo", "vrrp*" } accept; ct state established accept',
+  'iifname vmap { "lo" : accept, "br-wan" : accept }; ct state established accept',
+  "iifname eth2 accept; ct state established accept",
   "ip daddr @servers accept",
   "ip daddr . tcp dport { 10.1.0.3 . 8080 } accept",
   "tcp dport >= 1024 accept",
