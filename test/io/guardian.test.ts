@@ -232,6 +232,13 @@ describe("the guardian", () => {
     expect(await Promise.all(signals)).toEqual(["SIGKILL", "SIGTERM", "SIGTERM"]);
   });
 
+  test("stops nothing when a daemon of 0.2 releases it", async () => {
+    const child = startScript("0");
+    child.stdin!.end(`${line(1, entry("a"))}release\n`);
+    expect(await ended(child)).toBe(0);
+    expect(done()).toBe("");
+  });
+
   test("survives nonsense on its input", async () => {
     const child = startScript("0");
     child.stdin!.end(`nonsense\nset\nset x y\ndrop ;\n\n${line(7, entry("a"))}order 7 8 9\n`);

@@ -104,6 +104,12 @@ describe("the watchdog process", () => {
     expect(readFileSync(file("guardian.report"), "utf8")).toContain("watchdog not-fed-for 600ms");
   });
 
+  test("does not fire when a daemon of 0.2 releases it", async () => {
+    dog.stdin?.end("release\n");
+    await ended(dog);
+    expect(existsSync(file("guardian.fire"))).toBe(false);
+  });
+
   test("a replacement keeps the deadline of its predecessor", async () => {
     dog.stdin?.write("restart 30000\nunfed 30000\n");
     await ended(dog);
