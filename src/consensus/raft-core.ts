@@ -82,7 +82,7 @@ export class RaftCore {
   /** A pre-vote refused only because the leader seemed alive: answered when it is lost. */
   deferredPreVote: { readonly from: string; readonly term: number } | undefined;
 
-  /** A leader that stepped down. The next election does not wait for it. */
+  /** A leader that stepped down. One election skips it; retries must not, or two voters would share a rank. */
   resigned: string | undefined;
 
   /** Leader only. */
@@ -296,6 +296,7 @@ export class RaftCore {
   }
 
   setTerm(term: number, vote: string | undefined): void {
+    if (term > this.term) this.resigned = undefined;
     this.term = term;
     this.vote = vote;
     this.#hardDirty = true;

@@ -42,6 +42,16 @@ describe("a message arrives", () => {
     },
   );
 
+  test.each([2_500, 3_000, 3_500])("promptly after a one-way loss of %i ms", (ms) => {
+    const net = up();
+    net.cut("a", "b");
+    net.post("a", { kind: "send", to: "b", payload: pattern(10, 1) });
+    net.run(ms);
+    net.heal();
+    net.run(200);
+    expect(received(net)).toHaveLength(1);
+  });
+
   test("while the kernel resolves the address of a node that is back anew: by the group", () => {
     const net = new MessagingNet({ nodes: ["a", "b", "c"] }).startAll().run(1000);
     net.isolate("a");

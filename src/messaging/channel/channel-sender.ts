@@ -181,6 +181,10 @@ export class ChannelSender {
     return segments;
   }
 
+  resetBackoff(): void {
+    this.#timeouts = 0;
+  }
+
   #mayBeTooLarge({ payload }: Outstanding): boolean {
     if (payload.length <= this.size.safe || this.#highestNext === 0) return false;
     return this.#timeouts % ASK_AFTER === 0;

@@ -92,6 +92,12 @@ export class PeerChannels {
     );
   }
 
+  /** The peer hears this node again. After a one-way loss, the next retransmission could be seconds away. */
+  resume(peer: RemotePeer): void {
+    peer.sender?.resetBackoff();
+    this.#arm(peer);
+  }
+
   /** The channel timer fired: nothing came back. */
   expire(peer: RemotePeer): void {
     if (peer.sender === undefined) return;

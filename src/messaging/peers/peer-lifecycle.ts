@@ -74,6 +74,7 @@ export class PeerLifecycle {
       return;
     }
     const hears = hearsOf(advert);
+    if (hears.includes(self) && !peer.hears.has(self)) this.#channels.resume(peer);
     if (isSameSet(peer.hears, hears) && equalsIgnoringHints(peer.advert!, advert.body)) {
       peer.advert = advert.body;
       return;
