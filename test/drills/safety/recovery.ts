@@ -8,14 +8,14 @@ import { ADDRESS, WRITERS } from "./safety-definition.ts";
 /** Ends a run that hangs. This is no assertion about speed. */
 const RECOVERY_MS = 120_000;
 
-/** After this time the operator reads the status. */
+/** The operator reads the status at this interval. */
 const PATIENCE_MS = 30_000;
 
 /** A service whose last write is older than this is not running. */
 const FRESH_MS = 500;
 
-/** The commands that end the waits listed in the manual's `guarantees`. */
-const DOCUMENTED_COMMAND = /paceline (fence on node\d|node recover)/;
+/** The commands that end the waits listed in the manual's `guarantees`, the harmless one first. */
+const DOCUMENTED_COMMANDS = [/paceline (fence on node\d)/, /paceline (node recover)/];
 
 /**
  * Waits until every service writes, all nodes agree and `status --check` passes everywhere. Returns the
@@ -23,7 +23,7 @@ const DOCUMENTED_COMMAND = /paceline (fence on node\d|node recover)/;
  */
 export async function awaitRecovery(room: MachineRoom, operator: Operator): Promise<Settings> {
   const begun = Date.now();
-  let hasReadStatus = false;
+  let statusReadAt = begun;
   for (;;) {
     const outcome = await observe(room);
     for (const name of WRITERS) {
@@ -32,8 +32,8 @@ export async function awaitRecovery(room: MachineRoom, operator: Operator): Prom
     }
     if (typeof outcome !== "string") return outcome;
     if (Date.now() - begun > RECOVERY_MS) throw new Error(`no recovery: ${outcome}`);
-    if (Date.now() - begun > PATIENCE_MS && !hasReadStatus) {
-      hasReadStatus = true;
+    if (Date.now() - statusReadAt > PATIENCE_MS) {
+      statusReadAt = Date.now();
       await followAdvice(room, operator);
     }
     await sleep(outcome.includes("--check") ? 2_000 : 500);
@@ -89,7 +89,7 @@ async function followAdvice(room: MachineRoom, operator: Operator): Promise<void
   for (const machine of room.machines) {
     const { stdout } = await machine.node.paceline("status");
     room.note(`status on ${machine.name}:\n${stdout}`);
-    const command = DOCUMENTED_COMMAND.exec(stdout)?.[1];
+    const command = DOCUMENTED_COMMANDS.map((each) => each.exec(stdout)?.[1]).find(Boolean);
     if (command !== undefined && (await operator.run(machine, [...command.split(" "), "--yes"]))) {
       room.count("waits for an operator");
       return;
