@@ -165,9 +165,10 @@ describe("the daemon's pipe", () => {
   });
 
   test("whoever asked a daemon that is gone learns it from the next one", async () => {
-    lab.openPipe(() => new Promise(() => undefined));
+    const neverAnswer = vi.fn(() => new Promise<never>(() => undefined));
+    lab.openPipe(neverAnswer);
     const asking = lab.sh("crm_attribute -N node1 -l reboot -q -G -n a");
-    await vi.waitUntil(() => readdirSync(join(lab.runDir, "helpers")).length === 3, 30_000);
+    await vi.waitUntil(() => neverAnswer.mock.calls.length > 0, 30_000);
     lab.openPipe();
     expect(await asking).toMatchObject({ code: 102, err: "not connected\n" });
   });

@@ -3,6 +3,7 @@ import {
   mkdirSync,
   openSync,
   readdirSync,
+  renameSync,
   rmSync,
   unlinkSync,
   writeFileSync,
@@ -49,11 +50,13 @@ export class HelperPipe {
   constructor(runDir: string, answer: (call: HelperCall) => Promise<HelperAnswer>) {
     this.#directory = join(runDir, "helpers");
     this.#answer = answer;
-    dismissCallers(this.#directory);
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
     const path = join(this.#directory, "request");
     try {
-      runBlocking(["mkfifo", "-m", "600", path]);
+      // A caller that finds no pipe creates a regular file in its place, so replace it atomically.
+      rmSync(`${path}.new`, { force: true });
+      runBlocking(["mkfifo", "-m", "600", `${path}.new`]);
+      renameSync(`${path}.new`, path);
     } catch (error) {
       throw new Error(`cannot create the named pipe ${path}: ${errorText(error)}`);
     }
@@ -67,12 +70,18 @@ export class HelperPipe {
     );
     this.#socket.on("error", () => undefined);
     this.#socket.unref();
+    dismissCallers(this.#directory, CALLER_MS);
     writeFileSync(join(this.#directory, "daemon"), `${process.pid}\n`);
   }
 
   close(): void {
     this.#socket.destroy();
-    dismissCallers(this.#directory);
+    try {
+      dismissCallers(this.#directory, 0);
+      rmSync(this.#directory, { recursive: true, force: true });
+    } catch {
+      // The directory is gone, or a caller has just added a pipe, which the next daemon answers.
+    }
   }
 
   /** A line with a single dot ends a call. */
@@ -89,14 +98,9 @@ export class HelperPipe {
 }
 
 /** Answers pending callers, which would otherwise wait forever. */
-function dismissCallers(directory: string): void {
-  try {
-    for (const name of readdirSync(directory)) {
-      if (name.startsWith("reply.")) void reply(join(directory, name), DISCONNECTED, 0);
-    }
-    rmSync(directory, { recursive: true, force: true });
-  } catch {
-    // There is no such directory yet.
+function dismissCallers(directory: string, waitMs: number): void {
+  for (const name of readdirSync(directory)) {
+    if (name.startsWith("reply.")) void reply(join(directory, name), DISCONNECTED, waitMs);
   }
 }
 
