@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
-import { IpmiLab, ipmiDevice } from "../support/ipmi-lab.ts";
+import { finishedFenceHistory, IpmiLab, ipmiDevice } from "../support/ipmi-lab.ts";
 import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 describe.skipIf(lacks(NAMESPACES, IPMI))(
@@ -32,7 +32,7 @@ describe.skipIf(lacks(NAMESPACES, IPMI))(
       lab.simOf(owner).stop();
       await owner.crash();
       await until("the survivor has the address", () => other.hasAddress(lab.vip), 60_000);
-      const { stdout } = await other.paceline("fence", "history");
+      const stdout = await finishedFenceHistory(other);
       expect(stdout).toMatch(new RegExp(`${owner.name} +succeeded.*by cut${owner.index}`));
       expect(stdout).toContain(`before: bmc${owner.index}: `);
     });

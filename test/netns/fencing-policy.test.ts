@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
-import { IpmiLab, statesSeenBy } from "../support/ipmi-lab.ts";
+import { finishedFenceHistory, IpmiLab, statesSeenBy } from "../support/ipmi-lab.ts";
 import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 interface Row {
@@ -48,7 +48,7 @@ describe.skipIf(lacks(NAMESPACES, IPMI))(
       await until("it runs on the other node", async () => {
         return (await nodesOf("app", other)) === other.name;
       });
-      const { stdout } = await other.paceline("fence", "history");
+      const stdout = await finishedFenceHistory(other);
       expect(stdout).toMatch(new RegExp(`reboot +${owner.name} +succeeded.*app`));
       expect(lab.simOf(other).orders).toEqual([]);
       await until("the fenced node is back", async () => {

@@ -5,6 +5,7 @@ import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { endAllInCommand } from "../../src/tools/lab/power-cut.ts";
+import { finishedFenceHistory } from "../support/ipmi-lab.ts";
 import { IPMI_PASSWORD, IpmiSim } from "../support/ipmi-sim.ts";
 import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
@@ -95,7 +96,7 @@ describe.skipIf(lacks(NAMESPACES, IPMI))("real IPMI fencing", { timeout: 180_000
     });
     await until("power is back", async () => simOf(owner).power === "on");
     expect(simOf(survivor).orders).toEqual([]);
-    const { stdout } = await survivor.paceline("fence", "history");
+    const stdout = await finishedFenceHistory(survivor);
     expect(stdout).toMatch(new RegExp(`reboot +${owner.name} +succeeded`));
     owner.start();
     await until("it is back", async () => {

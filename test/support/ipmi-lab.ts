@@ -231,3 +231,11 @@ export async function statesSeenBy(node: LabNode): Promise<string> {
   const rows = (report?.["nodes"] ?? []) as { name: string; state: string }[];
   return rows.map((row) => `${row.name} ${row.state}`).join(", ");
 }
+
+/** Returns `fence history` once no reboot is unfinished. Resources move before the power-on is recorded. */
+export async function finishedFenceHistory(node: LabNode): Promise<string> {
+  return await until("the power-on is recorded", async () => {
+    const { stdout } = await node.paceline("fence", "history");
+    return !/ (still off|pending) /.test(stdout) && stdout;
+  });
+}
