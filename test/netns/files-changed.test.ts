@@ -1,4 +1,4 @@
-import { chmodSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
@@ -32,6 +32,12 @@ function ownKeyFile(node: LabNode): string {
 function took(node: LabNode, ids: readonly number[]): boolean {
   const last = node.logEntries().findLast(({ event }) => event === "keys");
   return JSON.stringify(last?.["ids"]) === JSON.stringify(ids);
+}
+
+/** Whether the daemon has handled the commit of its file. A commit that arrives later would replace an edit. */
+function isCommitted({ configFile, stateDir }: LabNode): boolean {
+  const copy = join(stateDir, "cluster.yaml");
+  return existsSync(copy) && readFileSync(copy, "utf8") === readFileSync(configFile, "utf8");
 }
 
 async function areTogether(nodes: readonly LabNode[]): Promise<boolean> {
@@ -129,6 +135,7 @@ test.skipIf(lacks(NAMESPACES))(
     for (const node of nodes) node.start();
     await until("all are together", () => areTogether(nodes));
     const restart = async (some: readonly LabNode[], text: string): Promise<void> => {
+      await until("all files are committed", async () => nodes.every(isCommitted));
       for (const node of some) writeFileSync(node.configFile, text);
       await Promise.all(some.map((node) => node.endForRestart()));
       for (const node of some) node.start();
