@@ -105,7 +105,8 @@ describe.skipIf(lacks(NAMESPACES))("on real links", () => {
   });
 
   test("a blocked main thread for two seconds does not make the node look dead", async () => {
-    const { nodes } = await up();
+    // Two seconds without heartbeats would still exceed the detector's bound.
+    const { nodes } = await up({ config: { advertIntervalMs: 400 } });
     const [a, b] = [nodes.get("a")!, nodes.get("b")!];
     a.ask({ do: "block", ms: 2000 });
     a.ask({ do: "cpu" });

@@ -4,6 +4,7 @@ import type { MessagingConfig } from "../../src/model/cluster/peer.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { atEnd } from "../../src/tools/lab/at-end.ts";
 import { ip, removeNamespace } from "../../src/tools/lab/lab-commands.ts";
+import { nodeFlagsOf } from "../../src/tools/node-flags.ts";
 import type { NodeRequest } from "./messaging-node.ts";
 
 /** One line that a node printed: an event of the messaging layer, or an answer. */
@@ -169,7 +170,8 @@ export class MessagingProcess {
   readonly #waiting = new Set<() => void>();
 
   constructor(namespace: string, config: MessagingConfig) {
-    const args = ["netns", "exec", namespace, process.execPath, PROGRAM, JSON.stringify(config)];
+    const node = [process.execPath, ...nodeFlagsOf(`${ROOT}/dist/daemon/main.js`)];
+    const args = ["netns", "exec", namespace, ...node, PROGRAM, JSON.stringify(config)];
     this.#child = spawn("ip", args, { stdio: ["pipe", "pipe", "inherit"] });
     createInterface({ input: this.#child.stdout! }).on("line", (line) => {
       this.lines.push(JSON.parse(line) as Line);
