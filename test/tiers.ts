@@ -2,8 +2,12 @@
 
 /** Globs below `test`, without `.test.ts`. A file belongs to the first suite that matches it. */
 export const SUITES = {
-  /** Databases, IPVS, stress, the life cycle of packages, fresh seeds. */
-  release: ["{databases,ipvs,stress}/*", "package/{lifecycle,rpm-install}", "sim/seeds-fresh"],
+  /** Databases and other large programs, IPVS, stress, the life cycle of packages, fresh seeds. */
+  release: [
+    "{databases,integrations,ipvs,stress}/*",
+    "package/{lifecycle,rpm-install}",
+    "sim/seeds-fresh",
+  ],
   /** A cross-section of the tests with real daemons. */
   smoke: ["netns/{daemon-cluster,fencing}"],
   /** Real daemons in network namespaces and containers. */
