@@ -6,6 +6,7 @@ const suites = TIERS[tier];
 if (suites === undefined) throw new Error(`test/tiers.ts has no tier "${tier}"`);
 
 const NAMES = Object.keys(SUITES) as SuiteName[];
+const WITH_LABS: readonly SuiteName[] = ["smoke", "cluster", "release"];
 const filesOf = (suite: SuiteName): string[] => SUITES[suite].map((glob) => `test/${glob}.test.ts`);
 
 export default defineConfig({
@@ -20,7 +21,10 @@ export default defineConfig({
         // The suites are sized for two cores.
         maxWorkers: name === "release" ? 1 : 2,
         isolate: !PURE_SUITES.includes(name),
-        setupFiles: ["test/support/property-seed.ts"],
+        setupFiles: [
+          "test/support/property-seed.ts",
+          ...(WITH_LABS.includes(name) ? ["test/support/lab-logs.ts"] : []),
+        ],
         globalSetup: ["process", "cluster"].includes(name)
           ? ["test/support/released-build.ts"]
           : [],

@@ -2,6 +2,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { OWN_AGENT_DIR } from "../../src/io/agents/agent-lookup.ts";
+import { processStat } from "../../src/io/process/proc-files.ts";
 import { lacks, optional, ROOT_USER } from "../support/prerequisites.ts";
 import { Sandbox, until } from "./sandbox.ts";
 
@@ -290,6 +291,5 @@ describe("bridges", () => {
 
 /** Whether a process runs; one that has ended and was not reaped yet does not. */
 function runs(pid: string): boolean {
-  const file = `/proc/${pid}/stat`;
-  return existsSync(file) && !/\) [ZX] /.test(readFileSync(file, "utf8"));
+  return !["", "Z", "X"].includes(processStat(Number(pid)).state);
 }

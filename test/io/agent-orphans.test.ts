@@ -48,7 +48,7 @@ test("a run that ends by itself is waited for", async () => {
 });
 
 test("a run that does not end is killed, with its children", async () => {
-  const outcome = begin("sleep 75.25 & wait");
+  const outcome = begin("sleep 77.25 & wait");
   await appears();
   expect(await settleOrphans(dir, 50)).toMatchObject([{ killed: true }]);
   expect(await outcome).toMatchObject({ reason: "killed" });

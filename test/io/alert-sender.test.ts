@@ -120,12 +120,12 @@ test("of changed attributes only those that are named are told, or all", async (
 
 test("one that hangs is ended at its timeout, and the next goes out", async () => {
   const command = script(`[ "$CRM_alert_desc" = lost ] && sleep 60; echo next >>${dir}/out`);
-  const settings = alert({ command }, { timeout: "200ms", retries: "0" });
+  const settings = alert({ command }, { timeout: "2s", retries: "0" });
   sender.send([settings], LOST);
   sender.send([settings], { ...LOST, variables: { desc: "member" } });
   expect(await told(1)).toEqual(["next"]);
   expect(warnings).toEqual([
-    `alert a: could not deliver "node n2 lost": ${command} did not end within 200 ms and was killed`,
+    `alert a: could not deliver "node n2 lost": ${command} did not end within 2000 ms and was killed`,
   ]);
 });
 

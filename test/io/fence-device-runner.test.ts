@@ -66,7 +66,9 @@ describe("exec", () => {
     const outcome = await runner.run(command("exec", "off", { off }, { timeoutMs: 700 }));
     expect(outcome.ok).toBe(false);
     expect(outcome.detail).toContain("did not answer within 700 ms");
-    expect(isRunning(Number(readFileSync(join(directory, "child"), "utf8")))).toBe(false);
+    await expect
+      .poll(() => isRunning(Number(readFileSync(join(directory, "child"), "utf8"))))
+      .toBe(false);
     expect(runner.runningCount).toBe(0);
   });
 

@@ -43,7 +43,7 @@ function config(self: string): MessagingConfig {
     transport: "unicast",
     group: "239.255.77.201",
     port,
-    advertIntervalMs: 100,
+    advertIntervalMs: 500,
     maxDatagram: 1400,
     stuckAfterMs: 60_000,
     nodes: [

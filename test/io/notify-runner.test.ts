@@ -47,12 +47,12 @@ test("runs the script of the state, then the one for all, one at a time and in o
 
 test("one that hangs is killed, one that fails is reported, and the next runs all the same", async () => {
   const runner = newRunner();
-  const broken = settings({ states: new Map([["FAULT", "sleep 60"]]), any: "exit 3 #" }, 200);
+  const broken = settings({ states: new Map([["FAULT", "sleep 60"]]), any: "exit 3 #" }, 2_000);
   runner.run(broken, "FAULT");
   runner.run(settings({ states: new Map(), any: `echo > ${directory}/said` }), "MASTER");
   await runner.finish();
   expect(warnings).toEqual([
-    "notify of vip: sleep 60 did not end within 200 ms and was killed",
+    "notify of vip: sleep 60 did not end within 2000 ms and was killed",
     'notify of vip: exit 3 # "$@" ended with 3',
   ]);
   expect(said()).toEqual(["INSTANCE vip MASTER 101"]);

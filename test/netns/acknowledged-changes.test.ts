@@ -55,7 +55,9 @@ test.skipIf(lacks(NAMESPACES))(
       "the damaged nodes have met",
       async () => (await outdated.report())?.quorum.quorate,
     );
-    expect((await outdated.paceline("status")).stdout).toContain("paceline node recover");
+    await expect
+      .poll(async () => (await outdated.paceline("status")).stdout)
+      .toContain("paceline node recover");
     intact.start();
     await until("the stop is back", async () => (await outdated.report())?.overrides.length === 1);
     expect(await intact.ask({ method: "config-show" })).toMatchObject({ version: 2, text });

@@ -2,6 +2,7 @@ import { afterEach, describe, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { ip, run, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const ADDRESSES = ["10.77.0.100", "fd77::100"];
@@ -130,6 +131,7 @@ constraints:
         async () => some[(await Promise.all(some.map(holds))).indexOf(true)],
         60_000,
       );
+    await formed(nodes);
     const former = await holderAmong(nodes);
     await until(
       "all is well",

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const VIP = "10.77.0.100";
@@ -22,11 +23,7 @@ describe.skipIf(lacks(NAMESPACES))("an address with preferred nodes", { timeout:
     first.start();
     await until("node1 has the address", () => first.hasAddress(VIP), 60_000);
     second.start();
-    const isWhole = async () => {
-      const report = await second.report();
-      return report?.dc !== null && report?.nodes.every(({ state }) => state === "online");
-    };
-    await until("both are there", isWhole, 60_000);
+    await formed(lab.nodes);
     await first.stop();
     await until("node2 has the address", () => second.hasAddress(VIP));
     first.start();

@@ -4,8 +4,8 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ExplainReport } from "../../src/model/reports/control.ts";
 import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
-import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { makeTalkingAgent } from "../support/talking-agent.ts";
 
@@ -30,11 +30,7 @@ describe.skipIf(lacks(NAMESPACES))("for those who debug agents", { timeout: 120_
     makeTalkingAgent(lab);
     for (const each of lab.nodes) each.start();
     node = lab.node("node1");
-    await until("the cluster settles", async () => {
-      const report = await node.report();
-      const online = report?.nodes.filter(({ state }) => state === "online");
-      return online?.length === 2 && report?.transition.state === "idle";
-    });
+    await formed(lab.nodes);
   }, 120_000);
   afterAll(() => lab.close());
 

@@ -6,6 +6,7 @@ import { ROOT } from "../../src/tools/build/checkout.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { BalanceLab, VIP, VIP6 } from "../support/balance-lab.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { commandLines } from "../support/manual-blocks.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { Prober } from "../support/prober.ts";
@@ -33,6 +34,7 @@ describe.skipIf(lacks(NAMESPACES, "/usr/sbin/nginx"))(
       lab = new BalanceLab(2, DEFINITION);
       await lab.ready();
       for (const director of lab.directors) director.start();
+      await formed(lab.directors);
       await until("the service works", async () => {
         const { node, working } = (await service()) ?? {};
         return typeof node === "string" && working === 2;
@@ -130,10 +132,7 @@ describe.skipIf(lacks(NAMESPACES, "/usr/sbin/nginx"))(
       await until("the other one forwards", async () => (await holder()) !== before);
       await servedBy("web1", "web2");
       before.start();
-      await until("both are there", async () => {
-        const nodes = (await before.report())?.nodes ?? [];
-        return nodes.length === 2 && nodes.every(({ state }) => state === "online");
-      });
+      await formed(lab.directors);
     });
 
     test("the manual's commands do what it says", async () => {

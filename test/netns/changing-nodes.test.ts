@@ -4,6 +4,7 @@ import { afterEach, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 let lab: Lab | undefined;
@@ -28,15 +29,6 @@ async function apply(node: LabNode, text: string): Promise<{ code: number; stder
   return await node.paceline("config", "apply", file, "--yes");
 }
 
-/** All of these are online, by the word of each. */
-async function inOneView(nodes: readonly LabNode[]): Promise<boolean> {
-  const reports = await Promise.all(nodes.map((node) => node.report()));
-  return reports.every((report) => {
-    const online = report?.nodes.filter(({ state }) => state === "online") ?? [];
-    return online.length === nodes.length && report?.transition.state === "idle";
-  });
-}
-
 test.skipIf(lacks(NAMESPACES)).each(["multicast", "unicast"])(
   "a node is taken out, started by mistake, put back, and missed that another was added: %s",
   async (transport) => {
@@ -44,15 +36,16 @@ test.skipIf(lacks(NAMESPACES)).each(["multicast", "unicast"])(
     lab = new Lab({ nodes: ["node1", "node2", "node3", "node4"], definition: definition(3) });
     const [node1, node2, node3, node4] = lab.nodes as [LabNode, LabNode, LabNode, LabNode];
     for (const node of [node1, node2, node3]) node.start();
-    await until("three are in", () => inOneView([node1, node2, node3]), 60_000);
+    await formed([node1, node2, node3]);
 
     const early = await apply(node1, definition(2));
     expect(early).toMatchObject({ code: 1 });
     expect(early.stderr).toContain("the definition leaves out node3, which may still run");
     expect(early.stderr).toContain("stop paceline there first");
     await node3.stop();
+    await formed([node1, node2]);
     expect(await apply(node1, definition(2))).toMatchObject({ code: 0 });
-    await until("two are left", () => inOneView([node1, node2]), 60_000);
+    await formed([node1, node2]);
 
     // Started by mistake, with the file and the state that it has.
     node3.start();
@@ -68,9 +61,9 @@ test.skipIf(lacks(NAMESPACES)).each(["multicast", "unicast"])(
     expect(await apply(node1, definition(4))).toMatchObject({ code: 0 });
     writeFileSync(node4.configFile, readFileSync(node1.configFile, "utf8"));
     node4.start();
-    await until("all four are in", () => inOneView(lab?.nodes ?? []), 60_000);
-    const texts = lab.nodes.map((node) => readFileSync(node.configFile, "utf8"));
-    expect(new Set(texts).size).toBe(1);
+    await formed(lab.nodes);
+    const texts = () => lab!.nodes.map((node) => readFileSync(node.configFile, "utf8"));
+    await expect.poll(() => new Set(texts()).size).toBe(1);
   },
   240_000,
 );

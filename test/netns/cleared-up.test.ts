@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -124,8 +124,11 @@ class Program {
     return all.filter((name) => ours.test(name));
   };
 
+  /** Unlike a recursive readdir, find(1) continues when a directory vanishes. */
   readonly files = (): string[] =>
-    readdirSync(this.#directory, { recursive: true, encoding: "utf8" });
+    spawnSync("find", [this.#directory, "-mindepth", "1"], { encoding: "utf8" })
+      .stdout.split("\n")
+      .filter(Boolean);
 
   readonly processes = (): number[] =>
     allPids().filter(

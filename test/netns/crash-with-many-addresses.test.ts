@@ -2,6 +2,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const COUNT = 500;
@@ -28,12 +29,11 @@ test.skipIf(lacks(NAMESPACES))(
     const lab = new Lab({ nodes: ["node1", "node2", "node3"], definition });
     onTestFinished(() => lab.close());
     for (const node of lab.nodes) node.start();
-    const holder = await until("the addresses are up, and all is calm", async () => {
-      const report = await lab.node("node1").report();
-      if (report?.transition.state !== "idle") return undefined;
-      const isWhole = report.nodes.every(({ state }) => state === "online");
-      return isWhole && report.resources[0]?.nodes[0];
-    });
+    await formed(lab.nodes);
+    const holder = await until(
+      "the addresses are up",
+      async () => (await lab.node("node1").report())?.resources[0]?.nodes[0],
+    );
     const crashed = lab.node(holder);
     const others = lab.nodes.filter((node) => node !== crashed);
     expect(await countOn(crashed)).toBe(COUNT);

@@ -3,6 +3,8 @@ import { afterEach, describe, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { formed } from "../support/formed-cluster.ts";
+import { settled } from "../support/patient-lab.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const VIP = "10.77.0.100";
@@ -29,10 +31,6 @@ describe.skipIf(lacks(NAMESPACES))("a cluster of real daemons", { timeout: 120_0
     const names = Array.from({ length: count }, (_, i) => `node${i + 1}`);
     lab = new Lab({ nodes: names, definition: definition(names, extra) });
     return [...lab.nodes];
-  }
-
-  async function settled(nodes: readonly LabNode[]): Promise<void> {
-    await until("the cluster settles", () => isSettled(nodes), 60_000);
   }
 
   async function holders(): Promise<string[]> {
@@ -147,6 +145,7 @@ describe.skipIf(lacks(NAMESPACES))("a cluster of real daemons", { timeout: 120_0
     await settled(nodes);
     const [first, , changed] = nodes as [LabNode, LabNode, LabNode];
     await changed.stop();
+    await formed(nodes.slice(0, 2));
     const before = readFileSync(changed.configFile, "utf8");
     const written = `${before}  more: { agent: dummy }\n`;
     writeFileSync(changed.configFile, written);
@@ -157,9 +156,11 @@ describe.skipIf(lacks(NAMESPACES))("a cluster of real daemons", { timeout: 120_0
     await until("the committed text is in the file", () =>
       Promise.resolve(readFileSync(changed.configFile, "utf8") === committed),
     );
-    const entry = changed.logEntries().find(({ event }) => event === "definition-replaced");
-    expect(readFileSync(String(entry?.["keptAs"]), "utf8")).toBe(written);
-    expect(entry?.["message"]).toContain("\n  resource more is added (ocf:paceline:dummy)");
+    const entry = await until("the replacement is logged", async () =>
+      changed.logEntries().find(({ event }) => event === "definition-replaced"),
+    );
+    expect(readFileSync(String(entry["keptAs"]), "utf8")).toBe(written);
+    expect(entry["message"]).toContain("\n  resource more is added (ocf:paceline:dummy)");
     const report = await changed.report();
     expect(report?.resources.map(({ id }) => id).sort()).toEqual(["other", "vip", "work"]);
   });
@@ -172,7 +173,7 @@ describe.skipIf(lacks(NAMESPACES))("a cluster of real daemons", { timeout: 120_0
     const log = node.logTail(5);
     node.startSecond();
     await until("the second daemon has ended", () => Promise.resolve(node.secondEnded));
-    expect(node.logTail(3)).toMatch(/another (paceline )?daemon|already|in use/i);
+    expect(node.logTail(20)).toMatch(/another (paceline )?daemon|already|in use/i);
     expect(log).not.toContain("in use");
     expect((await node.status())?.["node"]).toBe("node1");
   });
@@ -184,17 +185,3 @@ describe.skipIf(lacks(NAMESPACES))("a cluster of real daemons", { timeout: 120_0
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
   }
 });
-
-async function isSettled(nodes: readonly LabNode[]): Promise<boolean> {
-  for (const node of nodes) {
-    const report = await node.status();
-    const rows = (report?.["nodes"] ?? []) as { name: string; state: string }[];
-    const online = rows.filter((row) => row.state === "online" || row.state === "standby");
-    if (!nodes.every((each) => online.some((row) => row.name === each.name))) return false;
-    const transition = report?.["transition"] as { state: string } | undefined;
-    const resources = (report?.["resources"] ?? []) as { role: string }[];
-    if (transition?.state !== "idle" || resources.length === 0) return false;
-    if (resources.some((resource) => resource.role !== "Started")) return false;
-  }
-  return true;
-}

@@ -4,6 +4,7 @@ import { afterEach, describe, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const DEFINITION = `cluster: told
@@ -26,22 +27,13 @@ describe.skipIf(lacks(NAMESPACES))("alerts of fencing", { timeout: 120_000 }, ()
     return existsSync(file) ? readFileSync(file, "utf8").trimEnd().split("\n") : [];
   }
 
-  async function sees(node: LabNode, online: number): Promise<void> {
-    const isSeen = async () => {
-      const report = await node.report();
-      if (report?.transition.state !== "idle") return false;
-      return report.nodes.filter(({ state }) => state === "online").length === online;
-    };
-    await until(`${node.name} sees ${online} nodes`, isSeen, 60_000);
-  }
-
   test("a daemon that restarts does not report an earlier fencing or attribute again", async () => {
     lab = new Lab({ nodes: ["node1", "node2", "node3"], definition: DEFINITION });
     const node = lab.node("node1");
     for (const each of lab.nodes) each.start();
-    await sees(node, 3);
+    await formed(lab.nodes);
     await lab.node("node3").crash();
-    await sees(node, 2);
+    await formed(lab.nodes.slice(0, 2));
     const confirmed = await node.paceline("fence", "confirm", "node3", "--yes");
     expect(confirmed.code, confirmed.stderr).toBe(0);
     await until("the fencing is told", async () => toldBy(node).includes("fencing node3"));
@@ -49,7 +41,7 @@ describe.skipIf(lacks(NAMESPACES))("alerts of fencing", { timeout: 120_000 }, ()
     await node.ask({ method: "attribute", ...rack });
     await until("the rack is told", async () => toldBy(node).includes("attribute rack"));
     await node.restart();
-    await sees(node, 2);
+    await formed(lab.nodes.slice(0, 2));
     // Alerts run in order: once this one has, so have all before it.
     const mark = { action: "set", scope: "transient", name: "mark", value: "1" } as const;
     await node.ask({ method: "attribute", ...mark });

@@ -92,7 +92,9 @@ describe.skipIf(lacks(NAMESPACES, IPMI))("passwords of controllers", { timeout: 
       // A controller that is slow to answer, so that its client can be looked at.
       lab.simOf(node).pause();
       const asked = first.paceline("fence", "test", node.name);
-      const seen = await until(`ipmitool asks ${node.name}`, async () => clients()[0]);
+      const seen = await until(`ipmitool asks ${node.name}`, async () =>
+        clients().find((each) => each.arguments.includes(` -p ${portOf(node.index, 0)} `)),
+      );
       lab.simOf(node).proceed();
       expect(seen.arguments).toContain("-I lanplus");
       expect(seen.arguments).not.toContain(IPMI_PASSWORD);

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { IpmiLab, statesSeenBy } from "../support/ipmi-lab.ts";
 import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
@@ -23,17 +24,13 @@ describe.skipIf(lacks(NAMESPACES, IPMI))(
       lab = new IpmiLab({ nodes: 3 });
       const [first, second, third] = await lab.startAll();
       await third.stop();
-      await until("it is seen to have left", async () =>
-        (await statesSeenBy(first)).includes("node3 offline"),
-      );
+      await formed([first, second]);
       const restarted = Date.now();
       // Both others start anew, one after the other: nobody is left that heard the goodbye.
       for (const node of [first, second]) {
         await node.stop();
         node.start();
-        await until("both are up", async () =>
-          (await statesSeenBy(node)).startsWith("node1 online, node2 online"),
-        );
+        await formed([first, second]);
       }
       await until("the address is up", async () => (await lab.holders()).length === 1);
       // A node that was never seen is waited for at start-up; that time passes first.
@@ -43,9 +40,7 @@ describe.skipIf(lacks(NAMESPACES, IPMI))(
       });
       expect(lab.sims.map((sim) => sim.orders)).toEqual([[], [], []]);
       third.start();
-      await until("it is back", async () => {
-        return (await statesSeenBy(first)) === "node1 online, node2 online, node3 online";
-      });
+      await formed(lab.nodes);
       await third.crash();
       await until("this time it is fenced", async () => lab.simOf(third).orders[0] === "0");
     });

@@ -4,6 +4,7 @@ import { afterEach, describe, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { statesSeenBy } from "../support/ipmi-lab.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
@@ -47,6 +48,7 @@ describe.skipIf(lacks(NAMESPACES))(
         const whom = resets ? "node1, node2, node3" : "no node yet";
         return stdout.includes(`relied on for: ${whom}`) && stdout.includes("this node: fed");
       });
+      await formed(lab.nodes);
       const owner = await until("the app runs", async () => {
         const report = await first.status();
         const rows = (report?.["resources"] ?? []) as { id: string; nodes: string[] }[];

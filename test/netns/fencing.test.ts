@@ -5,7 +5,8 @@ import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { endAllInCommand } from "../../src/tools/lab/power-cut.ts";
-import { finishedFenceHistory } from "../support/ipmi-lab.ts";
+import { formed } from "../support/formed-cluster.ts";
+import { finishedFenceHistory, statesSeenBy } from "../support/ipmi-lab.ts";
 import { IPMI_PASSWORD, IpmiSim } from "../support/ipmi-sim.ts";
 import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
@@ -68,11 +69,8 @@ describe.skipIf(lacks(NAMESPACES, IPMI))("real IPMI fencing", { timeout: 180_000
     );
     for (const sim of sims) sim.start();
     for (const node of lab.nodes) node.start();
-    const wanted = nodes.map((name) => `${name} online`).join(", ");
-    await until("all are up and one has the address", async () => {
-      const states = await Promise.all(lab.nodes.map(statesSeenBy));
-      return states.every((seen) => seen === wanted) && (await holders()).length === 1;
-    });
+    await formed(lab.nodes);
+    await until("one has the address", async () => (await holders()).length === 1);
     const [owner] = await holders();
     const other = lab.nodes.find((node) => node !== owner);
     return [owner, other] as [LabNode, LabNode];
@@ -166,9 +164,3 @@ describe.skipIf(lacks(NAMESPACES, IPMI))("real IPMI fencing", { timeout: 180_000
     await until("the survivor has the address", () => survivor.hasAddress(VIP));
   });
 });
-
-async function statesSeenBy(node: LabNode): Promise<string> {
-  const report = await node.status();
-  const rows = (report?.["nodes"] ?? []) as { name: string; state: string }[];
-  return rows.map((row) => `${row.name} ${row.state}`).join(", ");
-}

@@ -4,11 +4,12 @@ import { afterEach, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const DEFINITION = `cluster: rotating
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
-messaging: { key-file: KEYFILE, advert-interval: 200ms }
+messaging: { key-file: KEYFILE, advert-interval: 500ms }
 properties: { fencing-enabled: false }
 resources:
   work: { agent: dummy }
@@ -53,7 +54,7 @@ test.skipIf(lacks(NAMESPACES))(
     const { nodes } = lab;
     const files = new Map(nodes.map((node) => [node, ownKeyFile(node)]));
     for (const node of nodes) node.start();
-    await until("all are together", () => areTogether(nodes));
+    await formed(nodes);
     const begun = nodes.map((node) => node.logEntries().length);
 
     for (const lines of [[OLD, NEW], [NEW, OLD], [NEW]]) {
@@ -133,7 +134,7 @@ test.skipIf(lacks(NAMESPACES))(
     const first = readFileSync(one.configFile, "utf8");
     for (const node of nodes) writeFileSync(node.configFile, first);
     for (const node of nodes) node.start();
-    await until("all are together", () => areTogether(nodes));
+    await formed(nodes);
     const restart = async (some: readonly LabNode[], text: string): Promise<void> => {
       await until("all files are committed", async () => nodes.every(isCommitted));
       for (const node of some) writeFileSync(node.configFile, text);
@@ -155,7 +156,7 @@ test.skipIf(lacks(NAMESPACES))(
     const third = `${second}  third: { agent: dummy }\n`;
     await restart(nodes, third);
     await until("the third resource runs", () => runs("third"), 60_000);
-    expect(isEverywhere(third)).toBe(true);
+    await expect.poll(() => isEverywhere(third)).toBe(true);
     for (const node of nodes) {
       expect(readdirSync(node.directory).join(" ")).not.toContain("cluster.yaml.before-");
     }

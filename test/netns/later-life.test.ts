@@ -3,7 +3,7 @@ import { afterEach, expect, test } from "vitest";
 import { INCARNATION_KEY } from "../../src/controller/peers/outlived-node.ts";
 import { FileStorage } from "../../src/io/storage/file-storage.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
-import { until } from "../../src/tools/lab/lab-commands.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const DEFINITION = `cluster: clocks
@@ -23,10 +23,9 @@ test.skipIf(lacks(NAMESPACES))(
   { timeout: 60_000 },
   async () => {
     lab = new Lab({ nodes: ["node1", "node2", "node3"], definition: DEFINITION });
-    const [node1, , node3] = lab.nodes;
-    const states = async () => (await node1!.report())?.nodes.map(({ state }) => state);
+    const [, , node3] = lab.nodes;
     for (const node of lab.nodes) node.start();
-    await until("all are online", async () => String(await states()) === "online,online,online");
+    await formed(lab.nodes);
     // Its clock was a year ahead of the one that it has now.
     await node3!.stop();
     const opened = await FileStorage.open(node3!.stateDir);
@@ -35,10 +34,7 @@ test.skipIf(lacks(NAMESPACES))(
     await opened.storage.persist([{ key: INCARNATION_KEY, bytes }]);
     await opened.storage.close();
     node3!.start();
-    const isBack = async () =>
-      (await node3!.report())?.quorum.quorate === true &&
-      String(await states()) === "online,online,online";
-    await until("node3 is back", isBack);
+    await formed(lab.nodes);
     await node3!.kill();
     rmSync(node3!.stateDir, { recursive: true });
     node3!.start();
@@ -46,6 +42,6 @@ test.skipIf(lacks(NAMESPACES))(
     expect(node3!.logEntries().some(({ event }) => event === "outlived")).toBe(true);
     // As systemd does after such an end.
     node3!.start();
-    await until("node3 is back, installed anew", isBack);
+    await formed(lab.nodes);
   },
 );

@@ -2,6 +2,7 @@ import { afterEach, describe, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const VIP = "10.77.0.100";
@@ -13,6 +14,7 @@ describe.skipIf(lacks(NAMESPACES))("real daemons that leave", { timeout: 120_000
   async function start(definition: string): Promise<LabNode[]> {
     lab = new Lab({ nodes: ["node1", "node2", "node3"], definition });
     for (const node of lab.nodes) node.start();
+    await formed(lab.nodes);
     await until("all are there, and nothing is left to do", async () => {
       const reports = await Promise.all(lab.nodes.map((node) => node.report()));
       return reports.every(

@@ -219,10 +219,9 @@ resources:
       await standby.exec("ip", "address", "add", `${VIP}/24`, "dev", "lan");
       await until("it is up once", async () => (await links.holders(VIP)) === holder.name);
       await links.well(VIP, VIP6);
-      const { stdout } = await standby.paceline("history");
-      expect(stdout).toContain(
-        `${VIP} of vip is up on ${standby.name}, and the cluster did not put it there`,
-      );
+      await expect
+        .poll(async () => (await standby.paceline("history")).stdout)
+        .toContain(`${VIP} of vip is up on ${standby.name}, and the cluster did not put it there`);
     });
   },
 );

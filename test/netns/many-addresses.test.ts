@@ -2,6 +2,7 @@ import { afterEach, describe, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { run, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const COUNT = 300;
@@ -42,6 +43,7 @@ describe.skipIf(lacks(NAMESPACES))("a resource with many addresses", { timeout: 
     lab = new Lab({ nodes: ["node1", "node2"], definition: DEFINITION });
     const nodes = lab.nodes;
     for (const node of nodes) node.start();
+    await formed(lab.nodes);
     const whole = [COUNT + 1, 1, 1];
     const holder = async () => {
       for (const node of nodes) if ((await held(node)).join() === whole.join()) return node;

@@ -8,7 +8,11 @@ let lab: MessagingLab | undefined;
 afterEach(() => lab?.close());
 
 async function up(options: Partial<MessagingLabOptions> = {}): Promise<MessagingLab> {
-  lab = new MessagingLab({ nodes: ["a", "b"], ...options });
+  lab = new MessagingLab({
+    nodes: ["a", "b"],
+    ...options,
+    config: { advertIntervalMs: 400, ...options.config },
+  });
   const links = options.links ?? 1;
   for (const [observer, about] of [
     ["a", "b"],
@@ -106,7 +110,7 @@ describe.skipIf(lacks(NAMESPACES))("on real links", () => {
 
   test("a blocked main thread for two seconds does not make the node look dead", async () => {
     // Two seconds without heartbeats would still exceed the detector's bound.
-    const { nodes } = await up({ config: { advertIntervalMs: 400 } });
+    const { nodes } = await up();
     const [a, b] = [nodes.get("a")!, nodes.get("b")!];
     a.ask({ do: "block", ms: 2000 });
     a.ask({ do: "cpu" });

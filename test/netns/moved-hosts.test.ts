@@ -4,6 +4,7 @@ import { afterEach, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { ip, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { isFormed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const NODES = ["node1", "node2", "node3"];
@@ -40,11 +41,7 @@ async function whole(nodes: readonly LabNode[]): Promise<void> {
   await until(
     "all are members and the address is up once",
     async () => {
-      const reports = await Promise.all(nodes.map((node) => node.report()));
-      const isWhole = reports.every(
-        (report) =>
-          report?.transition.state === "idle" && report.nodes.every((n) => n.state === "online"),
-      );
+      const isWhole = await isFormed(nodes);
       const held = await Promise.all(nodes.map((node) => node.hasAddress(VIP)));
       return isWhole && held.filter(Boolean).length === 1;
     },
@@ -74,8 +71,9 @@ test.skipIf(lacks(NAMESPACES)).each([
       node.start();
     }
     await whole(nodes);
-    const { stdout } = await nodes[0]!.paceline("config", "show");
-    expect(stdout).toContain(committed);
+    await expect
+      .poll(async () => (await nodes[0]!.paceline("config", "show")).stdout)
+      .toContain(committed);
   },
 );
 
@@ -89,6 +87,7 @@ test.skipIf(lacks(NAMESPACES))(
     for (const node of nodes) node.start();
     await whole(nodes);
     await node2!.stop();
+    await whole(nodes.filter((node) => node !== node2));
     const text = write(node2!, [1, 52, 3]);
     const file = join(lab.directory, "new.yaml");
     writeFileSync(file, text);
@@ -153,7 +152,8 @@ test.skipIf(lacks(NAMESPACES))(
     expect(warning.hint).toContain("systemctl restart paceline");
     await node1!.restart();
     await whole(nodes);
-    const { stdout } = await node1!.paceline("config", "show");
-    expect(stdout).toContain("node2: 10.77.0.52");
+    await expect
+      .poll(async () => (await node1!.paceline("config", "show")).stdout)
+      .toContain("node2: 10.77.0.52");
   },
 );

@@ -1,6 +1,7 @@
 import { afterEach, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { forgetGroup } from "../support/lab-switch.ts";
 import { BRIDGE_FILTER, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
@@ -25,15 +26,13 @@ test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
     lab = new Lab({ nodes: NODES, definition: DEFINITION });
     const { nodes } = lab;
     for (const node of nodes) node.start();
+    await formed(lab.nodes);
     const holder = await until("the address is up", async () => {
       for (const node of nodes) if (await node.hasAddress(VIP)) return node;
       return undefined;
     });
     const [idle, other] = nodes.filter((node) => node !== holder);
-    await until("all is calm", async () => {
-      const report = await holder.report();
-      return report?.transition.state === "idle" && report.nodes.every((n) => n.state === "online");
-    });
+
     forgetGroup(lab, "239.255.77.1");
     await until("status names the cause", async () => {
       const report = await holder.report();

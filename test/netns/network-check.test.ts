@@ -5,6 +5,7 @@ import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { dropAtSwitch } from "../support/lab-switch.ts";
 import { BRIDGE_FILTER, lacks, NAMESPACES, REAL_TIME } from "../support/prerequisites.ts";
 
@@ -26,14 +27,6 @@ function threeNodes(): [Lab, LabNode, LabNode] {
 
 /** What is told of by a probe each ten seconds takes a while, and longer on a busy machine. */
 const PATIENCE_MS = 120_000;
-
-async function whole(node: LabNode): Promise<void> {
-  const areOnline = async () => {
-    const report = await node.report();
-    return report?.nodes.every(({ state }) => state === "online") === true;
-  };
-  await until("all nodes are online", areOnline, PATIENCE_MS);
-}
 
 /** Why that node is missing, as the other one shows it. */
 function missing(node: LabNode, name: string, words: RegExp): Promise<string> {
@@ -72,14 +65,14 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
       const here = await two.paceline("node", "check", "node1", ...file);
       expect(here.stdout).toMatch(/packets from node1 to UDP port 7700 of this host are dropped/);
       expect(await two.exec("nft", "delete table ip wall")).toMatchObject({ code: 0 });
-      await whole(one);
+      await formed(all.nodes);
       expect(await one.paceline("node", "check")).toMatchObject({ code: 0 });
     });
 
     test("large datagrams are dropped: a large definition is applied, status says so, the check finds the size", async () => {
       const [all, one, two] = threeNodes();
       for (const node of all.nodes) node.start();
-      await whole(one);
+      await formed(all.nodes);
       const small = await one.paceline("config", "show");
       const file = join(one.directory, "large.yaml");
       writeFileSync(file, `${small.stdout}${`# ${"x".repeat(98)}\n`.repeat(3000)}`);
@@ -99,9 +92,9 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
     });
 
     test("an address with its whole network on lo: both name it, and what they advise mends it", async () => {
-      const [all, one, two] = threeNodes();
+      const [all, , two] = threeNodes();
       for (const node of all.nodes) node.start();
-      await whole(one);
+      await formed(all.nodes);
       const added = await two.exec("ip", "address", "add", "10.77.0.99/24", "dev", "lo");
       expect(added).toMatchObject({ code: 0 });
       const shown = await missing(two, "node1", /10\.77\.0\.99\/24 on lo makes this host treat/);
@@ -111,7 +104,7 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
       const [, mend = ""] = /32: (ip address del .*)/.exec(shown) ?? [];
       expect(there.stdout).toContain(mend);
       expect(await two.exec("sh", "-c", mend)).toMatchObject({ code: 0 });
-      await whole(one);
+      await formed(all.nodes);
       expect(await two.hasAddress("10.77.0.99")).toBe(true);
       expect((await two.paceline("status")).stdout).not.toContain("10.77.0.99");
     });
@@ -119,11 +112,11 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
     test("a daemon that crashed, one that was ended in order, and one with another key", async () => {
       const [all, one, two] = threeNodes();
       for (const node of all.nodes) node.start();
-      await whole(one);
+      await formed(all.nodes);
       await two.kill();
       await missing(one, "node2", /node2 is offline: lost: its daemon crashed/);
       two.start();
-      await whole(one);
+      await formed(all.nodes);
       await two.stop();
       await missing(one, "node2", /node2 is offline: left cleanly/);
       const key = join(two.directory, "other-key");
@@ -146,7 +139,7 @@ test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, REAL_TIME))(
   async () => {
     const [all, one] = threeNodes();
     for (const node of all.nodes) node.start();
-    await whole(one);
+    await formed(all.nodes);
     const cli = [process.execPath, join(ROOT, "dist/cli/main.js"), "--run-dir", one.runDir];
     const check = [...cli, "node", "check", "node2", "--config", one.configFile];
     const healthy = await one.exec(...check, "--json");

@@ -5,6 +5,7 @@ import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { run, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const definition = (monitoring: string) => `cluster: shop
@@ -39,6 +40,7 @@ describe.skipIf(lacks(NAMESPACES, "prometheus"))(
         definition: definition("monitoring: { listen: 0.0.0.0:9770, open: true }\n"),
       });
       for (const node of lab.nodes) node.start();
+      await formed(lab.nodes);
       await until("the address is there", async () => (await holders()).includes("node1"));
       startPrometheus();
     }, 120_000);
@@ -106,8 +108,10 @@ describe.skipIf(lacks(NAMESPACES, "prometheus"))(
         const now = (await firing()) ?? [];
         return raised.every((each) => now.includes(each));
       });
-      expect(await value('paceline_resource_active{resource="vip",node="node1"}')).toBeUndefined();
-      expect(await value('max(paceline_incidents_total{kind="failover"})')).toBe("1");
+      await expect
+        .poll(() => value('paceline_resource_active{resource="vip",node="node1"}'))
+        .toBeUndefined();
+      await expect.poll(() => value('max(paceline_incidents_total{kind="failover"})')).toBe("1");
       first.start();
       await until("they end", async () => (await firing())?.length === 0, 60_000);
     }, 120_000);

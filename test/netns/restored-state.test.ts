@@ -1,7 +1,7 @@
 import { cpSync, rmSync } from "node:fs";
 import { afterEach, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
-import { until } from "../../src/tools/lab/lab-commands.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const NODES = ["node1", "node2", "node3"];
@@ -24,19 +24,13 @@ test.skipIf(lacks(NAMESPACES))(
   async () => {
     lab = new Lab({ nodes: NODES, definition: DEFINITION });
     const [node1, node2, node3] = lab.nodes;
-    const isCalm = async () => {
-      const report = await node1!.report();
-      return report?.transition.state === "idle" && report.nodes.every((n) => n.state === "online");
-    };
-    // Until the others miss it, they call a node online that has just been killed: its own word counts.
-    const isBack = async () => (await node3!.report())?.quorum.quorate === true && (await isCalm());
     for (const node of lab.nodes) node.start();
-    await until("all are online", isCalm);
+    await formed(lab.nodes);
     await node3!.kill();
     const backup = `${node3!.directory}/backup`;
     cpSync(node3!.stateDir, backup, { recursive: true });
     node3!.start();
-    await until("node3 is back", isBack);
+    await formed(lab.nodes);
     for (const verb of ["ban", "clear", "ban", "clear"]) {
       const where = verb === "ban" ? ["node3"] : [];
       expect(await node1!.paceline("resource", verb, "vip", ...where)).toMatchObject({ code: 0 });
@@ -45,13 +39,11 @@ test.skipIf(lacks(NAMESPACES))(
     rmSync(node3!.stateDir, { recursive: true });
     cpSync(backup, node3!.stateDir, { recursive: true });
     node3!.start();
-    await until("node3 is back with its old state", isBack);
+    await formed(lab.nodes);
     const change = await node1!.paceline("resource", "ban", "vip", "node2", "--wait");
     expect(change).toMatchObject({ code: 0 });
     await node2!.kill();
-    await until("node2 is lost", async () => {
-      return (await node1!.report())?.nodes.some(({ state }) => state !== "online");
-    });
+    await formed([node1!, node3!]);
     // Only with the word of node3.
     expect(await node1!.paceline("resource", "clear", "vip")).toMatchObject({ code: 0 });
     expect((await node1!.report())?.quorum.quorate).toBe(true);

@@ -105,9 +105,9 @@ describe.skipIf(lacks(NAMESPACES))(
       const [owner] = (await holders(nodes)) as [LabNode];
       const others = nodes.filter((node) => node !== owner);
       await owner.endForRestart();
-      const pending = await others[0]?.report();
-      const row = pending?.nodes.find(({ name }) => name === owner.name);
-      expect(row?.detail).toContain("its daemon restarts");
+      const row = async () =>
+        (await others[0]?.report())?.nodes.find(({ name }) => name === owner.name);
+      await expect.poll(async () => (await row())?.detail).toContain("its daemon restarts");
       const taken = await until("another node has the address", async () => {
         const [holder, second] = await holders(nodes);
         expect(second).toBeUndefined();

@@ -21,7 +21,9 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, IPMI))(
       await lab.ridesOut([1_000]);
       const victim = await lab.dc();
       const others = lab.nodes.filter((node) => node !== victim);
-      expect((await victim.paceline("history")).stdout).toMatch(/node\d rode out an interruption/);
+      await expect
+        .poll(async () => (await victim.paceline("history")).stdout)
+        .toMatch(/node\d rode out an interruption/);
 
       await lab.losePower(victim);
       await until("another node has its address", async () => {

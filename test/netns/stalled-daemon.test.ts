@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { afterEach, describe, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { pidsIn, until } from "../../src/tools/lab/lab-commands.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { BRIDGE_FILTER, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const VIP = "10.77.0.100";
@@ -24,11 +25,8 @@ async function started() {
   lab = new Lab({ nodes: ["node1", "node2"], definition: DEFINITION });
   const [holder, other] = [lab.nodes[0]!, lab.nodes[1]!];
   for (const node of lab.nodes) node.start();
-  await until("all is well", async () => {
-    const report = await other.report();
-    const isWhole = report?.nodes.every(({ state }) => state === "online");
-    return isWhole && report?.transition.state === "idle" && (await holder.hasAddress(VIP));
-  });
+  await formed(lab.nodes);
+  await until("node1 serves", () => holder.hasAddress(VIP));
   const told = (...events: string[]) =>
     other.logEntries().flatMap(({ event }) => (events.includes(event) ? event : []));
   return { holder, other, told };

@@ -3,6 +3,7 @@ import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 /** Every node has an address, the DC as well: else it would transfer its role to one that has none. */
@@ -43,10 +44,12 @@ describe.skipIf(lacks(NAMESPACES))("standing orders of real daemons", { timeout:
   }
 
   test("the DC dies: its successor has started what ran there, and the timeline says why", async () => {
+    await formed(lab.nodes);
     const before = await until("the others hold orders for the loss of the DC", heldOrders, 60_000);
     const dc = lab.nodes.find(({ name }) => name === before.dc) as LabNode;
     const resource = before.resources.find(({ nodes }) => nodes.includes(dc.name))?.id;
     await dc.crash();
+    await formed(lab.nodes.filter((node) => node !== dc));
     const survivor = lab.nodes.find((node) => node !== dc) as LabNode;
     const after = await until(
       "another node serves",
@@ -59,10 +62,9 @@ describe.skipIf(lacks(NAMESPACES))("standing orders of real daemons", { timeout:
     );
     const [node] = after.nodes;
     expect(node).not.toBe(dc.name);
-    const history = await survivor.paceline("history");
-    expect(history.stdout).toContain(
-      `${node} starts ${resource} by its standing order for the loss of ${dc.name}`,
-    );
+    await expect
+      .poll(async () => (await survivor.paceline("history")).stdout)
+      .toContain(`${node} starts ${resource} by its standing order for the loss of ${dc.name}`);
     const explained = await survivor.paceline("explain", resource ?? "");
     expect(explained.stdout).toContain(`by the standing order for the loss of ${dc.name}`);
   });

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { run, until } from "../../src/tools/lab/lab-commands.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const definition = `cluster: shop
@@ -27,15 +28,9 @@ describe.skipIf(lacks(NAMESPACES))("a support bundle of a real cluster", () => {
     const [one, two, three] = ["node1", "node2", "node3"].map((name) => lab.node(name));
     await three!.kill();
     three!.start();
-    // The others may not have missed it at all, so it must say so itself.
-    await until("it is back", async () => {
-      const nodes = (await three!.report())?.nodes ?? [];
-      return nodes.length === 3 && nodes.every(({ state }) => state === "online");
-    });
+    await formed(lab.nodes);
     lab.setCable(one!, false);
-    await until("it is missed", async () => {
-      return (await two!.report())?.nodes.some(({ state }) => state === "offline");
-    });
+    await formed([two!, three!]);
     const file = join(lab.directory, "shop.tar.gz");
     const { code, stdout, stderr } = await two!.paceline("report", "--bundle", file);
     expect(code).toBe(0);

@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { expect, onTestFinished, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES, REAL_TIME } from "../support/prerequisites.ts";
 import { realTimePriorityOf } from "../support/real-time.ts";
 
@@ -28,11 +29,9 @@ test.skipIf(lacks(NAMESPACES, REAL_TIME))(
     onTestFinished(() => lab.close());
     const [holder, successor] = [lab.node("node1"), lab.node("node2")];
     for (const node of lab.nodes) node.start();
-    await until("both are online, and node1 serves", async () => {
-      const isWhole = (await successor.report())?.nodes.every(({ state }) => state === "online");
-      return isWhole === true && (await holder.hasAddress("10.77.0.100"));
-    });
-    expect(realTimePriorityOf(successor.pid)).toBe(0);
+    await formed(lab.nodes);
+    await until("node1 serves", () => holder.hasAddress("10.77.0.100"));
+    await expect.poll(() => realTimePriorityOf(successor.pid)).toBe(0);
 
     const args = ["--rr", "5", "perl", "-e", WATCH, String(successor.pid), String(holder.pid)];
     expect(spawnSync("chrt", args, { timeout: 10_000 }).status).toBe(0);

@@ -3,6 +3,7 @@ import { afterEach, describe, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { isFormed } from "../support/formed-cluster.ts";
 import { startArbiter } from "../support/lab-arbiter.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
@@ -48,7 +49,7 @@ describe.skipIf(lacks(NAMESPACES))("two nodes that lose each other", { timeout: 
           if (breaker?.state !== "ok") return false;
           if (breaker.means !== "ping" && !breaker.detail.includes("node1, node2")) return false;
         }
-        return (await holders()).length === 1;
+        return (await isFormed(lab.nodes)) && (await holders()).length === 1;
       },
       60_000,
     );
@@ -107,9 +108,7 @@ describe.skipIf(lacks(NAMESPACES))("two nodes that lose each other", { timeout: 
     await oneGoesOn(other(winner));
     lab.setCable(winner, true);
     await whole();
-    expect(first).toBeDefined();
-    const { stdout } = await first.paceline("status");
-    expect(stdout).toContain("arbiter ok");
+    await expect.poll(async () => (await first.paceline("status")).stdout).toContain("arbiter ok");
   });
 
   test("without the arbiter neither goes on; when it is back one does", async () => {
@@ -126,8 +125,9 @@ describe.skipIf(lacks(NAMESPACES))("two nodes that lose each other", { timeout: 
         if ((await node.report())?.quorum.quorate !== false) return false;
       return (await holders()).length === 0;
     });
-    const { stdout } = await lab.node("node1").paceline("status");
-    expect(stdout).toContain("the tie-breaker (arbiter 10.77.0.250:7799)");
+    await expect
+      .poll(async () => (await lab.node("node1").paceline("status")).stdout)
+      .toContain("the tie-breaker (arbiter 10.77.0.250:7799)");
     for (const node of lab.nodes) await node.exec("nft", "delete table inet mute");
     await oneGoesOn();
   });

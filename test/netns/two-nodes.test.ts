@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { ip, run, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { isFormed } from "../support/formed-cluster.ts";
 import { setCuts } from "../support/lab-switch.ts";
 import { BRIDGE_FILTER, lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { PresenceWatcher } from "../support/presence-watcher.ts";
@@ -39,11 +40,7 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
       return await until(
         "the cluster is whole",
         async () => {
-          for (const node of nodes) {
-            const report = await node.report();
-            if (report?.transition.state !== "idle") return false;
-            if (!report.nodes.every(({ state }) => state === "online")) return false;
-          }
+          if (!(await isFormed(nodes))) return false;
           const [holder, second] = await holders();
           return second === undefined && holder;
         },
@@ -61,10 +58,11 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
       await owner.crash();
       const survivor = nodes.find((node) => node !== owner) as LabNode;
       await until("the survivor has the address", () => survivor.hasAddress(VIP));
-      const { stdout } = await survivor.paceline("status");
-      expect(stdout).toMatch(
-        /! if node1 and node2 lose each other, both continue.*\n +→ decide splits: a third node with role: witness, quorum: \{ arbiter: ADDRESS \}/,
-      );
+      await expect
+        .poll(async () => (await survivor.paceline("status")).stdout)
+        .toMatch(
+          /! if node1 and node2 lose each other, both continue.*\n +→ decide splits: a third node with role: witness, quorum: \{ arbiter: ADDRESS \}/,
+        );
       owner.start();
       expect(await whole()).toBe(survivor);
     });
@@ -114,8 +112,8 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
       });
       const times = [loser, keeper].map((node) => since(node)[0]?.time);
       expect(times).toEqual([...times].sort());
-      const open = watch.presences.filter(({ to }) => to === undefined);
-      expect(open.map(({ node }) => node)).toEqual([keeper.name]);
+      const open = () => watch.presences.filter(({ to }) => to === undefined);
+      await expect.poll(() => open().map(({ node }) => node)).toEqual([keeper.name]);
       expect(watch.presences).toHaveLength(2);
       watch.stop();
       const hardware = await hardwareOf(keeper);

@@ -3,8 +3,9 @@ import { join } from "node:path";
 import type { ForwardingTable, ServiceForwarding } from "../../src/model/network/forwarding.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
-import { ip, pidsIn, run, until } from "../../src/tools/lab/lab-commands.ts";
+import { ip, run, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { endAllIn } from "../../src/tools/lab/power-cut.ts";
 import type { WebCount } from "./counting-client.ts";
 import type { FlowRequest, FlowSource } from "./flow-client.ts";
 import { Answerer } from "./line-answerer.ts";
@@ -174,7 +175,7 @@ export class BalanceLab {
 
   /** Kills all processes of a server, and waits until its port is closed. */
   async kill(server: LabNode): Promise<void> {
-    for (const pid of pidsIn(server.namespace)) process.kill(pid, "SIGKILL");
+    endAllIn(server.namespace);
     await until("the port is closed", async () => (await server.exec("ss", "-Hltn")).stdout === "");
   }
 

@@ -5,6 +5,7 @@ import { Lab } from "../../src/tools/lab/lab.ts";
 import { run, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { endAllInCommand } from "../../src/tools/lab/power-cut.ts";
+import { formed } from "./formed-cluster.ts";
 import { IPMI_PASSWORD, IpmiSim } from "./ipmi-sim.ts";
 
 export interface IpmiLabOptions {
@@ -79,11 +80,8 @@ export class IpmiLab {
   async startAll(): Promise<[LabNode, LabNode, LabNode]> {
     for (const sim of this.sims) sim.start();
     for (const node of this.nodes) node.start();
-    const wanted = this.nodes.map((node) => `${node.name} online`).join(", ");
-    await until("all are members and one has the address", async () => {
-      const seen = await Promise.all(this.nodes.map((node) => statesSeenBy(node)));
-      return seen.every((each) => each === wanted) && (await this.holders()).length === 1;
-    });
+    await formed(this.nodes);
+    await until("one has the address", async () => (await this.holders()).length === 1);
     return this.nodes as unknown as [LabNode, LabNode, LabNode];
   }
 

@@ -1,5 +1,6 @@
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { isFormed } from "./formed-cluster.ts";
 
 export const NAMES = ["node1", "node2", "node3"];
 
@@ -36,13 +37,7 @@ export async function report(node: LabNode | undefined): Promise<Report | undefi
 
 export async function settled(nodes: readonly LabNode[]): Promise<void> {
   await until("the cluster settles", async () => {
-    for (const node of nodes) {
-      const now = await report(node);
-      const online = (now?.nodes ?? []).filter(({ state }) => state === "online");
-      if (!nodes.every(({ name }) => online.some((row) => row.name === name))) return false;
-      if (now?.transition.state !== "idle" || now.resources.length === 0) return false;
-      if (now.resources.some(({ role }) => role !== "Started")) return false;
-    }
-    return true;
+    if (!(await isFormed(nodes))) return false;
+    return (await report(nodes[0]))?.resources.every(({ role }) => role === "Started");
   });
 }

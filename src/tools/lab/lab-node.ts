@@ -90,11 +90,17 @@ export class LabNode {
       return "";
     }
   }
-  /** Parses the daemon's log, skipping other lines such as stack traces. */
+  /** Parses the daemon's log, skipping stack traces and partly written lines. */
   logEntries(): LabLogEntry[] {
     return this.logTail(Number.POSITIVE_INFINITY)
       .split("\n")
-      .flatMap((line) => (line.startsWith("{") ? [JSON.parse(line) as LabLogEntry] : []));
+      .flatMap((line) => {
+        try {
+          return line.startsWith("{") ? [JSON.parse(line) as LabLogEntry] : [];
+        } catch {
+          return [];
+        }
+      });
   }
   get linkNumbers(): number[] {
     const text = execFileSync("ip", ["-n", this.namespace, "-o", "link"], { encoding: "utf8" });

@@ -36,7 +36,10 @@ export class Lab {
   readonly #children = new Set<ChildProcess>();
   readonly #namespaces: string[] = [];
   readonly #forget: () => void;
+  #finalLogs: string | undefined;
   static #count = 0;
+  /** The lab that was created last. */
+  static latest: Lab | undefined;
 
   constructor(options: LabOptions) {
     Lab.#count += 1;
@@ -69,6 +72,7 @@ export class Lab {
       });
     });
     this.#makeClient();
+    Lab.latest = this;
   }
 
   get agentDir(): string {
@@ -130,8 +134,19 @@ export class Lab {
     return this.#switch;
   }
 
+  /** The last log entries of all daemons in time order. They remain available after `close`. */
+  recentLogs(): string {
+    const linesOf = (node: LabNode): string[] =>
+      node
+        .logEntries()
+        .slice(-60)
+        .map(({ time, message }) => `${time} ${node.name}: ${message}`);
+    return this.#finalLogs ?? this.nodes.flatMap(linesOf).sort().join("\n");
+  }
+
   /** Ends every process by pid and removes every namespace and file of this lab. */
   close(): void {
+    this.#finalLogs = this.recentLogs();
     this.#forget();
     this.#clear();
   }
