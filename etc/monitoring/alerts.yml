@@ -24,6 +24,20 @@ groups:
         annotations:
           summary: "{{ $labels.resource }} is blocked."
           runbook: "Run `paceline explain {{ $labels.resource }}`, repair the cause, then run `paceline resource cleanup {{ $labels.resource }}`."
+      - alert: PacelineReplicationBroken
+        expr: max by (cluster, code) (paceline_warnings{code=~"REPLICA_NOT_FOLLOWING|NO_TAKEOVER"}) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "A replica does not follow its primary, or none could take over ({{ $labels.code }})."
+          runbook: "Run `paceline status`: it shows the state of each replica."
+      - alert: PacelineAgentProblem
+        expr: max by (cluster) (paceline_warnings{code="AGENT_MESSAGE",severity="error"}) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "A resource agent reports a problem."
+          runbook: "Run `paceline status`: it shows the message and the remedy."
       - alert: PacelineServiceDown
         expr: max by (cluster, service) (paceline_service_up) == 0
         for: 1m

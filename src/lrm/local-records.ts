@@ -1,5 +1,6 @@
 import { type Note, note } from "../core/note.ts";
 import type { WallTime } from "../core/units.ts";
+import { isReportAttribute, reportAttribute } from "../model/agents/agent-report.ts";
 import type {
   AgentOutcome,
   LocalStatus,
@@ -7,6 +8,7 @@ import type {
   OperationResult,
 } from "../model/agents/operation.ts";
 import type { OperationRecord } from "../model/cluster/cluster-status.ts";
+import { resourceIdOf } from "../model/definition/instance-id.ts";
 import type { ServiceStatus } from "../model/network/service-health.ts";
 import { AgentKnowledge } from "./agent-knowledge.ts";
 import {
@@ -35,7 +37,8 @@ type EndedRun = Pick<AgentRun, "request" | "callId" | "startedAt">;
 
 /**
  * The status that this node reports to the DC: its operation history and its transient attributes,
- * including failcounts. The revision increases with every change.
+ * including failcounts. The revision increases with every change except an agent's report, which
+ * must not invalidate standing orders.
  */
 export class LocalRecords {
   readonly agents: AgentKnowledge;
@@ -46,6 +49,7 @@ export class LocalRecords {
   #services: readonly ServiceStatus[] = [];
   #revision = 0;
   #changed = false;
+  #reportChanged = false;
 
   constructor(options: LocalRecordsOptions) {
     this.#options = options;
@@ -102,10 +106,11 @@ export class LocalRecords {
     this.#changed = true;
   }
 
-  /** Whether the status has changed since the last call; the revision grows then. */
+  /** Whether the status has changed since the last call. */
   takeChange(): boolean {
-    const changed = this.#changed;
-    if (changed) this.#revision++;
+    const changed = this.#changed || this.#reportChanged;
+    if (this.#changed) this.#revision++;
+    this.#reportChanged = false;
     this.#changed = false;
     return changed;
   }
@@ -138,6 +143,9 @@ export class LocalRecords {
   forget(resource: string, operation?: string, intervalMs?: number): void {
     if (this.#history.forget(resource, operation, intervalMs)) this.#changed = true;
     this.clearFailures(resource, operation, intervalMs);
+    for (const kind of ["problem", "warning"] as const) {
+      this.setAttribute(reportAttribute(kind, resourceIdOf(resource)), undefined);
+    }
   }
 
   knows(resource: string): boolean {
@@ -165,7 +173,8 @@ export class LocalRecords {
       this.#attributes.set(name, value);
     } else return false;
     this.#sorted = undefined;
-    this.#changed = true;
+    if (isReportAttribute(name)) this.#reportChanged = true;
+    else this.#changed = true;
     return true;
   }
 

@@ -2,6 +2,7 @@ import type { NodeState, StatusReport } from "../model/reports/status-report.ts"
 import { isUnknown } from "../model/text/status-words.ts";
 import { counter, gauge, type Metric, sample, single } from "./metric.ts";
 import { clusterWideReport, healthProblems, type Observed } from "./observed.ts";
+import { replicationMetrics } from "./replication-metrics.ts";
 import { serviceMetrics } from "./service-metrics.ts";
 
 /**
@@ -106,6 +107,7 @@ function wholeMetrics(report: StatusReport): Metric[] {
   return [
     gauge("node_state", "1 for the state that the node is in.", states),
     ...resourceMetrics(report),
+    ...replicationMetrics(report),
     ...serviceMetrics(report),
     ...fencingMetrics(report),
     gauge(

@@ -23,7 +23,10 @@ export interface StatusDelta {
 }
 
 /** Whether a delta can change the plan. Servers affect it only through node attributes. */
-export function concernsPlan({ services, history, forgotten, timeouts }: StatusDelta): boolean {
+export function concernsPlan(delta: StatusDelta): boolean {
+  // Only an agent's report has changed.
+  if (delta.revision === delta.fromRevision) return false;
+  const { services, history, forgotten, timeouts } = delta;
   const isOfServers = services !== undefined && timeouts === undefined;
   return !isOfServers || history.length > 0 || forgotten.length > 0;
 }

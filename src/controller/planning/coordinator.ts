@@ -1,6 +1,7 @@
 import { note } from "../../core/note.ts";
 import { earliest, Timers } from "../../core/timers.ts";
 import type { Instant, WallTime } from "../../core/units.ts";
+import { isReportAttribute } from "../../model/agents/agent-report.ts";
 import type { LocalStatus, OperationResult } from "../../model/agents/operation.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { Plan } from "../../model/reports/plan.ts";
@@ -172,10 +173,9 @@ export class Coordinator {
   acceptDelta(now: Instant, delta: StatusDelta): CoordinatorOutput[] {
     if (this.#by === undefined || !this.status.isMember(delta.node)) return [];
     if (!this.status.acceptDelta(delta)) return this.#askOnce(now, delta.node);
-    const attributes = Object.entries(delta.attributes);
-    if (attributes[0] !== undefined) {
-      const [name, value] = attributes[0];
-      this.#want(attributeReason(delta.node, name, value));
+    const attribute = Object.entries(delta.attributes).find(([name]) => !isReportAttribute(name));
+    if (attribute !== undefined) {
+      this.#want(attributeReason(delta.node, ...attribute));
       this.#timers.set("dampen", now + DAMPEN_MS);
       return [{ kind: "changed" }];
     }

@@ -17,6 +17,7 @@ import { distrustWords, nodeWords } from "../../model/text/status-words.ts";
 import { awaitedTickets } from "../../policy/resource-ties.ts";
 import { ticketsKnown } from "../state/collected-status.ts";
 import { failuresOf } from "../state/failure-reports.ts";
+import { agentWarnings, withReplication } from "./agent-reports.ts";
 import { interfaceWarnings } from "./interface-warnings.ts";
 import type { ReportSource } from "./report-source.ts";
 import { resourceReports } from "./resource-reports.ts";
@@ -31,7 +32,7 @@ export function buildReport(source: ReportSource): StatusReport {
   const tickets = awaitedTickets(definition.policy, cib.tickets);
   const resources = resourceReports({ ...source, stateOf }).map((row) => {
     const awaitsTicket = tickets.get(row.resource);
-    return awaitsTicket === undefined ? row : { ...row, awaitsTicket };
+    return withReplication(source, awaitsTicket === undefined ? row : { ...row, awaitsTicket });
   });
   const services = serviceReports(source, (id) => {
     return resources.find(({ resource, role }) => resource === id && role !== "Stopped")?.nodes[0];
@@ -68,7 +69,7 @@ export function buildReport(source: ReportSource): StatusReport {
     fencing: source.fencing,
     checks: checkReports(source),
     ...(services.length === 0 ? {} : { services }),
-    warnings: warningsOf(source),
+    warnings: warningsOf(source, agentWarnings(source, resources)),
   };
 }
 
@@ -200,7 +201,7 @@ function overrideReason({ author, reason, expires }: Override): NodeReason {
   };
 }
 
-function warningsOf(source: ReportSource): StatusWarning[] {
+function warningsOf(source: ReportSource, ofAgents: readonly StatusWarning[]): StatusWarning[] {
   const advice = source.definition.advice.map((entry) => ({
     code: entry.code,
     severity: entry.severity === "error" ? ("error" as const) : ("warn" as const),
@@ -216,7 +217,11 @@ function warningsOf(source: ReportSource): StatusWarning[] {
     ...(entry.resource === undefined ? {} : { resource: entry.resource }),
   }));
   const rank = { error: 0, warn: 1, info: 2 };
-  return [...source.warnings, ...interfaceWarnings(source), ...advice, ...notices].sort(
-    (a, b) => rank[a.severity] - rank[b.severity],
-  );
+  return [
+    ...source.warnings,
+    ...interfaceWarnings(source),
+    ...ofAgents,
+    ...advice,
+    ...notices,
+  ].sort((a, b) => rank[a.severity] - rank[b.severity]);
 }

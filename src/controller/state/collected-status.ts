@@ -1,5 +1,6 @@
 import type { Instant } from "../../core/units.ts";
 import { timeoutOf } from "../../lrm/advertised-timeouts.ts";
+import { isReportAttribute } from "../../model/agents/agent-report.ts";
 import type { LocalStatus } from "../../model/agents/operation.ts";
 import type { Cib, TicketRecord } from "../../model/cluster/cib.ts";
 import type {
@@ -250,8 +251,9 @@ export class CollectedStatus {
     isNew: boolean,
   ): NodeStatus | undefined {
     const status = this.#statuses.get(name);
+    const attributes = Object.entries({ ...status?.attributes, ...more });
     const facts = {
-      attributes: new Map(Object.entries({ ...status?.attributes, ...more })),
+      attributes: new Map(attributes.filter(([key]) => !isReportAttribute(key))),
       history: status?.history ?? [],
     };
     if (this.#members.has(name)) {

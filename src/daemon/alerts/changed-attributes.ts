@@ -1,4 +1,5 @@
 import type { NodeBelief } from "../../controller/node.ts";
+import { isReportAttribute } from "../../model/agents/agent-report.ts";
 import { troubleAttribute } from "../../model/definition/alert-selection.ts";
 import { isGraceAttribute } from "../../model/definition/grace-period.ts";
 
@@ -29,7 +30,7 @@ export class ChangedAttributes {
     const before = this.#valuesIn(last.isCibCurrent ? last : { ...last, cib: snapshot.cib });
     const now = this.#valuesIn(snapshot);
     return [...new Set([...before.keys(), ...now.keys()])]
-      .filter((name) => !isBookkeeping(name))
+      .filter((name) => !isBookkeeping(name) && !isReportAttribute(name))
       .map((name) => [name, now.get(name) ?? ""] as const)
       .filter(([name, value]) => value !== (before.get(name) ?? ""));
   }

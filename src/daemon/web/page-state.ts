@@ -14,6 +14,7 @@ import { stateWords } from "../../views/explain/explain-view.ts";
 import { nodeDetail } from "../../views/status/node-problems.ts";
 import { isGone } from "../../views/status/problem.ts";
 import { findProblems } from "../../views/status/problems.ts";
+import { replicationNotes } from "../../views/status/replication-text.ts";
 import { isStoppedOnPurpose, isUnconfirmed, shownRole } from "../../views/status/resource-view.ts";
 import { listenText, serverWords } from "../../views/status/service-view.ts";
 import { clusterFacts, summaryLine } from "../../views/status/status-view.ts";
@@ -118,7 +119,9 @@ function serviceRows({ services = [] }: StatusReport): object[] {
 function shownResource(row: ResourceReport): object {
   const { id, group, failed, blocked } = row;
   const since = isUnconfirmed(row) ? null : row.since;
-  return { id, role: shownRole(row), since, group, isBad: failed || blocked !== null };
+  const shown = { id, role: shownRole(row), since, group, isBad: failed || blocked !== null };
+  const replication = replicationNotes(row).join(", ");
+  return replication === "" ? shown : { ...shown, replication };
 }
 
 function addressRows({ addresses }: PageSource, report: StatusReport): object[] {

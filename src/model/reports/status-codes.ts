@@ -1,4 +1,5 @@
 import type { Millis, WallTime } from "../../core/units.ts";
+import type { AgentMessage } from "../agents/agent-report.ts";
 import type { StartedAtBoot } from "../agents/boot-services.ts";
 import type { InterfaceFault } from "../network/interface-fault.ts";
 import type { ScorePart } from "./plan.ts";
@@ -184,6 +185,13 @@ export interface WarningValues {
   readonly STATE_NOT_WRITTEN: { readonly node: string; readonly detail: string };
   /** `nodes` cannot write, so every commit takes all of `needed`; empty if no commit is possible. */
   readonly NO_FAILOVER: { readonly nodes: readonly string[]; readonly needed: readonly string[] };
+  readonly AGENT_MESSAGE: AgentMessage;
+  readonly REPLICA_NOT_FOLLOWING: {
+    readonly resource: string;
+    readonly node: string;
+    readonly state: string;
+  };
+  readonly NO_TAKEOVER: { readonly resource: string; readonly primary: string };
   /** A drill isolates this node until that time. */
   readonly CUT_OFF: { readonly until: WallTime };
   /** This node is isolated because it kept falling silent. */

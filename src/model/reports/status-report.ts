@@ -1,4 +1,5 @@
 import type { Millis, WallTime } from "../../core/units.ts";
+import type { Replication } from "../agents/agent-report.ts";
 import type { AgentTrace } from "../cluster/agent-trace.ts";
 import type { FencingRecord, Override, TicketRecord } from "../cluster/cib.ts";
 import type { Feature } from "../cluster/feature.ts";
@@ -186,6 +187,8 @@ export interface ResourceReport {
   /** Its scheduled return to a preferred node, provided that the node stays eligible (`failback: after`). */
   readonly failback?: { readonly node: string; readonly at: WallTime };
   readonly trouble?: ResourceTrouble;
+  /** Present if the instance is active and its agent reports replication. */
+  readonly replication?: Replication;
   /** An operation on it that is running now. */
   readonly pending: PendingOperation | null;
   readonly failcounts: readonly FailcountReport[];

@@ -43,6 +43,18 @@ const WARNINGS: {
         : `the cluster could not fail over if ${needed.join(" or ")} failed: too few other nodes can write their state`,
     hint: `repair the state directory on ${nodes.join(", ")}`,
   }),
+  AGENT_MESSAGE: ({ resource, node, text, remedy }) => ({
+    message: `${resource} on ${node}: ${text}`,
+    hint: remedy ?? `paceline explain ${resource}`,
+  }),
+  REPLICA_NOT_FOLLOWING: ({ resource, node, state }) => ({
+    message: `the replica of ${resource} on ${node} does not follow the primary (state: ${state})`,
+    hint: `if this persists, see the server's log on ${node}, and: paceline explain ${resource}`,
+  }),
+  NO_TAKEOVER: ({ resource, primary }) => ({
+    message: `no node could take over ${resource} if ${primary} failed`,
+    hint: `a replica must be running, up to date and allowed to be promoted: paceline explain ${resource}`,
+  }),
   CUT_OFF: ({ until }) => ({
     message: `this node is cut off from the others for a drill, until ${new Date(until).toISOString()}`,
     hint: "nothing to do: it ends automatically; `paceline history` on another node shows who requested it",

@@ -7,6 +7,7 @@ import { columns } from "../format/columns.ts";
 import { type Paint, plain, type Style } from "../format/paint.ts";
 import { remainingText } from "../format/time-text.ts";
 import { isGone } from "./problem.ts";
+import { replicationNotes } from "./replication-text.ts";
 
 /** Renders the resources as a tree of clones, groups and their members. */
 export function resourceLines(report: StatusReport, paint: Paint): string[] {
@@ -136,7 +137,7 @@ function roleStyle(resource: ResourceReport): Style {
 
 function notes(resource: ResourceReport, report: StatusReport): string[] {
   const { pending } = resource;
-  const found: string[] = [];
+  const found = replicationNotes(resource);
   if (pending !== null) {
     const span = spanText(report.at - pending.since);
     found.push(`${pending.operation} on ${pending.node} for ${span}`);

@@ -10,9 +10,9 @@ const cards = new Map();
 /** An age in whole units, because a figure that changes constantly is hard to read. */
 const age = (at, now) => span(Math.max(0, Math.floor((now - at) / 1000) * 1000));
 
-function held({ id, role, since: at, isBad }, now) {
+function held({ id, role, since: at, isBad, replication }, now) {
   const state = [role === "Started" ? "" : role, at === null ? "" : `for ${age(at, now)}`].filter(Boolean);
-  return make("li", {}, make("span", { class: isBad && "bad" }, isBad ? `✗ ${id}` : id), make("span", { class: "quiet" }, state.join(" ")));
+  return make("li", {}, make("span", { class: isBad && "bad" }, isBad ? `✗ ${id}` : id), make("span", { class: "quiet" }, [state.join(" "), replication].filter(Boolean).join(", ")));
 }
 
 /** Lists resources, with the members of a group under its name. */

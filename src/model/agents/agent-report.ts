@@ -1,0 +1,69 @@
+/**
+ * Agents report on a resource through the transient node attributes `paceline-KIND-RESOURCE`. Reports may change
+ * with every monitor, so they are only displayed: the planner never sees them.
+ */
+const REPORT_KINDS = ["replication", "problem", "warning"] as const;
+
+export function reportAttribute(kind: (typeof REPORT_KINDS)[number], resource: string): string {
+  return `paceline-${kind}-${resource}`;
+}
+
+const PREFIXES = REPORT_KINDS.map((kind) => reportAttribute(kind, ""));
+
+export function isReportAttribute(name: string): boolean {
+  return PREFIXES.some((prefix) => name.startsWith(prefix));
+}
+
+export const REPLICATION_STATES = [
+  "primary",
+  "following",
+  "catching-up",
+  "copying",
+  "waiting",
+  "disconnected",
+  "unknown",
+] as const;
+
+export interface Replication {
+  readonly state: (typeof REPLICATION_STATES)[number];
+  readonly lagBytes?: number;
+  readonly lagSeconds?: number;
+  /** The progress of a copy, in percent. */
+  readonly progress?: number;
+  /** The agent would allow this replica to be promoted if the primary were lost. */
+  readonly canTakeOver: boolean;
+  /** The replica may confirm commits. */
+  readonly isSync?: true;
+}
+
+/** Parses `state=following lag-bytes=0`. Unknown keys and invalid numbers are ignored. */
+export function readReplication(text: string): Replication {
+  const fields = new Map(text.split(/\s+/).map((word) => word.split("=", 2) as [string, string]));
+  const [lagBytes, lagSeconds, progress] = ["lag-bytes", "lag-seconds", "progress"].map((key) => {
+    const value = fields.get(key) ?? "";
+    return /^\d{1,20}(\.\d+)?$/.test(value) ? Number(value) : undefined;
+  });
+  const state = REPLICATION_STATES.find((each) => each === fields.get("state")) ?? "unknown";
+  const takeover = fields.get("takeover");
+  return {
+    state,
+    ...(lagBytes !== undefined && { lagBytes }),
+    ...(lagSeconds !== undefined && { lagSeconds }),
+    ...(progress !== undefined && { progress: Math.min(100, progress) }),
+    canTakeOver: takeover === undefined ? state === "following" : takeover === "yes",
+    ...(fields.get("sync") === "yes" && { isSync: true }),
+  };
+}
+
+export interface AgentMessage {
+  readonly node: string;
+  readonly resource: string;
+  readonly text: string;
+  readonly remedy?: string;
+}
+
+/** Parses `TEXT` or `TEXT | REMEDY`. The remedy may contain a shell pipeline. */
+export function readAgentMessage(value: string): Pick<AgentMessage, "text" | "remedy"> {
+  const [text = "", ...rest] = value.split(" | ");
+  return rest.length === 0 ? { text } : { text, remedy: rest.join(" | ") };
+}

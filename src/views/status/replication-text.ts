@@ -1,0 +1,25 @@
+import { spanText } from "../../core/span-text.ts";
+import type { ResourceReport } from "../../model/reports/status-report.ts";
+
+/** Describes a replica: "following", "synchronous", "lag 16 MiB". Empty for the primary. */
+export function replicationNotes({ replication, role }: ResourceReport): string[] {
+  if (replication === undefined || role === "Promoted") return [];
+  const { state, progress, lagBytes, lagSeconds, isSync, canTakeOver } = replication;
+  const lags = [
+    ...(lagBytes === undefined ? [] : [sizeText(lagBytes)]),
+    ...(lagSeconds === undefined ? [] : [spanText(lagSeconds * 1_000)]),
+  ];
+  return [
+    `${state.replace("-", " ")}${progress === undefined ? "" : ` ${Math.floor(progress)}%`}`,
+    ...(isSync ? ["synchronous"] : []),
+    ...(lags.length === 0 ? [] : [`lag ${lags.join(" / ")}`]),
+    ...(state === "following" && !canTakeOver ? ["cannot take over"] : []),
+  ];
+}
+
+const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
+
+function sizeText(bytes: number): string {
+  const power = UNITS.findLastIndex((_, index) => index === 0 || bytes >= 1024 ** index);
+  return `${Number((bytes / 1024 ** power).toFixed(1))} ${UNITS[power]}`;
+}

@@ -1,0 +1,98 @@
+import { expect, test, vi } from "vitest";
+import { ForeseenPlans } from "../../src/controller/planning/foreseen-plans.ts";
+import { LocalRecords } from "../../src/lrm/local-records.ts";
+import { replicationMetrics } from "../../src/monitoring/replication-metrics.ts";
+import { createPaint } from "../../src/views/format/paint.ts";
+import { findProblems } from "../../src/views/status/problems.ts";
+import { statusView } from "../../src/views/status/status-view.ts";
+import { asked, profileOf, smallCluster, smallDefinition, statusOf } from "./small-cluster.ts";
+
+/** Three nodes with the primary on node1 and two replicas that follow it. */
+function replicated() {
+  const { cluster } = smallCluster(3, profileOf("calm", 3), (names) =>
+    smallDefinition(names, {
+      properties: "fencing-enabled: false",
+      resources: "  db: { agent: stateful }\n  db-set: { clone: db, meta: { promotable: true } }\n",
+      fencing: "",
+    }),
+  );
+  cluster.startAll();
+  cluster.runFor(15_000);
+  const set = (node: string, name: string, value: string) => {
+    const request = { method: "attribute", action: "set", scope: "transient" } as const;
+    cluster.host(node).request({ ...request, name, value }, () => undefined);
+    cluster.runFor(1_000);
+  };
+  const report = (node: string, value: string) => set(node, "paceline-replication-db", value);
+  set("node1", "master-db", "10");
+  report("node1", "state=primary");
+  report("node2", "state=following");
+  report("node3", "state=following");
+  const errors = () =>
+    findProblems(statusOf(cluster)).flatMap((each) => (each.severity === "error" ? each.text : []));
+  expect(errors()).toEqual([]);
+  return { cluster, set, report, errors };
+}
+
+const NO_TAKEOVER = "no node could take over db if node1 failed";
+
+test("status and metrics show each replica's state, lag and progress", () => {
+  const { cluster, report, errors } = replicated();
+  report("node2", "state=following sync=yes lag-bytes=1572864 lag-seconds=2 later=1");
+  report("node3", "state=copying progress=41.9 lag-bytes= lag-seconds=-1");
+  const shown = statusView(statusOf(cluster), createPaint(false));
+  expect(shown).toMatch(/node2 .* following, synchronous, lag 1.5 MiB \/ 2(\.0)? s\n/);
+  expect(shown).toMatch(/node3 .* copying 41%\n/);
+  expect(errors()).toEqual([]);
+  const lag = replicationMetrics(statusOf(cluster)).find(({ name }) => name.endsWith("lag_bytes"));
+  expect(lag?.samples).toEqual([{ labels: { resource: "db", node: "node2" }, value: 1_572_864 }]);
+});
+
+test("a replica that does not follow and the lack of a successor are errors", () => {
+  const { report, errors } = replicated();
+  const detached = "the replica of db on node2 does not follow the primary (state: disconnected)";
+  report("node2", "state=disconnected");
+  expect(errors()).toEqual([detached]);
+  report("node3", "state=following takeover=no");
+  expect(errors()).toEqual([detached, NO_TAKEOVER]);
+});
+
+test.each([
+  { kind: "standby", id: "standby:node2", target: "node2" },
+  { kind: "ban", id: "ban:db-set:node2", target: "db-set", node: "node2", role: "Promoted" },
+] as const)("a replica under a $kind override cannot take over", (override) => {
+  const { cluster, report, errors } = replicated();
+  report("node3", "state=catching-up");
+  asked(cluster, { method: "override-set", override: { ...override, author: "test" } });
+  cluster.runFor(5_000);
+  expect(errors()).toEqual([NO_TAKEOVER]);
+});
+
+test("an agent's message is shown with its remedy until a cleanup", () => {
+  const { cluster, set, errors } = replicated();
+  set("node2", "paceline-warning-db", "the disk is slow");
+  set("node2", "paceline-problem-undefined", "left over");
+  expect(errors()).toEqual([]);
+  set("node1", "paceline-problem-db", "the disk is full | du /srv | sort -n");
+  const problem = { message: "db on node1: the disk is full", hint: "du /srv | sort -n" };
+  const messages = () => statusOf(cluster).warnings.filter(({ code }) => code === "AGENT_MESSAGE");
+  expect(messages()).toMatchObject([problem, { severity: "warn", node: "node2" }]);
+  asked(cluster, { method: "cleanup", resource: "db" });
+  cluster.runFor(5_000);
+  expect(messages()).toEqual([]);
+});
+
+test("changing lag causes no plan, and keeps the revision that standing orders name", (context) => {
+  const { cluster, set, report } = replicated();
+  cluster.runFor(20_000);
+  context.onTestFinished(() => void vi.restoreAllMocks());
+  const replanned = vi.spyOn(ForeseenPlans.prototype, "outdate");
+  const statuses = vi.spyOn(LocalRecords.prototype, "status");
+  for (const lag of [1, 2, 3]) report("node2", `state=following lag-bytes=${lag}`);
+  const own = statuses.mock.results.filter(({ value }) => value.node === "node2");
+  expect(new Set(own.map(({ value }) => value.revision)).size).toBe(1);
+  expect(statusView(statusOf(cluster), createPaint(false))).toContain("lag 3 B");
+  expect(replanned).not.toHaveBeenCalled();
+  set("node2", "other", "1");
+  expect(replanned).toHaveBeenCalled();
+});
