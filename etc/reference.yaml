@@ -127,6 +127,7 @@ resources:
       announce_count: 5
       announce_interval: 10s          # between periodic announcements; 0: none
       link_check: true                # move when the interface has no carrier
+      # virtual_mac: "00:00:5e:00:01:33"   # a MAC address that moves with the addresses; requires nic
   front:
     group: [site-ip, site]
     prefer: [node1, node2]            # best node first; also for primitives and clones
@@ -178,6 +179,9 @@ checks:
   app: { http: http://127.0.0.1/health, interval: 10s }
   base: { tcp: ["10.0.0.20:5432"] }
   disk: { command: test -w /srv, weight: 100 }
+  # space: { disk: /srv, free: 5% }   # or a size, such as 2GB
+  # ram: { memory: 256MB }            # the memory that must be available; or a percentage
+  # busy: { load: 4 }                 # the highest load average per processor
 
 # A service balances connections to one address and port over several servers. If no `vip` above has the
 # address, the cluster creates the resource NAME-ip.

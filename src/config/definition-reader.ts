@@ -15,6 +15,7 @@ import { findOrderLoops } from "./checks/order-loops.ts";
 import { checkReferences } from "./checks/reference-checks.ts";
 import { checkResources, promotableIds } from "./checks/resource-checks.ts";
 import { decideSafety, type SafetyDecision } from "./checks/safety-choices.ts";
+import { checkVirtualMacs } from "./checks/virtual-mac-checks.ts";
 import { watchdogWaitIn } from "./checks/watchdog-checks.ts";
 import { notifySettings } from "./resources/notify-setting.ts";
 import { checkPreferences, preferenceConstraints } from "./resources/preferred-nodes.ts";
@@ -187,6 +188,7 @@ function checkSections(
   checkTransport(context, nodes, messaging.settings, messaging.groupFamily);
   checkResources(context, sections.resources, nodes);
   checkInheritedAddresses(context, sections);
+  checkVirtualMacs(context, sections);
   checkAddressCount(context, sections.resources);
   checkNames(context, sections.resources, sections.templates, sections.tags);
   // Use the keys as written, so that an unreadable entry is not also reported as undeclared.

@@ -66,7 +66,10 @@ export function guardAddresses(
 }
 
 /** Appends the interface, since the same address on another interface is not this resource's. */
-function withInterface(address: string, { ip = "", nic = "" }: Readonly<Record<string, string>>) {
+function withInterface(address: string, params: Readonly<Record<string, string>>) {
+  // The agent chooses the name of a macvlan interface.
+  if (params["virtual_mac"]) return address;
+  const { ip = "", nic = "" } = params;
   const word = listedAddresses(ip).find((each) => each.startsWith(`${address}%`));
   // IPaddr2 also accepts an interface with a label.
   const name = (nic || /%([^/]+)/.exec(word ?? "")?.[1])?.replace(/:.*/, "");

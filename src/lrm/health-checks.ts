@@ -14,7 +14,7 @@ export type ChecksInput =
 export interface ProbeResult {
   /** Which of its targets answered. */
   readonly passed: readonly string[];
-  /** For a failed command: its exit code and last output. */
+  /** Why a check without targets failed: a command's exit code and last output, or a measurement. */
   readonly complaint?: string;
   /** The reason for a failure, by target, where one is known. */
   readonly reasons?: Readonly<Record<string, string>>;
@@ -173,7 +173,7 @@ function faultOf({ targets }: CheckState, { complaint, reasons }: ProbeResult): 
 }
 
 export function targetsOf(check: CheckSettings): readonly string[] {
-  return check.kind === "command" ? [ITSELF] : check.targets;
+  return "targets" in check ? check.targets : [ITSELF];
 }
 
 /** Counts one result; returns true if the target changed state. */

@@ -24,6 +24,8 @@ export interface AddressResource {
   readonly others?: readonly string[];
   /** The configured interface; undefined if the agent selects one. */
   readonly nic: string | undefined;
+  /** The address is on a macvlan interface on top of `nic`. */
+  readonly hasVirtualMac?: boolean;
   /** The agent considers only directly connected networks. */
   readonly onLinkOnly: boolean;
   /** A node whose link is down should not hold the address. */
@@ -109,6 +111,7 @@ function readAddress(
     address,
     ...(others.length === 0 ? {} : { others }),
     nic: nic === "" ? undefined : nic,
+    ...(isOurs && params.get("virtual_mac") ? { hasVirtualMac: true } : {}),
     onLinkOnly: !isOurs,
     needsLink: parseBoolean(check) !== false,
     isManaged,

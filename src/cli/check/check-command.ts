@@ -46,7 +46,7 @@ export async function testCheck(context: CliContext, name: string): Promise<Exit
     const check = checkNamed(loadDefinition(text, { inForce: true }).definition?.checks, name);
     requireFeature(report, report.dc ?? node, "what-if-attribute");
     const started = performance.now();
-    const { passed, reasons } = await probeWithReasons(check, true);
+    const { passed, reasons, complaint } = await probeWithReasons(check, true);
     const tookMs = Math.round(performance.now() - started);
     const changesAt = async (count: number) => {
       const attribute = { node, name: check.attribute, value: String(count * check.weight) };
@@ -55,6 +55,7 @@ export async function testCheck(context: CliContext, name: string): Promise<Exit
     };
     const targets = targetsOf(check).map((target) => ({
       ...(target === "" ? {} : { target: maskByForm(target) }),
+      ...(complaint && { reason: complaint }),
       ...(reasons?.[target] && { reason: reasons[target] }),
       passed: passed.includes(target),
     }));

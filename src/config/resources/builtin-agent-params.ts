@@ -13,6 +13,7 @@ const NUMBER: ParameterContent = { type: "integer" };
 /** Parameters that must be non-negative integers. */
 const COUNTS: readonly string[] = ["announce_count", "stop_wait"];
 const SIGNALS = "TERM INT HUP QUIT USR1 USR2 WINCH ABRT ALRM PIPE CONT STOP TSTP KILL".split(" ");
+const UNICAST_MAC = /^(?![0:]+$)[\da-f][02468ace](:[\da-f]{2}){5}$/i;
 const TRYOUT = { state: TEXT, delay: TEXT, fail: TEXT, hang: TEXT, log: TEXT };
 
 /** Parameters of the agents that come with paceline, as their meta-data lists them. */
@@ -27,6 +28,7 @@ export const BUILTIN_PARAMS: Readonly<Record<string, Readonly<Record<string, Par
       announce_count: NUMBER,
       announce_interval: TEXT,
       link_check: { type: "boolean" },
+      virtual_mac: TEXT,
       routes: TEXT,
       rules: TEXT,
     },
@@ -96,6 +98,9 @@ function wantedOf(content: ParameterContent, name: string, text: string) {
   }
   if (name === "label" && /[\s\p{Cc}#"'\\]/u.test(text)) {
     return { what: "one word", hint: "leave out white space, quotes, backslashes and #" };
+  }
+  if (name === "virtual_mac" && text !== "" && !UNICAST_MAC.test(text)) {
+    return { what: "a unicast MAC address", hint: "like 00:00:5e:00:01:33" };
   }
   if (name === "announce_interval" && text !== "" && parseDuration(text) === undefined) {
     return { what: "a duration", hint: DURATION_HINT };

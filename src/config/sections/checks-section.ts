@@ -1,4 +1,5 @@
 import { formatDuration } from "../../core/written-duration.ts";
+import { CAPACITY_KINDS } from "../../model/definition/capacity-check.ts";
 import type { CheckSettings } from "../../model/definition/definition.ts";
 import { isIp, parseIp } from "../../model/network/ip-literal.ts";
 import type { LoadContext } from "../values/load-context.ts";
@@ -6,8 +7,9 @@ import { MapFields } from "../values/map-fields.ts";
 import { listHint } from "../values/value-hints.ts";
 import { quote, readMap, type Word } from "../values/value-readers.ts";
 import type { YamlEntry } from "../yaml/yaml-tree.ts";
+import { readCapacityCheck } from "./capacity-checks.ts";
 
-const KINDS = ["ping", "tcp", "http", "command"] as const;
+const KINDS = ["ping", "tcp", "http", "command", ...CAPACITY_KINDS] as const;
 
 const TARGET_HINTS = {
   ping: "an IP address: 10.0.0.254",
@@ -29,7 +31,7 @@ export function readChecks(context: LoadContext, entry: YamlEntry | undefined): 
 export function passedChecks(checks: readonly CheckSettings[]): ReadonlyMap<string, string> {
   return new Map(
     checks.map((check) => {
-      const targets = check.kind === "command" ? 1 : check.targets.length;
+      const targets = "targets" in check ? check.targets.length : 1;
       return [check.attribute, String(targets * check.weight)] as const;
     }),
   );
@@ -57,7 +59,9 @@ function readCheck(context: LoadContext, entry: YamlEntry): CheckSettings | unde
     weight: fields.integer("weight", { min: -1_000_000, max: 1_000_000 }) ?? DEFAULTS.weight,
   };
   const kind = kinds[0];
-  const subject = kind === undefined ? [] : (fields.words(kind) ?? []);
+  const isCapacity = kind === "disk" || kind === "memory" || kind === "load";
+  const capacity = isCapacity ? readCapacityCheck(context, fields, kind) : undefined;
+  const subject = kind === undefined || isCapacity ? [] : (fields.words(kind) ?? []);
   fields.finish();
   if (timeoutMs !== undefined && timeoutMs > intervalMs) {
     const message = `check ${entry.key} has a timeout longer than its interval`;
@@ -69,6 +73,7 @@ function readCheck(context: LoadContext, entry: YamlEntry): CheckSettings | unde
     context.report.error("CHECK_KIND", entry.keySpan, message, "ping: [10.0.0.254]");
     return undefined;
   }
+  if (isCapacity) return capacity && { ...common, ...capacity };
   return withSubject(context, fields, common, kind, subject);
 }
 
@@ -76,7 +81,7 @@ function withSubject(
   context: LoadContext,
   fields: MapFields,
   common: Omit<CheckSettings, "kind" | "targets" | "command">,
-  kind: (typeof KINDS)[number],
+  kind: keyof typeof TARGET_HINTS | "command",
   subject: readonly Word[],
 ): CheckSettings | undefined {
   if (subject.length === 0) {

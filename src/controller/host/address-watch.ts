@@ -204,8 +204,9 @@ export class AddressWatch {
         return [];
       }
       const defined = byId.get(resourceIdOf(resource));
-      const place = placesOf(state, address, defined?.nic).find(
-        ({ interface: name }) => defined?.nic === undefined || name === defined.nic,
+      const nic = defined?.hasVirtualMac ? undefined : defined?.nic;
+      const place = placesOf(state, address, nic).find(
+        ({ interface: name }) => nic === undefined || name === nic,
       )?.interface;
       if (place !== undefined) {
         this.#places.set(key, place);

@@ -184,7 +184,7 @@ function checkReports(source: ReportSource): StatusReport["checks"] {
       const attributes = source.collected?.get(node.name)?.attributes;
       const value = attributes?.[check.attribute];
       if (value === undefined) return [];
-      const full = (check.kind === "command" ? 1 : check.targets.length) * check.weight;
+      const full = ("targets" in check ? check.targets.length : 1) * check.weight;
       const ok = Number(value) >= full;
       const detail = ok ? null : (attributes?.[checkFaultName(check.name)] ?? null);
       return [{ name: check.name, node: node.name, ok, value, detail }];

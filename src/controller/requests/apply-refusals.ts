@@ -5,9 +5,10 @@ import {
   stillRunningNodes,
 } from "../../cib/away-nodes.ts";
 import type { Feature } from "../../model/cluster/feature.ts";
+import { isCapacityCheck } from "../../model/definition/capacity-check.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { GRACE_PERIOD } from "../../model/definition/grace-period.ts";
-import { primitivesIn } from "../../model/definition/policy-definition.ts";
+import { primitivesIn, type ResourceDefinition } from "../../model/definition/policy-definition.ts";
 import type { ControlFailure, ControlRequest } from "../../model/reports/control.ts";
 import { fail } from "../contracts/replies.ts";
 import { propertyOf } from "../settings/cluster-properties.ts";
@@ -20,7 +21,7 @@ const FORGOTTEN_HINT =
   "keep it in the definition until paceline runs on that node again, or, if the node is off: paceline fence confirm NODE";
 
 /** The parts of a definition that earlier releases cannot read, each with the feature that it requires. */
-function laterParts({ services, drills, notify, policy }: Definition): [string, Feature][] {
+function laterParts({ services, drills, notify, policy, checks }: Definition): [string, Feature][] {
   const hasRequires = policy.constraints.some((each) => {
     return each.kind === "location" && each.setting === "requires";
   });
@@ -32,6 +33,8 @@ function laterParts({ services, drills, notify, policy }: Definition): [string, 
     ["services", "services", services !== undefined],
     ["a service's quorum by weight", "service-weight", hasWeight],
     ["credentials of a check", "check-credentials", hasCredentials],
+    ["virtual_mac", "virtual-mac", [...policy.resources, ...policy.templates].some(hasVirtualMac)],
+    ["disk, memory and load checks", "capacity-checks", checks.some(isCapacityCheck)],
     ["drills", "drill", drills !== undefined],
     ["notify", "requires", notify !== undefined],
     ["requires", "requires", hasRequires],
@@ -39,6 +42,12 @@ function laterParts({ services, drills, notify, policy }: Definition): [string, 
     [GRACE_PERIOD, "grace-period", propertyOf(policy, GRACE_PERIOD) !== undefined],
   ];
   return parts.filter(([, , isThere]) => isThere).map(([part, feature]) => [part, feature]);
+}
+
+function hasVirtualMac(resource: ResourceDefinition): boolean {
+  return [resource, ...primitivesIn(resource)].some(({ params }) =>
+    params.some(({ values }) => values.get("virtual_mac")),
+  );
 }
 
 /** Adds a hint to a refusal by the CIB. */

@@ -35,6 +35,7 @@ export function readVipParams(
   action = "start",
 ): VipParams | undefined {
   const of = (name: string): string | undefined => env[`OCF_RESKEY_${name}`];
+  if (of("virtual_mac")) return undefined;
   const check = (of("duplicate_check") ?? "after").toLowerCase();
   const looksForDuplicates =
     check === "after" || (check === "before" && action !== "start") || parseBoolean(check) === true;

@@ -1,7 +1,9 @@
 import { connect } from "node:net";
 import type { ProbeResult } from "../../lrm/health-checks.ts";
+import { isCapacityCheck } from "../../model/definition/capacity-check.ts";
 import type { CheckSettings } from "../../model/definition/definition.ts";
 import { runProgram } from "../process/run-program.ts";
+import { capacityComplaint } from "./capacity-probe.ts";
 import { failureOf } from "./probe-failure.ts";
 
 /**
@@ -18,7 +20,11 @@ export async function probeWithReasons(
   isShown = false,
 ): Promise<ProbeResult> {
   const { kind, timeoutMs } = check;
-  if (kind === "command") {
+  if (isCapacityCheck(check)) {
+    const complaint = await capacityComplaint(check, timeoutMs);
+    return complaint === undefined ? { passed: [""] } : { passed: [], complaint };
+  }
+  if (check.kind === "command") {
     return {
       passed: (await succeeds("sh", ["-c", check.command], timeoutMs, isShown)) ? [""] : [],
     };

@@ -16,6 +16,8 @@
  * - `standing-checked`: recheck them before acting, and not act while a member hears the lost node.
  * - `grace-period`: read a definition with that property.
  * - `check-credentials`: read a server check with `credentials`.
+ * - `virtual-mac`: give an address the MAC address in its parameter `virtual_mac`.
+ * - `capacity-checks`: read disk, memory and load checks.
  */
 export type Feature = (typeof FEATURES)[number];
 
@@ -34,6 +36,8 @@ export const FEATURES = [
   "standing-checked",
   "grace-period",
   "check-credentials",
+  "virtual-mac",
+  "capacity-checks",
 ] as const;
 
 /** The part of a status report that lists features. */

@@ -1,4 +1,5 @@
 import type { Millis } from "../../core/units.ts";
+import type { CapacityCheck } from "./capacity-check.ts";
 import type { Diagnostic } from "./diagnostic.ts";
 import type { PlannedDrill } from "./drill-result.ts";
 import type { NotifySettings } from "./notify-settings.ts";
@@ -119,6 +120,7 @@ export type CheckSettings = {
   | { readonly kind: "tcp"; readonly targets: readonly string[] }
   | { readonly kind: "http"; readonly targets: readonly string[] }
   | { readonly kind: "command"; readonly command: string }
+  | CapacityCheck
 );
 
 export interface FencingSettings {
