@@ -25,6 +25,8 @@ export interface DrillKind {
   readonly oldNodes?: readonly string[];
   /** Fence devices report a successful `off` without cutting the power. */
   readonly lyingDevices?: true;
+  /** Runs this shipped example with real servers and writing clients. */
+  readonly database?: "postgresql" | "redis";
 }
 
 /** The client of the lab, which stands where a gateway would. */
@@ -45,7 +47,7 @@ export const SAFETY_KINDS: readonly DrillKind[] = [
   { ...SAFETY, name: "safety-mixed", nodes: 3, oldNodes: ["node1"] },
 ];
 
-/** Every quorum option on two to five nodes, services that change, and the safety profiles. */
+/** Every quorum option on two to five nodes, services that change, the safety profiles, and databases. */
 export const DRILL_KINDS: readonly DrillKind[] = [
   { name: "two-fenced", nodes: 2, quorum: "two-node: true", fenced: true },
   { name: "two-tie-breaker", nodes: 2, quorum: "auto-tie-breaker: true", fenced: false },
@@ -80,6 +82,10 @@ export const DRILL_KINDS: readonly DrillKind[] = [
   { name: "two-services", nodes: 2, fenced: false, services: true },
   { name: "three-services", nodes: 3, fenced: false, services: true },
   ...SAFETY_KINDS,
+  { name: "postgresql-fenced", nodes: 3, fenced: true, database: "postgresql" },
+  { name: "postgresql-unfenced", nodes: 3, fenced: false, database: "postgresql" },
+  { name: "redis-fenced", nodes: 3, fenced: true, database: "redis" },
+  { name: "redis-unfenced", nodes: 3, fenced: false, database: "redis" },
 ];
 
 /** The top-level lines of the definition beside nodes, devices and resources. */

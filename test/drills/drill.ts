@@ -2,6 +2,7 @@ import { type Random, SeededRandom } from "../../src/core/random.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import type { TakenLock } from "../support/holder-agent.ts";
 import type { Overlap } from "../support/presence.ts";
+import { DatabaseCluster } from "./databases/database-cluster.ts";
 import { DrillCluster } from "./drill-cluster.ts";
 import { type Evidence, evidenceOf } from "./drill-evidence.ts";
 import type { DrillKind } from "./drill-kinds.ts";
@@ -113,6 +114,7 @@ export async function runDrill(options: DrillOptions): Promise<DrillResult> {
 }
 
 function clusterOf(kind: DrillKind): DrilledCluster {
+  if (kind.database !== undefined) return new DatabaseCluster(kind);
   if (kind.safety) return new SafetyCluster(kind);
   return kind.services ? new ServiceCluster(kind) : new DrillCluster(kind);
 }

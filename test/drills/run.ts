@@ -12,11 +12,12 @@ exclusive is ever active twice and that all is served again once the fault is ov
 *-services instead lose their service network and get other definitions while they run: after each
 round what is defined is active once, and nothing else is. Kinds named safety-* get three
 overlapping faults of networks, processes, power, disks and fence devices per round. They must never
-have two writers or lose an acknowledged change.
+have two writers or lose an acknowledged change. Kinds named postgresql-* and redis-* run the shipped
+examples under two faults per round. They must keep every confirmed write and restore every copy.
 --rounds N   so many rounds in all (30)
 --each N     so many rounds per cluster (5); a new cluster of the next kind follows
 --seed S     where the seeds begin (1): the same seed draws the same rounds
---kind NAME  only clusters of that kind; "safety" selects all safety-* kinds
+--kind NAME  only clusters of that kind; "safety", "postgresql" and "redis" select all of theirs
 --keep       keep the logs of clusters that passed, too
 --minutes N  begin no cluster after so long
 kinds: ${DRILL_KINDS.map((kind) => kind.name).join(" ")}
@@ -42,6 +43,7 @@ async function main(): Promise<number> {
     (kind) =>
       values.kind === undefined ||
       kind.name === values.kind ||
+      kind.database === values.kind ||
       (kind.safety && values.kind === "safety"),
   );
   if (values.help || kinds.length === 0) {

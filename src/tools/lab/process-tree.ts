@@ -71,7 +71,7 @@ export function nameOf(pid: number): string {
   }
 }
 
-function parentOf(pid: number): number | undefined {
+export function parentOf(pid: number): number | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
     // The preceding name may itself contain spaces and parentheses.

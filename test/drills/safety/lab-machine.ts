@@ -1,11 +1,19 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { closeSync, constants, openSync, readSync, rmSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  constants,
+  openSync,
+  readFileSync,
+  readSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { DAEMON_EXIT } from "../../../src/daemon/common/exit-codes.ts";
-import { ip } from "../../../src/tools/lab/lab-commands.ts";
+import { ip, pidsIn } from "../../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
-import { emptyDirectory } from "../../../src/tools/lab/own-host.ts";
+import { emptyDirectory, type OwnHost } from "../../../src/tools/lab/own-host.ts";
 import { endAllIn } from "../../../src/tools/lab/power-cut.ts";
 import { MachineDisk } from "./machine-disk.ts";
 import { ADDRESS, WATCHDOG_RESET_MS } from "./safety-definition.ts";
@@ -21,10 +29,22 @@ export const MACHINE_OPTIONS = {
   ],
 };
 
+/** A server program that is installed on a machine, with a volume for its data. */
+export interface Installation {
+  /** The mount point of the volume. */
+  readonly volume: string;
+  /** Other directories that each machine has for itself. */
+  readonly places: readonly string[];
+  install(host: OwnHost): void;
+  boot?(host: OwnHost): void;
+}
+
 /** A node with a power supply, a disk, a hardware watchdog and a service manager. */
 export class Machine {
   readonly node: LabNode;
+  /** Holds the definition and the state. */
   readonly disk: MachineDisk;
+  readonly volume: MachineDisk | undefined;
   /** The daemon of an earlier release, if this machine runs one. */
   readonly program: string | undefined;
   /** The position of the fence device's switch. */
@@ -34,13 +54,21 @@ export class Machine {
   outages = 0;
   /** While this is above zero, the daemon is not restarted. */
   daemonHolds = 0;
+  readonly #installation: Installation | undefined;
   readonly #watchdog: number;
   #fedAt: number | undefined;
 
-  constructor(node: LabNode, definition: string, program?: string) {
+  constructor(node: LabNode, definition: string, program?: string, installation?: Installation) {
     this.node = node;
     this.program = program;
-    this.disk = new MachineDisk(join(node.directory, "disk"), definition);
+    this.disk = new MachineDisk(join(node.directory, "disk"), "16M", (path) =>
+      writeFileSync(join(path, "cluster.yaml"), definition),
+    );
+    const host = node.host!;
+    this.#installation = installation;
+    this.volume =
+      installation &&
+      new MachineDisk(host.pathOf(installation.volume), "2G", () => installation.install(host));
     const watchdog = join(node.directory, "watchdog");
     execFileSync("mkfifo", [watchdog]);
     this.#watchdog = openSync(watchdog, constants.O_RDWR | constants.O_NONBLOCK);
@@ -65,12 +93,16 @@ export class Machine {
     const { namespace, runDir, agentRunDir } = this.node;
     // A daemon that was just started may not have entered its namespace yet.
     this.node.signal("SIGSTOP");
+    // A machine without power does not close its connections.
+    ip("-n", namespace, "link", "set", "eth0", "down");
+    releaseSharedMemory(namespace);
     endAllIn(namespace);
     this.node.signal("SIGKILL");
     ip("-n", namespace, "addr", "flush", "dev", "eth0", "to", `${ADDRESS}/32`);
-    ip("-n", namespace, "link", "set", "eth0", "down");
     execFileSync("ip", ["netns", "exec", namespace, "nft", "flush ruleset"]);
     this.disk.cutPower();
+    this.volume?.cutPower();
+    this.node.host!.forgetMemory();
     rmSync(runDir, { recursive: true, force: true });
     emptyDirectory(agentRunDir);
     this.#readWatchdog();
@@ -87,11 +119,14 @@ export class Machine {
 
   close(): void {
     closeSync(this.#watchdog);
+    releaseSharedMemory(this.node.namespace);
     this.disk.close();
+    this.volume?.close();
   }
 
   #boot(): void {
     this.isUp = true;
+    this.#installation?.boot?.(this.node.host!);
     writeFileSync(join(this.node.host!.pathOf(BOOT_ID_DIRECTORY), "boot_id"), `${randomUUID()}\n`);
     ip("-n", this.node.namespace, "link", "set", "eth0", "up");
   }
@@ -104,5 +139,14 @@ export class Machine {
       if ((error as NodeJS.ErrnoException).code !== "EAGAIN") throw error;
       return "";
     }
+  }
+}
+
+/** Makes the System V segments that a namespace's processes created end with those processes. */
+export function releaseSharedMemory(namespace: string): void {
+  const pids = pidsIn(namespace);
+  for (const line of readFileSync("/proc/sysvipc/shm", "utf8").split("\n")) {
+    const [, id, , , creator] = line.trim().split(/\s+/);
+    if (pids.includes(Number(creator))) spawnSync("ipcrm", ["--shmem-id", id!]);
   }
 }

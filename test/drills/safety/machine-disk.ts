@@ -5,6 +5,7 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  statSync,
   truncateSync,
   writeFileSync,
 } from "node:fs";
@@ -19,31 +20,34 @@ type Condition = "healthy" | "full" | "read-only";
 /** EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH: nothing more reaches the device. */
 const SHUT_DOWN = 'open F, shift or die $!; ioctl F, 0x8004587d, $flags = pack "L", 2 or die $!';
 
-/** An ext4 file system for a node's definition and state. A power cut loses the writes that were not synced. */
+/** An ext4 file system of a node. A power cut loses the writes that were not synced. */
 export class MachineDisk {
   readonly #path: string;
   readonly #image: string;
   readonly #forget: () => void;
   #condition: Condition = "healthy";
 
-  constructor(path: string, definition: string) {
+  constructor(path: string, size: string, populate: (path: string) => void) {
     this.#path = path;
     this.#image = `${path}.img`;
-    mkdirSync(path);
-    execFileSync("mkfs.ext4", ["-q", "-m", "0", this.#image, "16M"]);
+    mkdirSync(path, { recursive: true });
+    execFileSync("mkfs.ext4", ["-q", "-m", "0", this.#image, size]);
     this.#forget = atEnd(() => this.#unmount());
     this.#mount();
-    writeFileSync(join(path, "cluster.yaml"), definition);
+    populate(path);
     this.#sync();
   }
 
   setCondition(condition: Condition): void {
     this.#condition = condition;
     const filler = join(this.#path, "filler");
-    // These commands are expected to fail: files come and go under chattr, and cp fills the disk.
+    // These commands are expected to fail: files come and go under chattr, and the others fill the disk.
     spawnSync("chattr", ["-R", "-i", this.#path]);
     rmSync(filler, { force: true });
-    if (condition === "full") spawnSync("cp", ["/dev/zero", filler]);
+    if (condition === "full") {
+      spawnSync("fallocate", ["--length", String(statSync(this.#image).size), filler]);
+      spawnSync("dd", ["if=/dev/zero", `of=${filler}`, "bs=1k", "oflag=append", "conv=notrunc"]);
+    }
     if (condition === "read-only") spawnSync("chattr", ["-R", "+i", this.#path]);
     this.#sync();
   }

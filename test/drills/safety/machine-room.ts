@@ -10,9 +10,9 @@ import { startArbiter } from "../../support/lab-arbiter.ts";
 import { type Cut, setCuts } from "../../support/lab-switch.ts";
 import { RELEASE_0_2 } from "../../support/released-build.ts";
 import { ARBITER, type DrillKind } from "../drill-kinds.ts";
-import { MACHINE_OPTIONS, Machine } from "./lab-machine.ts";
+import { type Installation, MACHINE_OPTIONS, Machine } from "./lab-machine.ts";
 import { type LedgerEntry, parseLedger } from "./ledger.ts";
-import { GRACE_MS, nodeNames, safetyDefinition, WRITERS } from "./safety-definition.ts";
+import { GRACE_MS, nodeNames, WRITERS } from "./safety-definition.ts";
 
 const SCRIPTS = join(ROOT, "test/drills/safety");
 
@@ -43,19 +43,22 @@ export class MachineRoom {
   readonly #falselyOff = new Set<Machine>();
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(kind: DrillKind) {
+  /** `define` returns the definition, given the directory that all nodes share. */
+  constructor(kind: DrillKind, define: (lab: string) => string, installation?: Installation) {
     this.#kind = kind;
     this.deviceMode = kind.lyingDevices ? "lies" : "works";
     const nodes = nodeNames(kind);
-    this.lab = new Lab({ nodes, definition: "", withAgents: true, ...MACHINE_OPTIONS });
+    const installed = installation ? [installation.volume, ...installation.places] : [];
+    const ownPlaces = [...MACHINE_OPTIONS.ownPlaces, ...installed];
+    this.lab = new Lab({ nodes, definition: "", withAgents: true, ...MACHINE_OPTIONS, ownPlaces });
     const { directory, agentDir } = this.lab;
     copyFileSync(join(SCRIPTS, "ledger-agent"), join(agentDir, "ledger"));
     copyFileSync(join(SCRIPTS, "call-checker"), join(directory, "call-checker"));
     for (const name of WRITERS) writeFileSync(join(directory, `ledger-${name}`), "");
-    const definition = safetyDefinition(kind, directory, "0");
+    const definition = define(directory);
     this.machines = this.lab.nodes.map((node) => {
       const isOld = kind.oldNodes?.includes(node.name);
-      return new Machine(node, definition, isOld ? RELEASE_0_2.daemon : undefined);
+      return new Machine(node, definition, isOld ? RELEASE_0_2.daemon : undefined, installation);
     });
     this.#server = createServer(async (request, response) => {
       const [, caller, action, target] = request.url!.split("/");

@@ -77,7 +77,7 @@ async function serviceTrouble(room: MachineRoom, settings: Settings): Promise<st
   return undefined;
 }
 
-async function failedCheck(room: MachineRoom): Promise<string | undefined> {
+export async function failedCheck(room: MachineRoom): Promise<string | undefined> {
   for (const { node, name } of room.machines) {
     const { code, stdout } = await node.paceline("status", "--check");
     if (code !== 0) return `status --check exits ${code} on ${name}:\n${stdout}`;

@@ -9,7 +9,7 @@ import type { Machine } from "./lab-machine.ts";
 import { FIRST_SETTINGS, Operator } from "./lab-operator.ts";
 import { MachineRoom } from "./machine-room.ts";
 import { awaitRecovery } from "./recovery.ts";
-import { GRACE_MS } from "./safety-definition.ts";
+import { GRACE_MS, safetyDefinition } from "./safety-definition.ts";
 import { FAULTS } from "./safety-faults.ts";
 import { describePlanned, drawRound, type Operation, type PlannedFault } from "./safety-rounds.ts";
 
@@ -34,7 +34,7 @@ export class SafetyCluster implements DrilledCluster {
 
   constructor(kind: DrillKind) {
     this.#kind = kind;
-    this.#room = new MachineRoom(kind);
+    this.#room = new MachineRoom(kind, (lab) => safetyDefinition(kind, lab, "0"));
   }
 
   get nodes(): readonly LabNode[] {

@@ -24,10 +24,6 @@ export function safetyDefinition(kind: DrillKind, lab: string, revision: string)
     ...(kind.oldNodes === undefined ? [`grace-period: ${GRACE_MS}ms`] : []),
     ...(kind.watchdog ? [`fencing-watchdog-timeout: ${2 * WATCHDOG_RESET_MS}ms`] : []),
   ];
-  const devices = names.map(
-    (name) =>
-      `    pdu-${name}: { agent: exec, targets: [${name}], params: { command: ${lab}/call-checker } }\n`,
-  );
   return `# revision ${revision}
 cluster: checked
 nodes: { ${names.map((name, i) => `${name}: 10.77.0.${i + 1}`).join(", ")} }
@@ -47,5 +43,14 @@ resources:
       - { name: monitor, interval: 3s, role: Promoted }
       - { name: monitor, interval: 5s, role: Unpromoted }
   replicas: { clone: replica, meta: { promotable: true } }
-${kind.watchdog ? "" : `fencing:\n  devices:\n${devices.join("")}`}`;
+${kind.watchdog ? "" : fencingSection(kind, lab)}`;
+}
+
+/** One power switch per node. */
+export function fencingSection(kind: DrillKind, lab: string): string {
+  const devices = nodeNames(kind).map(
+    (name) =>
+      `    pdu-${name}: { agent: exec, targets: [${name}], params: { command: ${lab}/call-checker } }\n`,
+  );
+  return `fencing:\n  devices:\n${devices.join("")}`;
 }

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Random } from "../../../src/core/random.ts";
 import { pidsIn } from "../../../src/tools/lab/lab-commands.ts";
-import { endAllIn } from "../../../src/tools/lab/power-cut.ts";
 import { nameOf, tryKill } from "../../../src/tools/lab/process-tree.ts";
 import { apart, type Cut, lossy } from "../../support/lab-switch.ts";
 import { drawGroups } from "../drill-faults.ts";
@@ -84,7 +83,7 @@ export function pick<T>(choices: readonly T[], random: Random): T {
   return choices[random.below(choices.length)]!;
 }
 
-function othersOf({ room, machine }: FaultContext): Machine[] {
+export function othersOf({ room, machine }: FaultContext): Machine[] {
   return room.machines.filter((other) => other !== machine);
 }
 
@@ -117,7 +116,10 @@ function isChosenHelper({ room, machine, random }: FaultContext, pid: number): b
   return true;
 }
 
-async function freeze(context: FaultContext, isChosen: (pid: number) => boolean): Promise<void> {
+export async function freeze(
+  context: FaultContext,
+  isChosen: (pid: number) => boolean,
+): Promise<void> {
   const { namespace } = context.machine.node;
   const frozen = pidsIn(namespace).filter(isChosen);
   for (const pid of frozen) tryKill(pid, "SIGSTOP");
@@ -135,7 +137,9 @@ async function cutPower({ room, machine, ms }: FaultContext): Promise<void> {
 
 /** All machines lose power. The target boots last. */
 function blackout(context: FaultContext): Promise<unknown> {
-  for (const { node } of context.room.machines) endAllIn(node.namespace);
+  for (const { node } of context.room.machines) {
+    for (const pid of pidsIn(node.namespace)) tryKill(pid, "SIGSTOP");
+  }
   const others = othersOf(context).map((machine) =>
     cutPower({ ...context, machine, ms: context.random.below(context.ms) }),
   );

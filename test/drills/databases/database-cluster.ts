@@ -1,0 +1,188 @@
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Random, SeededRandom } from "../../../src/core/random.ts";
+import { ROOT } from "../../../src/tools/build/checkout.ts";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
+import type { DrilledCluster, DrilledRound, Served } from "../drill.ts";
+import type { Evidence } from "../drill-evidence.ts";
+import type { DrillKind } from "../drill-kinds.ts";
+import type { Machine } from "../safety/lab-machine.ts";
+import { MachineRoom } from "../safety/machine-room.ts";
+import { failedCheck } from "../safety/recovery.ts";
+import { ADDRESS, fencingSection } from "../safety/safety-definition.ts";
+import { findLostWrites, findTwoPrimaries, longestGapMs, now } from "./confirmed-writes.ts";
+import {
+  DATABASE_FAULTS,
+  type DatabaseFault,
+  describeDatabaseFault,
+  drawFaults,
+} from "./database-faults.ts";
+import type { DrilledDatabase } from "./drilled-database.ts";
+import { POSTGRESQL } from "./drilled-postgresql.ts";
+import { REDIS } from "./drilled-redis.ts";
+import { WritingClients } from "./writing-clients.ts";
+
+/** Ends a run that hangs. This is no assertion about speed. */
+const RECOVERY_MS = 180_000;
+const WRITE_PAUSE_MS = 50;
+
+/**
+ * A shipped example under faults. One client writes through the address, and one on each node writes to
+ * the local server. Their confirmations, the contents of the copies and `status --check` decide the result.
+ */
+export class DatabaseCluster implements DrilledCluster {
+  readonly #database: DrilledDatabase;
+  readonly #room: MachineRoom;
+  readonly #clients: WritingClients;
+  #timer: NodeJS.Timeout | undefined;
+
+  /** `edit` changes the example, for tests of this checker. */
+  constructor(kind: DrillKind, edit = (example: string) => example) {
+    this.#database = { postgresql: POSTGRESQL, redis: REDIS }[kind.database!];
+    this.#room = new MachineRoom(kind, (lab) => edit(definitionOf(kind, lab)), this.#database);
+    this.#clients = new WritingClients(this.#room.lab, kind.database!, WRITE_PAUSE_MS);
+  }
+
+  get nodes(): readonly LabNode[] {
+    return this.#room.lab.nodes;
+  }
+
+  get counts(): Readonly<Record<string, number>> {
+    return { ...this.#room.counts, "confirmed writes": this.#clients.confirmed.length };
+  }
+
+  async start(): Promise<void> {
+    const room = this.#room;
+    room.start();
+    await this.#awaitNo(() => failedCheck(room));
+    await this.#awaitNo(async () => {
+      const admitted = await Promise.all(this.nodes.map(this.#database.admitClients));
+      return admitted.includes(false) ? "a server does not admit clients" : undefined;
+    });
+    this.#clients.ensure("address", room.lab.clientNamespace, ADDRESS);
+    this.#timer = setInterval(() => {
+      for (const { name, node, isUp } of room.machines) {
+        if (isUp) this.#clients.ensure(name, node.namespace, "127.0.0.1");
+      }
+    }, 100);
+    await this.#awaitNo(() => this.#trouble());
+  }
+
+  rounds(count: number, random: Random): DrilledRound[] {
+    return Array.from({ length: count }, () => {
+      const faults = drawFaults(random);
+      return { name: faults.map(describeDatabaseFault).join(", "), play: () => this.play(faults) };
+    });
+  }
+
+  /** Injects the faults, and waits until every copy is back. Throws on a violation. */
+  async play(faults: readonly DatabaseFault[]): Promise<Served> {
+    const begun = now();
+    const primary = this.#writer();
+    this.#room.note(`new round; the primary is on ${primary.name}`);
+    await Promise.all(faults.map((fault) => this.#inject(fault, primary)));
+    const healed = now();
+    await this.#awaitNo(() => this.#trouble());
+    const gapMs = Math.round(longestGapMs(this.#clients.confirmed, begun));
+    this.#room.note(`recovered; the longest time without a write was ${gapMs} ms`);
+    if (this.#writer() !== primary) this.#room.count("rounds that moved the primary");
+    return { served: now() - healed };
+  }
+
+  records(): Evidence {
+    const tails = ["-name", "*.log", "-type", "f", "-exec", "tail", "-vn", "3000", "{}", "+"];
+    const logs = this.nodes.map(({ name, host }) => [
+      `${name}-server.log`,
+      spawnSync("find", [host!.pathOf("/var"), ...tails], { encoding: "utf8" }).stdout,
+    ]);
+    return { ...Object.fromEntries(logs), faults: this.#room.journal.join("\n") };
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+    this.#room.close();
+  }
+
+  #writer(): Machine {
+    const last = ({ name }: Machine): number => this.#clients.latest.get(name)?.sentAt ?? 0;
+    return this.#room.machines.reduce((a, b) => (last(b) > last(a) ? b : a));
+  }
+
+  async #inject(
+    { name, target, afterMs, ms, seed }: DatabaseFault,
+    primary: Machine,
+  ): Promise<void> {
+    const room = this.#room;
+    await sleep(afterMs);
+    const [replica, other] = room.machines.filter((each) => each !== primary);
+    const writer = this.#writer();
+    const machine = { primary, replica, "other replica": other, writer }[target]!;
+    room.count("faults");
+    room.count(`faults, ${name}`);
+    room.markFaulty(machine, ms);
+    room.note(`${name} of ${machine.name} begins`);
+    const shared = {
+      room,
+      database: this.#database,
+      clients: this.#clients,
+      damaged: new Set<Machine>(),
+    };
+    await DATABASE_FAULTS[name]({
+      ...shared,
+      machine,
+      primary: writer,
+      ms,
+      random: new SeededRandom(seed),
+    });
+    room.note(`${name} of ${machine.name} ends`);
+  }
+
+  async #awaitNo(findTrouble: () => Promise<string | undefined>): Promise<void> {
+    const deadline = now() + RECOVERY_MS;
+    let previous: string | undefined;
+    for (let trouble = await findTrouble(); trouble !== undefined; trouble = await findTrouble()) {
+      if (trouble !== previous) this.#room.note(`  ${trouble}`);
+      previous = trouble;
+      if (now() > deadline) {
+        const { stdout } = await this.#writer().node.paceline("status");
+        throw new Error(`no recovery: ${trouble}\n${stdout}`);
+      }
+      await sleep(trouble.includes("--check") ? 1_500 : 500);
+    }
+  }
+
+  /** Describes why the cluster has not recovered yet. Throws if it has broken a guarantee. */
+  async #trouble(): Promise<string | undefined> {
+    const { confirmed, latest } = this.#clients;
+    const primaries = this.#database.hasOnePrimary ? findTwoPrimaries(confirmed) : undefined;
+    if (primaries !== undefined) throw new Error(`two primaries confirmed writes: ${primaries}`);
+    const since = now();
+    await sleep(10 * WRITE_PAUSE_MS);
+    const marker = latest.get("address");
+    if (marker === undefined || marker.sentAt < since) return "the address confirms no writes";
+    if (latest.get(this.#writer().name)?.server !== marker.server) return "no local client writes";
+    // A copy that has the marker must have every write that was confirmed before the marker was sent.
+    const earlier = confirmed.filter(({ confirmedAt }) => confirmedAt < marker.sentAt);
+    let behind: string | undefined;
+    for (const node of this.nodes) {
+      const keys = await this.#database.keys(node);
+      const lost = findLostWrites(earlier, keys);
+      if (!keys.has(marker.key)) behind = `${node.name} does not follow`;
+      else if (lost !== undefined) throw new Error(`${node.name} has lost ${lost}`);
+    }
+    return behind ?? (await failedCheck(this.#room));
+  }
+}
+
+/** The example with the lab's key, and with fence devices if the kind has them. */
+function definitionOf(kind: DrillKind, lab: string): string {
+  const example = readFileSync(join(ROOT, `etc/examples/${kind.database}.yaml`), "utf8");
+  const text = `${example}messaging: { key-file: ${lab}/key }\n`;
+  if (!kind.fenced) return text;
+  // Faults recur so often that the default limit would leave nodes switched off.
+  return (
+    text.replace("fencing-enabled: false", "fencing-loop-limit: 0") + fencingSection(kind, lab)
+  );
+}

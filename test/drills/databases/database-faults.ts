@@ -1,0 +1,123 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Random } from "../../../src/core/random.ts";
+import { tryKill } from "../../../src/tools/lab/process-tree.ts";
+import type { Machine } from "../safety/lab-machine.ts";
+import type { MachineDisk } from "../safety/machine-disk.ts";
+import { FAULTS, type FaultContext, freeze, othersOf, pick } from "../safety/safety-faults.ts";
+import { type DrilledDatabase, serverPids } from "./drilled-database.ts";
+import type { WritingClients } from "./writing-clients.ts";
+
+interface Context extends FaultContext {
+  readonly database: DrilledDatabase;
+  readonly clients: WritingClients;
+  readonly primary: Machine;
+}
+
+/** Each injects a fault, and resolves when it is healed. */
+export const DATABASE_FAULTS = {
+  "power-cut": FAULTS["power-cut"],
+  "two-power-cuts": (context) => {
+    const { random, ms } = context;
+    const other = {
+      ...context,
+      machine: pick(othersOf(context), random),
+      ms: random.below(2 * ms),
+    };
+    return Promise.all([context, other].map(FAULTS["power-cut"]));
+  },
+  blackout: FAULTS.blackout,
+  isolation: FAULTS.isolation,
+  partition: FAULTS.partition,
+  "one-way": FAULTS["one-way"],
+  "broken-pair": FAULTS["broken-pair"],
+  "daemon-crash": FAULTS["daemon-crash"],
+  "daemon-away": FAULTS["daemon-away"],
+  "daemon-stop": FAULTS["daemon-stop"],
+  "frozen-daemon": FAULTS["frozen-daemon"],
+  "frozen-machine": FAULTS["frozen-machine"],
+  "cluster-restart": (context) =>
+    Promise.all(
+      context.room.machines.map((machine) => FAULTS["daemon-stop"]({ ...context, machine })),
+    ),
+  "killed-server": async (context) => kill(pidsOf(context).at(0)),
+  "killed-worker": async (context) => kill(pidsOf(context).at(-1)),
+  "frozen-server": (context) => {
+    const pids = pidsOf(context).slice(0, pick([1, undefined], context.random));
+    return freeze(context, (pid) => pids.includes(pid));
+  },
+  "full-volume": (context) => fill(context, [context.machine.volume!]),
+  "full-disks": (context) => fill(context, [context.machine.volume!, context.machine.disk]),
+  "no-connections": async ({ clients, machine, ms }) => {
+    const hog = clients.hog(machine.node.namespace);
+    await sleep(ms);
+    hog.kill("SIGKILL");
+  },
+  "lagging-replica": lag,
+  switchover: async ({ room, machine }) => {
+    const { code, stderr } = await machine.node.paceline("resource", "switchover", "db");
+    room.note(`  exit ${code} ${stderr}`);
+  },
+} satisfies Record<string, (context: Context) => Promise<unknown>>;
+
+export interface DatabaseFault {
+  readonly name: keyof typeof DATABASE_FAULTS;
+  /** A role at the start of the round. `writer` is the last node that confirmed a write before the fault. */
+  readonly target: "primary" | "replica" | "other replica" | "writer";
+  /** The time from the start of the round. */
+  readonly afterMs: number;
+  readonly ms: number;
+  readonly seed: number;
+}
+
+/** The default, which the examples keep. */
+const GRACE_MS = 4_000;
+
+/** Draws two faults. The second hits during the first, during the failover, or while a node rejoins. */
+export function drawFaults(random: Random): DatabaseFault[] {
+  const names = Object.keys(DATABASE_FAULTS) as DatabaseFault["name"][];
+  const draw = (afterMs: number, ...targets: DatabaseFault["target"][]): DatabaseFault => ({
+    name: pick([...names, "power-cut", "isolation", "killed-server", "lagging-replica"], random),
+    target: pick(targets, random),
+    afterMs,
+    ms: 1_000 + random.below(4 * GRACE_MS),
+    seed: random.below(2 ** 31),
+  });
+  const first = draw(0, "primary", "primary", "replica");
+  const isInstant = /killed|crash|switchover/.test(first.name);
+  const phase = isInstant ? 0 : pick([0, GRACE_MS, first.ms], random);
+  const afterMs = phase + random.below(GRACE_MS);
+  return [first, draw(afterMs, "writer", "writer", "primary", "replica", "other replica")];
+}
+
+export function describeDatabaseFault({ name, target, afterMs, ms }: DatabaseFault): string {
+  return `${name} of ${target} (${afterMs} to ${afterMs + ms} ms)`;
+}
+
+function pidsOf({ database, machine }: Context): number[] {
+  return serverPids(database, machine.node);
+}
+
+function kill(pid: number | undefined): void {
+  if (pid !== undefined) tryKill(pid);
+}
+
+/** The bulk write uses up the space that the server has allocated in advance. */
+async function fill({ database, primary, ms }: Context, disks: MachineDisk[]): Promise<void> {
+  for (const disk of disks) disk.setCondition("full");
+  await Promise.all([database.writeBulk(primary.node), sleep(ms)]);
+  for (const disk of disks) disk.setCondition("healthy");
+}
+
+/** Drops a replica's replication traffic during a bulk write. Its daemon stays a member. */
+async function lag(context: Context): Promise<void> {
+  const { database, machine, primary, random, ms } = context;
+  const { node } = machine === primary ? pick(othersOf(context), random) : machine;
+  const table = `table ip lag${random.below(2 ** 31)}`;
+  const rule = `ip saddr 10.77.0.${primary.node.index} tcp sport ${database.port} drop`;
+  const chain = `chain input { type filter hook input priority 0; ${rule}; }`;
+  const { code, stderr } = await node.exec("nft", `${table} { ${chain}; }`);
+  // A power cut kills the command, which gives a negative code.
+  if (code > 0) throw new Error(stderr);
+  await Promise.all([database.writeBulk(primary.node), sleep(ms)]);
+  await node.exec("nft", `delete ${table}`);
+}

@@ -1,0 +1,30 @@
+import { execFileSync } from "node:child_process";
+import { pidsIn } from "../../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
+import { nameOf, parentOf } from "../../../src/tools/lab/process-tree.ts";
+import type { Installation } from "../safety/lab-machine.ts";
+
+/** A database server as its package installs it, seen through its own client programs. */
+export interface DrilledDatabase extends Installation {
+  readonly processName: string;
+  readonly port: number;
+  /** Whether it promises that two primaries never confirm writes at the same time. */
+  readonly hasOnePrimary: boolean;
+  /** Lets the clients write to a running server. Returns false if it is too early for that. */
+  admitClients(node: LabNode): Promise<boolean>;
+  /** The keys in a node's copy; none if the server does not answer. */
+  keys(node: LabNode): Promise<ReadonlySet<string>>;
+  /** Writes tens of megabytes, if the server accepts them within seconds. */
+  writeBulk(node: LabNode): Promise<unknown>;
+}
+
+/** The processes of a node's server, the main process first. */
+export function serverPids({ processName }: DrilledDatabase, node: LabNode): number[] {
+  const pids = pidsIn(node.namespace).filter((pid) => nameOf(pid) === processName);
+  const main = pids.filter((pid) => !pids.includes(parentOf(pid)!));
+  return [...new Set([...main, ...pids])];
+}
+
+export function makeOwnedDirectories(owner: string, ...paths: string[]): void {
+  execFileSync("install", ["-d", "-o", owner, "-g", owner, ...paths]);
+}

@@ -1,0 +1,63 @@
+import { chmodSync, readFileSync, writeFileSync } from "node:fs";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
+import { type DrilledDatabase, makeOwnedDirectories, serverPids } from "./drilled-database.ts";
+
+const OWNED = ["/etc/postgresql", "/var/log/postgresql"];
+
+/** The application's role is no superuser, so it cannot use the reserved connections. */
+const SCHEMA = `create role app login in role pg_monitor;
+alter role app set log_min_messages = fatal;
+create table written (key text primary key);
+grant all on written to app`;
+
+/** Debian's PostgreSQL on machines that have no database yet. */
+export const POSTGRESQL: DrilledDatabase = {
+  processName: "postgres",
+  port: 5432,
+  hasOnePrimary: true,
+  volume: "/var/lib/postgresql",
+  places: [...OWNED, "/run", "/dev/shm"],
+
+  install(host) {
+    makeOwnedDirectories("postgres", ...[this.volume, ...OWNED].map((path) => host.pathOf(path)));
+    chmodSync(host.pathOf("/dev/shm"), 0o1777);
+  },
+
+  // The package has systemd-tmpfiles do this.
+  boot: (host) => makeOwnedDirectories("postgres", host.pathOf("/run/postgresql")),
+
+  async admitClients(node) {
+    const file = await queryAsOwner(node, "show hba_file");
+    if (file === "") return false;
+    const path = node.host!.pathOf(file);
+    writeFileSync(path, `host postgres app all trust\n${readFileSync(path)}`, { flush: true });
+    await queryAsOwner(node, "select pg_reload_conf()");
+    // This succeeds once, on the primary.
+    await queryAsOwner(node, SCHEMA);
+    return (await query(node, "select 1")) === "1";
+  },
+
+  keys: async (node) => new Set((await query(node, "select key from written")).split("\n")),
+  writeBulk: (node) =>
+    query(
+      node,
+      "select pg_logical_emit_message(true, 'bulk', repeat('x', 1000000)) from generate_series(1, 40)",
+    ),
+};
+
+/** Runs a statement as the application. Returns "" if that fails. */
+export async function query(node: LabNode, sql: string): Promise<string> {
+  const { stdout } = await node.exec(...psql(sql), "-h", "127.0.0.1", "-U", "app");
+  return stdout.trim();
+}
+
+async function queryAsOwner(node: LabNode, sql: string): Promise<string> {
+  const [pid] = serverPids(POSTGRESQL, node);
+  if (pid === undefined) return "";
+  const asOwner = ["nsenter", "--mount", `--target=${pid}`, "runuser", "-u", "postgres", "--"];
+  return (await node.exec(...asOwner, ...psql(sql))).stdout.trim();
+}
+
+function psql(sql: string): string[] {
+  return ["timeout", "5", "psql", "-XAtw", "-d", "postgres", "-c", sql];
+}

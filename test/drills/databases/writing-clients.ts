@@ -1,0 +1,58 @@
+import type { ChildProcess } from "node:child_process";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { ROOT } from "../../../src/tools/build/checkout.ts";
+import type { Lab } from "../../../src/tools/lab/lab.ts";
+import type { ConfirmedWrite } from "./confirmed-writes.ts";
+import type { Protocol } from "./wire-clients.ts";
+
+const PROGRAM = join(ROOT, "dist-test/drills/databases/client-program.js");
+
+/** The clients of a lab, and the writes that were confirmed to them. They end with the lab. */
+export class WritingClients {
+  readonly confirmed: ConfirmedWrite[] = [];
+  /** The latest confirmed write of each client. */
+  readonly latest = new Map<string, ConfirmedWrite>();
+  readonly #lab: Lab;
+  readonly #protocol: Protocol;
+  readonly #pauseMs: number;
+  readonly #running = new Set<string>();
+  #starts = 0;
+
+  constructor(lab: Lab, protocol: Protocol, pauseMs: number) {
+    this.#lab = lab;
+    this.#protocol = protocol;
+    this.#pauseMs = pauseMs;
+  }
+
+  /** Starts a client unless one of that name runs. */
+  ensure(name: string, namespace: string, host: string): void {
+    if (this.#running.has(name)) return;
+    this.#running.add(name);
+    const child = this.#spawn(
+      namespace,
+      "write",
+      host,
+      `${name}-${++this.#starts}`,
+      `${this.#pauseMs}`,
+    );
+    child.once("exit", () => this.#running.delete(name));
+    createInterface(child.stdout!).on("line", (line) => {
+      const write = JSON.parse(line) as ConfirmedWrite;
+      this.confirmed.push(write);
+      this.latest.set(name, write);
+    });
+  }
+
+  /** Occupies all connections of a server until the returned process is killed. */
+  hog(namespace: string): ChildProcess {
+    return this.#spawn(namespace, "hog", "127.0.0.1");
+  }
+
+  #spawn(namespace: string, mode: string, ...args: string[]): ChildProcess {
+    const env = { NODE_EXTRA_CA_CERTS: undefined };
+    return this.#lab.spawn(namespace, process.execPath, [PROGRAM, mode, this.#protocol, ...args], {
+      env,
+    });
+  }
+}
