@@ -1,3 +1,4 @@
+import { parseBoolean } from "../core/written-boolean.ts";
 import type { AgentTimeouts, OperationRequest, StopOrder } from "../model/agents/operation.ts";
 import { resourceIdOf } from "../model/definition/instance-id.ts";
 import { timeoutOf } from "./advertised-timeouts.ts";
@@ -40,6 +41,38 @@ export class OwnStops {
       planned ? 0 : UNPLANNED_TIMEOUT_MIN_MS,
       planned?.isTimeoutDefault === false ? 0 : (timeoutOf(this.timeouts, agent, operation) ?? 0),
     );
-    return { ...ownRequest(request, operation, term), timeoutMs, fatalFailure: true };
+    const own = ownRequest(request, operation, term);
+    const meta = { ...own.meta, ...notifyLists(request, operation) };
+    return { ...own, meta, timeoutMs, fatalFailure: true };
   }
+}
+
+/**
+ * The lists of a clone with notifications, as for a node that sees no other instance. Some agents
+ * refuse to run without them. As in a DC's requests, an empty list is a space.
+ */
+function notifyLists(
+  { resource, meta }: OperationRequest,
+  operation: "stop" | "demote",
+): Record<string, string> {
+  if (parseBoolean(meta["CRM_meta_notify"]) !== true) return {};
+  const isDemote = operation === "demote";
+  const isUnpromoted = !isDemote && meta["CRM_meta_promoted_max"] !== undefined;
+  const isListed = {
+    ...{
+      active: true,
+      inactive: false,
+      start: false,
+      stop: true,
+      promote: false,
+      demote: isDemote,
+    },
+    ...{ promoted: isDemote, master: isDemote, unpromoted: isUnpromoted, slave: isUnpromoted },
+  };
+  return Object.fromEntries(
+    Object.entries(isListed).flatMap(([list, isIn]) => [
+      [`CRM_meta_notify_${list}_resource`, isIn ? resource : " "],
+      [`CRM_meta_notify_${list}_uname`, (isIn && meta["CRM_meta_on_node"]) || " "],
+    ]),
+  );
 }

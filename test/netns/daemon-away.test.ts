@@ -15,6 +15,7 @@ monitor) exit $(cat $state || echo 7) ;;
 start | demote) crm_master -v 5 || exit 1; echo 0 >$state ;;
 promote) echo 8 >$state ;;
 stop) crm_master -D && crm_mon -1 || exit 1; rm -f $state ;;
+notify) exit 0 ;;
 *) exit 3 ;;
 esac
 if [ $1 = "$OCF_RESKEY_hang" ]; then
@@ -22,7 +23,7 @@ if [ $1 = "$OCF_RESKEY_hang" ]; then
   setsid -f sleep 600
   env -i setsid sleep 600 &
 fi
-echo $OCF_RESOURCE_INSTANCE $1 $OCF_RESKEY_CRM_meta_timeout $OCF_RESKEY_password $OCF_RESKEY_mode >>$HA_RSCTMP/log
+echo $OCF_RESOURCE_INSTANCE $1 $OCF_RESKEY_CRM_meta_timeout $OCF_RESKEY_password $OCF_RESKEY_mode $OCF_RESKEY_CRM_meta_notify_stop_uname >>$HA_RSCTMP/log
 [ $1 != "$OCF_RESKEY_hang" ] || exec sleep 600
 `;
 
@@ -73,13 +74,18 @@ ${text}`;
   db:
     agent: ocf:paceline:logger
     operations: { demote: { timeout: 50s }, stop: { timeout: 5min, params: { mode: fast } } }
-  dbs: { clone: db, meta: { promotable: true } }
+  dbs: { clone: db, meta: { promotable: true, notify: true } }
   disk: { agent: ocf:paceline:logger }
 constraints:
   order:
     - { first: "dbs:promote", then: "app:start" }
     - { first: disk, then: dbs, kind: Optional }`);
-    const stops = ["app stop 20000", "db demote 50000", "db stop 300000 fast", "disk stop 20000"];
+    const stops = [
+      "app stop 20000",
+      "db demote 50000 node1",
+      "db stop 300000 fast node1",
+      "disk stop 20000",
+    ];
     await logged("app start");
     await node.stop();
     expect(log().trim().split("\n").slice(-4)).toEqual(stops);
@@ -114,7 +120,9 @@ constraints:
       expected.push(...Object.keys(helpers));
       await until("all run again", async () => named("helper-restored").length === expected.length);
       expect(named("helper-lost").sort()).toEqual(expected.sort());
-      expect(pidsIn(node.namespace).filter((pid) => pids.includes(pid))).toEqual([]);
+      await expect
+        .poll(() => pidsIn(node.namespace).filter((pid) => pids.includes(pid)))
+        .toEqual([]);
     }
     const report = await node.report();
     expect(report?.warnings.map(({ code }) => code)).not.toContain("HELPER_LOST");
