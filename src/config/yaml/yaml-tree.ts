@@ -254,7 +254,8 @@ class TreeBuilder {
     const near = closest(name, this.#anchors.keys());
     const hint =
       near === undefined ? `a value that begins with * needs quotes` : `did you mean *${near}?`;
-    this.#report.error("YAML_ALIAS", span, `no anchor &${name} before *${name}`, hint);
+    // The name may be an unquoted password.
+    this.#report.error("YAML_ALIAS", span, "no anchor precedes this alias", hint);
     return undefined;
   }
 
