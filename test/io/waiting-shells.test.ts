@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
 import { RunnerPool } from "../../src/io/executor/runner-pool.ts";
+import { helperWatch } from "../../src/io/process/helper-watch.ts";
 import { OutputTail } from "../../src/io/process/process-output.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { lacks } from "../support/prerequisites.ts";
@@ -118,8 +119,10 @@ describe("shells that wait", () => {
   test("one that was killed while it waited is replaced", async () => {
     const { pool, runOnce } = await startPool("replaced");
     const [, , first] = await runOnce("exit 0");
+    const onNote = vi.spyOn(helperWatch, "onNote");
     process.kill(first!, "SIGKILL");
-    await vi.waitUntil(() => pool.readyCount === 1, { timeout: 10_000 });
+    await vi.waitUntil(() => onNote.mock.calls[0], { timeout: 10_000 });
+    expect(onNote.mock.calls[0]?.[0].message).toContain(`runner shell (process ${first}) ended`);
     await vi.waitUntil(() => pool.readyCount === 2, { timeout: 10_000 });
     const [code, , next] = await runOnce("exit 3");
     expect([code, next === first]).toEqual([3, false]);

@@ -1,6 +1,7 @@
 import { closeSync, constants as files, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { Socket } from "node:net";
 import { constants as system } from "node:os";
+import { note } from "../../core/note.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { AGENT_PROCESS_VARIABLE } from "../agents/agent-orphans.ts";
 import { helperWatch } from "../process/helper-watch.ts";
@@ -31,6 +32,9 @@ const DRAIN_EVERY_MS = 20;
 
 /** How long to wait after the exit for other processes that hold the output pipes. */
 const LEFT_BEHIND_MS = 25;
+
+/** How long to wait for a killed shell, which keeps its pipes open while it is blocked in the kernel. */
+const KILLED_MS = 1_000;
 
 const NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;
 const BUFFER = Buffer.allocUnsafe(64 * 1024);
@@ -156,12 +160,15 @@ export class RunnerShell {
     this.close();
     // The end of its answers shows whether the run had begun.
     if (this.#pid === undefined) setImmediate(() => this.#ended());
-    else killGroup(this.#pid);
+    else {
+      killGroup(this.#pid);
+      setTimeout(() => setImmediate(() => this.#ended()), KILLED_MS).unref();
+    }
   }
 
-  /** Only this shell can report the exit status of a program that has begun, so it finishes that run. */
+  /** Only this shell can report the exit status of a program that has begun, so it gets one chance to continue. */
   #recover(): void {
-    if (this.#hasBegun) {
+    if (this.#hasBegun && !this.#isClosed) {
       this.close();
       killGroup(this.#pid, "SIGCONT");
     } else this.abandon();
@@ -211,7 +218,7 @@ export class RunnerShell {
     const [verb, value] = line.split(" ");
     if (verb === "r") {
       this.#pid = Number(value);
-      this.#unwatch = helperWatch.whenStopped("runner shell", this.#pid, () => this.#recover());
+      this.#unwatch = helperWatch.whenHung("runner shell", this.#pid, () => this.#recover());
       if (this.#waiting === undefined) this.#onChange();
       else this.#waiting();
     } else if (verb === "b" && /^\d+$/.test(value ?? "")) {
@@ -257,6 +264,10 @@ export class RunnerShell {
     clearInterval(this.#timer);
     this.#unwatch?.();
     const run = this.#run;
+    if (!this.#isClosed && this.#pid !== undefined) {
+      const message = `the runner shell (process ${this.#pid}) ended: replacing it`;
+      helperWatch.onNote(note("warn", "helper-ended", message));
+    }
     this.close();
     if (run === undefined) this.#onChange();
     else this.#finish(this.#hasBegun ? run.onLost : run.onRefused);

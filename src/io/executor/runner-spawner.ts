@@ -1,6 +1,5 @@
 import { shellWord } from "../../core/shell-word.ts";
-import { helperWatch } from "../process/helper-watch.ts";
-import { killGroup } from "../process/process-group.ts";
+import { helperWatch, killHelper } from "../process/helper-watch.ts";
 import { byLine } from "../process/process-output.ts";
 import { type HelperProcess, startHelper } from "../process/start-process.ts";
 
@@ -55,7 +54,7 @@ export class RunnerSpawner {
       this.#onSpawn(pid);
       shell.on(
         "exit",
-        helperWatch.whenStopped("runner nursery", pid, () => killGroup(pid)),
+        helperWatch.whenHung("runner spawner", pid, () => killHelper(shell)),
       );
     }
     const ended = (): void => this.#ended(shell);

@@ -1,16 +1,23 @@
 import { type Note, note } from "../../core/note.ts";
 import type { Millis } from "../../core/units.ts";
-import { childrenOf, processStat } from "./proc-files.ts";
+import { childrenOf, processStat, readProc } from "./proc-files.ts";
 import { killGroup } from "./process-group.ts";
 import type { HelperProcess } from "./start-process.ts";
 
 const CHECK_MS: Millis = 500;
 
+/**
+ * The ways to hang, and how many checks in a row must agree. After a pause of all processes, the
+ * daemon may continue first, and a wait for a slow disk is no hang.
+ */
+const HANGS = { "was stopped by a signal": 2, "was frozen": 2, "was blocked in the kernel": 20 };
+type Hang = keyof typeof HANGS;
+
 export const HELPER_LOST = "helper-lost";
 export const HELPER_RESTORED = "helper-restored";
 
 /**
- * Watches long-lived helper processes. It kills a helper that was stopped by a signal or a debugger,
+ * Watches long-lived helper processes. It kills a helper that is stopped, frozen or blocked,
  * so the owner has only one case to handle: the helper has exited and must be started again.
  */
 export class HelperWatch {
@@ -30,13 +37,13 @@ export class HelperWatch {
     this.#current.set(name, child);
     let hasRun = false;
     let reason: string | undefined;
-    const onStopped = (): void => {
-      reason = "was stopped by a signal";
-      killGroup(pid);
+    const onHang = (hang: Hang): void => {
+      reason = hang;
+      killHelper(child);
     };
     const unwatch = this.#poll(
       () => [pid, ...childrenOf(pid)],
-      onStopped,
+      onHang,
       () => {
         hasRun = true;
         this.#restored(name, "runs again");
@@ -59,11 +66,11 @@ export class HelperWatch {
   }
 
   /** Watches a helper that the daemon can do without. Returns a function that ends the watch. */
-  whenStopped(name: string, pid: number, recover: () => void): () => void {
+  whenHung(name: string, pid: number, recover: () => void): () => void {
     return this.#poll(
       () => [pid],
-      () => {
-        const message = `the ${name} (process ${pid}) was stopped by a signal: replacing it`;
+      (hang) => {
+        const message = `the ${name} (process ${pid}) ${hang}: replacing it`;
         this.onNote(note("warn", "helper-stopped", message, { helper: name }));
         recover();
       },
@@ -75,15 +82,14 @@ export class HelperWatch {
     this.onNote(note("info", HELPER_RESTORED, `the ${name} ${how}`, { helper: name }));
   }
 
-  /** Two checks in a row must agree: after a pause of all processes, the daemon may continue first. */
-  #poll(pids: () => number[], onStopped: () => void, onRunning?: () => void): () => void {
-    let wasStopped = false;
+  #poll(pids: () => number[], onHang: (hang: Hang) => void, onRunning?: () => void): () => void {
+    let times = 0;
     const check = (): void => {
-      const states = pids().map((pid) => processStat(pid).state);
-      const isStopped = states.some((state) => state === "T" || state === "t");
-      if (isStopped && wasStopped) onStopped();
-      else if (states[0] === "S" && !isStopped) onRunning?.();
-      wasStopped = isStopped;
+      const states = pids().map(stateOf);
+      const hang = states.find((state): state is Hang => state in HANGS);
+      times = hang === undefined ? 0 : times + 1;
+      if (hang !== undefined && times >= HANGS[hang]) onHang(hang);
+      else if (hang === undefined && states[0] === "S") onRunning?.();
     };
     this.#checks.add(check);
     this.#timer ??= setInterval(() => {
@@ -91,6 +97,29 @@ export class HelperWatch {
     }, CHECK_MS).unref();
     return () => void this.#checks.delete(check);
   }
+}
+
+/** A kind of hang, or else the state letter of proc_pid_stat(5). */
+function stateOf(pid: number): string {
+  const { state } = processStat(pid);
+  if (state === "T" || state === "t") return "was stopped by a signal";
+  // A frozen process shows S with cgroup v2, and D with v1.
+  if (/freezer_trap|refrigerator/.test(readProc(pid, "wchan"))) return "was frozen";
+  return state === "D" ? "was blocked in the kernel" : state;
+}
+
+/**
+ * Kills a helper and tells its owner at once. A blocked process may not exit for a long time, but
+ * with SIGKILL pending it never returns to its own code.
+ */
+export function killHelper(child: HelperProcess): void {
+  killGroup(child.pid);
+  for (const event of ["exit", "close"]) {
+    child.emit(event, null, "SIGKILL");
+    child.removeAllListeners(event);
+  }
+  for (const stream of child.stdio) stream?.destroy();
+  child.unref();
 }
 
 /** The watch of the main thread: one timer serves all its helpers. */
