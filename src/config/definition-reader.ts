@@ -12,6 +12,7 @@ import { checkInheritedAddresses } from "./checks/inherited-addresses.ts";
 import { findRestartingClones } from "./checks/interleave-checks.ts";
 import { checkNodes, checkTransport } from "./checks/node-checks.ts";
 import { findOrderLoops } from "./checks/order-loops.ts";
+import { checkProviderAddresses } from "./checks/provider-checks.ts";
 import { checkReferences } from "./checks/reference-checks.ts";
 import { checkResources, promotableIds } from "./checks/resource-checks.ts";
 import { decideSafety, type SafetyDecision } from "./checks/safety-choices.ts";
@@ -189,6 +190,7 @@ function checkSections(
   checkResources(context, sections.resources, nodes);
   checkInheritedAddresses(context, sections);
   checkVirtualMacs(context, sections);
+  checkProviderAddresses(context, sections, nodes);
   checkAddressCount(context, sections.resources);
   checkNames(context, sections.resources, sections.templates, sections.tags);
   // Use the keys as written, so that an unreadable entry is not also reported as undeclared.

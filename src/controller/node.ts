@@ -31,6 +31,7 @@ import { tickDrills } from "./planning/drill-schedule.ts";
 import { configureStops } from "./planning/stop-plan.ts";
 import { keepTimelineAtExit } from "./reports/timeline-rules.ts";
 import { makeRequests } from "./request-ports.ts";
+import { type HealthQuestion, resourceHealth } from "./resource-health.ts";
 import { settleAddressRights } from "./settle-address-rights.ts";
 import { settleGrace } from "./settle-grace.ts";
 import { beginFirstStart, beginRemainingStarts } from "./standing/begun-starts.ts";
@@ -103,6 +104,11 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
   /** Transient attributes of this node. */
   attributes(): Readonly<Record<string, string>> {
     return this.#parts.planning.executor.attributes();
+  }
+
+  /** The reasons why this node should get no clients of a resource; undefined if it is unknown. */
+  resourceHealth(question: HealthQuestion): string[] | undefined {
+    return resourceHealth(this.#parts, question);
   }
 
   nextDeadline(): Instant | undefined {

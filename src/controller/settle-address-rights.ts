@@ -1,5 +1,5 @@
 import { resourceIdOf } from "../model/definition/instance-id.ts";
-import { addressesNeedingQuorum } from "../policy/address-resources.ts";
+import { resourcesNeedingQuorum } from "../policy/address-resources.ts";
 import { quickness } from "../policy/quick-resources.ts";
 import { isQuorate } from "./contracts/node-facts.ts";
 import type { AnnounceRight } from "./host/address-announcer.ts";
@@ -57,7 +57,7 @@ function releaseAddresses(parts: NodeParts): void {
     (held.size === executor.activeResources().length && node.members().size === 1)
   )
     return;
-  const bound = addressesNeedingQuorum(policy, node.self, node.wall());
+  const bound = resourcesNeedingQuorum(policy, node.self, node.wall());
   const isLost = (id: string): boolean => bound.has(id) && (scope === "all" || quick.has(id));
   const resources = [...held].filter((instance) => isLost(resourceIdOf(instance)));
   node.events.add("lrm", { kind: "release", resources });

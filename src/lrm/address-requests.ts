@@ -1,5 +1,6 @@
 import { parseBoolean } from "../core/written-boolean.ts";
 import type { OperationRequest } from "../model/agents/operation.ts";
+import { isProviderAddress } from "../model/definition/provider-address.ts";
 import { isLocalAddress } from "../model/definition/vip-addresses.ts";
 import { ANNOUNCE_MODE, type AnnounceMode } from "../model/network/announcement.ts";
 import type { ActiveResources } from "./active-resources.ts";
@@ -28,6 +29,16 @@ export function addressRequests(
     if (input.kind === "announce") return announcement(request, input.mode, instance);
     return instance?.isRestoring() ? [] : [request];
   });
+}
+
+/**
+ * The provider addresses to monitor at once. All addresses are announced when a node has joined, and that node may
+ * have been the last to call the provider.
+ */
+export function addressesToVerify(input: LocalInput, active: ActiveResources): string[] {
+  if (input.kind !== "announce" || input.resources !== undefined || input.mode === "cancel")
+    return [];
+  return active.stopOrder().filter((id) => isProviderAddress(active.requestOf(id)?.agent));
 }
 
 function announcement(

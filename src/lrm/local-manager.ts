@@ -9,7 +9,7 @@ import type {
 } from "../model/agents/operation.ts";
 import type { LeftActive } from "../model/cluster/cluster-status.ts";
 import { type ActiveAddress, ActiveResources } from "./active-resources.ts";
-import { addressRequests } from "./address-requests.ts";
+import { addressesToVerify, addressRequests } from "./address-requests.ts";
 import { EmergencyStop } from "./emergency-stop.ts";
 import { FailureInjection } from "./failure-injection.ts";
 import { InstanceTable } from "./instance-table.ts";
@@ -168,6 +168,8 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
         for (const each of addressRequests(input, this.#active, this.#instances, this.#term)) {
           this.#enqueue(this.#instances.of(each.resource), each, input.kind !== "release");
         }
+        for (const id of addressesToVerify(input, this.#active))
+          this.#monitors.recheckActive(this.#now, this.#instances.of(id));
         break;
       case "doubt":
         if (!this.#active.has(input.resource)) this.#records.forgetHistory(input.resource);

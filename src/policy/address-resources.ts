@@ -6,7 +6,7 @@ import type {
   PolicyDefinition,
   ResourceDefinition,
 } from "../model/definition/policy-definition.ts";
-import { isLocalAddress, listedAddresses } from "../model/definition/vip-addresses.ts";
+import { listedAddresses } from "../model/definition/vip-addresses.ts";
 import { followersOfInterfaceMakers } from "./interface-makers.ts";
 import type { Resource } from "./state/entities.ts";
 import { topOf } from "./state/resource-state.ts";
@@ -71,8 +71,8 @@ export function addressResources(policy: PolicyDefinition, self: string): Addres
   return [...found.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-/** The ids of the addresses that the node `self` must stop when it has no quorum. */
-export function addressesNeedingQuorum(
+/** The ids of the resources that the node `self` must stop when it has no quorum. */
+export function resourcesNeedingQuorum(
   policy: PolicyDefinition,
   self: string,
   wall: WallTime,
@@ -82,8 +82,7 @@ export function addressesNeedingQuorum(
   const continues = ["ignore", "freeze"].includes(ws.options.noQuorumPolicy);
   if (continues || ws.nodeByName.get(self)?.maintenance) return new Set();
   const bound = [...ws.resourceById.values()].filter(
-    ({ config, managed }) =>
-      isLocalAddress(config.agent) && managed && (config.needsQuorum || config.needsFencing),
+    ({ config, managed }) => managed && (config.needsQuorum || config.needsFencing),
   );
   return new Set(bound.map(({ baseId }) => baseId));
 }

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
+import { passedChecks } from "../../src/config/sections/checks-section.ts";
 import { type InitAnswers, initTemplate } from "../../src/config/write/init-template.ts";
 import type { ClusterStatus } from "../../src/model/cluster/cluster-status.ts";
 import type { Definition } from "../../src/model/definition/definition.ts";
@@ -22,15 +23,20 @@ function codes(text: string): string[] {
   return loadDefinition(text).diagnostics.map((each) => each.code);
 }
 
-/** All nodes are there, and agents of databases have found the copy on the first one good. */
-function started({ nodes }: Definition): ClusterStatus {
+/** All nodes are there and pass their checks, and agents of databases have found the copy on the first one good. */
+function started({ nodes, checks }: Definition): ClusterStatus {
   const score = new Map([
     ["master-db", "100"],
     ["master-disk", "100"],
   ]);
   const members = nodes.map(({ name }, index) => {
     const state = { member: true, daemonOnline: true, join: "member", expected: "member" } as const;
-    return { name, ...state, attributes: index === 0 ? score : new Map(), history: [] };
+    return {
+      name,
+      ...state,
+      attributes: new Map([...passedChecks(checks), ...(index === 0 ? score : [])]),
+      history: [],
+    };
   });
   return { quorate: true, nodes: members, tickets: [] };
 }

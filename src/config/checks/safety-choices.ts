@@ -26,6 +26,7 @@ export interface SafetyDecision {
 /** Agents that at most hold an address. Running one twice disrupts clients but destroys no data. */
 const ADDRESS_AGENTS = [
   "vip",
+  "provider-address",
   "IPaddr",
   "IPaddr2",
   "IPv6addr",

@@ -2,6 +2,7 @@ import { didYouMean } from "../../core/suggestion.ts";
 import { parseBoolean } from "../../core/written-boolean.ts";
 import { DURATION_HINT, parseDuration } from "../../core/written-duration.ts";
 import { expectedValueWords, type ParameterContent } from "../../model/agents/parameter-content.ts";
+import { PROVIDER_KINDS } from "../../model/definition/provider-address.ts";
 import { parsePrefix } from "../../model/network/ip-literal.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { booleanHint, choiceHint } from "../values/value-hints.ts";
@@ -42,6 +43,19 @@ export const BUILTIN_PARAMS: Readonly<Record<string, Readonly<Record<string, Par
       log: TEXT,
       stop_signal: TEXT,
       stop_wait: NUMBER,
+    },
+    "provider-address": {
+      kind: { type: "select", choices: PROVIDER_KINDS },
+      address: TEXT,
+      targets: TEXT,
+      credentials_file: TEXT,
+      endpoint: TEXT,
+      network: TEXT,
+      region: TEXT,
+      route_table: TEXT,
+      ttl: NUMBER,
+      assign: TEXT,
+      holder: TEXT,
     },
     stateful: { ...TRYOUT, score_unpromoted: NUMBER, score_promoted: NUMBER },
     dummy: { ...TRYOUT, fake: TEXT, password: TEXT },

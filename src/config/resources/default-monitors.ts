@@ -1,3 +1,4 @@
+import { parseDuration } from "../../core/written-duration.ts";
 import type {
   AgentName,
   OperationDefinition,
@@ -28,6 +29,29 @@ export function withDefaultMonitors(
       ]
     : [monitor(primitive.id, DEFAULT_MONITOR_INTERVAL)];
   return { ...primitive, operations };
+}
+
+/** Providers limit the rate of calls. The monitor of the Stopped role tests the access of the other nodes. */
+const PROVIDER_MONITORS = [{ seconds: 30 }, { seconds: 120, role: "Stopped" }];
+
+/** Adds the monitors that a provider address lacks, even if it has other operations: they keep the address here. */
+export function withProviderMonitors(
+  primitive: PrimitiveDefinition,
+  inherited: readonly OperationDefinition[],
+): PrimitiveDefinition {
+  const given = [...inherited, ...primitive.operations]
+    .filter(({ name }) => name === "monitor")
+    .map(({ interval, options }) => ({
+      ms: parseDuration(interval ?? "0"),
+      isStopped: options.get("role")?.toLowerCase() === "stopped",
+    }));
+  const added = PROVIDER_MONITORS.flatMap(({ seconds, role }) => {
+    if (given.some(({ ms, isStopped }) => ms !== 0 && isStopped === (role === "Stopped")))
+      return [];
+    const isTaken = given.some(({ ms }) => ms === seconds * 1_000);
+    return monitor(primitive.id, `${isTaken ? seconds + 1 : seconds}s`, role);
+  });
+  return { ...primitive, operations: [...primitive.operations, ...added] };
 }
 
 function monitor(resource: string, interval: string, role?: string): OperationDefinition {

@@ -6,10 +6,11 @@ import type {
   PrimitiveDefinition,
   ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
+import { isProviderAddress } from "../../model/definition/provider-address.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { listHint } from "../values/value-hints.ts";
 import type { Word } from "../values/value-readers.ts";
-import { withDefaultMonitors } from "./default-monitors.ts";
+import { withDefaultMonitors, withProviderMonitors } from "./default-monitors.ts";
 import type { PrimitiveSource, ResourceSource } from "./resource-source.ts";
 
 /**
@@ -139,8 +140,10 @@ class TreeAssembly {
   #primitive(source: PrimitiveSource, promotable: boolean): PrimitiveDefinition {
     const template = this.#templates.get(source.primitive.template ?? "");
     const fromTemplate = template?.kind === "primitive" ? template : undefined;
-    if (source.operationsGiven || fromTemplate?.operationsGiven) return source.primitive;
     const agent = source.primitive.agent ?? fromTemplate?.primitive.agent;
+    if (isProviderAddress(agent))
+      return withProviderMonitors(source.primitive, fromTemplate?.primitive.operations ?? []);
+    if (source.operationsGiven || fromTemplate?.operationsGiven) return source.primitive;
     return withDefaultMonitors(source.primitive, agent, promotable);
   }
 }

@@ -4,7 +4,13 @@ import type { LoadContext } from "./load-context.ts";
 import { quote, type Word } from "./value-readers.ts";
 
 /** The agents that come with paceline and may be written without class and provider. */
-export const BUILTIN_AGENTS: readonly string[] = ["vip", "service", "dummy", "stateful"];
+export const BUILTIN_AGENTS: readonly string[] = [
+  "vip",
+  "service",
+  "dummy",
+  "stateful",
+  "provider-address",
+];
 
 const CLASSES = ["ocf", "systemd", "lsb", "service", "heartbeat", "exec", "stonith"] as const;
 /** Classes that occur in Pacemaker CIBs but that paceline cannot run. */

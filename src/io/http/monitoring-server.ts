@@ -15,6 +15,7 @@ import { ControlSocketInUse, removeStaleSocket } from "../control/control-server
 export type MonitoringRoute = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
 
 export interface MonitoringServerOptions {
+  /** The key `/NAME/*` matches every path below `/NAME`. */
   readonly routes: ReadonlyMap<string, MonitoringRoute>;
   /** POST handlers must authenticate the client themselves. */
   readonly posts?: ReadonlyMap<string, MonitoringRoute>;
@@ -143,7 +144,7 @@ export class MonitoringServer {
       refuse(response, 405, `this is for ${post === undefined ? "reading" : "changes"} only`);
       return;
     }
-    const route = post ?? routes.get(path);
+    const route = post ?? routes.get(path) ?? routes.get(`/${path.split("/")[1]}/*`);
     if (route === undefined) {
       refuse(response, 404, `known here: ${[...routes.keys()].join(" ")}`);
       return;

@@ -15,6 +15,7 @@
  * - `standing`: hold standing orders, and ask which nodes hold any.
  * - `standing-checked`: recheck them before acting, and not act while a member hears the lost node.
  * - `grace-period`: read a definition with that property.
+ * - `provider-address`: read and run a resource with that agent.
  * - `check-credentials`: read a server check with `credentials`.
  * - `virtual-mac`: give an address the MAC address in its parameter `virtual_mac`.
  * - `capacity-checks`: read disk, memory and load checks.
@@ -35,6 +36,7 @@ export const FEATURES = [
   "standing",
   "standing-checked",
   "grace-period",
+  "provider-address",
   "check-credentials",
   "virtual-mac",
   "capacity-checks",
