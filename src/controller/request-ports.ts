@@ -40,7 +40,7 @@ function routerPorts(parts: NodeParts): RouterPorts {
 /** Requests whose answers depend on the members' statuses. */
 const NEED_STATUSES: ReadonlySet<ControlRequest["method"]> = new Set([
   ...(["status", "explain", "what-if", "config-apply", "config-rollback"] as const),
-  ...(["override-set", "cleanup", "fail", "drill", "ticket"] as const),
+  ...(["override-set", "cleanup", "fail", "drill", "ticket", "record"] as const),
 ]);
 
 function isEarlyFor({ node, definition, planning }: NodeParts, request: ControlRequest): boolean {
@@ -93,6 +93,10 @@ export function requestPorts(parts: NodeParts): RequestPorts {
     drill: (request, respond) => handleDrillRequest(node, coordinator.status, request, respond),
     fence: (request, respond) =>
       handleFenceRequest(node, coordinator.status, parts.fencing, request, respond),
+    attributesOf: (name) =>
+      coordinator.status.isMember(name)
+        ? (coordinator.status.get(name)?.attributes ?? {})
+        : undefined,
     attribute: (request, respond) =>
       coordinatorAttribute(node, coordinator.status, parts.planning.executor, request, respond),
   };

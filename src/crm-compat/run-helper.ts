@@ -1,6 +1,6 @@
 import { HELPER_EXIT, type Helper, type HelperContext, HelperError } from "./helper-context.ts";
 
-/** The Pacemaker commands that OCF agents call (agents/helpers/), loaded on demand. */
+/** The commands that OCF agents call (agents/helpers/), loaded on demand. */
 const HELPERS: Readonly<Record<string, () => Promise<Helper>>> = {
   crm_attribute: async () => (await import("./attribute-helpers.ts")).crmAttribute,
   crm_master: async () => (await import("./attribute-helpers.ts")).crmMaster,
@@ -12,6 +12,7 @@ const HELPERS: Readonly<Record<string, () => Promise<Helper>>> = {
   cibadmin: async () => (await import("./monitor-helper.ts")).cibadmin,
   crm_resource: async () => (await import("./resource-helper.ts")).crmResource,
   crm_failcount: async () => (await import("./resource-helper.ts")).crmFailcount,
+  paceline_state: async () => (await import("./state-helper.ts")).pacelineState,
 };
 
 /** Runs a helper command and returns its exit code; a refused request is reported as Pacemaker's tools do. */

@@ -9,7 +9,7 @@ const ON_ACTIVE: ReadonlySet<string> = new Set([
 
 /** Meta variables that describe one run rather than the resource. */
 const RUN_META =
-  /^CRM_meta_(timeout|interval|name|on_node|start_delay|op_target_rc|notify_.+|migrate_.+)$/;
+  /^CRM_meta_(timeout|interval|name|on_node|start_delay|op_target_rc|emergency|notify_.+|migrate_.+)$/;
 
 /** The clone instance number. */
 const INSTANCE_META = "CRM_meta_clone";

@@ -108,6 +108,11 @@ const SHAPES: Readonly<Record<ControlMethod, Shape>> = {
     "node?": "string",
     scope: { oneOf: ["transient", "permanent", "cluster"] },
   },
+  record: {
+    name: "string",
+    "attribute?": "string",
+    "swap?": { fields: { expected: "string", value: "string" } },
+  },
   log: { "node?": "string", from: "integer", to: "integer" },
   recover: { author: "string" },
   leave: {},

@@ -100,6 +100,15 @@ function addAgentVerbs(add: Add): void {
     ],
   );
   add(
+    "choose-data <resource> <node>",
+    "when status asks for it: continue a database with the data on this node",
+    async (context, [id = "", node = ""], options) => {
+      const { chooseData } = await import("./choose-data-command.ts");
+      return await chooseData(context, id, node, "acceptLoss" in options);
+    },
+    [["--accept-loss", "even if that node lacks confirmed writes"]],
+  );
+  add(
     "fail <resource>",
     "for tests: recover it as if its monitor had failed (restarts or moves it: on-fail, migration-threshold)",
     async (context, [id = ""], options) => {

@@ -49,6 +49,8 @@ export interface RequestPorts {
   fail(request: Extract<ControlRequest, { method: "fail" }>, respond: Respond): void;
   drill(request: DrillRequest, respond: Respond): void;
   fence(request: Extract<ControlRequest, { method: "fence" }>, respond: Respond): void;
+  /** The transient attributes of a node; undefined unless it is a member. */
+  attributesOf(node: string): Readonly<Record<string, string>> | undefined;
   /** Handles the attributes of other nodes and those in the CIB. */
   attribute(request: AttributeRequest, respond: Respond): void;
 }

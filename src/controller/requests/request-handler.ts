@@ -21,6 +21,7 @@ import { fail, notQuorate, ok, type Respond } from "../contracts/replies.ts";
 import { DefinitionRequests } from "./definition-requests.ts";
 import type { PlannedChanges, RequestPorts } from "./handler-ports.ts";
 import { readLocally } from "./local-reads.ts";
+import { RecordRequests } from "./record-requests.ts";
 import { TicketRequests } from "./ticket-requests.ts";
 
 /** Requests that wait for a plan; more are refused. */
@@ -38,6 +39,7 @@ export class RequestHandler {
   readonly #timers = new Timers();
   readonly #definitions: DefinitionRequests;
   readonly #tickets: TicketRequests;
+  readonly #records: RecordRequests;
   #counter = 0;
 
   constructor(ports: RequestPorts) {
@@ -49,6 +51,7 @@ export class RequestHandler {
     };
     this.#definitions = new DefinitionRequests(requests);
     this.#tickets = new TicketRequests(requests);
+    this.#records = new RecordRequests(ports);
   }
 
   nextDeadline(): Instant | undefined {
@@ -130,6 +133,9 @@ export class RequestHandler {
       case "attribute":
         ports.attribute(request, respond);
         break;
+      case "record":
+        this.#records.handle(request, respond);
+        break;
       case "leave":
         respond(fail("INTERNAL", "a daemon answers `leave` itself"));
         break;
@@ -168,6 +174,7 @@ export class RequestHandler {
     this.#waits.clear();
     this.#questions.clear();
     this.#tickets.close();
+    this.#records.close();
     this.#ports.dropQuestions();
     for (const respond of waiting) {
       respond(fail("NO_DC", "the DC changed while waiting", "try again"));

@@ -4,7 +4,7 @@ import type { ActiveAddress } from "../../lrm/active-resources.ts";
 import type { LocalInput, LocalOutput } from "../../lrm/local-events.ts";
 import { changesState } from "../../lrm/local-instance.ts";
 import type { LocalManager } from "../../lrm/local-manager.ts";
-import type { AgentCommand, LocalStatus } from "../../model/agents/operation.ts";
+import type { AgentCommand, LocalStatus, OperationRequest } from "../../model/agents/operation.ts";
 import type { LeftActive } from "../../model/cluster/cluster-status.ts";
 import { FEATURES } from "../../model/cluster/feature.ts";
 import { keptNote } from "../contracts/kept-resources.ts";
@@ -151,7 +151,7 @@ export class OrderExecutor {
     }
     switch (order.kind) {
       case "execute":
-        return this.lrm(now, { kind: "execute", request: order.request });
+        return this.lrm(now, { kind: "execute", request: withUrgency(order.request, by) });
       case "cancel-recurring": {
         const { resource, operation, intervalMs } = order;
         const outputs = this.lrm(now, { kind: "cancel", resource, operation, intervalMs });
@@ -241,6 +241,12 @@ export class OrderExecutor {
     const delta = statusDelta(reported, status);
     return [{ kind: "tell", node: serves.node, message: { t: "delta", by: serves.by, delta } }];
   }
+}
+
+/** Without quorum, other nodes may be about to take over, so the agent should not wait for clients. */
+function withUrgency(request: OperationRequest, by: Coordination): OperationRequest {
+  if (!by.acting || !["stop", "demote", "notify"].includes(request.operation)) return request;
+  return { ...request, meta: { ...request.meta, ["CRM_meta_emergency"]: "true" } };
 }
 
 function isChange(output: LocalOutput): boolean {

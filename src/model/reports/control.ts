@@ -1,4 +1,5 @@
 import type { Millis, WallTime } from "../../core/units.ts";
+import type { RecordAnswer, RecordRequest } from "../agents/agent-record.ts";
 import type { DefinitionVersion, FencingRecord, Override, TicketRecord } from "../cluster/cib.ts";
 import type { Diagnostic } from "../definition/diagnostic.ts";
 import type { DrillRequest, DrillResult } from "../definition/drill-result.ts";
@@ -55,6 +56,7 @@ export type ControlRequest =
     }
   | TicketRequest
   | AttributeRequest
+  | RecordRequest
   | LogRequest
   /** Stop waiting for lost state, and continue with the newest that the members have. */
   | { readonly method: "recover"; readonly author: string }
@@ -151,6 +153,7 @@ export interface ControlResults {
   readonly fence: FenceReport;
   readonly ticket: TicketReport;
   readonly attribute: AttributeAnswer;
+  readonly record: RecordAnswer;
   /** Bounded: the oldest lines are left out first. */
   readonly log: { readonly text: string };
   readonly recover: { readonly nodes: readonly string[] };

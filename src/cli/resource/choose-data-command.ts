@@ -1,0 +1,73 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ControlClient } from "../../io/control/control-client.ts";
+import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
+import { CliError, usageError } from "../common/cli-error.ts";
+import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { currentStatus } from "../common/override-change.ts";
+import { knownNode, knownRows } from "../common/report-names.ts";
+
+const POLL_MS = 200;
+const POLLS = 600;
+
+/**
+ * `paceline resource choose-data RESOURCE NODE`. An agent that needs this decision sets the
+ * attribute `paceline-choice-ID` on each node that can be chosen. The answer repeats that offer,
+ * so it cannot apply to a later situation.
+ */
+export async function chooseData(
+  context: CliContext,
+  target: string,
+  nodeName: string,
+  acceptsLoss: boolean,
+): Promise<ExitCode> {
+  return await withClient(context, async (client) => {
+    const status = await currentStatus(client);
+    const node = knownNode(status, nodeName);
+    const { attributes } = status.nodes.find(({ name }) => name === node)!;
+    const [choice] = knownRows(status, target).flatMap(({ resource }) => {
+      const offer = attributes[`paceline-choice-${resource}`];
+      return offer === undefined ? [] : [{ resource, offer }];
+    });
+    if (choice === undefined) {
+      const message = `${target} is not waiting for a choice, or ${node} has no usable data`;
+      throw new CliError("NO_CHOICE", message, "see `paceline status`");
+    }
+    const { resource, offer } = choice;
+    if (!offer.startsWith("first ") && !acceptsLoss) {
+      throw usageError(
+        `${node} may lack confirmed writes of ${target}`,
+        `to continue without them: paceline resource choose-data ${target} ${node} --accept-loss`,
+      );
+    }
+    await answer(client, node, `paceline-chosen-${resource}`, `${offer} ${node}`);
+    if (context.json) printJson(context, { resource, node });
+    else
+      context.out(
+        `${target} continues with the data on ${node}; the other nodes set theirs aside and copy it\n`,
+      );
+    return EXIT.ok;
+  });
+}
+
+async function answer(
+  client: ControlClient,
+  node: string,
+  name: string,
+  value: string,
+): Promise<void> {
+  const attribute = { method: "attribute", scope: "transient", node, name } as const;
+  await client.request({ ...attribute, action: "set", value });
+  let isDone = false;
+  for (let poll = 0; poll < POLLS && !isDone; poll++) {
+    await sleep(POLL_MS);
+    isDone = (await client.request({ ...attribute, action: "get" })).value === "done";
+  }
+  await client.request({ ...attribute, action: "delete" });
+  if (!isDone) {
+    throw new CliError(
+      "TIMED_OUT",
+      `the agent on ${node} has not confirmed the choice`,
+      "see `paceline status`",
+    );
+  }
+}

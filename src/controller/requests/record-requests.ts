@@ -1,0 +1,100 @@
+import {
+  RECORD_PREFIX,
+  type RecordAnswer,
+  type RecordRequest,
+} from "../../model/agents/agent-record.ts";
+import type { CibCommand } from "../../model/cluster/cib.ts";
+import type { ControlReply } from "../../model/reports/control.ts";
+import { fail, notQuorate, ok, type Respond } from "../contracts/replies.ts";
+import type { RequestPorts } from "./handler-ports.ts";
+
+const WAITING_MAX = 100;
+const VALUE_MAX = 4_096;
+
+type Ports = Pick<RequestPorts, "quorate" | "cib" | "definition" | "propose" | "attributesOf">;
+
+interface Swap {
+  readonly name: string;
+  readonly expected: string;
+  readonly value: string;
+  readonly respond: Respond;
+}
+
+/**
+ * Answers requests for the records of agents. The DC does the comparison, because nodes of earlier
+ * releases would apply a conditional command unconditionally. Swaps run one at a time, and each
+ * first commits an empty command, after which the CIB contains every earlier change.
+ */
+export class RecordRequests {
+  readonly #ports: Ports;
+  readonly #swaps: Swap[] = [];
+
+  constructor(ports: Ports) {
+    this.#ports = ports;
+  }
+
+  handle({ name, attribute, swap }: RecordRequest, respond: Respond): void {
+    if (!/^\P{Cc}{1,200}$/u.test(name)) {
+      respond(fail("BAD_REQUEST", "a record name must have 1 to 200 printable characters"));
+    } else if (swap === undefined) respond(ok(this.#read(name, attribute)));
+    else if (swap.value.length > VALUE_MAX || swap.value.includes("\n")) {
+      respond(fail("BAD_REQUEST", `a record must be one line of at most ${VALUE_MAX} characters`));
+    } else if (!this.#ports.quorate) respond(notQuorate());
+    else if (this.#swaps.length >= WAITING_MAX) {
+      respond(fail("BUSY", "too many changes of records are waiting", "try again soon"));
+    } else if (this.#swaps.push({ ...swap, name, respond }) === 1) this.#runFirst();
+  }
+
+  /** Fails the waiting swaps when this node stops being the DC. */
+  close(): void {
+    for (const { respond } of this.#swaps.splice(0)) {
+      respond(fail("NOT_COMMITTED", "the DC changed before the change was confirmed"));
+    }
+  }
+
+  #read(name: string, attribute?: string): RecordAnswer {
+    const { attributes = [] } = this.#ports.cib();
+    const stored = attributes.find(
+      (each) => each.node === undefined && each.name === RECORD_PREFIX + name,
+    );
+    const value = stored?.value ?? "";
+    if (attribute === undefined) return { value, nodes: [] };
+    const full = this.#ports.definition().nodes.filter(({ role }) => role === "full");
+    const nodes = full.map(({ name: node, addresses }) => {
+      const known = this.#ports.attributesOf(node);
+      const text = known !== undefined && Object.hasOwn(known, attribute) ? known[attribute]! : "";
+      return { name: node, addresses, isOnline: known !== undefined, value: text };
+    });
+    return { value, nodes };
+  }
+
+  #runFirst(): void {
+    const [swap] = this.#swaps;
+    if (swap === undefined) return;
+    const { name, expected, value } = swap;
+    const succeed = (): void => this.#finish(ok({ value, nodes: [] }));
+    this.#commit(swap, { kind: "nothing" }, () => {
+      if (this.#read(name).value !== expected) {
+        this.#finish(fail("VERSION_CONFLICT", `the record ${name} has changed`));
+      } else if (value === expected) succeed();
+      else {
+        const change = { name: RECORD_PREFIX + name, ...(value === "" ? {} : { value }) };
+        this.#commit(swap, { kind: "set-attribute", ...change }, succeed);
+      }
+    });
+  }
+
+  #commit(swap: Swap, command: CibCommand, then: () => void): void {
+    this.#ports.propose(command, (result) => {
+      if (this.#swaps[0] !== swap) return;
+      if (result.ok) then();
+      else this.#finish(fail(result.code, result.message));
+    });
+  }
+
+  #finish(reply: ControlReply): void {
+    const swap = this.#swaps.shift();
+    this.#runFirst();
+    swap?.respond(reply);
+  }
+}

@@ -1,0 +1,23 @@
+/** Reads or changes a record: a line of text that an agent stores through consensus. */
+export interface RecordRequest {
+  readonly method: "record";
+  readonly name: string;
+  /** A transient attribute to return for each node. */
+  readonly attribute?: string;
+  /** Compare-and-set; the empty string stands for no record. Without it, the answer may be outdated. */
+  readonly swap?: { readonly expected: string; readonly value: string };
+}
+
+export interface RecordAnswer {
+  readonly value: string;
+  /** All nodes except witnesses, if an attribute was requested. */
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly addresses: readonly string[];
+    readonly isOnline: boolean;
+    readonly value: string;
+  }[];
+}
+
+/** Records are stored as cluster attributes with this prefix, which every release replicates. */
+export const RECORD_PREFIX = "paceline-record-";
