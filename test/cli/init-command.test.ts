@@ -10,10 +10,12 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { InitDialogue } from "../../src/cli/setup/init-dialogue.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
+import { capture } from "./captured-context.ts";
 import { fakeDaemon } from "./fake-daemon.ts";
 
-const { run } = fakeDaemon();
+const { daemon, run } = fakeDaemon();
 
 describe("init", () => {
   test("--two-node wants to know how a split is decided", async () => {
@@ -51,6 +53,42 @@ describe("init", () => {
     expect(exit).toBe(0);
     expect(questions.length).toBe(8);
     expect(loadDefinition(out).definition?.nodes.map(({ name }) => name)).toEqual(["a", "b"]);
+  });
+
+  test("repeats only the question whose answer is invalid", async () => {
+    const { exit, out } = await run("init", {
+      typed: [
+        ...["my: edge", "edge", "a 10.0.0.1", "a=10.0.0.300", "a = 10.0.0.1"],
+        ...["a=10.0.0.2", "b=10.0.0.1", "b=10.0.0.2", "", "fensing", "fencing"],
+        ...["10.9.0", "ops@10.9.0.1", "10.9.0.1", "10.9.0.2", "10.0.0.100/99", "10.0.0.100/24"],
+      ],
+    });
+    const nodes = "--node a=10.0.0.1 --node b=10.0.0.2 --bmc a=ops@10.9.0.1 --bmc b=10.9.0.2";
+    const direct = await run(`init --cluster edge ${nodes} --split fencing --vip 10.0.0.100/24`);
+    expect([exit, out]).toEqual([0, direct.out]);
+    expect(out).toContain("address: 10.9.0.1, username: ops");
+    expect(out).not.toContain("FILL IN");
+  });
+
+  test("offers this host as the first node", async () => {
+    const { context } = capture({ interactive: true, ask: () => Promise.resolve("") });
+    const host = { name: "web1", addresses: ["fe80::1", "10.0.0.1"] };
+    const { nodes } = await new InitDialogue(context, { cluster: "edge" }).run(host);
+    expect(nodes).toEqual([{ name: "web1", address: "10.0.0.1" }]);
+  });
+
+  test("prints the answers as options if it cannot write", async () => {
+    const { err } = await run(`init -o ${daemon.runDir}`, { typed: ["edge", "a=10.0.0.1"] });
+    expect(err).toMatch(/add: --cluster '?edge'? --node '?a=10.0.0.1/);
+  });
+
+  test.each([
+    ["fencing", /fill in the BMC address.*a and b.*b-bmc\.pass.*enable --now.*fence test a/s],
+    ["arbiter --tie-breaker [fd00::9]:7799", /arbiter\.key.*paceline-arbiter\n.*enable --now/s],
+  ])("--split %s lists what is left to do before the start", async (split, steps) => {
+    const nodes = "--node a=fd00::1 --node b=fd00::2";
+    const line = `init --cluster edge ${nodes} --split ${split} --write --directory ${daemon.runDir}`;
+    expect((await run(line)).out).toMatch(steps);
   });
 
   test("--write puts all in place here, and --join on the other nodes", async () => {

@@ -1,20 +1,17 @@
 import { writeFile } from "node:fs/promises";
-import { initTemplate, SPLIT_CHOICES, type SplitChoice } from "../../config/write/init-template.ts";
+import {
+  bmcPasswordFile,
+  type InitAnswers,
+  initTemplate,
+} from "../../config/write/init-template.ts";
 import { hasSecrets } from "../../config/yaml/definition-secrets.ts";
 import type { CliContext } from "../common/cli-context.ts";
-import { CliError, usageError } from "../common/cli-error.ts";
+import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
-import { checkBytes } from "../common/definition-source.ts";
-import { joinCluster, writeCluster } from "./join-file.ts";
+import { type AnswerOptions, errorsIn, InitDialogue } from "./init-dialogue.ts";
+import { ENABLE_SERVICE, joinCluster, joinStep, stepList, writeCluster } from "./join-file.ts";
 
-export interface InitOptions {
-  readonly twoNode?: boolean;
-  readonly cluster?: string;
-  readonly node?: readonly string[];
-  readonly vip?: string;
-  readonly split?: string;
-  readonly witness?: string;
-  readonly tieBreaker?: string;
+export interface InitOptions extends AnswerOptions {
   readonly output?: string;
   readonly write?: boolean;
   readonly join?: string;
@@ -30,122 +27,68 @@ export async function initCommand(context: CliContext, options: InitOptions): Pr
     joinCluster(context, options.join, directory);
     return EXIT.ok;
   }
-  const cluster = options.cluster ?? (await askFor(context, "--cluster", "Name of the cluster"));
-  const nodes = await readNodes(context, options);
-  const split = nodes.length === 2 ? await readSplit(context, options) : undefined;
-  const decider = await readDecider(context, options, split);
-  const vip =
-    options.vip ?? (await askOptional(context, "Virtual IP (10.0.0.100/24; empty: none)"));
-  const text = initTemplate({
-    cluster,
-    nodes,
-    ...(vip === undefined || vip === "" ? {} : { vip }),
-    ...(split === undefined ? {} : { split }),
-    ...decider,
-  });
-  const errors = checkBytes(Buffer.from(text), "template").diagnostics.filter(
-    (each) => each.severity === "error",
-  );
+  const dialogue = new InitDialogue(context, options);
+  try {
+    return await writeAnswers(context, await dialogue.run(), options, directory);
+  } catch (error) {
+    const typed = dialogue.typed.join(" ");
+    if (typed !== "") context.err(`to reuse your answers, add: ${typed}\n`);
+    throw error;
+  }
+}
+
+async function writeAnswers(
+  context: CliContext,
+  answers: InitAnswers,
+  options: InitOptions,
+  directory: string,
+): Promise<ExitCode> {
+  const text = initTemplate(answers);
+  const errors = errorsIn(text);
+  const left = preparations(answers, directory);
   if (options.write === true && errors.length === 0) {
-    writeCluster(context, cluster, text, directory);
+    const joinFile = writeCluster(answers.cluster, text, directory);
+    const steps = [
+      joinStep(joinFile, "each other node"),
+      ...left,
+      `on every node: ${ENABLE_SERVICE}`,
+    ];
+    if (answers.split === "fencing") {
+      steps.push(answers.nodes.map(({ name }) => `paceline fence test ${name}`).join("; "));
+    }
+    context.out(`wrote ${directory}/cluster.yaml, and the key beside it\n\n`);
+    if (left.length > 0) context.out("The cluster cannot fail over until all steps are done.\n");
+    context.out(`Next:\n${stepList(steps)}`);
     return EXIT.ok;
   }
   if (options.output === undefined) context.out(text);
   else await writeNewFile(context, options.output, text);
+  if (left.length > 0) context.err(`before this cluster can fail over:\n${stepList(left)}`);
   if (errors.length > 0) {
     context.err("fill in what is missing, then: paceline config check FILE\n");
     for (const each of errors) context.err(`  line ${each.at?.line ?? "?"}: ${each.message}\n`);
   }
-  return options.write === true ? EXIT.invalidDefinition : EXIT.ok;
+  if (options.write !== true) return EXIT.ok;
+  context.err(`nothing was installed in ${directory}; paceline init --help lists the options\n`);
+  return EXIT.invalidDefinition;
 }
 
-async function readNodes(context: CliContext, options: InitOptions): Promise<NamedAddress[]> {
-  const given = [...(options.node ?? [])];
-  const least = options.twoNode === true ? 2 : 1;
-  while (given.length < least) {
-    given.push(await askFor(context, "--node", `Node ${given.length + 1} as name=address`));
+/** The work that a failover depends on and that `init` cannot do. */
+function preparations({ split, nodes, bmcs = [] }: InitAnswers, directory: string): string[] {
+  if (split === "arbiter") {
+    return [
+      `on the arbiter: install paceline, and copy ${directory}/key to /etc/paceline/arbiter.key (mode 0600)`,
+      `on the arbiter: open its UDP port (7799 by default), then: ${ENABLE_SERVICE}-arbiter`,
+    ];
   }
-  // Without any --node option, prompt for all nodes.
-  while (context.interactive && options.twoNode !== true && options.node === undefined) {
-    const question = `Node ${given.length + 1} as name=address (empty: these are all)`;
-    const answer = await askOptional(context, question);
-    if (!answer) break;
-    given.push(answer);
-  }
-  if (options.twoNode === true && given.length > 2) {
-    throw usageError("--two-node is for exactly two nodes", "omit --two-node for more");
-  }
-  return given.map(readNode);
-}
-
-interface NamedAddress {
-  readonly name: string;
-  readonly address: string;
-}
-
-function readNode(text: string): NamedAddress {
-  const [name, address, more] = text.split("=");
-  if (!name || !address || more !== undefined) {
-    throw usageError(`${text} is not a node`, "write --node node1=10.0.0.1");
-  }
-  return { name, address };
-}
-
-const TIE_BREAKER_QUESTION = {
-  arbiter: "Address of the arbiter (10.0.0.9, with :PORT if not 7799)",
-  disk: "Path of the shared device or file",
-  ping: "Addresses to ping, separated by commas (the gateway's)",
-} as const;
-
-/**
- * Reads the witness or tie-breaker that the choice needs. Without a terminal, the template marks
- * the value to fill in.
- */
-async function readDecider(
-  context: CliContext,
-  options: InitOptions,
-  split: SplitChoice | undefined,
-): Promise<{ witness?: NamedAddress; tieBreaker?: string }> {
-  if (split === "arbiter" || split === "disk" || split === "ping") {
-    const question = TIE_BREAKER_QUESTION[split];
-    const tieBreaker = options.tieBreaker ?? (await askIfPossible(context, question));
-    return tieBreaker ? { tieBreaker } : {};
-  }
-  if (split !== "witness") return {};
-  const witness = options.witness ?? (await askIfPossible(context, "Witness as name=address"));
-  return witness ? { witness: readNode(witness) } : {};
-}
-
-async function readSplit(context: CliContext, options: InitOptions): Promise<SplitChoice> {
-  const choices = SPLIT_CHOICES.map(({ choice, text }) => `  ${choice}: ${text}\n`);
-  if (options.split === undefined && context.interactive) {
-    context.err(`If the two nodes lose each other, which one continues?\n${choices.join("")}`);
-  }
-  const given = options.split ?? (await askFor(context, "--split", "What decides a split"));
-  const known = SPLIT_CHOICES.find(({ choice }) => choice === given);
-  if (known !== undefined) return known.choice;
-  throw usageError(`${given} is not a way to decide a split`, `one of:\n${choices.join("")}`);
-}
-
-async function askFor(context: CliContext, option: string, question: string): Promise<string> {
-  if (!context.interactive) {
-    const explain =
-      option === "--split" ? `: ${SPLIT_CHOICES.map(({ choice }) => choice).join(", ")}` : "";
-    throw usageError(`${option} is missing${explain}`, "on a terminal, init asks for it");
-  }
-  const answer = (await context.ask(`${question}: `)).trim();
-  return answer === "" ? await askFor(context, option, question) : answer;
-}
-
-async function askOptional(context: CliContext, question: string): Promise<string | undefined> {
-  return context.interactive ? (await context.ask(`${question}: `)).trim() : undefined;
-}
-
-/**
- * Repeats the prompt until it is answered, because the definition would not load without the value.
- */
-async function askIfPossible(context: CliContext, question: string): Promise<string | undefined> {
-  return context.interactive ? await askFor(context, "", question) : undefined;
+  if (split !== "fencing") return [];
+  const names = nodes.map(({ name }) => name);
+  const unknown = names.filter((name) => !bmcs.some(({ node }) => node === name));
+  const fillIn = `fill in the BMC address and user name of ${unknown.join(" and ")} in cluster.yaml (marked FILL IN),\nand copy that file to the other node`;
+  return [
+    ...(unknown.length > 0 ? [fillIn] : []),
+    `on every node: install ipmitool, and write the BMC passwords to these files (mode 0600):\n${names.map(bmcPasswordFile).join(" ")}`,
+  ];
 }
 
 /** Writes a generated definition. Never overwrites an existing file. */

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { loadDefinition } from "../../config/load-definition.ts";
+import { FILL_IN } from "../../config/write/init-template.ts";
 import { hasSecrets } from "../../config/yaml/definition-secrets.ts";
 import { decodeWritten } from "../../core/written-text.ts";
 import { replaceFile } from "../../io/storage/atomic-file.ts";
@@ -19,15 +20,10 @@ interface JoinFile {
 
 const JOIN_FORMAT = 1;
 
-const NEXT = "systemctl enable --now paceline";
+export const ENABLE_SERVICE = "systemctl enable --now paceline";
 
-/** Puts definition and key in place on this node, and writes the join file for the others. */
-export function writeCluster(
-  context: CliContext,
-  cluster: string,
-  definition: string,
-  directory: string,
-): void {
+/** Puts definition and key in place on this node. Returns the path of the join file for the others. */
+export function writeCluster(cluster: string, definition: string, directory: string): string {
   const carried = join(directory, `${cluster}.join`);
   asRoot("init --write", () => {
     mkdirSync(directory, { recursive: true, mode: 0o755 });
@@ -37,17 +33,36 @@ export function writeCluster(
       const made = createKeyFile(keyFile);
       if ("problem" in made) throw new CliError("KEY_FILE", made.problem.message);
     }
-    const key = readFileSync(keyFile, "utf8");
-    const content: JoinFile = { "paceline-join": JOIN_FORMAT, cluster, key, definition };
-    replaceFile(carried, `${JSON.stringify(content)}\n`, { mode: 0o600 });
+    writeJoinFile(carried, { cluster, key: readFileSync(keyFile, "utf8"), definition });
   });
-  context.out(`wrote ${join(directory, "cluster.yaml")}, and the key beside it
+  return carried;
+}
 
-Next:
-  1. copy ${carried} to each other node, and run there: paceline init --join ${basename(carried)}
-     (it holds the cluster's key: delete it when all have joined)
-  2. on every node: ${NEXT}
-`);
+export function writeJoinFile(file: string, parts: Omit<JoinFile, "paceline-join">): void {
+  const content: JoinFile = { "paceline-join": JOIN_FORMAT, ...parts };
+  replaceFile(file, `${JSON.stringify(content)}\n`, { mode: 0o600 });
+}
+
+export function joinStep(file: string, hosts: string): string {
+  return `copy ${file} to ${hosts}, and run there: paceline init --join ${basename(file)}
+(it holds the cluster's key: delete it afterwards)`;
+}
+
+export function stepList(steps: readonly string[]): string {
+  return steps.map((step, i) => `  ${i + 1}. ${step.replaceAll("\n", "\n     ")}\n`).join("");
+}
+
+/** The steps that a joining host needs before it can fence. */
+function fencingSteps(text: string): string[] {
+  const devices = loadDefinition(text).definition?.fencing.devices ?? [];
+  const files = new Set(devices.flatMap(({ params }) => params.get("password-file") ?? []));
+  const missing = [...files].filter((file) => !existsSync(file));
+  return [
+    ...(text.includes(FILL_IN)
+      ? ["fill in the values marked FILL IN in cluster.yaml, as on the first node"]
+      : []),
+    ...missing.map((file) => `write the fence device's password to ${file} (mode 0600)`),
+  ];
 }
 
 /** Installs the definition and key from a join file. It is idempotent. */
@@ -62,7 +77,8 @@ export function joinCluster(context: CliContext, file: string, directory: string
     else replaceFile(keyFile, key, { mode: 0o600, lasting: true });
     putNew(file, definition);
   });
-  context.out(`this host belongs to cluster ${cluster}; delete ${file}, and: ${NEXT}\n`);
+  const steps = [`delete ${file}`, ...fencingSteps(definition), ENABLE_SERVICE];
+  context.out(`this host belongs to cluster ${cluster}\n\nNext:\n${stepList(steps)}`);
 }
 
 function readJoinFile(file: string): JoinFile {

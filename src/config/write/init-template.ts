@@ -1,17 +1,40 @@
+import { flowText } from "./flow-text.ts";
+
 /** How two nodes decide which of them continues when they lose each other. */
 export type SplitChoice = "witness" | "arbiter" | "disk" | "fencing" | "ping" | "ignore";
 
+export interface NamedAddress {
+  readonly name: string;
+  readonly address: string;
+}
+
+/** The management controller of a node. */
+export interface Bmc {
+  readonly node: string;
+  readonly address: string;
+  readonly username: string;
+}
+
+/** Marks placeholders that the loader accepts. */
+export const FILL_IN = "# FILL IN";
+
+export function bmcPasswordFile(node: string): string {
+  return `/etc/paceline/${node}-bmc.pass`;
+}
+
 export interface InitAnswers {
   readonly cluster: string;
-  readonly nodes: readonly { readonly name: string; readonly address: string }[];
+  readonly nodes: readonly NamedAddress[];
   /** The cluster address with its prefix length. If it is absent, no resource is written. */
   readonly vip?: string;
   /** Applies only to two-node clusters. */
   readonly split?: SplitChoice;
   /** witness: the third node. */
-  readonly witness?: { readonly name: string; readonly address: string };
+  readonly witness?: NamedAddress;
   /** arbiter: its address; disk: its path; ping: addresses, separated by commas. */
   readonly tieBreaker?: string;
+  /** fencing: a node without an entry gets placeholders. */
+  readonly bmcs?: readonly Bmc[];
   readonly transport?: "multicast" | "unicast";
 }
 
@@ -47,11 +70,11 @@ export const SPLIT_CHOICES: readonly { readonly choice: SplitChoice; readonly te
 export function initTemplate(answers: InitAnswers): string {
   const { cluster, split } = answers;
   const nodes = [
-    ...answers.nodes.map(({ name, address }) => `  ${name}: { addresses: [${address}] }`),
+    ...answers.nodes.map(({ name, address }) => `  ${flowText(name)}: { addresses: [${address}] }`),
     ...witnessLines(answers),
   ];
   const sections = [
-    [`cluster: ${cluster}`],
+    [`cluster: ${flowText(cluster)}`],
     ["nodes:", ...nodes],
     answers.transport === "unicast" ? ["messaging: { transport: unicast }"] : [],
     splitLines(answers),
@@ -68,7 +91,9 @@ function witnessLines({ split, witness }: InitAnswers): string[] {
   if (split !== "witness") return [];
   // A missing answer becomes a placeholder that fails to load until it is filled in.
   const { name, address } = witness ?? { name: "witness", address: "ADDRESS" };
-  return [`  ${name}: { addresses: [${address}], role: witness }   # votes, never runs anything`];
+  return [
+    `  ${flowText(name)}: { addresses: [${address}], role: witness }   # votes, never runs anything`,
+  ];
 }
 
 /** A missing answer becomes a placeholder that fails to load until it is filled in. */
@@ -77,14 +102,14 @@ function tieBreakerLines({ split, tieBreaker }: InitAnswers): string[] {
     return [
       "# The side of a split that the arbiter (pacelined --arbiter there) chooses continues, the other one",
       "# stops. A node that boots alone waits for the other one.",
-      `quorum: { arbiter: ${tieBreaker ?? "ADDRESS"}, wait-for-all: true }`,
+      `quorum: { arbiter: ${flowText(tieBreaker ?? "ADDRESS")}, wait-for-all: true }`,
     ];
   }
   if (split === "disk") {
     return [
       "# The side of a split that gets the shared disk (its first megabyte is overwritten) continues, the",
       "# other one stops. A node that boots alone waits for the other one.",
-      `quorum: { disk: ${tieBreaker ?? "PATH"}, wait-for-all: true }`,
+      `quorum: { disk: ${flowText(tieBreaker ?? "PATH")}, wait-for-all: true }`,
     ];
   }
   if (split !== "ping") return [];
@@ -107,9 +132,18 @@ function splitLines(answers: InitAnswers): string[] {
       `    ${name}-bmc:`,
       "      agent: ipmi",
       `      targets: [${name}]`,
-      "      # the address of its management controller; the file holds the password, mode 0600",
-      `      params: { address: ${name}-bmc, username: admin, password-file: /etc/paceline/${name}-bmc.pass }`,
+      ...bmcLines(name, answers),
     ]),
+  ];
+}
+
+function bmcLines(name: string, { bmcs }: InitAnswers): string[] {
+  const bmc = bmcs?.find(({ node }) => node === name);
+  const { address, username } = bmc ?? { address: `${name}-bmc`, username: "admin" };
+  return [
+    ...(bmc === undefined ? [`      ${FILL_IN}: the address and user name are placeholders.`] : []),
+    "      # The password file must exist on every node, with mode 0600.",
+    `      params: ${flowText({ address, username, "password-file": bmcPasswordFile(name) })}`,
   ];
 }
 
