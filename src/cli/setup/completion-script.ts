@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { Command } from "commander";
+import type { Command, Option } from "commander";
 import { helpTopics } from "../common/help-topics.ts";
 
 /** The source of completions for each argument name. */
@@ -9,6 +9,9 @@ const SOURCES: Readonly<Record<string, "nodes" | "resources" | "servers" | "file
   "resource|node": "resources",
   server: "servers",
   file: "files",
+  "name=file": "files",
+  path: "files",
+  dir: "files",
   class: "classes",
 };
 
@@ -17,9 +20,9 @@ const SOURCES: Readonly<Record<string, "nodes" | "resources" | "servers" | "file
  * Names of nodes and resources come from the daemon when Tab is pressed.
  */
 export function bashCompletion(program: Command): string {
-  const cases = entries(program, []).map(([path, words, args]) => {
+  const cases = entries(program, []).map(([path, words, args, values]) => {
     const sources = args.length === 0 ? "" : ` args="${args.join(" ")}"`;
-    return `    "${path}") words="${words.join(" ")}"${sources} ;;`;
+    return `    "${path}") words="${words.join(" ")}"${sources} values="${values.join(" ")}" ;;`;
   });
   const valued = [...new Set(valuedOptions(program))].sort().join(" | ");
   return readFileSync(new URL("./completion.bash", import.meta.url), "utf8")
@@ -28,16 +31,33 @@ export function bashCompletion(program: Command): string {
     .replace("@PAGES@", helpTopics().join(" "));
 }
 
-type Entry = readonly [path: string, words: readonly string[], args: readonly string[]];
+type Entry = readonly [
+  path: string,
+  words: readonly string[],
+  args: readonly string[],
+  values: readonly string[],
+];
+
+/** `FLAG:SOURCE` for each flag of an option whose value can be completed. */
+function valueSources({ flags, long, short }: Option): string[] {
+  const source = SOURCES[/<(.+)>/.exec(flags)?.[1] ?? ""];
+  return [long, short].flatMap((flag) => (flag && source ? `${flag}:${source}` : []));
+}
 
 function entries(command: Command, path: readonly string[]): Entry[] {
   const visible = command.createHelp().visibleCommands(command);
   const commands = visible.filter((each) => each.name() !== "help");
   const options = command.options.map((option) => option.long ?? option.short ?? "");
-  const args = command.registeredArguments.map((argument) => SOURCES[argument.name()] ?? "none");
+  const args = command.registeredArguments.map(
+    (argument) => (SOURCES[argument.name()] ?? "none") + (argument.variadic ? "..." : ""),
+  );
+  const values = [
+    ...command.options,
+    ...command.createHelp().visibleGlobalOptions(command),
+  ].flatMap(valueSources);
   const words = [...commands.map((each) => each.name()), ...options];
   const below = commands.flatMap((each) => entries(each, [...path, each.name()]));
-  return [[path.join(" "), words, args], ...below];
+  return [[path.join(" "), words, args, values], ...below];
 }
 
 /** The options that take a value, which must not be counted as an argument. */
