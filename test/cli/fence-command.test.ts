@@ -64,6 +64,8 @@ describe("fence", () => {
     daemon.answers.fence = { ok: true, result: done };
     expect((await run("fence reboot node2 --yes --unless-off")).exit).toBe(0);
     expect(daemon.changes).toHaveLength(count);
+    const { out } = await run("fence reboot node2 --yes --unless-off --json");
+    expect(JSON.parse(out)).toMatchObject({ target: "node2", outcome: "succeeded" });
   });
 
   test("a failure is 1", async () => {

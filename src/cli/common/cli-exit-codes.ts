@@ -34,6 +34,7 @@ const BY_CODE: Readonly<Record<string, ExitCode>> = {
   NO_DC: EXIT.notQuorate,
   INVALID_DEFINITION: EXIT.invalidDefinition,
   CONFLICT: EXIT.conflict,
+  VERSION_CONFLICT: EXIT.conflict,
   TIMED_OUT: EXIT.timedOut,
   INTERRUPTED: EXIT.interrupted,
 };

@@ -1,5 +1,6 @@
 import { spanText } from "../../core/span-text.ts";
 import type { FencingRecord } from "../../model/cluster/cib.ts";
+import type { FenceReport } from "../../model/reports/control.ts";
 import type {
   FencingDeviceReport,
   StatusReport,
@@ -161,7 +162,14 @@ export async function fenceNode(
     return `This cuts the power of ${node} at once.${what}${quorumCost(report, node)} Continue?`;
   });
   if (isDone) {
-    context.out(`${name} is off already\n`);
+    const report: FenceReport = {
+      target: name,
+      action,
+      outcome: "succeeded",
+      detail: "off already",
+    };
+    if (context.json) printJson(context, report);
+    else context.out(`${name} is off already\n`);
     return EXIT.ok;
   }
   if (question !== undefined && !(await confirmOrThrow(context, question, options.yes === true))) {
