@@ -23,6 +23,7 @@ import { UnitWatch } from "../io/host/unit-watch.ts";
 import { createLog } from "../io/log/log.ts";
 import { RecentLog } from "../io/log/recent-log.ts";
 import { helperWatch } from "../io/process/helper-watch.ts";
+import { vacateServiceCgroup } from "../io/process/resource-cgroup.ts";
 import { managedUnits } from "../model/agents/boot-services.ts";
 import type { Definition } from "../model/definition/definition.ts";
 import type { Diagnostic } from "../model/definition/diagnostic.ts";
@@ -325,5 +326,6 @@ async function finish(
   await world.closeTimeline(code === DAEMON_EXIT.ok);
   world.alerts.close();
   await prepared.storage.close();
+  vacateServiceCgroup();
   process.exit(code);
 }

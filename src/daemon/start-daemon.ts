@@ -1,3 +1,4 @@
+import { writeFileSync } from "node:fs";
 import { announceStart } from "../io/guardian/interim-heartbeats.ts";
 import { bundleFile, runPrecompiled } from "../io/runtime/precompiled.ts";
 import { raisePriority } from "./daemon-priority.ts";
@@ -14,8 +15,19 @@ const args = process.argv.slice(2);
 if (!args.some((arg) => NO_NODE.includes(arg))) announceStart(runDirOf(args));
 // Loading the program takes most of the startup time, especially on a busy host.
 raisePriority();
+nameProcess("pacelined");
 const program = runPrecompiled(bundleFile("daemon")) as typeof import("./command-line.ts");
 await program.runCommandLine();
+
+/** The title sets both the command line and the name, which must not include the arguments. */
+function nameProcess(name: string): void {
+  process.title = [name, ...args].join(" ");
+  try {
+    writeFileSync("/proc/self/comm", name);
+  } catch {
+    // The name is only for display.
+  }
+}
 
 function runDirOf(all: readonly string[]): string {
   const at = all.findLastIndex((arg) => arg === "--run-dir" || arg.startsWith("--run-dir="));

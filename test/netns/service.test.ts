@@ -61,6 +61,12 @@ describe.skipIf(lacks(CONTAINERS))("the service under systemd", { timeout: 120_0
     await container.must("systemd-analyze", "verify", unit);
   });
 
+  test("before `init`, status advises that and not a start", async () => {
+    const { stderr } = await container.run("/usr/local/bin/paceline", "status");
+    expect(stderr).toContain("paceline init --write");
+    expect(stderr).not.toContain("systemctl start");
+  });
+
   test("it starts, says that it is ready, and runs what it is to run", async () => {
     await write(definition("as written"));
     await container.must(
@@ -74,6 +80,14 @@ describe.skipIf(lacks(CONTAINERS))("the service under systemd", { timeout: 120_0
     expect(code, journal.stdout).toBe(0);
     expect(await show("ActiveState")).toBe("active");
     await until("the resources run", runs);
+  });
+
+  test("the daemon is named pacelined in ps and in the journal", async () => {
+    const shown = await container.must("ps", "-o", "comm=,args=", "-p", await show("MainPID"));
+    expect(shown.trim().split(/\s+/)).toEqual(["pacelined", "pacelined"]);
+    await until("the journal has its start", async () =>
+      (await container.must("journalctl", "-t", "pacelined")).includes("runs as"),
+    );
   });
 
   test("the daemon goes before others, and what its agents start does not", async () => {
@@ -197,6 +211,13 @@ describe.skipIf(lacks(CONTAINERS))("the service under systemd", { timeout: 120_0
     const before = await startedAt();
     const pid = await show("MainPID");
     await container.must("systemctl", "restart", "paceline");
+    await container.must("journalctl", "--sync");
+    const journal = await container.must(
+      "journalctl",
+      `INVOCATION_ID=${await show("InvocationID")}`,
+    );
+    expect(journal).toContain("Starting paceline");
+    expect(journal).not.toContain("left-over");
     expect(await show("MainPID")).not.toBe(pid);
     await until("the new daemon has found it", runs);
     expect(await startedAt()).toBe(before);
@@ -227,7 +248,7 @@ describe.skipIf(lacks(CONTAINERS))("the service under systemd", { timeout: 120_0
     const left = await container.run("sh", "-c", "ls /run/resource-agents/paceline-dummy-*");
     expect(left.code).not.toBe(0);
     await until("no process is left", async () => {
-      return (await container.run("pgrep", "-f", "daemon/main.js|sleep 1000000")).code !== 0;
+      return (await container.run("pgrep", "-f", "^pacelined|sleep 1000000")).code !== 0;
     });
   });
 

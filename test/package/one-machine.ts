@@ -20,6 +20,7 @@ export const DEB = {
   build: buildDeb,
   defaults: DEBIAN_DEFAULTS,
   install: ["dpkg", "--install"],
+  removeProgram: ["dpkg", "--remove", "paceline"],
   remove: ["dpkg", "--purge", "paceline"],
   forget: "true",
 };
@@ -31,6 +32,7 @@ export const RPM = {
   build: buildRpm,
   defaults: RPM_DEFAULTS,
   install: ["rpm", "--force-debian", "--nodeps", "--upgrade"],
+  removeProgram: ["rpm", "--force-debian", "--erase", "paceline"],
   remove: ["rpm", "--force-debian", "--erase", "paceline"],
   // As the manual says.
   forget: "rm -r /etc/paceline /var/lib/paceline /run/paceline*",
@@ -103,9 +105,19 @@ export function testInstallation({ build, defaults, ...format }: typeof DEB): vo
         expect(releases.trim().split("\n")).toHaveLength(1);
       });
 
+      test("says that the service is disabled when it is removed and installed again", async () => {
+        await container.must("systemctl", "enable", "paceline");
+        await container.must(...format.removeProgram);
+        expect(await install(later)).toMatch(/is disabled.*\n.*systemctl enable --now paceline/);
+        await container.must("systemctl", "start", "paceline");
+        await until("the resource runs", isWell);
+      });
+
       test("leaves nothing when it is removed with its state", async () => {
         expect(await container.must(...format.remove)).toContain("Stopping paceline");
-        expect((await container.run("pgrep", "-f", "^/usr/lib/paceline")).stdout).toBe("");
+        expect((await container.run("pgrep", "-f", "^(/usr/lib/paceline|pacelined)")).stdout).toBe(
+          "",
+        );
         await container.must("sh", "-c", format.forget);
         expect(await traces()).toBe(before);
       });

@@ -54,6 +54,7 @@ const SINCE: Readonly<Record<string, number>> = {
   StateDirectory: 235,
   StateDirectoryMode: 235,
   StopWhenUnneeded: 0,
+  SyslogIdentifier: 0,
   TasksMax: 227,
   TimeoutStartSec: 188,
   TimeoutStopSec: 188,

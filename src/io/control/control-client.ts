@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { accessSync, existsSync } from "node:fs";
 import { Socket } from "node:net";
 import { join } from "node:path";
 import type {
@@ -194,12 +194,24 @@ function connect(path: string, runDir: string): Promise<Socket> {
   });
 }
 
+/** The service cannot start without a definition. */
+function startAdvice(runDir: string): string {
+  try {
+    if (runDir === "/run/paceline") accessSync("/etc/paceline/cluster.yaml");
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") {
+      return "there is no /etc/paceline/cluster.yaml yet: create a cluster with paceline init --write, join one with paceline init --join FILE";
+    }
+  }
+  return "start it with: systemctl start paceline";
+}
+
 function explainConnectFailure(
   error: NodeJS.ErrnoException,
   path: string,
   runDir: string,
 ): Omit<ControlFailure, "ok"> {
-  const start = "start it with: systemctl start paceline";
+  const start = startAdvice(runDir);
   switch (error.code) {
     case "ENOENT":
       return existsSync(runDir)

@@ -1,6 +1,7 @@
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { shellWord } from "../../core/shell-word.ts";
+import { readProc } from "./proc-files.ts";
 
 /*
  * Agents and scripts run in the control group that the unit names in PACELINE_RESOURCE_CGROUP, so that a
@@ -10,8 +11,7 @@ import { shellWord } from "../../core/shell-word.ts";
 /** The mount points of systemd's hierarchy in its unified, hybrid and legacy layouts. */
 const HIERARCHIES = ["/sys/fs/cgroup", "/sys/fs/cgroup/unified", "/sys/fs/cgroup/systemd"];
 
-function processLists(): string[] {
-  const cgroup = process.env["PACELINE_RESOURCE_CGROUP"];
+function processLists(cgroup = process.env["PACELINE_RESOURCE_CGROUP"]): string[] {
   if (!cgroup) return [];
   return HIERARCHIES.map((root) => join(root, cgroup, "cgroup.procs")).filter(existsSync);
 }
@@ -22,6 +22,27 @@ export function moveToResourceCgroup(pid: number): void {
     for (const list of processLists()) writeFileSync(list, String(pid));
   } catch {
     // The process has ended, or the hierarchy is read-only.
+  }
+}
+
+/** A process may fork while it is being moved. */
+const VACATE_ROUNDS = 5;
+
+/**
+ * Moves all other processes out of the daemon's unit before an orderly exit. The guardian and other helpers
+ * outlive the daemon on purpose, but systemd would log five lines about each as a left-over process.
+ */
+export function vacateServiceCgroup(): void {
+  const own = /^\d+:(?:name=systemd)?:(.*\/paceline\.service)$/m.exec(
+    readProc("self", "cgroup"),
+  )?.[1];
+  const [list] = processLists(own ?? "");
+  if (list === undefined) return;
+  for (let round = 0; round < VACATE_ROUNDS; round++) {
+    const pids = readFileSync(list, "utf8").split("\n").map(Number);
+    const others = pids.filter((pid) => pid > 0 && pid !== process.pid);
+    if (others.length === 0) return;
+    for (const pid of others) moveToResourceCgroup(pid);
   }
 }
 

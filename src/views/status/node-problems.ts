@@ -18,7 +18,7 @@ export function nodeProblems(node: NodeReport, report: StatusReport): Problem[] 
           node.why?.code === "LOST"
             ? `node ${node.name} is ${words}`
             : `node ${node.name} is unclean${detail || ": it may still run resources"}`,
-          report.fencing.enabled && !isAlive(node)
+          report.fencing.enabled && !isAlive(node) && !mayBeStarting(node)
             ? `if you know that it is off: paceline fence confirm ${node.name}`
             : adviceFor(node),
         ),
@@ -43,6 +43,25 @@ function contactOf({ why }: NodeReport): Contact | undefined {
 function isAlive(node: NodeReport): boolean {
   const code = contactOf(node)?.code;
   return code !== undefined && !["NEVER", "SILENT", "CRASHED"].includes(code);
+}
+
+/** Nodes that are booted or set up together do not start at the same moment. */
+const STARTUP_MS = 60_000;
+
+function mayBeStarting(node: NodeReport): boolean {
+  const contact = contactOf(node);
+  return contact?.code === "NEVER" && contact.forMs < STARTUP_MS;
+}
+
+/** The remedy for a side without quorum. */
+export function quorumAdvice({ nodes }: StatusReport): string {
+  if (nodes.some(mayBeStarting)) {
+    return "this daemon has just started: wait for the other nodes, or start paceline there";
+  }
+  const absent = nodes.filter(({ state }) => state === "offline" || state === "unclean");
+  const restore = "bring back the nodes that are missing below, or their network";
+  if (absent.every(isAlive)) return restore;
+  return `${restore}; if one is off for good: paceline fence confirm NODE`;
 }
 
 function adviceFor(node: NodeReport): string | undefined {

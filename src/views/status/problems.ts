@@ -7,7 +7,7 @@ import {
 } from "../../model/text/status-words.ts";
 import { warningText } from "../../model/text/warning-words.ts";
 import { agoText, clockText } from "../format/time-text.ts";
-import { nodeProblems } from "./node-problems.ts";
+import { nodeProblems, quorumAdvice } from "./node-problems.ts";
 import { type Problem, problem } from "./problem.ts";
 import { resourceProblems } from "./resource-problems.ts";
 import { serviceProblems } from "./service-problems.ts";
@@ -50,7 +50,7 @@ function clusterProblems(report: StatusReport): Problem[] {
         `this side has no quorum: ${votes} (no-quorum-policy: ${quorum.policy})`,
         isCutOffItself(report)
           ? "repair the link of this node first, as shown below: the other nodes may still be serving clients"
-          : "bring back the nodes that are missing below, or their network; if one is off for good: paceline fence confirm NODE",
+          : quorumAdvice(report),
       ),
     );
   }

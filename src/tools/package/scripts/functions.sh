@@ -42,12 +42,25 @@ restart_running() {
 	done
 }
 
+# A removal disables the service. The host may have left its cluster since, so only the operator enables it again.
+report_disabled() {
+	! systemctl is-enabled --quiet "$1.service" 2>/dev/null || return 0
+	echo "paceline is configured on this host, but $1.service is disabled."
+	echo "To start it now and at every boot: systemctl enable --now $1"
+}
+
 next_steps() {
-	cat <<'END'
+	if [ -e /etc/paceline/cluster.yaml ]; then
+		report_disabled paceline
+	elif [ -e /etc/paceline/arbiter.key ]; then
+		report_disabled paceline-arbiter
+	else
+		cat <<'END'
 paceline is installed, and runs nothing yet. Next:
   1. paceline init --write (on the other nodes: paceline init --join FILE, with the file that it writes)
   2. on every node: systemctl enable --now paceline
 END
+	fi
 	if [ -e /usr/local/lib/systemd/system/paceline.service ]; then
 		echo "The service of an earlier 'paceline install' hides this one: /usr/local/bin/paceline uninstall"
 	fi
@@ -57,7 +70,7 @@ END
 stop_for_good() {
 	if [ -d /run/systemd/system ]; then
 		if systemctl is-active --quiet paceline.service; then
-			echo "Stopping paceline: the resources of this node move to other nodes or stop."
+			echo "Stopping paceline and disabling its service: the resources of this node move to other nodes or stop."
 			echo "Resources that are unmanaged or in maintenance keep running."
 		fi
 		for unit in $units; do
