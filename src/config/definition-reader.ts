@@ -19,6 +19,7 @@ import { decideSafety, type SafetyDecision } from "./checks/safety-choices.ts";
 import { checkVirtualMacs } from "./checks/virtual-mac-checks.ts";
 import { watchdogWaitIn } from "./checks/watchdog-checks.ts";
 import { notifySettings } from "./resources/notify-setting.ts";
+import { expandPostgresql } from "./resources/postgresql-form.ts";
 import { checkPreferences, preferenceConstraints } from "./resources/preferred-nodes.ts";
 import { checkRequirements, requirementConstraints } from "./resources/required-checks.ts";
 import { readResource } from "./resources/resource-entry.ts";
@@ -60,7 +61,8 @@ export function readDefinition(
   const map = readMap(context, root, "the definition", FIRST_LINES);
   if (map === undefined || isNewerFormat(context, map)) return undefined;
   const start: Span = { start: map.span.start, end: map.span.start + 1 };
-  const read = readSections(context, new MapFields(context, map, "the definition", start));
+  const expanded = expandPostgresql(context, map);
+  const read = readSections(context, new MapFields(context, expanded, "the definition", start));
   const preferences = preferenceConstraints(context, read.resources);
   const requirements = requirementConstraints(context, read.resources, read.checks);
   const implied = [...preferences, ...requirements, ...read.services.constraints];

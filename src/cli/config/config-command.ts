@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import { keepAddressNames } from "../../config/address-names.ts";
 import { diffDefinitions } from "../../config/diff/diff-definitions.ts";
 import { decodeDefinition, loadDefinition } from "../../config/load-definition.ts";
+import { expandedDefinition } from "../../config/write/expanded-definition.ts";
 import { maskDefinition } from "../../config/yaml/definition-secrets.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import type { ApplyReport } from "../../model/reports/control.ts";
@@ -38,11 +39,18 @@ export interface ApplyOptions extends WaitOptions, YesOptions {
 export async function showConfig(
   context: CliContext,
   version: string | undefined,
+  { expanded = false }: { readonly expanded?: boolean },
 ): Promise<ExitCode> {
   const wanted = version === undefined ? {} : { version: readVersion(version) };
-  const shown = await withClient(context, (client) =>
+  const stored = await withClient(context, (client) =>
     client.request({ method: "config-show", ...wanted }),
   );
+  const text = expanded ? expandedDefinition(stored.text) : stored.text;
+  if (text === undefined) {
+    const message = `version ${stored.version} cannot be expanded: it is not readable as YAML`;
+    throw new CliError("INVALID_DEFINITION", message, "leave out --expanded");
+  }
+  const shown = { ...stored, text };
   if (context.json) printJson(context, shown);
   else context.out(shown.text.endsWith("\n") ? shown.text : `${shown.text}\n`);
   return EXIT.ok;

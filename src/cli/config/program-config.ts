@@ -16,11 +16,12 @@ export function addConfigCommands(program: Command, maker: CommandMaker): void {
       (await import("./config-check.ts")).checkConfig(context, file, options),
     [["--strict", "warnings count as errors"]],
   );
-  maker.add(
+  maker.add<{ expanded?: boolean }>(
     config,
     "show [version]",
     "the definition in force, or an earlier one, as it was written",
-    async (context, [version]) => (await load()).showConfig(context, version),
+    async (context, [version], options) => (await load()).showConfig(context, version, options),
+    [["--expanded", "replace each `postgresql` short form with its resources and constraints"]],
   );
   maker.add(
     config,

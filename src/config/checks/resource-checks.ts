@@ -15,6 +15,7 @@ import type { NodeSource } from "../sections/nodes-section.ts";
 import { replacementAgent } from "../values/fencing-options.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { quote, type Word } from "../values/value-readers.ts";
+import { checkDataNodes } from "./postgresql-checks.ts";
 import { checkRoutes } from "./route-checks.ts";
 
 /** Checks the parameters of built-in agents, and reports common mistakes in any primitive. */
@@ -39,6 +40,9 @@ export function checkResources(
     }
     if (agent?.provider === "paceline" && agent.type === "service" && template === undefined) {
       checkService(context, source);
+    }
+    if (agent?.provider === "paceline" && agent.type === "postgresql") {
+      checkDataNodes(context, source, nodes);
     }
     if (agent?.class === "exec" && agent.type === "exec" && !source.params.has("command")) {
       const hint = "params: { command: … }, or agent: exec:/path/of/the/command";

@@ -6,7 +6,7 @@ import type { ResourceSource } from "../resources/resource-source.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { quote } from "../values/value-readers.ts";
 import type { Span } from "../yaml/source-text.ts";
-import type { YamlEntry, YamlValue } from "../yaml/yaml-tree.ts";
+import { generatedEntry, generatedMap } from "../yaml/tree-building.ts";
 
 /** The agent types that manage an address, given in the parameter `ip`. */
 export const ADDRESS_AGENTS: readonly string[] = ["vip", "IPaddr2", "IPaddr"];
@@ -50,7 +50,8 @@ export class ServiceAddresses {
       this.#context.report.error("DUPLICATE_ID", span, message, hint);
       return id;
     }
-    const made = readResource(this.#context, vipEntry(id, address, span));
+    const vip = generatedMap({ agent: "vip", params: { ip: address } }, span);
+    const made = readResource(this.#context, generatedEntry(id, vip, span));
     if (made !== undefined) this.added.push(made);
     return id;
   }
@@ -75,15 +76,4 @@ export function withDefaultStickiness(
 
 function agentType(source: ResourceSource): string | undefined {
   return source.kind === "primitive" ? source.primitive.agent?.type : undefined;
-}
-
-/** Builds an entry of `resources` whose source position is the service's address. */
-function vipEntry(id: string, ip: string, span: Span): YamlEntry {
-  // Copy the span: a key that shares its span object with its value is reported as having no value.
-  const entry = (key: string, value: YamlValue) => ({ key, keySpan: { ...span }, value });
-  const text = (written: string): YamlValue => {
-    return { kind: "scalar", text: written, isNull: false, span, weight: 1 };
-  };
-  const map = (...entries: YamlEntry[]): YamlValue => ({ kind: "map", entries, span, weight: 1 });
-  return entry(id, map(entry("agent", text("vip")), entry("params", map(entry("ip", text(ip))))));
 }

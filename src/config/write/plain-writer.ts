@@ -9,6 +9,7 @@ export function writePlain(
     aliasDuplicateObjects: false,
     // The loader takes scalars as they are written, so false and 5 need no quotes.
     schema: "failsafe",
+    customTags: ["null"],
   });
   visit(document, { Scalar: (_key, scalar) => quoteIfNeeded(scalar) });
   if (remarks.length > 0) {

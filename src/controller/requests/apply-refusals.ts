@@ -33,6 +33,9 @@ function laterParts({ services, drills, notify, policy, checks }: Definition): [
   const hasProvider = [...policy.resources.flatMap(primitivesIn), ...policy.templates].some(
     ({ agent }) => isProviderAddress(agent),
   );
+  const hasPostgresql = [...policy.resources.flatMap(primitivesIn), ...policy.templates].some(
+    ({ agent }) => agent?.provider === "paceline" && agent.type === "postgresql",
+  );
   const parts: readonly [string, Feature, boolean][] = [
     ["services", "services", services !== undefined],
     ["a service's quorum by weight", "service-weight", hasWeight],
@@ -40,6 +43,7 @@ function laterParts({ services, drills, notify, policy, checks }: Definition): [
     ["virtual_mac", "virtual-mac", [...policy.resources, ...policy.templates].some(hasVirtualMac)],
     ["disk, memory and load checks", "capacity-checks", checks.some(isCapacityCheck)],
     ["the agent provider-address", "provider-address", hasProvider],
+    ["a postgresql resource", "postgresql", hasPostgresql],
     ["drills", "drill", drills !== undefined],
     ["notify", "requires", notify !== undefined],
     ["requires", "requires", hasRequires],

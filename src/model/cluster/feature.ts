@@ -17,6 +17,7 @@
  * - `grace-period`: read a definition with that property.
  * - `provider-address`: read and run a resource with that agent.
  * - `check-credentials`: read a server check with `credentials`.
+ * - `postgresql`: read that short form, and run its agent.
  * - `virtual-mac`: give an address the MAC address in its parameter `virtual_mac`.
  * - `capacity-checks`: read disk, memory and load checks.
  */
@@ -38,6 +39,7 @@ export const FEATURES = [
   "grace-period",
   "provider-address",
   "check-credentials",
+  "postgresql",
   "virtual-mac",
   "capacity-checks",
 ] as const;
