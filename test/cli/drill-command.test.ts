@@ -70,6 +70,21 @@ describe("paceline drill", () => {
     expect(daemon.changes.map(({ method }) => method)).toEqual(["what-if"]);
   });
 
+  test.each([
+    ["pgsql", "drill cache-set"],
+    ["pgsql", "drill node1"],
+    ["pgsqlms", "drill node1 --hard"],
+  ])("is refused if %s could not bring the primary back: %s", async (type, line) => {
+    planned(demoted, promoted);
+    const resources = report().resources.map((row) => ({ ...row, agent: `ocf:heartbeat:${type}` }));
+    const dc = node("node1", { isDc: true, features: ["what-if", "drill"] });
+    daemon.status = report({ nodes: [dc, node("node2")], resources });
+    const { exit, err } = await run(`${line} --yes`);
+    expect(exit).toBe(1);
+    expect(err).toContain("to bring the primary of cache-set back as a replica");
+    expect(daemon.changes.map(({ method }) => method)).toEqual(["what-if"]);
+  });
+
   const several = ["node1", "node2"].map((name, i) =>
     resource(`c:${i}`, { clone: "cs", nodes: [name] }),
   );

@@ -64,6 +64,16 @@ describe("a node that is cut off for a drill", () => {
     expect(asked(cluster, request)).toMatchObject({ ok: false, code: "WOULD_FENCE" });
     expect(asked(cluster, { ...request, mayFence: true })).toMatchObject({ ok: true });
   });
+
+  test("is not cut off if fencing would leave it off", () => {
+    const { cluster } = smallCluster(5, profileOf("calm", 3), (names) =>
+      smallDefinition(names, { properties: "fencing-action: off" }),
+    );
+    cluster.startAll();
+    cluster.runFor(20_000);
+    const request = { ...cutOff, forMs: CUT_MS, mayFence: true };
+    expect(asked(cluster, request)).toMatchObject({ ok: false, code: "NOT_REVERSIBLE" });
+  });
 });
 
 describe("a drill with a schedule", () => {

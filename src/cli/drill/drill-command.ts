@@ -1,7 +1,9 @@
 import type { ControlClient } from "../../io/control/control-client.ts";
 import { OutageProbe, type ProbeTarget } from "../../io/probes/outage-probe.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import { maskByForm } from "../../model/definition/secret-mask.ts";
 import type { SummaryRow } from "../../model/reports/plan.ts";
+import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { changesView } from "../../views/explain/changes-view.ts";
 import { cutOffText, legText, legView } from "../../views/reports/drill-view.ts";
 import { type CliContext, confirmOrThrow, printJson, withClient } from "../common/cli-context.ts";
@@ -9,6 +11,7 @@ import { shownError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { overrideFor } from "../common/override-change.ts";
 import type { YesOptions } from "../common/program-options.ts";
+import { refuseLockOut } from "../common/replica-readiness.ts";
 import { requireFeature } from "../common/report-names.ts";
 import { settle } from "../common/settle.ts";
 import { cleanMoves } from "./clean-drill.ts";
@@ -82,7 +85,7 @@ interface Prepared {
   readonly warning?: string;
 }
 
-/** Predicts the drill's changes, and refuses a drill that would cause an outage. */
+/** Predicts the drill's changes, and refuses a drill that would cause an outage or cannot be undone. */
 async function prepare(
   context: CliContext,
   client: ControlClient,
@@ -95,15 +98,27 @@ async function prepare(
   if (!hard) {
     const override = overrideFor(context, drill.spec, {});
     const { changes } = await client.request({ method: "what-if", override });
+    refuseLockOut(demotedBy(report, changes), "demotion");
     refuseOutage(report, drill, changes);
     return { drill, changes, moves: cleanMoves(context, client, drill) };
   }
   const outlook = await client.request({ method: "what-if", lost: drill.node });
   const { changes } = outlook;
+  refuseLockOut(
+    report.resources.filter(({ nodes }) => nodes.includes(drill.node)),
+    "loss",
+  );
+  refuseLockOut(demotedBy(report, changes), "demotion");
   refuseOutage(report, drill, changes);
   const cutOff = await cutOffOf(context, client, drill, outlook, fence);
   const moves = hardMoves(context, client, drill, cutOff);
   return { drill, changes, moves, warning: cutOffText(cutOff, report) };
+}
+
+function demotedBy({ resources }: StatusReport, changes: readonly SummaryRow[]): ResourceReport[] {
+  const demoted = changes.filter(({ fromRole }) => fromRole === "Promoted");
+  const ids = demoted.map(({ resource = "" }) => resourceIdOf(resource));
+  return resources.filter(({ resource }) => ids.includes(resource));
 }
 
 async function isAgreed(

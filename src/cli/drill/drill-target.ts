@@ -22,6 +22,8 @@ export interface Drill {
   /** The override that causes the move. */
   readonly spec: OverrideSpec;
   readonly placed: readonly Placed[];
+  /** The instances that were replicating, and must do so again afterwards. */
+  readonly following: readonly Placed[];
   readonly verify: Verify;
 }
 
@@ -57,7 +59,14 @@ function drillOfNode(report: StatusReport, node: string): Drill {
     return typeof verdict === "string" ? verifyHealthy(verdict)(after) : verdict;
   };
   const spec = { kind: "standby", target: node } as const;
-  return { name: node, node, spec, placed: placedIn(report), verify };
+  return {
+    name: node,
+    node,
+    spec,
+    placed: placedIn(report),
+    following: followingIn(report),
+    verify,
+  };
 }
 
 /** A member of a group or clone selects the whole, which is the unit of failover. */
@@ -80,7 +89,14 @@ function drillOfResource(
   }
   const spec = { kind: "ban", target, node, ...role } as const;
   const verify = verifyOffNode(target, node, role.role);
-  return { name: target, node, spec, placed: placedIn(report), verify };
+  return {
+    name: target,
+    node,
+    spec,
+    placed: placedIn(report),
+    following: followingIn(report),
+    verify,
+  };
 }
 
 /**
@@ -99,6 +115,12 @@ function placedIn({ resources, overrides }: StatusReport): Placed[] {
     const isPlaced = another === undefined && !moved.includes(target);
     return node !== undefined && isPlaced ? [{ target, node, ...role }] : [];
   });
+}
+
+function followingIn({ resources }: StatusReport): Placed[] {
+  return resources
+    .filter(({ replication }) => ["primary", "following"].includes(replication?.state ?? ""))
+    .flatMap((row) => row.nodes.map((node) => ({ target: wholeOf(row), node })));
 }
 
 function wholeOf({ clone, group, resource }: ResourceReport): string {
@@ -126,7 +148,7 @@ export function refuseOutage(
  * The resources that would stop and not start elsewhere. A clone may lose an instance, but each
  * demotion must be matched by a promotion.
  */
-function lostBy({ resources }: StatusReport, changes: readonly SummaryRow[]): string[] {
+export function lostBy({ resources }: StatusReport, changes: readonly SummaryRow[]): string[] {
   const lost = new Set<string>();
   const promoted = new Map<string, number>();
   for (const { resource, action, blocked, fromRole, toRole } of changes) {

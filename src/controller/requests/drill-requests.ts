@@ -1,8 +1,11 @@
+import { staysOff } from "../../fencing/device-use.ts";
+import type { Definition } from "../../model/definition/definition.ts";
 import type { DrillRequest } from "../../model/definition/drill-result.ts";
 import type { ControlFailure } from "../../model/reports/control.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import { fail, notQuorate, ok, type Respond } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
+import { fencingOperation } from "../settings/fencing-priority.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 
 type CutOffRequest = Extract<DrillRequest, { action: "cut-off" }>;
@@ -67,7 +70,19 @@ function refuseCutOff(
     const message = `in a cluster of two nodes, ${target} and the other node would fence each other`;
     return fail("FENCES_BOTH", message, `test only the fencing: paceline fence reboot ${target}`);
   }
+  if (isLeftOff(node.definition, target)) {
+    const message = `fencing would leave ${target} off, so the drill could not be undone`;
+    return fail("NOT_REVERSIBLE", message, "drill without --hard, or configure fencing to reboot");
+  }
   if (mayFence === true) return undefined;
   const message = `the other nodes would fence ${target}`;
   return fail("WOULD_FENCE", message, "to include the fencing in the drill: --fence");
+}
+
+function isLeftOff(definition: Definition, target: string): boolean {
+  const devices = definition.fencing.devices.filter(
+    ({ targets }) => targets.length === 0 || targets.includes(target),
+  );
+  if (devices.length === 0) return false;
+  return devices.some(staysOff) || fencingOperation(definition) === "off";
 }

@@ -10,7 +10,3 @@ export function isSteadyReplica({ role, failed, pending }: ResourceReport): bool
 export function canTakeOver(row: ResourceReport): boolean {
   return isSteadyReplica(row) && row.replication?.canTakeOver === true;
 }
-
-export function reportsReplication(rows: readonly ResourceReport[]): boolean {
-  return rows.some(({ replication }) => replication !== undefined);
-}
