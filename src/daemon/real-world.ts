@@ -211,6 +211,7 @@ export class RealWorld implements World {
   }
   guard(entries: readonly GuardEntry[], inactive: readonly string[]): void {
     this.#parts.guardian.update(entries, inactive);
+    this.executor?.renewAddresses(entries);
   }
   remember(resource: string, started: StartedResource | undefined): void {
     this.#parts.memory.remember(resource, started);

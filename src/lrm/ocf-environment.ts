@@ -16,6 +16,8 @@ export interface AgentEnvironment {
   readonly runDir?: string;
   /** Agents are asked for their meta-data, so that a change may be a reload instead of a restart. */
   readonly askAgents?: boolean;
+  /** Addresses expire after this time unless the daemon renews them. */
+  readonly addressLifetimeSeconds?: number;
   /** The daemon watches links itself, so agents need not fail when one is down. */
   readonly watchesLinks?: () => boolean;
 }
@@ -102,6 +104,9 @@ function heartbeatVariables(
 function pacelineVariables(installation: AgentEnvironment): Record<string, string> {
   return {
     PACELINE_NODE: installation.node,
+    ...(installation.addressLifetimeSeconds
+      ? { PACELINE_ADDRESS_LIFETIME: String(installation.addressLifetimeSeconds) }
+      : {}),
     ...(installation.runDir === undefined ? {} : { PACELINE_RUN_DIR: installation.runDir }),
     ...(installation.nodeJs === undefined ? {} : { PACELINE_NODEJS: installation.nodeJs }),
   };

@@ -12,6 +12,11 @@ test.each([
   ["services", "services: { web: { listen: 10.0.0.100:80, servers: [10.0.0.11] } }"],
   ["drills", "drills: { monthly: { target: node1, schedule: monthdays=1 } }"],
   ["standing-orders", "properties: { fencing-enabled: false, standing-orders: true }"],
+  ["disk, memory and load checks", "checks: { space: { disk: / } }"],
+  [
+    "virtual_mac",
+    "resources: { v: { agent: vip, params: { ip: 10.0.0.9, nic: e, virtual_mac: 02:00:00:00:00:01 } } }",
+  ],
   ["notify", `${RESOURCE}, notify: /etc/notify.sh } }`],
   ["requires", `checks: { up: { command: "true" } }\n${RESOURCE}, requires: up } }`],
 ])("a definition with %s waits until every member can read it", (section, lines) => {

@@ -12,7 +12,7 @@ afterAll(scratch.remove);
 test.each([
   [["--format", "rpm"], /^error: the rpm format needs rpmbuild, .*\nInstall the package .*\n$/],
   [["--all"], /^error: the deb format needs dpkg-deb, .*\nInstall the package .*\n$/],
-  [["--format", "zip"], /^error: "zip" is not one of deb, rpm, tar\n$/],
+  [["--format", "zip"], /^error: "zip" is not one of deb, rpm, tar, oci\n$/],
   [["--arch", "x64,mips"], /^error: "mips" is not one of x64, arm64\n$/],
   [["--everything"], /^error: unknown option '--everything'\n$/],
 ])("%j without packaging tools is refused before any work", (args, message) => {

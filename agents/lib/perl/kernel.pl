@@ -11,6 +11,8 @@ my $DUMP_INTERRUPTED = 0x10;
 my ($IFA_ADDRESS, $IFA_LOCAL, $IFA_LABEL, $IFA_BROADCAST, $IFA_CACHEINFO) = (1, 2, 3, 4, 6);
 my ($RTA_DST, $RTA_OIF, $RTN_UNICAST) = (1, 4, 1);
 my ($IFA_F_NODAD, $FOREVER) = (0x02, 0xffffffff);
+my ($IFA_FLAGS, $IFA_F_NOPREFIXROUTE, $REPLACE) = (8, 0x200, 0x100);
+my ($NEW_ROUTE, $RTA_PRIORITY, $RTA_EXPIRES, $TABLE_MAIN, $RTPROT_BOOT) = (24, 6, 23, 254, 3);
 my ($GET_NAME, $GET_INDEX, $GET_FLAGS) = (0x8910, 0x8933, 0x8913);
 my ($IFF_LOOPBACK, $IFF_POINTOPOINT, $IFF_NOARP) = (0x8, 0x10, 0x80);
 my ($EINTR, $EEXIST, $ENODEV, $EADDRNOTAVAIL) = (4, 17, 19, 99);
@@ -23,10 +25,10 @@ my $sequence = 0;
 
 # The following two functions return an errno value, or 0.
 
-# add_address NIC BYTES PREFIX LABEL: an IPv6 address skips duplicate detection, which is done separately. It
+# add_address NIC BYTES PREFIX LABEL SECONDS: an IPv6 address skips duplicate detection, which is done separately. It
 # is marked deprecated, or the host's own connections would use it and break when it moves (RFC 6724, rule 3).
 sub add_address {
-	my ($nic, $bytes, $prefix, $label) = @_;
+	my ($nic, $bytes, $prefix, $label, $seconds) = @_;
 	my $index = index_of($nic) or return $ENODEV;
 	my $attributes = attribute($IFA_LOCAL, $bytes) . attribute($IFA_ADDRESS, $bytes);
 	my $flags = 0;
@@ -36,10 +38,13 @@ sub add_address {
 		$attributes .= attribute($IFA_LABEL, "$label\0") if $label ne '';
 	} else {
 		$flags = $IFA_F_NODAD;
-		$attributes .= attribute($IFA_CACHEINFO, pack('L4', 0, $FOREVER, 0, 0));
+		$attributes .= attribute($IFA_CACHEINFO, pack('L4', 0, $FOREVER, 0, 0)) unless $seconds;
 	}
+	$attributes .= lifetime($bytes, $seconds) if $seconds;
 	my $message = address_message($bytes, $prefix, $flags, $index) . $attributes;
-	return request($NEW_ADDRESS, $ACK | $CREATE | $EXCLUSIVE, $message);
+	my $error = request($NEW_ADDRESS, $ACK | $CREATE | $EXCLUSIVE, $message);
+	keep_prefix_route($index, $bytes, $prefix, $seconds) if $seconds && !$error;
+	return $error;
 }
 
 sub delete_address {
@@ -49,7 +54,36 @@ sub delete_address {
 	return $error == $EADDRNOTAVAIL ? 0 : $error;
 }
 
-# All addresses: BYTES => [[INDEX, PREFIX, POSITION]...]. Nothing if they can't be read.
+# renew_address BYTES MESSAGE SECONDS: sends back the kernel's own description, to keep the other attributes.
+sub renew_address {
+	my ($bytes, $message, $seconds) = @_;
+	my (undef, $prefix, undef, undef, $index) = unpack('C4 L', $message);
+	my %of = (attributes(substr($message, 8)), attributes(lifetime($bytes, $seconds)));
+	request($NEW_ADDRESS, $ACK | $REPLACE, substr($message, 0, 8) . join '', map { attribute($_, $of{$_}) } keys %of);
+	keep_prefix_route($index, $bytes, $prefix, $seconds);
+}
+
+sub lifetime {
+	my ($bytes, $seconds) = @_;
+	return attribute($IFA_CACHEINFO, pack('L4', $seconds, $seconds, 0, 0)) if length $bytes == 4;
+	return attribute($IFA_CACHEINFO, pack('L4', 0, $seconds, 0, 0))
+		. attribute($IFA_FLAGS, pack('L', $IFA_F_NODAD | $IFA_F_NOPREFIXROUTE));
+}
+
+# The IPv6 addresses of a network share one route, which would expire with ours and cut off the host
+# (modify_prefix_route in net/ipv6/addrconf.c). An address with a lifetime therefore gets a separate route of low
+# priority. Adding that route again extends it (fib6_add_rt2node in net/ipv6/ip6_fib.c).
+sub keep_prefix_route {
+	my ($index, $bytes, $prefix, $seconds) = @_;
+	return if length $bytes == 4 || $prefix == 128;
+	my %numbers = ($RTA_OIF => $index, $RTA_PRIORITY => 4096, $RTA_EXPIRES => $seconds);
+	my $message = pack('C8 L', $AF_INET6, $prefix, 0, 0, $TABLE_MAIN, $RTPROT_BOOT, 0, $RTN_UNICAST, 0);
+	$message .= attribute($RTA_DST, $bytes);
+	$message .= attribute($_, pack('L', $numbers{$_})) for keys %numbers;
+	request($NEW_ROUTE, $ACK | $CREATE, $message);
+}
+
+# All addresses: BYTES => [[INDEX, PREFIX, POSITION, MESSAGE]...]. Nothing if they can't be read.
 sub all_addresses {
 	my $listed = listed_addresses() or return undef;
 	my %found;
@@ -57,7 +91,7 @@ sub all_addresses {
 	for my $body (@$listed) {
 		my (undef, $prefix, undef, undef, $index) = unpack('C4 L', $body);
 		my %of = attributes(substr($body, 8));
-		push @{ $found{ $of{$IFA_LOCAL} // $of{$IFA_ADDRESS} } }, [$index, $prefix, $position++];
+		push @{ $found{ $of{$IFA_LOCAL} // $of{$IFA_ADDRESS} } }, [$index, $prefix, $position++, $body];
 	}
 	return \%found;
 }

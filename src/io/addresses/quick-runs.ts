@@ -1,6 +1,7 @@
-import type { AgentCommand, AgentOutcome } from "../../model/agents/operation.ts";
+import type { AgentCommand, AgentOutcome, GuardEntry } from "../../model/agents/operation.ts";
 import type { AddressClaim } from "../../model/network/announcement.ts";
 import { OWN_AGENT_DIR } from "../agents/agent-lookup.ts";
+import { hasLifetime } from "./address-lifetimes.ts";
 import { QuickVip, ROUTES_ONLY } from "./quick-vip.ts";
 
 /** Runs of the vip agent that need no process; see QuickVip. */
@@ -39,6 +40,7 @@ export class QuickRuns {
     const startedAt = performance.now();
     const run = { isCancelled: false };
     this.#running.set(runId, run);
+    this.prepare().lifetimes.follow(command);
     void this.prepare()
       .run(action, env)
       .then((rc) => {
@@ -52,6 +54,11 @@ export class QuickRuns {
         else onDone({ ...said, rc, reason: "exited" }, rest);
       });
     return true;
+  }
+
+  renewAddresses(active: readonly GuardEntry[]): void {
+    const entries = active.filter(hasLifetime);
+    (entries.length > 0 ? this.prepare() : this.#vip)?.lifetimes.keep(entries);
   }
 
   /** The current request completes, but the agent is not run after it. */

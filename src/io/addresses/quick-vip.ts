@@ -2,6 +2,7 @@ import { OCF } from "../../model/agents/exit-code.ts";
 import { isLinkLocal } from "../../model/definition/vip-addresses.ts";
 import { type AddressClaim, ANNOUNCE_MODE } from "../../model/network/announcement.ts";
 import { AddressKeeper, type PlacedAddress } from "./address-keeper.ts";
+import { AddressLifetimes } from "./address-lifetimes.ts";
 import { Announcements } from "./announcements.ts";
 import { readVipParams, type VipParams, type VipTarget } from "./vip-params.ts";
 import {
@@ -26,6 +27,7 @@ export const ROUTES_ONLY = { PACELINE_ADDRESSES: "done" } as const;
  * run after any failure here, because its actions are idempotent and it uses the same state file.
  */
 export class QuickVip {
+  readonly lifetimes: AddressLifetimes;
   readonly #keeper: AddressKeeper;
   readonly #announcements: Announcements;
   /** The addresses for which the helper reports other holders. */
@@ -42,10 +44,12 @@ export class QuickVip {
           onClaim?.({ resource: target.resource, address: target.address, mac });
       },
     );
+    this.lifetimes = new AddressLifetimes(this.#keeper);
     this.#announcements = new Announcements(this.#keeper);
   }
 
   close(): void {
+    this.lifetimes.keep([]);
     this.#announcements.close();
     this.#keeper.close();
   }
@@ -59,6 +63,8 @@ export class QuickVip {
     env: Readonly<Record<string, string>>,
   ): Promise<number | "routes" | undefined> {
     const params = readVipParams(env, action);
+    // The agent must not delete an address during a renewal.
+    if (params === undefined) await this.lifetimes.renewal;
     if (params === undefined || !this.#keeper.isReady) return undefined;
     const rc = await this.#act(action, env, params);
     return rc === OCF.success && params.hasRoutes && action !== "announce" ? "routes" : rc;
@@ -254,5 +260,5 @@ function additionOf(place: Place, params: VipParams): string {
   const name = `${nic}:${params.label}`;
   // Labels are also limited by IFNAMSIZ (include/uapi/linux/if.h), which includes the final NUL.
   const label = family === 4 && params.label !== "" && name.length <= 15 ? name : "-";
-  return `add ${nic} ${address} ${prefix} ${label} ${announcementsOf(place, params)}`;
+  return `add ${nic} ${address} ${prefix} ${label} ${announcementsOf(place, params)} ${params.lifetimeSeconds}`;
 }

@@ -22,6 +22,7 @@ export interface VipParams {
   readonly label: string;
   readonly looksForDuplicates: boolean;
   readonly announceCount: number;
+  readonly lifetimeSeconds: number;
   /** The resource has routes or rules, which only the agent handles. */
   readonly hasRoutes: boolean;
 }
@@ -49,10 +50,23 @@ export function readVipParams(
     return undefined;
   const targets = readTargets(env);
   if (targets === undefined) return undefined;
-  return { targets, label, looksForDuplicates, announceCount: Number(count), hasRoutes };
+  return {
+    targets,
+    label,
+    looksForDuplicates,
+    announceCount: Number(count),
+    lifetimeSeconds: lifetimeOf(env),
+    hasRoutes,
+  };
 }
 
-function readTargets(env: Readonly<Record<string, string>>): VipTarget[] | undefined {
+/** The kernel lifetime of addresses in seconds; 0 if they are permanent. */
+export function lifetimeOf(env: Readonly<Record<string, string>>): number {
+  return Number(env["PACELINE_ADDRESS_LIFETIME"] ?? 0);
+}
+
+/** Returns undefined if an address or the interface is unusual or invalid. */
+export function readTargets(env: Readonly<Record<string, string>>): VipTarget[] | undefined {
   const words = listedAddresses(env["OCF_RESKEY_ip"] ?? "");
   const directory = env["HA_RSCTMP"] || "/run/resource-agents";
   const resource = env["OCF_RESOURCE_INSTANCE"] || "default";

@@ -1,5 +1,5 @@
 import { OCF } from "../../model/agents/exit-code.ts";
-import type { AgentCommand, AgentOutcome } from "../../model/agents/operation.ts";
+import type { AgentCommand, AgentOutcome, GuardEntry } from "../../model/agents/operation.ts";
 import type { AddressClaim } from "../../model/network/announcement.ts";
 import { QuickRuns } from "../addresses/quick-runs.ts";
 import { AGENT_PATHS, type AgentPaths, lookUpAgent } from "../agents/agent-lookup.ts";
@@ -84,6 +84,11 @@ export class AgentExecutor {
   prepare(hasAddresses: boolean): void {
     this.#runners?.prepare();
     if (hasAddresses) this.#quick?.prepare();
+  }
+
+  /** Keeps renewing the addresses among these resources that have a lifetime. */
+  renewAddresses(active: readonly GuardEntry[]): void {
+    this.#quick?.renewAddresses(active);
   }
 
   run(command: AgentCommand): void {

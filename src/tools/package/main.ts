@@ -6,6 +6,7 @@ import { Command } from "commander";
 import { ROOT } from "../build/checkout.ts";
 import { withOwnBytecode } from "./bytecode.ts";
 import { buildDeb, DEBIAN_DEFAULTS } from "./debian-package.ts";
+import { buildImage, imageFiles } from "./oci-image.ts";
 import { FORMAT_TOOLS, FORMATS, type Format, nativeFormat } from "./package-formats.ts";
 import { isInstalled, PackagingError } from "./packaging-tools.ts";
 import { currentRelease } from "./release.ts";
@@ -31,10 +32,12 @@ const BUILDERS: Readonly<Record<Format, Builder>> = {
   deb: { files: (runtime) => packagedFiles(ROOT, runtime, DEBIAN_DEFAULTS), build: buildDeb },
   rpm: { files: (runtime) => packagedFiles(ROOT, runtime, RPM_DEFAULTS), build: buildRpm },
   tar: { files: tarballFiles, build: buildTarball },
+  oci: { files: imageFiles, build: buildImage },
 };
 
 function buildPackages({ all, arch, format, output, quick }: Options): void {
-  const formats = select(format ?? (all ? undefined : nativeFormat(osRelease())), FORMATS);
+  // An image for another architecture needs an emulator, so --all omits images.
+  const formats = select(format ?? (all ? "deb,rpm,tar" : nativeFormat(osRelease())), FORMATS);
   const architectures = select(arch ?? (all ? undefined : process.arch), ARCHITECTURES);
   for (const each of formats) requireTool(each);
   const release = currentRelease(quick === true);
@@ -80,7 +83,7 @@ function requireTool(format: Format): void {
 
 const command = new Command("npm run package --")
   .description("Builds the package for this machine and prints its path.")
-  .option("--all", "build all formats for all architectures")
+  .option("--all", "build deb, rpm and tar for all architectures")
   .option("--format <list>", `formats, separated by commas: ${FORMATS.join(", ")}`)
   .option("--arch <list>", `architectures, separated by commas: ${ARCHITECTURES.join(", ")}`)
   .option("--output <directory>", "where to write the packages", join(ROOT, "dist-package"))

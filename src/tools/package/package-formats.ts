@@ -1,4 +1,4 @@
-export const FORMATS = ["deb", "rpm", "tar"] as const;
+export const FORMATS = ["deb", "rpm", "tar", "oci"] as const;
 export type Format = (typeof FORMATS)[number];
 
 /** The program that each format needs, and where to get it. */
@@ -6,6 +6,7 @@ export const FORMAT_TOOLS: Readonly<Record<Format, { program: string; source: st
   deb: { program: "dpkg-deb", source: "dpkg" },
   rpm: { program: "rpmbuild", source: "rpm (Debian) or rpm-build (RHEL, SUSE)" },
   tar: { program: "xz", source: "xz-utils (Debian) or xz (RHEL, SUSE)" },
+  oci: { program: "mmdebstrap", source: "mmdebstrap" },
 };
 
 /** The xz preset of all formats. The default, 6, takes several times as long. */
