@@ -1,13 +1,11 @@
-import { existsSync } from "node:fs";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { runDrill } from "../drills/drill.ts";
 import { showEvidence } from "../drills/drill-evidence.ts";
 import { SAFETY_KINDS } from "../drills/drill-kinds.ts";
 import { SafetyCluster } from "../drills/safety/safety-cluster.ts";
-import { BRIDGE_FILTER, lacks, NAMESPACES, required } from "../support/prerequisites.ts";
+import { BRIDGE_FILTER, LOOP_DEVICES, lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { GIT_HISTORY } from "../support/released-build.ts";
 
-const LOOP_DEVICES = required("loop devices", () => existsSync("/dev/loop-control"));
 const NEEDS = [NAMESPACES, BRIDGE_FILTER, LOOP_DEVICES, GIT_HISTORY, "mkfs.ext4", "curl", "perl"];
 
 describe.skipIf(lacks(...NEEDS))("the safety checker", { timeout: 400_000 }, () => {

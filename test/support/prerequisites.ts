@@ -35,6 +35,7 @@ export function optional(name: string, isMet: () => boolean): Prerequisite {
 export const ROOT_USER = required("root", () => process.getuid?.() === 0);
 export const NAMESPACES = required("network namespaces (root, iproute2)", canMakeNamespaces);
 export const BRIDGE_FILTER = required("nftables with bridge filtering", canFilterBridges);
+export const LOOP_DEVICES = required("loop devices", () => existsSync("/dev/loop-control"));
 export const IPMI = required("ipmitool and ipmi_sim", haveIpmi);
 export const CONTAINERS = required("containers (root, systemd-nspawn)", canBootContainers);
 export const REAL_TIME = required("real-time scheduling (root, chrt, Perl)", hasRealTime);

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Random, SeededRandom } from "../../../src/core/random.ts";
 import { ROOT } from "../../../src/tools/build/checkout.ts";
 import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
+import { apart } from "../../support/lab-switch.ts";
 import type { DrilledCluster, DrilledRound, Served } from "../drill.ts";
 import type { Evidence } from "../drill-evidence.ts";
 import type { DrillKind } from "../drill-kinds.ts";
@@ -89,6 +90,25 @@ export class DatabaseCluster implements DrilledCluster {
     this.#room.note(`recovered; the longest time without a write was ${gapMs} ms`);
     if (this.#writer() !== primary) this.#room.count("rounds that moved the primary");
     return { served: now() - healed };
+  }
+
+  /** Removes the primary until another node confirms writes, then waits until every copy is back. */
+  async failOver(fault: "power-cut" | "isolation"): Promise<void> {
+    const room = this.#room;
+    const primary = this.#writer();
+    room.note(`${fault} of ${primary.name} begins`);
+    if (fault === "power-cut") {
+      primary.outages = 1;
+      primary.halt();
+    } else {
+      room.cut(this, apart([[primary.node], this.nodes.filter((node) => node !== primary.node)]));
+    }
+    await this.#awaitNo(async () =>
+      this.#writer() === primary ? "no other node confirms writes" : undefined,
+    );
+    primary.outages = 0;
+    room.cut(this, []);
+    await this.#awaitNo(() => this.#trouble());
   }
 
   records(): Evidence {
