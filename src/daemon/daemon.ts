@@ -138,7 +138,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
   reportAlertTrouble(world.alerts, handler);
   const endpointParts = { world, handler, log, troubles };
   await openControlEndpoints(options, prepared.definition, endpointParts);
-  world.monitoring = makeMonitoring(options.node, endpointParts);
+  world.monitoring = makeMonitoring(options.node, machine, endpointParts);
   world.monitoring.configure(prepared.definition);
   listenToHost(driver, world, prepared.definition);
   watchFiles({ ...options, ...prepared, log, troubles, world });
@@ -222,10 +222,12 @@ async function openControlEndpoints(
 
 function makeMonitoring(
   node: string,
+  machine: NodeMachine,
   { world, handler: ask, log, troubles }: EndpointParts,
 ): MonitoringLoader {
   return new MonitoringLoader({
     ...{ node, version: VERSION, ask },
+    health: (question) => machine.resourceHealth(question),
     quality: async () => (await world.messenger?.quality()) ?? [],
     onTrouble: (problem) => {
       troubles.monitoring(problem);

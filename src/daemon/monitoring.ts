@@ -29,6 +29,7 @@ import { healthProblems, type Observed } from "../monitoring/observed.ts";
 import { type AddressResource, addressResources } from "../policy/address-resources.ts";
 import { PageControl } from "./web/page-control.ts";
 import { PageQueries } from "./web/page-queries.ts";
+import { type AskHealth, resourceRoute } from "./web/resource-route.ts";
 import { StatusPage } from "./web/status-page.ts";
 
 export interface MonitoringOptions {
@@ -36,6 +37,7 @@ export interface MonitoringOptions {
   readonly version: string;
   readonly counts: EventCounts;
   readonly ask: (request: ControlRequest) => Promise<ControlReply>;
+  readonly health: AskHealth;
   readonly quality: () => Promise<readonly PeerQuality[]>;
   readonly onTrouble: (problem: MonitoringProblem | undefined) => void;
   /** Logs actions that users perform or attempt on the status page. */
@@ -125,6 +127,7 @@ export class Monitoring {
             else send(response, 503, text, `${problems.join("\n")}\n`);
           },
         ],
+        ["/healthz/*", resourceRoute(options.health)],
       ]),
     });
   }
