@@ -5,6 +5,7 @@ import type { ControlClient } from "../../io/control/control-client.ts";
 import { parseLooseScore } from "../../model/definition/score.ts";
 import { isSteadyReplica } from "../../model/reports/replica-state.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
+import { isUnknown } from "../../model/text/status-words.ts";
 import { CliError } from "./cli-error.ts";
 import { rowsOf } from "./report-names.ts";
 import { settle } from "./settle.ts";
@@ -56,7 +57,10 @@ export async function settleUntil(
 ): Promise<StatusReport> {
   for (const started = performance.now(); ; await sleep(POLL_MS)) {
     const report = await settle(client, timeoutMs);
-    if (isReached(report)) return report;
+    // A new transition or a change of DC may have begun since the cluster settled.
+    const isComplete =
+      report.dc !== null && report.isOwnView !== true && !report.resources.some(isUnknown);
+    if (isComplete && report.transition.state === "idle" && isReached(report)) return report;
     if (performance.now() - started < timeoutMs) continue;
     const message = `timed out after ${spanText(timeoutMs)} waiting until ${goal}`;
     throw new CliError("TIMED_OUT", message, "paceline status");

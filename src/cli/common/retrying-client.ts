@@ -9,7 +9,12 @@ const AGAIN_MS = 200;
  * Idempotent requests. NO_DC is also returned when the DC was lost before it replied, possibly
  * after it acted, so a request such as fencing must not be repeated.
  */
-const REPEATABLE: ReadonlySet<string> = new Set(["override-set", "override-remove", "cleanup"]);
+const REPEATABLE: ReadonlySet<string> = new Set([
+  "override-set",
+  "override-remove",
+  "cleanup",
+  "what-if",
+]);
 
 /** Wraps a client so that it retries idempotent requests while there is no DC. */
 export function retryingClient(client: ControlClient): ControlClient {

@@ -47,12 +47,7 @@ export function addResourceCommands(program: Command, maker: CommandMaker): void
     "undo a stop, or start a resource that the definition keeps stopped",
     async (context, [id], options) => (await load()).start(context, id, options),
   );
-  add(
-    "restart <resource>",
-    "stop and start a resource, waiting for each step",
-    async (context, [id], options) => (await load()).restart(context, id, options),
-    [WAIT],
-  );
+  addStepwiseVerbs(resource, maker);
   add(
     "unmanage <resource>",
     "keep monitoring a resource, but neither start nor stop it",
@@ -76,6 +71,28 @@ export function addResourceCommands(program: Command, maker: CommandMaker): void
     [["--node <node>", "only on this node"], WAIT],
   );
   addAgentVerbs(add);
+}
+
+/** Adds the commands that wait for each of their steps, and leave no override. */
+function addStepwiseVerbs(resource: Command, maker: CommandMaker): void {
+  maker.add<PlaceOptions & { readonly rolling?: boolean }>(
+    resource,
+    "restart <resource>",
+    "stop and start a resource, waiting for each step",
+    async (context, [id = ""], options) =>
+      options.rolling === true
+        ? (await import("./rolling-restart.ts")).rollingRestart(context, id, options)
+        : (await load()).restart(context, id, options),
+    [["--rolling", "restart a clone one node at a time, replicas first"], WAIT],
+  );
+  maker.add<PlaceOptions>(
+    resource,
+    "switchover <resource> [node]",
+    "make a replica the primary (default: the one with the least lag)",
+    async (context, [id = "", node], options) =>
+      (await import("./switchover-command.ts")).switchover(context, id, node, options),
+    [WAIT],
+  );
 }
 
 type Add = (
