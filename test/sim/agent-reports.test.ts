@@ -1,4 +1,5 @@
 import { expect, test, vi } from "vitest";
+import { verifyHealthy } from "../../src/cli/common/health-verdict.ts";
 import { ForeseenPlans } from "../../src/controller/planning/foreseen-plans.ts";
 import { LocalRecords } from "../../src/lrm/local-records.ts";
 import { replicationMetrics } from "../../src/monitoring/replication-metrics.ts";
@@ -75,6 +76,7 @@ test("an agent's message is shown with its remedy until a cleanup", () => {
   expect(errors()).toEqual([]);
   set("node1", "paceline-problem-db", "the disk is full | du /srv | sort -n");
   const problem = { message: "db on node1: the disk is full", hint: "du /srv | sort -n" };
+  expect(verifyHealthy("fine", "db-set")(statusOf(cluster))).toMatchObject(problem);
   const messages = () => statusOf(cluster).warnings.filter(({ code }) => code === "AGENT_MESSAGE");
   expect(messages()).toMatchObject([problem, { severity: "warn", node: "node2" }]);
   asked(cluster, { method: "cleanup", resource: "db" });

@@ -166,7 +166,13 @@ function otherProblems(report: StatusReport): Problem[] {
     .filter((each) => !isSaid(each) && !isStaleFailure(each, report))
     .map((each) => {
       const { message, hint } = warningText(each);
-      return problem(each.severity, message, hint);
+      const shown = problem(each.severity, message, hint);
+      if (each.code !== "AGENT_MESSAGE") return shown;
+      // `--wait` fails only for a problem on a node where the resource is active.
+      const rows = report.resources.filter(
+        ({ resource, nodes }) => resource === each.resource && nodes.includes(each.node ?? ""),
+      );
+      return { ...shown, rows };
     });
   return [...found, ...warned];
 }
