@@ -15,7 +15,7 @@ process.exitCode = await runHelper(
     out: (text) => process.stdout.write(text),
     err: (text) => process.stderr.write(text),
     ask: async (request) => {
-      const answer = answerForGuardian(request);
+      const answer = answerForGuardian(request) ?? settingForGuardian(request);
       if (answer !== undefined) return answer as never;
       opened ??= connectControl({ runDir: process.env["PACELINE_RUN_DIR"] ?? "/run/paceline" });
       return await (await opened).request(request);
@@ -37,4 +37,15 @@ function answerForGuardian(request: ControlRequest): AttributeAnswer | undefined
   if (PACELINE_GUARDIAN === undefined || request.method !== "attribute") return undefined;
   const { name, scope, node = own } = request;
   return scope === "transient" && node === own ? { name, node, value: null } : undefined;
+}
+
+/** Without a daemon, a resource's own settings are in its environment. PAF reads one before every action. */
+function settingForGuardian(request: ControlRequest): { value: string } | undefined {
+  const { env } = process;
+  if (env["PACELINE_GUARDIAN"] === undefined || request.method !== "setting") return undefined;
+  const { section, name, resource } = request;
+  if (resource !== env["OCF_RESOURCE_INSTANCE"] || section === "utilization") return undefined;
+  const key = section === "meta" ? `CRM_meta_${name.replaceAll("-", "_")}` : name;
+  const value = env[`OCF_RESKEY_${key}`];
+  return value === undefined ? undefined : { value };
 }

@@ -13,6 +13,7 @@ import { receive } from "./message-dispatch.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { clockRead, noteWriteSuccess } from "./peers/node-trust.ts";
 import { ownAttribute, withDefaultNode } from "./requests/attribute-requests.ts";
+import { readSetting, refuseOptionChange } from "./requests/setting-requests.ts";
 import { isCutOff } from "./settle-grace.ts";
 import { peerEvent, peersLost } from "./view-changes.ts";
 
@@ -123,9 +124,13 @@ function readRequest(parts: NodeParts, requestId: number, request: ControlReques
     beginLeave(node, parts.leadership.leave, parts.planning.executor);
     return;
   }
+  if (request.method === "setting") {
+    respond(readSetting(parts.definition.active.policy(node.cib, node.wall()).policy, request));
+    return;
+  }
   const reply =
     request.method === "attribute"
-      ? ownAttribute(node, parts.planning.executor, request)
+      ? (refuseOptionChange(request) ?? ownAttribute(node, parts.planning.executor, request))
       : undefined;
   if (reply !== undefined) respond(reply);
   else {

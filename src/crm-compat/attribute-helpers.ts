@@ -1,7 +1,14 @@
 import type { AttributeAnswer, AttributeScope } from "../model/reports/control.ts";
-import { type Helper, type HelperContext, localNode, noSuch, usage } from "./helper-context.ts";
+import {
+  type Helper,
+  type HelperContext,
+  localNode,
+  noSuch,
+  unsupported,
+  usage,
+} from "./helper-context.ts";
 import { type OptionTable, type ParsedOptions, parseOptions } from "./helper-options.ts";
-import { answerStandby } from "./standby-helper.ts";
+import { answerStandby, lifetimeScope } from "./standby-helper.ts";
 
 const CRM_ATTRIBUTE: OptionTable = {
   name: ["value", "n", "name", "attr-name"],
@@ -15,8 +22,9 @@ const CRM_ATTRIBUTE: OptionTable = {
   type: ["value", "t", "type"],
   promotion: ["optional", "p", "promotion"],
   default: ["value", "d", "default"],
-  utilization: ["flag", "z", "utilization"],
-  ignored: ["value", "s", "set-name", "i", "id"],
+  unsupported: ["flag", "z", "utilization", "i", "id", "P", "pattern"],
+  // All sets share one namespace.
+  ignored: ["value", "s", "set-name"],
   verbose: ["flag", "V", "verbose", "!", "inhibit-policy-engine"],
 };
 
@@ -40,14 +48,13 @@ async function attribute(
   options: ParsedOptions,
   promotion: boolean,
 ): Promise<number> {
-  if (options.has("utilization")) throw usage("utilization is set in the definition only");
   const isScore = promotion || options.has("promotion");
   const name = isScore ? scoreName(context, options) : options.get("name");
   if (name === undefined) throw usage("which attribute? Use --name");
   const scope = scopeOf(options, isScore);
   const action = options.last("update", "delete", "query");
   if (scope === "permanent" && name === "standby") {
-    const value = action === "delete" ? "off" : options.get("update");
+    const value = action === "delete" ? "off" : newValue(options);
     const node = options.get("node") ?? (await localNode(context));
     return await answerStandby(context, { node, value, quiet: options.has("quiet") });
   }
@@ -56,11 +63,11 @@ async function attribute(
     action: action === "update" ? "set" : action === "delete" ? "delete" : "get",
     name,
     scope,
-    ...optional("value", action === "update" ? options.get("update") : undefined),
+    ...optional("value", newValue(options)),
     ...optional("node", options.get("node")),
   });
   if (action === "update" || action === "delete") return 0;
-  const known = given.value ?? (scope === "cluster" ? await clusterOption(context, name) : null);
+  const known = (await configured(context, scope, given)) ?? given.value;
   const value = known ?? options.get("default");
   if (value === undefined) throw noSuch();
   const text = options.has("quiet") ? value : `scope=${PLACES[scope]}  name=${name} value=${value}`;
@@ -68,10 +75,32 @@ async function attribute(
   return 0;
 }
 
+/** The value to set, if an update is the last action given. */
+function newValue(options: ParsedOptions): string | undefined {
+  if (options.last("update", "delete", "query") !== "update") return undefined;
+  const value = options.get("update") ?? "";
+  if (/^value\+[+=]/.test(value)) throw unsupported("incrementing an attribute");
+  return value;
+}
+
+/** The value of an attribute that paceline keeps as a cluster option or an override. */
+async function configured(
+  context: HelperContext,
+  scope: AttributeScope,
+  { name, node }: AttributeAnswer,
+): Promise<string | null> {
+  if (scope === "cluster") return await clusterOption(context, name);
+  if (scope !== "permanent" || name !== "maintenance") return null;
+  const { overrides } = await context.ask({ method: "status" });
+  return overrides.some(({ kind, target }) => kind === name && target === node) ? "true" : null;
+}
+
 /** Returns a cluster option by its Pacemaker name; null for any other attribute. */
 async function clusterOption(context: HelperContext, name: string): Promise<string | null> {
   const asked = ["cluster-name", "stonith-enabled", "fencing-enabled", "no-quorum-policy"];
-  if (!asked.includes(name)) return null;
+  if (!asked.includes(name)) {
+    return (await context.ask({ method: "setting", section: "properties", name })).value;
+  }
   const { cluster, fencing, quorum } = await context.ask({ method: "status" });
   if (name === "cluster-name") return cluster;
   return name === "no-quorum-policy" ? quorum.policy : String(fencing.enabled);
@@ -88,7 +117,7 @@ function scoreName(context: HelperContext, options: ParsedOptions): string {
 
 function scopeOf(options: ParsedOptions, isScore: boolean): AttributeScope {
   const lifetime = options.get("lifetime");
-  if (lifetime !== undefined) return lifetime === "reboot" ? "transient" : "permanent";
+  if (lifetime !== undefined) return lifetimeScope(lifetime);
   switch (options.get("type")) {
     case "status":
       return "transient";
@@ -100,7 +129,7 @@ function scopeOf(options: ParsedOptions, isScore: boolean): AttributeScope {
       if (isScore) return "transient";
       return options.has("node") ? "permanent" : "cluster";
     default:
-      throw usage(`attributes of the type ${options.get("type")} are in the definition only`);
+      throw unsupported(`the attribute type ${options.get("type")}`);
   }
 }
 
@@ -114,13 +143,16 @@ const ATTRD_UPDATER: OptionTable = {
   refresh: ["flag", "R", "refresh"],
   // Ignored: paceline sends every change at once, and has no delayed or private attributes.
   flags: ["flag", "p", "private", "q", "quiet", "V", "verbose", "Y", "update-delay"],
-  values: ["value", "d", "delay", "S", "section", "s", "set", "W", "wait", "t", "lifetime"],
+  values: ["value", "d", "delay", "S", "section", "s", "set", "l", "t", "lifetime"],
+  wait: ["optional", "W", "wait"],
+  unsupported: ["flag", "z", "utilization", "P", "pattern"],
 };
 
 /** `attrd_updater`: transient attributes. */
 export const attrdUpdater: Helper = async (context, args) => {
   const options = parseOptions(args, ATTRD_UPDATER);
   const action = options.last("update", "delete", "query", "refresh");
+  if (options.get("wait") === "cluster") throw unsupported("--wait=cluster");
   if (action === "refresh") return 0;
   const name = options.get("name");
   if (name === undefined) throw usage("which attribute? Use --name");
@@ -134,7 +166,7 @@ export const attrdUpdater: Helper = async (context, args) => {
   if (action === "query") return await queryTransient(context, options, request);
   const change =
     action === "update"
-      ? ({ action: "set", ...optional("value", options.get("update")) } as const)
+      ? ({ action: "set", ...optional("value", newValue(options)) } as const)
       : ({ action: "delete" } as const);
   await context.ask({ ...request, ...change });
   return 0;

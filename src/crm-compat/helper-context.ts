@@ -41,6 +41,10 @@ export function usage(message: string): HelperError {
   return new HelperError(HELPER_EXIT.usage, message);
 }
 
+export function unsupported(what: string): HelperError {
+  return new HelperError(HELPER_EXIT.unimplemented, `${what} is not supported by paceline`);
+}
+
 export function noSuch(): HelperError {
   return new HelperError(
     HELPER_EXIT.noSuch,

@@ -1,8 +1,9 @@
-import { usage } from "./helper-context.ts";
+import { unsupported, usage } from "./helper-context.ts";
 
 /**
  * Options of a helper: each by its names, one letter or a word. `flag` takes no argument, `value`
- * one, and `optional` takes the next word unless that looks like an option.
+ * one, and `optional` takes the next word unless that looks like an option. Those under the key
+ * `unsupported` are refused, because ignoring them would give a wrong answer.
  */
 export type OptionTable = Readonly<
   Record<string, readonly ["flag" | "value" | "optional", ...names: string[]]>
@@ -30,6 +31,7 @@ export function parseOptions(args: readonly string[], table: OptionTable): Parse
     const option = byName.get(name);
     if (option === undefined) throw usage(`unknown option ${name}`);
     const { key, kind } = option;
+    if (key === "unsupported") throw unsupported(`the option ${name}`);
     let value = attached;
     if (kind === "value" || (kind === "optional" && !(words[0] ?? "-").startsWith("-"))) {
       value ??= words.shift();

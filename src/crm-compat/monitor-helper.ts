@@ -1,19 +1,20 @@
 import { escapeMarkup } from "../core/markup-text.ts";
 import { nodeNumber } from "../core/node-number.ts";
 import type { NodeReport, ResourceReport, StatusReport } from "../model/reports/status-report.ts";
-import { HELPER_EXIT, type Helper, HelperError, noSuch } from "./helper-context.ts";
+import { HELPER_EXIT, type Helper, HelperError, noSuch, unsupported } from "./helper-context.ts";
 import { type OptionTable, parseOptions } from "./helper-options.ts";
-import { isMember } from "./node-helper.ts";
+import { isMember, isUnlocated } from "./node-helper.ts";
 
 const CRM_MON: OptionTable = {
   xml: ["flag", "X", "as-xml"],
   as: ["value", "output-as"],
   daemon: ["flag", "d", "daemonize"],
   html: ["value", "h", "as-html"],
-  ignored: [
+  ignored: ["flag", "1", "one-shot", "r", "inactive", "N", "V"],
+  unsupported: [
     "flag",
-    ...["1", "one-shot", "r", "inactive", "n", "group-by-node", "A", "show-node-attributes"],
-    ...["f", "failcounts", "o", "operations", "N", "no-headers", "R", "show-detail", "V", "b"],
+    ...["n", "group-by-node", "A", "show-node-attributes", "f", "failcounts"],
+    ...["o", "operations", "no-headers", "R", "show-detail", "b", "brief"],
   ],
 };
 
@@ -23,10 +24,12 @@ export const crmMon: Helper = async (context, args) => {
   if (options.has("daemon") || options.has("html")) {
     throw new HelperError(HELPER_EXIT.unimplemented, "there is no page kept up to date: -1 only");
   }
+  const format = options.has("xml") ? "xml" : (options.get("as") ?? "text");
+  if (format !== "xml" && format !== "text") throw unsupported(`the format ${format}`);
   // There is no daemon to ask, and pgsql repeats a failed call until its stop times out.
   if (context.env["PACELINE_GUARDIAN"] !== undefined) return 0;
   const report = await context.ask({ method: "status" });
-  if (options.has("xml") || options.get("as") === "xml") context.out(asXml(report));
+  if (format === "xml") context.out(asXml(report));
   else context.out(asText(report));
   return 0;
 };
@@ -78,11 +81,9 @@ function nodeElement(node: NodeReport, report: StatusReport): string {
       id: nodeNumber(node.name),
       online: isMember(node),
       standby: node.state === "standby",
-      standby_onfail: false,
       maintenance: node.state === "maintenance",
       pending: node.state === "pending",
       unclean: node.state === "unclean",
-      shutdown: false,
       expected_up: isMember(node),
       is_dc: node.name === coordinatorOf(report),
       resources_running: running,
@@ -115,7 +116,9 @@ interface ShownState {
  * An instance that is being promoted is not promoted yet: galera looks for a promoted one while it
  * decides whether to found a new cluster. One that is being started counts as active on its node.
  */
-function stateOf({ role, nodes, pending }: ResourceReport): ShownState {
+function stateOf(row: ResourceReport): ShownState {
+  const { role, nodes, pending } = row;
+  if (isUnlocated(row)) return { role: "Unknown", nodes };
   const underWay = UNDER_WAY[pending?.operation ?? ""];
   if (pending && underWay) {
     return { role: underWay, nodes: nodes.length === 0 ? [pending.node] : nodes };
@@ -134,12 +137,11 @@ function resourceElement(resource: ResourceReport): string {
       id: clone === null ? resource.id : resource.resource,
       resource_agent: resource.agent.replace(/^([^:]+):(?=[^:]+:)/, "$1::"),
       role,
-      active: role !== "Stopped",
+      active: nodes.length > 0,
       orphaned: resource.orphan,
       blocked: resource.blocked !== null,
       managed: resource.managed,
       failed: resource.failed,
-      failure_ignored: false,
       nodes_running_on: nodes.length,
       ...(pending === undefined ? {} : { pending }),
     },
@@ -165,6 +167,9 @@ export const crmSimulate: Helper = async (context, args) => {
   const lines = transition.running.map(
     ({ operation, resource, node }) => `  * ${operation} ${resource ?? ""} ( ${node} )\n`,
   );
+  if (lines.length === 0 && transition.state !== "idle") {
+    lines.push(`  * waiting: ${transition.waitingFor ?? "for the next action"}\n`);
+  }
   context.out(`Transition Summary:\n${lines.join("")}`);
   return 0;
 };
@@ -175,24 +180,18 @@ const CIBADMIN: OptionTable = {
   ignored: ["flag", "l", "local", "V", "verbose"],
 };
 
-/**
- * `cibadmin -Q`: prints only node attributes, which are all that agents look for. paceline has no
- * XML CIB, so `--xpath` supports only filters by attribute name and for online nodes.
- */
+const ATTRIBUTE_PATH =
+  /^\/\/node_state(\[@crmd=['"]online['"]\])?\/\/nvpair\[@name=['"]([^'"]*)['"]\]$/;
+
+/** `cibadmin -Q --xpath`: finds node attributes by name. paceline has no XML CIB to answer other queries from. */
 export const cibadmin: Helper = async (context, args) => {
   const options = parseOptions(args, CIBADMIN);
   if (!options.has("query")) {
     throw new HelperError(HELPER_EXIT.unimplemented, "only --query is understood");
   }
+  const [, online, name] = ATTRIBUTE_PATH.exec(options.get("xpath") ?? "") ?? [];
+  if (name === undefined) throw unsupported("a query for anything but a node attribute");
   const { nodes } = await context.ask({ method: "status" });
-  const path = options.get("xpath");
-  if (path === undefined) {
-    const states = nodes.map((node) => stateElement(node));
-    context.out(`<cib>\n  <status>\n${states.join("\n")}\n  </status>\n</cib>\n`);
-    return 0;
-  }
-  const name = /nvpair\[@name=['"]([^'"]*)['"]\]/.exec(path)?.[1];
-  const online = /@crmd=['"]online['"]/.test(path);
   const found = nodes
     .filter((node) => !online || isMember(node))
     .flatMap((node) => pairs(node).filter((pair) => pair.name === name));
@@ -200,16 +199,6 @@ export const cibadmin: Helper = async (context, args) => {
   for (const pair of found) context.out(`${element("nvpair", pair, true)}\n`);
   return 0;
 };
-
-function stateElement(node: NodeReport): string {
-  const crmd = isMember(node) ? "online" : "offline";
-  const inner = pairs(node).map((pair) => `        ${element("nvpair", pair, true)}`);
-  return [
-    `    ${element("node_state", { id: node.name, uname: node.name, crmd }, false)}`,
-    ...["      <transient_attributes><instance_attributes>", ...inner],
-    ...["      </instance_attributes></transient_attributes>", "    </node_state>"],
-  ].join("\n");
-}
 
 function pairs(node: NodeReport): { id: string; name: string; value: string }[] {
   return Object.entries(node.attributes).map(([name, value]) => ({

@@ -1,5 +1,6 @@
 import { nodeNumber } from "../core/node-number.ts";
-import type { NodeReport } from "../model/reports/status-report.ts";
+import type { NodeReport, ResourceReport } from "../model/reports/status-report.ts";
+import { isUnknown } from "../model/text/status-words.ts";
 import { type Helper, localNode, noSuch, usage } from "./helper-context.ts";
 import { type OptionTable, parseOptions } from "./helper-options.ts";
 
@@ -58,4 +59,9 @@ function nameOf(node: NodeReport): string {
 /** Whether the node is in the local partition. */
 export function isMember(node: NodeReport): boolean {
   return node.state !== "offline" && node.state !== "unclean";
+}
+
+/** Whether the resource is not known to run anywhere, but may run outside the local partition. */
+export function isUnlocated(row: ResourceReport): boolean {
+  return row.nodes.length === 0 && (isUnknown(row) || row.mayRunOn !== undefined);
 }

@@ -1,7 +1,7 @@
 import { overrideId } from "../model/cluster/override-id.ts";
 import { resourceIdOf } from "../model/definition/instance-id.ts";
 import { INFINITY_SCORE } from "../model/definition/score.ts";
-import type { StatusReport } from "../model/reports/status-report.ts";
+import type { ResourceReport, StatusReport } from "../model/reports/status-report.ts";
 import {
   authorOf,
   HELPER_EXIT,
@@ -13,6 +13,7 @@ import {
   usage,
 } from "./helper-context.ts";
 import { type OptionTable, type ParsedOptions, parseOptions } from "./helper-options.ts";
+import { isUnlocated } from "./node-helper.ts";
 
 const CRM_RESOURCE: OptionTable = {
   resource: ["value", "r", "resource"],
@@ -26,8 +27,11 @@ const CRM_RESOURCE: OptionTable = {
   "set-parameter": ["value", "p", "set-parameter"],
   "delete-parameter": ["value", "d", "delete-parameter"],
   quiet: ["flag", "Q", "quiet"],
-  ignored: ["flag", "V", "verbose", "z", "utilization", "m", "meta", "f", "force"],
-  values: ["value", "v", "parameter-value", "n", "operation", "I", "interval", "t", "T"],
+  ignored: ["flag", "V", "verbose", "f", "force"],
+  utilization: ["flag", "z", "utilization"],
+  meta: ["flag", "m", "meta"],
+  values: ["value", "v", "parameter-value", "t", "T"],
+  unsupported: ["flag", "n", "operation", "I", "interval", "u", "lifetime", "promoted", "master"],
 };
 
 /** `crm_resource`, as far as agents use it. */
@@ -47,10 +51,10 @@ export const crmResource: Helper = async (context, args) => {
     case "cleanup":
       return await cleanup(context, options);
     case "list-operations":
-      listOperations(context, await context.ask({ method: "status" }), options.get("node"));
+      listOperations(context, await context.ask({ method: "status" }), options);
       return 0;
     case "get-parameter":
-      throw noSuch();
+      return await getParameter(context, options);
     case undefined:
       throw usage("what is to be done?");
     default:
@@ -67,15 +71,45 @@ function resourceOf(options: ParsedOptions): string {
   return resource;
 }
 
+function instancesOf({ resources }: StatusReport, name: string): ResourceReport[] {
+  const found = resources.filter((each) =>
+    [each.id, each.resource, each.clone, each.group].includes(name),
+  );
+  if (found.length === 0) throw noSuch();
+  return found;
+}
+
+async function getParameter(context: HelperContext, options: ParsedOptions): Promise<number> {
+  const section = (["meta", "utilization"] as const).find((each) => options.has(each)) ?? "params";
+  const name = options.get("get-parameter") ?? "";
+  const resource = resourceOf(options);
+  const { value } = await context.ask({ method: "setting", section, name, resource });
+  if (value === null) throw noSuch();
+  context.out(`${value}\n`);
+  return 0;
+}
+
+/** The node that a ban without --node means: the only one that runs the resource, or has it promoted. */
+function currentNode(report: StatusReport, resource: string): string {
+  const rows = instancesOf(report, resource);
+  const promoted = rows.filter(({ role }) => role === "Promoted");
+  const [node, another] = new Set(
+    (promoted.length > 0 ? promoted : rows).flatMap(({ nodes }) => nodes),
+  );
+  if (node !== undefined && another === undefined) return node;
+  throw usage(`${resource} is not active on exactly one node. Use --node`);
+}
+
 function locate(context: HelperContext, report: StatusReport, options: ParsedOptions): number {
   const resource = resourceOf(options);
-  const instances = report.resources.filter((each) =>
-    [each.id, each.resource, each.clone, each.group].includes(resource),
-  );
-  if (instances.length === 0) throw noSuch();
+  const instances = instancesOf(report, resource);
   const active = instances.filter((each) => each.nodes.length > 0);
+  if (active.length === 0 && instances.some(isUnlocated)) {
+    const message = `not connected to every node on which ${resource} may run`;
+    throw new HelperError(HELPER_EXIT.disconnected, message);
+  }
   if (options.has("quiet")) {
-    for (const node of active.flatMap(({ nodes }) => nodes)) context.out(`${node}\n`);
+    for (const node of new Set(active.flatMap(({ nodes }) => nodes))) context.out(`${node}\n`);
     return 0;
   }
   if (active.length === 0) context.out(`resource ${resource} is NOT running\n`);
@@ -90,8 +124,9 @@ function locate(context: HelperContext, report: StatusReport, options: ParsedOpt
 
 async function ban(context: HelperContext, options: ParsedOptions): Promise<number> {
   const asked = resourceIdOf(resourceOf(options));
-  const target = cloneAround(await context.ask({ method: "status" }), asked) ?? asked;
-  const node = options.get("node") ?? (await localNode(context));
+  const report = await context.ask({ method: "status" });
+  const target = cloneAround(report, asked) ?? asked;
+  const node = options.get("node") ?? currentNode(report, target);
   const id = overrideId("ban", target, node);
   const override = { id, kind: "ban", target, node, author: authorOf(context) } as const;
   await context.ask({ method: "override-set", override });
@@ -99,8 +134,8 @@ async function ban(context: HelperContext, options: ParsedOptions): Promise<numb
 }
 
 /** As in Pacemaker, a ban of a cloned resource applies to its clone. */
-function cloneAround({ resources }: StatusReport, id: string): string | undefined {
-  return resources.find((each) => each.resource === id)?.clone ?? undefined;
+function cloneAround(report: StatusReport, id: string): string | undefined {
+  return instancesOf(report, id)[0]?.clone ?? undefined;
 }
 
 async function clear(context: HelperContext, options: ParsedOptions): Promise<number> {
@@ -135,10 +170,13 @@ async function cleanup(context: HelperContext, options: ParsedOptions): Promise<
 function listOperations(
   context: HelperContext,
   report: StatusReport,
-  node: string | undefined,
+  options: ParsedOptions,
 ): void {
+  const node = options.get("node");
+  const rows = options.has("resource") ? instancesOf(report, resourceOf(options)) : undefined;
   for (const { operation, resource, node: where } of report.transition.running) {
     if (resource === null || (node !== undefined && where !== node)) continue;
+    if (rows?.every((each) => each.resource !== resourceIdOf(resource))) continue;
     const agent = report.resources.find((each) => each.id === resource)?.agent ?? "";
     const role = report.resources.find((each) => each.id === resource)?.role ?? "Stopped";
     const name = `${resource}_${operation}_0 (node=${where}, call=-1, rc=193)`;
@@ -153,7 +191,7 @@ const CRM_FAILCOUNT: OptionTable = {
   delete: ["flag", "D", "delete"],
   update: ["value", "v", "update"],
   quiet: ["flag", "q", "quiet", "Q"],
-  values: ["value", "n", "operation", "I", "interval", "i", "attr-id"],
+  unsupported: ["flag", "n", "operation", "I", "interval", "i", "attr-id"],
   ignored: ["flag", "V", "verbose"],
 };
 
@@ -169,9 +207,9 @@ export const crmFailcount: Helper = async (context, args) => {
     return 0;
   }
   if (action === "update") throw usage("a failcount can only be set to 0");
-  const { resources } = await context.ask({ method: "status" });
-  const count = resources
-    .filter((each) => each.id === resource || each.resource === resource)
+  const report = await context.ask({ method: "status" });
+  if (!report.nodes.some(({ name }) => name === node)) throw noSuch();
+  const count = instancesOf(report, resource)
     .flatMap((each) => each.failcounts)
     .filter((each) => each.node === node)
     .reduce((sum, each) => Math.max(sum, each.count), 0);

@@ -37,6 +37,7 @@ const EXITS: Readonly<Record<string, number>> = {
   UNKNOWN_NODE: HELPER_EXIT.noSuch,
   UNKNOWN_RESOURCE: HELPER_EXIT.noSuch,
   NODE_OFFLINE: HELPER_EXIT.noSuch,
+  UNSUPPORTED: HELPER_EXIT.unimplemented,
   BAD_REQUEST: HELPER_EXIT.usage,
 };
 

@@ -14,7 +14,7 @@ interface LocalKnowledge {
 }
 
 /** These return stored values, which administrators and agents need unchanged. */
-const VERBATIM: ReadonlySet<string> = new Set(["config-show", "attribute", "record"]);
+const VERBATIM: ReadonlySet<string> = new Set(["config-show", "setting", "attribute", "record"]);
 
 /** Answers the control requests that arrive at this node. */
 export function localHandler(

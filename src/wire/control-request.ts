@@ -90,6 +90,11 @@ const SHAPES: Readonly<Record<ControlMethod, Shape>> = {
   wait: { timeoutMs: "integer" },
   timeline: { "limit?": "integer" },
   "fence-history": {},
+  setting: {
+    section: { oneOf: ["properties", "params", "meta", "utilization"] },
+    name: "string",
+    "resource?": "string",
+  },
   fence: {
     action: { oneOf: ["off", "on", "reboot", "status", "test", "confirm"] },
     target: "string",

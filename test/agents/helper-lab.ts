@@ -140,6 +140,8 @@ export class HelperLab {
         if (action === "delete") this.attributes.delete(key);
         return ok({ name, node, value: this.attributes.get(key) ?? null });
       }
+      case "setting":
+        return ok({ value: null });
       case "status":
         return ok({ ...REPORT, resources: this.resources ?? REPORT.resources });
       default:

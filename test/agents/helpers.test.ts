@@ -68,7 +68,7 @@ describe.each(WAYS)("the helper commands %s", (_, isPiped) => {
     const cut = `| grep cookie | sed -n -e 's/^.*value=.\\(.*\\)".*$/\\1/p'`;
     expect(await lab.lines(`${query("")} ${cut}`)).toEqual(["0 a&lt;b\nc"]);
     expect(await lab.lines(`${query("[@crmd='online']")} ${cut}`)).toEqual(["0 a&lt;b"]);
-    expect(await lab.lines("cibadmin -V", "cibadmin -Q --xpath //x")).toEqual(["3 ", "105 "]);
+    expect(await lab.lines("cibadmin -V", "cibadmin -Q --xpath //x")).toEqual(["3 ", "3 "]);
   });
 
   test("crm_simulate -Ls tells what is still to be done", async () => {

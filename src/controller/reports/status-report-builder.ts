@@ -80,6 +80,10 @@ function nodeReport(source: ReportSource, name: string): NodeReport {
   for (const set of policyNode?.attributes ?? []) {
     for (const [key, value] of set.values) attributes[key] ??= value;
   }
+  // Agents such as PAF keep their promotion scores in permanent attributes.
+  for (const each of source.cib.attributes ?? []) {
+    if (each.node === name && each.name.startsWith("master-")) attributes[each.name] = each.value;
+  }
   Object.assign(attributes, source.collected?.get(name)?.attributes, source.attributes(name));
   const { state, why } = nodeState(source, name, attributes);
   const features = source.members.has(name) ? source.collected?.get(name)?.features : undefined;

@@ -56,6 +56,7 @@ export type ControlRequest =
     }
   | TicketRequest
   | AttributeRequest
+  | SettingRequest
   | RecordRequest
   | LogRequest
   /** Stop waiting for lost state, and continue with the newest that the members have. */
@@ -129,6 +130,14 @@ export interface AttributeAnswer {
   readonly value: string | null;
 }
 
+/** Reads a cluster option, or a setting of a resource, for a helper command. It is never forwarded. */
+export interface SettingRequest {
+  readonly method: "setting";
+  readonly section: "properties" | "params" | "meta" | "utilization";
+  readonly name: string;
+  readonly resource?: string;
+}
+
 export type ControlMethod = ControlRequest["method"];
 
 /** The result of each method on success. */
@@ -153,6 +162,7 @@ export interface ControlResults {
   readonly fence: FenceReport;
   readonly ticket: TicketReport;
   readonly attribute: AttributeAnswer;
+  readonly setting: { readonly value: string | null };
   readonly record: RecordAnswer;
   /** Bounded: the oldest lines are left out first. */
   readonly log: { readonly text: string };
