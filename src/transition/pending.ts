@@ -31,6 +31,9 @@ export function withPending(
 }
 
 function isExecuted(action: PlanAction): boolean {
+  // The engine would treat a recorded cancellation as an operation that was removed from the
+  // definition, and would clear the resource's failures before it is recovered.
+  if (action.operation === "cancel") return false;
   return action.agent !== undefined && action.resource !== undefined && action.node !== undefined;
 }
 

@@ -48,6 +48,13 @@ describe("withPending", () => {
     expect(withPending(once, [inFlight])).toEqual(once);
   });
 
+  test("does not record the cancellation of a monitor", () => {
+    const before = status([{ name: "node1" }]);
+    const monitor = flight("0 monitor web node1");
+    const action = { ...monitor.action, operation: "cancel", intervalMs: 1_000 };
+    expect(withPending(before, [{ ...monitor, action }])).toBe(before);
+  });
+
   test("fencing and commands without an agent are no history", () => {
     const before = status([{ name: "node1" }]);
     expect(withPending(before, [flight("0 reboot node1"), flight("1 lrm_delete web node1")])).toBe(

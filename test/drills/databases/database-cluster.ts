@@ -163,8 +163,9 @@ export class DatabaseCluster implements DrilledCluster {
     const deadline = now() + RECOVERY_MS;
     let previous: string | undefined;
     for (let trouble = await findTrouble(); trouble !== undefined; trouble = await findTrouble()) {
-      if (trouble !== previous) this.#room.note(`  ${trouble}`);
-      previous = trouble;
+      const summary = trouble.match(/✗.*/g)?.join(" ") ?? trouble;
+      if (summary !== previous) this.#room.note(`  ${summary}`);
+      previous = summary;
       if (now() > deadline) {
         const { stdout } = await this.#writer().node.paceline("status");
         throw new Error(`no recovery: ${trouble}\n${stdout}`);
