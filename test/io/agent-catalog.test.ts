@@ -30,6 +30,7 @@ test("our own agents are listed, helpers and what is not executable are not", ()
   expect(agents.map((each) => `${each.provider}:${each.type}`)).toEqual([
     "paceline:dummy",
     "paceline:one",
+    "paceline:postgresql",
     "paceline:provider-address",
     "paceline:service",
     "paceline:stateful",
@@ -44,7 +45,7 @@ test("an agent is found by its name, or it is said why not", () => {
 });
 
 describe("the meta-data of our agents is complete", () => {
-  const agents = ["dummy", "provider-address", "service", "stateful", "vip"];
+  const agents = ["dummy", "postgresql", "provider-address", "service", "stateful", "vip"];
   test.each(agents)("%s", async (type) => {
     const answer = await readMetaData({ class: "ocf", provider: "paceline", type });
     const result = parseMetaData("xml" in answer ? answer.xml : answer.error);

@@ -43,7 +43,7 @@ export async function chooseData(
     if (context.json) printJson(context, { resource, node });
     else
       context.out(
-        `${target} continues with the data on ${node}; the other nodes set theirs aside and copy it\n`,
+        `${target} continues with the data on ${node}; the other nodes copy it\n`,
       );
     return EXIT.ok;
   });
