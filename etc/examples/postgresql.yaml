@@ -1,36 +1,13 @@
-# PostgreSQL 12 or later with streaming replication: one primary, replicas, and an address that follows
-# the primary. `paceline help database` describes the setup and its limits.
+# PostgreSQL 13 or later: one primary, two synchronous replicas, and an address that follows the primary.
+# A failover loses no confirmed commit. `paceline help postgresql` describes the setup and its limits.
 #
-# On every node, disable the distribution's service, allow replication in pg_hba.conf, and set
-# listen_addresses = '*' and wal_keep_size (wal_keep_segments in version 12). Without retained WAL, a
-# replica may never catch up, and status does not report that. Copy the data with pg_basebackup.
-#
-# A former primary must be rebuilt by hand, even after a planned move.
+# On every node, install the distribution's package, disable its unit, and admit your clients in pg_hba.conf.
+# If several nodes have a database, as Debian's package creates one on each, name the one to keep:
+#   paceline resource choose-data db node1
 cluster: data
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
 
 resources:
-  db:
-    agent: ocf:heartbeat:pgsql
-    params:
-      pgctl: /usr/lib/postgresql/15/bin/pg_ctl
-      pgdata: /var/lib/postgresql/15/main
-      config: /etc/postgresql/15/main/postgresql.conf
-      socketdir: /var/run/postgresql
-      tmpdir: /var/lib/postgresql/tmp
-      rep_mode: sync                 # or async: faster, but the latest commits may be lost
-      node_list: node1 node2 node3
-      master_ip: 10.77.0.100
-      restore_command: "false"       # no WAL archive: replicas only stream from the primary
-    operations:
-      monitor: [ { interval: 4s, role: Unpromoted }, { interval: 3s, role: Promoted } ]
-  db-set: { clone: db, meta: { promotable: true, notify: true } }
-  db-ip: { agent: vip, params: { ip: 10.77.0.100/24 } }
-
-constraints:
-  colocation: [ { resource: db-ip, with: "db-set:Promoted" } ]
-  order:
-    - { first: "db-set:promote", then: "db-ip:start", symmetrical: false }
-    - { first: "db-set:demote", then: "db-ip:stop", symmetrical: false }   # so that replicas receive the final WAL
+  db: { postgresql: { address: 10.77.0.100/24 } }
 
 properties: { fencing-enabled: false }   # remove this when you add fence devices (see fencing.yaml)

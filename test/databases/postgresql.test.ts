@@ -1,20 +1,91 @@
-import { afterEach, describe, expect, test } from "vitest";
-import { lacks, NAMESPACES } from "../support/prerequisites.ts";
-import { DatabaseLab } from "./database-lab.ts";
-import { POSTGRESQL_ASYNC, POSTGRESQL_SYNC } from "./postgresql.ts";
+import { readdirSync } from "node:fs";
+import { describe, expect, test } from "vitest";
+import { lacks, NAMESPACES, optional } from "../support/prerequisites.ts";
+import { ADDRESS, asClient } from "./database-lab.ts";
+import {
+  DATA,
+  DEBIAN_PROGRAMS,
+  insert,
+  keysOn,
+  onHost,
+  PostgresqlLab,
+  serverLog,
+  serverPid,
+  setAside,
+  succeed,
+  TEST_MS,
+} from "./postgresql-lab.ts";
 
-const FILES = ["/usr/lib/postgresql/15/bin/initdb", "/usr/lib/ocf/resource.d/heartbeat/pgsql"];
+const NEWEST = process.env["POSTGRESQL_BIN"];
+const OTHER_VERSION = optional("another PostgreSQL in POSTGRESQL_BIN", () => NEWEST !== undefined);
 
-let lab: DatabaseLab | undefined;
-afterEach(() => lab?.close());
+async function endure(db: PostgresqlLab): Promise<void> {
+  const first = await db.verify("first");
+  const replaced = db.nodes.flatMap((node) => setAside(node, "replaced"));
+  await succeed(first.paceline("status", "--check"));
 
-describe.skipIf(lacks(NAMESPACES, ...FILES)).each([
-  ["synchronous", POSTGRESQL_SYNC],
-  ["asynchronous", POSTGRESQL_ASYNC],
-])("%s PostgreSQL", (_, database) => {
-  test("keeps what a replica has acknowledged, whatever ends", async () => {
-    lab = new DatabaseLab(database);
-    await lab.endure();
-    expect(lab.lab.nodes).toHaveLength(3);
-  }, 1_200_000);
-});
+  await succeed(first.paceline("resource", "switchover", "db"));
+  const second = await db.verify("after-switchover");
+  expect(second.name).not.toBe(first.name);
+  expect(serverLog(first)).toContain("received fast shutdown request");
+  expect(setAside(first, "diverged")).toEqual([]);
+
+  db.lab.setCable(second, false);
+  expect(await insert(second, "unconfirmed")).toBe(false);
+  await db.verify("during-cut", db.others(second));
+  await db.until("the old primary stops", async () =>
+    serverLog(second).includes("received immediate shutdown request"),
+  );
+  db.lab.setCable(second, true);
+  const third = await db.verify("after-cut");
+  expect(third.name).not.toBe(second.name);
+  expect(await keysOn(second)).not.toContain("unconfirmed");
+  expect(readdirSync(setAside(second, "diverged")[0]!)).not.toEqual([]);
+
+  process.kill(serverPid(third), "SIGKILL");
+  await db.until("the failure is noticed", () => third.hasFailure());
+  const fourth = await db.verify("after-kill");
+
+  await fourth.crash();
+  await db.verify("after-crash", db.others(fourth));
+  fourth.start();
+  await db.verify("after-return");
+
+  await Promise.all(db.nodes.map((node) => node.stop()));
+  db.start();
+  await db.verify("after-restart");
+
+  await Promise.all(db.nodes.map((node) => node.crash()));
+  db.start();
+  await db.verify("after-blackout");
+  expect(db.nodes.flatMap((node) => setAside(node, "replaced"))).toEqual(replaced);
+}
+
+describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))(
+  "the PostgreSQL example",
+  { timeout: TEST_MS },
+  () => {
+    test("asks which of Debian's databases to keep, and then heals without a command", async () => {
+      const db = new PostgresqlLab();
+      const admit =
+        "echo host all postgres 10.77.0.0/24 trust >>/etc/postgresql/15/main/pg_hba.conf";
+      for (const node of db.nodes)
+        await succeed(onHost(node, `pg_createcluster 15 main -- -N && ${admit}`));
+      db.start();
+      const chosen = db.lab.node("node2");
+      await db.problem(chosen, "different databases (found on node1, node2, node3)");
+      await succeed(chosen.paceline("resource", "choose-data", "db", "node2"));
+      expect((await db.primary()).name).toBe("node2");
+      expect(db.nodes.map((node) => setAside(node, "replaced").length)).toEqual([1, 0, 1]);
+      await endure(db);
+      const query = ["psql", "-h", ADDRESS, "-U", "postgres", "-Atc", "select key from kept"];
+      expect(await asClient(db.lab, ...query)).toContain("after-blackout");
+    });
+
+    test.skipIf(lacks(OTHER_VERSION))("initializes empty nodes with another version", async () => {
+      const db = new PostgresqlLab(`bin-directory: ${NEWEST}`, `data-directory: ${DATA}`);
+      db.start();
+      await endure(db);
+    });
+  },
+);

@@ -41,10 +41,7 @@ export async function chooseData(
     }
     await answer(client, node, `paceline-chosen-${resource}`, `${offer} ${node}`);
     if (context.json) printJson(context, { resource, node });
-    else
-      context.out(
-        `${target} continues with the data on ${node}; the other nodes copy it\n`,
-      );
+    else context.out(`${target} continues with the data on ${node}; the other nodes copy it\n`);
     return EXIT.ok;
   });
 }

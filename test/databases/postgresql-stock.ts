@@ -17,9 +17,9 @@ host all all 0.0.0.0/0 trust
 host replication all 0.0.0.0/0 trust
 `;
 
-/** PostgreSQL 15 under ocf:heartbeat:pgsql, replicating synchronously, as in the example. */
+/** PostgreSQL 15 under ocf:heartbeat:pgsql, replicating synchronously, as in the example of release 0.2. */
 export const POSTGRESQL_SYNC: Database = {
-  example: "postgresql.yaml",
+  example: "../../test/databases/postgresql-stock.yaml",
   replace: [
     ["pgdata: /var/lib/postgresql/15/main", `pgdata: ${DIR}/data`],
     ["config: /etc/postgresql/15/main/postgresql.conf", `config: ${DIR}/data/postgresql.conf`],
