@@ -1,3 +1,4 @@
+// biome-ignore-all lint/suspicious/noThenProperty: the key of an order constraint
 import type { PrimitiveSource } from "../resources/resource-source.ts";
 import type { NodeSource } from "../sections/nodes-section.ts";
 import type { LoadContext } from "../values/load-context.ts";

@@ -1,3 +1,4 @@
+// biome-ignore-all lint/suspicious/noThenProperty: the key of an order constraint
 import type { LoadContext } from "../values/load-context.ts";
 import { MapFields } from "../values/map-fields.ts";
 import { quote, readItems, readMap, type Word } from "../values/value-readers.ts";
@@ -129,8 +130,11 @@ function constraintsOf(
     ...(nodes.length > 0 && { location: [{ resource: id, rule, score: "-INFINITY" }] }),
     ...(hasAddress && {
       colocation: [{ resource: `${id}-ip`, with: `${id}:Promoted` }],
-      // biome-ignore lint/suspicious/noThenProperty: the key of an order constraint
-      order: [{ first: `${id}:promote`, then: `${id}-ip:start`, symmetrical: "false" }],
+      order: [
+        { first: `${id}:promote`, then: `${id}-ip:start`, symmetrical: "false" },
+        // Clients keep working during the checkpoint, and then see their connections close.
+        { first: `${id}:demote`, then: `${id}-ip:stop`, symmetrical: "false", kind: "Optional" },
+      ],
     }),
   };
 }
