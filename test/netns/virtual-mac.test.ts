@@ -2,6 +2,7 @@ import { afterEach, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { ip, run, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const MAC = "00:00:5e:00:01:33";
@@ -48,11 +49,7 @@ test.skipIf(lacks(NAMESPACES, "ping"))(
     for (const address of ADDRESSES)
       ip(...client, "neigh", "add", address, "lladdr", MAC, "dev", "eth0", "nud", "permanent");
     for (const node of lab.nodes) node.start();
-    await until(
-      "all is well",
-      async () => (await first.paceline("status", "--check")).code === 0,
-      60_000,
-    );
+    await formed(lab.nodes);
     await servedBy(first, second);
 
     expect((await first.paceline("resource", "migrate", "vip", "node2", "--wait")).code).toBe(0);

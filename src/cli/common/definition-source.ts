@@ -1,7 +1,9 @@
 import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { decodeDefinition, loadDefinition } from "../../config/load-definition.ts";
+import { loadWithHostNames } from "../../config/host-names.ts";
+import { decodeDefinition } from "../../config/load-definition.ts";
 import type { AgentUse } from "../../config/values/load-context.ts";
+import { lookUpHost } from "../../io/host/host-lookup.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
 import { CliError } from "./cli-error.ts";
@@ -11,6 +13,7 @@ export const DEFAULT_DEFINITION = "/etc/paceline/cluster.yaml";
 /** The text of a definition file and the result of loading it. */
 export interface CheckedSource {
   readonly file: string;
+  /** The host names of nodes are replaced by their addresses. */
   readonly text: string;
   readonly definition: Definition | undefined;
   readonly diagnostics: readonly Diagnostic[];
@@ -32,10 +35,10 @@ export function checkBytes(bytes: Uint8Array, file: string): CheckedSource {
   if (decoded.text === undefined) {
     return { file, text: "", definition: undefined, diagnostics: decoded.diagnostics };
   }
-  const loaded = loadDefinition(decoded.text, { file });
+  const loaded = loadWithHostNames(decoded.text, { file }, lookUpHost);
   return {
     file,
-    text: decoded.text,
+    text: loaded.text,
     definition: loaded.definition,
     diagnostics: [...decoded.diagnostics, ...loaded.diagnostics],
     ...(loaded.agentUses === undefined ? {} : { agentUses: loaded.agentUses }),

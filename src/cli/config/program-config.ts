@@ -50,6 +50,12 @@ export function addConfigCommands(program: Command, maker: CommandMaker): void {
   );
   maker.add(
     config,
+    "schema",
+    "print a JSON Schema of the definition, for editors",
+    async (context) => (await import("./config-schema.ts")).printSchema(context),
+  );
+  maker.add(
+    config,
     "history",
     "list earlier definitions with time, author and comment",
     async (context) => (await load()).configHistory(context),

@@ -186,8 +186,8 @@ function exampleSteps(source: string): InstallStep[] {
 
 /** Types, source maps, tests, manuals: two thirds of the files, and none is read at run time. */
 const FOR_DEVELOPERS = /\.(d\.[cm]?ts|[cm]?ts|map|flow|yml|zip|html)$|^\.|^(?!LICEN[CS]E).*\.md$/i;
-/** Exceptions: the pages of `paceline help`, and the alert rules for Prometheus. */
-const FOR_OPERATORS = /\/dist\/manual\/[^/]+\.md$|\/etc\/monitoring\/[^/]+\.yml$/;
+/** Exceptions: the pages of `paceline help`, the alert rules for Prometheus, and the Ansible role. */
+const FOR_OPERATORS = /\/dist\/manual\/[^/]+\.md$|\/etc\/(monitoring|ansible)\/.+\.yml$/;
 const FOLDERS_FOR_DEVELOPERS = /^(\.github|benchmarks?|browser|docs|tests?)$/;
 
 export function treeSteps(from: string, to: string): FileStep[] {

@@ -123,6 +123,7 @@ function readOperation(
   checkName(context, resource, name, nameSpan);
   const label = `operation ${name} of ${resource}`;
   const entry = (key: string) => map.entries.find((each) => each.key === key);
+  for (const key of OWN_KEYS) context.observer?.field(map.span, key);
   const options = new Map<string, string>();
   for (const each of map.entries) {
     if (OWN_KEYS.includes(each.key) && each.key !== "interval") continue;

@@ -22,6 +22,14 @@ const LINKS_MAX = 8;
 /** A host name (RFC 1123), because `pacelined` uses the host name as its default node name. */
 const NODE_NAME = /^[A-Za-z0-9]([A-Za-z0-9._-]{0,62}[A-Za-z0-9])?$/;
 
+/** The code of the diagnostic for a host name; see host-names.ts. */
+export const UNRESOLVED_HOST = "UNRESOLVED_HOST";
+
+/** The last label must begin with a letter, because the resolver reads 10.1 and 0x7f as addresses. */
+export function isHostName(text: string): boolean {
+  return text.length <= 254 && /^(\w[\w-]{0,62}\.)*[a-z][\w-]{0,62}\.?$/i.test(text);
+}
+
 export interface NodeSource {
   readonly name: string;
   readonly span: Span;
@@ -125,6 +133,12 @@ function readAddresses(
 }
 
 function readNodeAddress(context: LoadContext, node: string, word: Word): IpLiteral | undefined {
+  if (isHostName(word.text)) {
+    const message = `the host name ${word.text} has not been resolved (node ${node})`;
+    const hint = "`paceline config apply` resolves it; or write the IP address";
+    context.report.error(UNRESOLVED_HOST, word.span, message, hint);
+    return undefined;
+  }
   const ip = parseIp(word.text);
   if (ip === undefined) {
     const message = `${quote(word.text)} is not an IP address (node ${node})`;
@@ -145,7 +159,7 @@ function addressHint(text: string): string {
   if (list !== undefined) return list;
   if (text.includes("/")) return "without the prefix length";
   if (/^\d+(\.\d+){3}:\d+$/.test(text)) return "without a port: that is messaging.port";
-  if (/[g-z]/i.test(text)) return "names are not resolved: write the address itself";
+  if (/[g-z]/i.test(text)) return "an IP address, or a host name like db1.example.org";
   return "an IPv4 address like 10.0.0.1, or an IPv6 address like fd00::1";
 }
 

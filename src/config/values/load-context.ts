@@ -1,6 +1,7 @@
 import type { AgentName, OperationDefinition } from "../../model/definition/policy-definition.ts";
 import type { DefinitionReport } from "../yaml/definition-report.ts";
 import type { Span } from "../yaml/source-text.ts";
+import type { OptionKind, OptionTable } from "./option-kinds.ts";
 
 /** A use of a name that must be declared elsewhere in the definition. */
 export interface Reference {
@@ -48,9 +49,22 @@ export interface WrittenParam {
   readonly keySpan: Span;
 }
 
+export interface FieldType {
+  readonly kind: OptionKind;
+  readonly min?: number;
+  readonly max?: number;
+}
+
+/** Learns which keys and options the readers accept. Maps and keys are identified by their spans. */
+export interface ReadObserver {
+  field(map: Span, key: string, type?: FieldType): void;
+  option(key: Span, table: OptionTable): void;
+}
+
 /** The state shared by all section readers. */
 export interface LoadContext {
   readonly report: DefinitionReport;
+  readonly observer?: ReadObserver;
   /** The whole file. */
   readonly text: string;
   /** In a simulation, addresses are optional and safety findings are warnings. */

@@ -3,7 +3,7 @@ import type { Millis } from "../../core/units.ts";
 import type { Score } from "../../model/definition/score.ts";
 import type { Span } from "../yaml/source-text.ts";
 import type { YamlEntry, YamlMap, YamlValue } from "../yaml/yaml-tree.ts";
-import type { LoadContext } from "./load-context.ts";
+import type { FieldType, LoadContext } from "./load-context.ts";
 import {
   type Limits,
   readBoolean,
@@ -26,21 +26,23 @@ export class MapFields {
   readonly label: string;
   readonly #context: LoadContext;
   readonly #entries: ReadonlyMap<string, YamlEntry>;
+  readonly #mapSpan: Span;
   readonly #known = new Set<string>();
 
   constructor(context: LoadContext, map: YamlMap, label: string, span: Span) {
     this.#context = context;
     this.#entries = new Map(map.entries.map((entry) => [entry.key, entry]));
+    this.#mapSpan = map.span;
     this.label = label;
     this.span = span;
   }
 
   has(key: string): boolean {
-    this.#known.add(key);
-    return this.#entries.has(key);
+    return this.entry(key) !== undefined;
   }
 
-  entry(key: string): YamlEntry | undefined {
+  entry(key: string, type?: FieldType): YamlEntry | undefined {
+    this.#context.observer?.field(this.#mapSpan, key, type);
     this.#known.add(key);
     return this.#entries.get(key);
   }
@@ -51,31 +53,43 @@ export class MapFields {
 
   /** `hint` is shown if the value is empty. */
   text(key: string, hint?: string): string | undefined {
-    return this.#read(key, (value, what) => readText(this.#context, value, what, hint));
+    return this.#read(key, { kind: "text" }, (value, what) =>
+      readText(this.#context, value, what, hint),
+    );
   }
 
   words(key: string): Word[] | undefined {
-    return this.#read(key, (value, what) => readWords(this.#context, value, what));
+    return this.#read(key, undefined, (value, what) => readWords(this.#context, value, what));
   }
 
   integer(key: string, limits?: Limits): number | undefined {
-    return this.#read(key, (value, what) => readInteger(this.#context, value, what, limits));
+    return this.#read(key, { kind: "integer", ...limits }, (value, what) =>
+      readInteger(this.#context, value, what, limits),
+    );
   }
 
   boolean(key: string): boolean | undefined {
-    return this.#read(key, (value, what) => readBoolean(this.#context, value, what));
+    return this.#read(key, { kind: "boolean" }, (value, what) =>
+      readBoolean(this.#context, value, what),
+    );
   }
 
   duration(key: string, limits?: Limits): Millis | undefined {
-    return this.#read(key, (value, what) => readDuration(this.#context, value, what, limits));
+    return this.#read(key, { kind: "duration" }, (value, what) =>
+      readDuration(this.#context, value, what, limits),
+    );
   }
 
   score(key: string): Score | undefined {
-    return this.#read(key, (value, what) => readScore(this.#context, value, what));
+    return this.#read(key, { kind: "score" }, (value, what) =>
+      readScore(this.#context, value, what),
+    );
   }
 
   choice<Choice extends string>(key: string, choices: readonly Choice[]): Choice | undefined {
-    return this.#read(key, (value, what) => readChoice(this.#context, value, what, choices));
+    return this.#read(key, { kind: choices }, (value, what) =>
+      readChoice(this.#context, value, what, choices),
+    );
   }
 
   /** Reports a missing key. */
@@ -100,8 +114,12 @@ export class MapFields {
     }
   }
 
-  #read<Value>(key: string, read: (value: YamlValue, what: string) => Value): Value | undefined {
-    const entry = this.entry(key);
+  #read<Value>(
+    key: string,
+    type: FieldType | undefined,
+    read: (value: YamlValue, what: string) => Value,
+  ): Value | undefined {
+    const entry = this.entry(key, type);
     return entry === undefined ? undefined : read(entry.value, `${this.label}: ${key}`);
   }
 }

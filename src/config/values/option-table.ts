@@ -5,42 +5,11 @@ import { failbackDelay } from "../../model/definition/failback.ts";
 import { parseScore } from "../../model/definition/score.ts";
 import type { YamlEntry } from "../yaml/yaml-tree.ts";
 import type { LoadContext } from "./load-context.ts";
+import type { OptionKind, OptionTable } from "./option-kinds.ts";
 import { booleanHint, choiceHint } from "./value-hints.ts";
 import { quote, readScalar } from "./value-readers.ts";
 
-/** The value type of an option. */
-export type OptionKind =
-  | "boolean"
-  | "integer"
-  | "count"
-  | "duration"
-  /** One duration for all nodes, or `node1:0s;node2:10s`. */
-  | "node-durations"
-  | "score"
-  | "threshold"
-  | "percent"
-  /** always, never, or `after 5min`. */
-  | "failback"
-  | "text"
-  | readonly string[];
-
-export interface OptionTable {
-  /** The term used in messages: "cluster option". */
-  readonly noun: string;
-  readonly kinds: Readonly<Record<string, OptionKind>>;
-  /** Options that load and have no effect, each with a hint. */
-  readonly ignored?: Readonly<Record<string, string>>;
-  /** Maps former names to current ones. */
-  readonly formerNames?: Readonly<Record<string, string>>;
-  /** Maps former values of any option to current ones. */
-  readonly formerValues?: Readonly<Record<string, string>>;
-  /** Hints for names that belong in another place. */
-  readonly elsewhere?: Readonly<Record<string, string>>;
-  /** The hint for a name that resembles no option. */
-  readonly otherwise?: string;
-  /** Makes unknown names warnings when a Pacemaker CIB is simulated. */
-  readonly unknownWarnsInSimulation?: boolean;
-}
+export type { OptionKind, OptionTable };
 
 /** Returns an option's name and value in their current spelling, or undefined after an error. */
 export function readOption(
@@ -48,6 +17,7 @@ export function readOption(
   table: OptionTable,
   entry: YamlEntry,
 ): { name: string; value: string } | undefined {
+  context.observer?.option(entry.keySpan, table);
   const name = optionName(context, table, entry);
   const scalar = readScalar(context, entry.value, `${table.noun} ${entry.key}`);
   if (name === undefined || scalar === undefined) return undefined;

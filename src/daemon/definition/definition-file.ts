@@ -1,10 +1,12 @@
 import { chmodSync, existsSync, readFileSync, statSync } from "node:fs";
 import { keepAddressNames } from "../../config/address-names.ts";
 import { diffDefinitions } from "../../config/diff/diff-definitions.ts";
+import { loadWithHostNames, withRecordedHosts } from "../../config/host-names.ts";
 import { decodeDefinition, loadDefinition } from "../../config/load-definition.ts";
 import { hasSecrets } from "../../config/yaml/definition-secrets.ts";
 import { renderDiagnostics } from "../../config/yaml/render-diagnostics.ts";
 import { errorText } from "../../core/error-text.ts";
+import { lookUpHost } from "../../io/host/host-lookup.ts";
 import { replaceFile, rewriteFile } from "../../io/storage/atomic-file.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 
@@ -15,6 +17,7 @@ const CHANGES_MAX = 10;
 export class DefinitionFile {
   readonly path: string;
   readonly #copy: string | undefined;
+  #loaded: string | undefined;
   #committed: string | undefined;
   /** A committed text that may be outdated; the file may hold a newer one. */
   #older: string | undefined;
@@ -98,19 +101,28 @@ export class DefinitionFile {
     if (decoded.text === undefined) {
       return { problem: renderDiagnostics(decoded.diagnostics, "", { file: this.path }) };
     }
-    const { definition, diagnostics } = loadDefinition(decoded.text, {
-      file: this.path,
-      inForce: true,
-    });
+    const options = { file: this.path, inForce: true };
+    const written = this.#resolved(decoded.text);
+    // Only the first start of a node may use the name service.
+    const { definition, diagnostics, text } =
+      this.#readCopy() === undefined
+        ? loadWithHostNames(written, options, lookUpHost)
+        : { ...loadDefinition(written, options), text: written };
+    this.#loaded = text;
     return definition === undefined
-      ? { problem: renderDiagnostics(diagnostics, decoded.text, { file: this.path }) }
+      ? { problem: renderDiagnostics(diagnostics, text, { file: this.path }) }
       : { definition };
   }
 
   /** The file's text, decoded in the same way as for a commit (Windows editors use other encodings). */
   #text(): string {
     const bytes = readFileSync(this.path);
-    return decodeDefinition(bytes).text ?? bytes.toString();
+    return this.#resolved(decodeDefinition(bytes).text ?? bytes.toString());
+  }
+
+  /** A file with host names counts as the text with their recorded addresses, and so keeps its names. */
+  #resolved(written: string): string {
+    return withRecordedHosts(written, [this.#loaded, this.#readCopy(), this.#committed]);
   }
 
   /** Whether the file differs from the last committed text; false if none was committed. */

@@ -62,8 +62,9 @@ export function packagedFiles(source: string, runtime: Runtime, defaults: string
       defaults,
       '# Options of pacelined; see pacelined(8).\n#PACELINE_OPTIONS="--log-level debug"\n',
     ),
+    ...treeSteps(join(source, "etc/ansible"), `${DOCS}/examples/ansible`),
     ...treeSteps(join(source, "etc"), DOCS)
-      .filter(({ path }) => !path.endsWith(".html"))
+      .filter(({ path }) => !path.endsWith(".html") && !path.startsWith(`${DOCS}/ansible/`))
       .map((file) => ({ ...file, path: `${DOCS}/examples/${basename(file.path)}` })),
     {
       path: `${DOCS}/LICENSE.node.gz`,
