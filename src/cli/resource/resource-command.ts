@@ -141,6 +141,8 @@ export async function start(
       const message = `${target} is stopped together with ${above.target}`;
       throw new CliError("STOPPED_ABOVE", message, `paceline resource start ${above.target}`);
     }
+    const all = report.warnings.find(({ code }) => code === "ALL_STOPPED");
+    if (all !== undefined) throw new CliError("NOT_REACHED", all.message, all.hint ?? undefined);
     if (rows.some((row) => row.targetRole === "Stopped")) {
       return await setOverride(context, client, { kind: "start", target }, options, verify);
     }

@@ -16,6 +16,7 @@ import type {
 import { type StateOf, unplacedReason } from "../../model/text/obstacles.ts";
 import { stoppedWords } from "../../model/text/status-words.ts";
 import { historyOf } from "../contracts/status-delta.ts";
+import { stopsAllResources } from "../settings/cluster-properties.ts";
 import { chainTo, failcountsOf, metaValue } from "../state/failure-reports.ts";
 import { placementsByPrimitive, spareInstances } from "../state/unfinished-work.ts";
 import type { ReportSource } from "./report-source.ts";
@@ -207,6 +208,7 @@ function sinceOf(
 
 /** The target role from the definition and overrides, if they set one. */
 function targetRoleOf(source: ResourceSource, id: string): Role | null {
+  if (stopsAllResources(source.policy)) return "Stopped";
   const value = metaValue(source.policy, id, "target-role")?.toLowerCase();
   return ROLES.find((role) => role.toLowerCase() === value) ?? null;
 }

@@ -14,7 +14,9 @@ import type {
   StatusWarning,
 } from "../../model/reports/status-report.ts";
 import { distrustWords, nodeWords } from "../../model/text/status-words.ts";
+import { warning } from "../../model/text/warning-words.ts";
 import { awaitedTickets } from "../../policy/resource-ties.ts";
+import { stopsAllResources } from "../settings/cluster-properties.ts";
 import { ticketsKnown } from "../state/collected-status.ts";
 import { failuresOf } from "../state/failure-reports.ts";
 import { agentWarnings, withReplication } from "./agent-reports.ts";
@@ -220,8 +222,10 @@ function warningsOf(source: ReportSource, ofAgents: readonly StatusWarning[]): S
     ...(entry.node === undefined ? {} : { node: entry.node }),
     ...(entry.resource === undefined ? {} : { resource: entry.resource }),
   }));
+  const stop = stopsAllResources(source.policy) ? [warning("ALL_STOPPED", "error", {})] : [];
   const rank = { error: 0, warn: 1, info: 2 };
   return [
+    ...stop,
     ...source.warnings,
     ...interfaceWarnings(source),
     ...ofAgents,

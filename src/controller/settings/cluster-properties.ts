@@ -1,9 +1,14 @@
+import { isTrue } from "../../core/written-boolean.ts";
 import { plainValue } from "../../model/definition/plain-value.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 
 /** The value of a cluster option, ignoring sets with rules. Only the policy engine evaluates rules. */
 export function propertyOf(policy: PolicyDefinition, name: string): string | undefined {
   return plainValue(policy.properties, name);
+}
+
+export function stopsAllResources(policy: PolicyDefinition): boolean {
+  return isTrue(propertyOf(policy, "stop-all-resources"));
 }
 
 /** Overrides a cluster option. It is removed from all other sets, since one may outrank any score. */

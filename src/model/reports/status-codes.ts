@@ -250,6 +250,7 @@ export interface WarningValues {
     readonly patienceMs: Millis;
   };
   /** The machines start that unit when they boot, though the cluster decides where it runs. */
+  readonly ALL_STOPPED: Readonly<Record<string, never>>;
   readonly STARTED_AT_BOOT: StartedAtBoot & { readonly nodes: readonly string[] };
   /** The node left and did not stop these. */
   readonly LEFT_ACTIVE: { readonly node: string; readonly resources: readonly string[] };

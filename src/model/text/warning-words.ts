@@ -148,6 +148,10 @@ const WARNINGS: {
       "find out why it is lost repeatedly; to stop such loops: " +
       `properties: { ${FENCING_LOOP_WINDOW}: ${formatDuration(windowMs)} } or more`,
   }),
+  ALL_STOPPED: () => ({
+    message: "the cluster keeps all resources stopped (stop-all-resources)",
+    hint: "to start them: paceline cluster start --all",
+  }),
   STARTED_AT_BOOT: ({ unit, resources, nodes }) => ({
     message: `${nodes.join(", ")} ${nodes.length > 1 ? "start" : "starts"} ${unit} at every boot, even while ${resources.join(", ")} runs on another node`,
     hint: `leave that to the cluster; on ${nodes.join(", ")}: ${disableCommand(unit)}`,

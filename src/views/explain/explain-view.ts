@@ -71,7 +71,10 @@ function rowLines(row: ResourceReport, status: StatusReport, paint: Paint): stri
   const where = row.nodes.length === 0 ? "" : ` on ${row.nodes.map(plain).join(", ")}`;
   const since = row.since === null ? "" : `, since ${clockText(row.since, status.at)}`;
   const lines = [`${paint("bold", plain(row.id))} is ${row.role}${where}${since}`];
-  if (row.targetRole === "Stopped") lines.push("  it is to be stopped (target-role: Stopped)");
+  if (row.targetRole === "Stopped") {
+    const isAll = status.warnings.some(({ code }) => code === "ALL_STOPPED");
+    lines.push(`  it is to be stopped (${isAll ? "stop-all-resources" : "target-role: Stopped"})`);
+  }
   if (!row.managed && row.blocked === null)
     lines.push("  it is unmanaged: paceline neither starts nor stops it");
   if (row.failback !== undefined) {
