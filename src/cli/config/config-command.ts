@@ -10,12 +10,13 @@ import type { ApplyReport } from "../../model/reports/control.ts";
 import { changesView } from "../../views/explain/changes-view.ts";
 import { columns } from "../../views/format/columns.ts";
 import { plain } from "../../views/format/paint.ts";
+import { stepList } from "../../views/format/step-list.ts";
 import { textDiff } from "../../views/format/text-diff.ts";
 import { clockText } from "../../views/format/time-text.ts";
 import {
   authorOf,
   type CliContext,
-  confirm,
+  confirmOrThrow,
   printJson,
   withClient,
 } from "../common/cli-context.ts";
@@ -23,6 +24,7 @@ import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { type CheckedSource, readDefinition } from "../common/definition-source.ts";
 import { verifyHealthy } from "../common/health-verdict.ts";
+import type { Verify } from "../common/override-change.ts";
 import { type WaitOptions, waitMs, type YesOptions } from "../common/program-options.ts";
 import { settleAndVerify } from "../common/settle.ts";
 import { checkWithAgents } from "./agent-checks.ts";
@@ -34,6 +36,21 @@ export interface ApplyOptions extends WaitOptions, YesOptions {
   readonly base?: number;
   readonly dryRun?: boolean;
 }
+
+/** A command's additions to applying a definition. */
+export interface ApplySteps {
+  /** Must be confirmed whatever the plan is. Without a terminal, that takes `--yes`. */
+  readonly question?: string;
+  /** Runs after the confirmation, and must call `send`. `next` lists the steps that are left to the user. */
+  readonly commit?: (
+    client: ControlClient,
+    send: (dryRun: DryRun) => Promise<ApplyReport>,
+  ) => Promise<ApplyReport & { readonly next?: readonly string[] }>;
+  /** Replaces the check of `--wait`. */
+  readonly verify?: Verify;
+}
+
+type DryRun = { readonly dryRun?: true };
 
 /** `paceline config show [version]`: the text as written, comments and all. */
 export async function showConfig(
@@ -127,6 +144,7 @@ export async function applySource(
   context: CliContext,
   read: CheckedSource,
   options: ApplyOptions,
+  steps: ApplySteps = {},
 ): Promise<ExitCode> {
   const source = checkFailovers(
     await checkWithAgents(await knownInForce(context, read)),
@@ -150,7 +168,7 @@ export async function applySource(
     ...comment,
     ...base,
   } as const;
-  return await carryOut(context, options, async (client, dryRun) => {
+  return await carryOut(context, options, steps, async (client, dryRun) => {
     await refuseIfReplaced(source);
     return await client.request({ ...request, ...dryRun }, { timeoutMs: 60_000 });
   });
@@ -210,17 +228,18 @@ export async function rollback(
     version: readVersion(version ?? ""),
     author: authorOf(context),
   } as const;
-  return await carryOut(context, options, (client, dryRun) =>
+  return await carryOut(context, options, {}, (client, dryRun) =>
     client.request({ ...request, ...dryRun }, { timeoutMs: 60_000 }),
   );
 }
 
-type Carry = (client: ControlClient, dryRun: { readonly dryRun?: true }) => Promise<ApplyReport>;
+type Carry = (client: ControlClient, dryRun: DryRun) => Promise<ApplyReport>;
 
 /** Applies a change. On a terminal, it first shows the plan and asks for confirmation. */
 async function carryOut(
   context: CliContext,
   options: ApplyOptions,
+  { question, commit = (_client, send) => send({}), verify }: ApplySteps,
   carry: Carry,
 ): Promise<ExitCode> {
   return await withClient(context, async (client) => {
@@ -229,22 +248,25 @@ async function carryOut(
       showReport(context, report, "would change");
       return EXIT.ok;
     }
-    if (context.interactive && options.yes !== true && !context.json) {
+    const mustAsk = question !== undefined;
+    if (options.yes !== true && (mustAsk || (context.interactive && !context.json))) {
       const plan = await carry(client, { dryRun: true });
-      if (!plan.unchanged && plan.changes.length > 0) {
-        showReport(context, plan, "would change");
-        if (!(await confirm(context, "Continue?", false))) {
+      if (!plan.unchanged && (mustAsk || plan.changes.length > 0)) {
+        if (!context.json) showReport(context, plan, "would change");
+        if (!(await confirmOrThrow(context, question ?? "Continue?", false))) {
           context.err("nothing was changed\n");
           return EXIT.failed;
         }
       }
     }
-    const report = await carry(client, {});
+    const report = await commit(client, (dryRun) => carry(client, dryRun));
     showReport(context, report, "changes");
+    if (report.next !== undefined && !context.json)
+      context.out(`\nNext:\n${stepList(report.next)}`);
     const timeoutMs = waitMs(options);
     if (timeoutMs !== undefined) {
       const words = "everything that should run is running, and what was removed is gone";
-      await settleAndVerify(context, client, timeoutMs, verifyHealthy(words));
+      await settleAndVerify(context, client, timeoutMs, verify ?? verifyHealthy(words));
     }
     return EXIT.ok;
   });

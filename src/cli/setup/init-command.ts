@@ -5,11 +5,12 @@ import {
   initTemplate,
 } from "../../config/write/init-template.ts";
 import { hasSecrets } from "../../config/yaml/definition-secrets.ts";
+import { stepList } from "../../views/format/step-list.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { type AnswerOptions, errorsIn, InitDialogue } from "./init-dialogue.ts";
-import { ENABLE_SERVICE, joinCluster, joinStep, stepList, writeCluster } from "./join-file.ts";
+import { ENABLE_SERVICE, joinCluster, joinStep, writeCluster } from "./join-file.ts";
 
 export interface InitOptions extends AnswerOptions {
   readonly output?: string;

@@ -6,6 +6,7 @@ import { hasSecrets } from "../../config/yaml/definition-secrets.ts";
 import { decodeWritten } from "../../core/written-text.ts";
 import { replaceFile } from "../../io/storage/atomic-file.ts";
 import { createKeyFile, parseKeys } from "../../io/storage/key-file.ts";
+import { stepList } from "../../views/format/step-list.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { asRoot } from "./install-command.ts";
@@ -48,18 +49,22 @@ export function joinStep(file: string, hosts: string): string {
 (it holds the cluster's key: delete it afterwards)`;
 }
 
-export function stepList(steps: readonly string[]): string {
-  return steps.map((step, i) => `  ${i + 1}. ${step.replaceAll("\n", "\n     ")}\n`).join("");
-}
-
-/** The steps that a joining host needs before it can fence. */
-function fencingSteps(text: string): string[] {
-  const devices = loadDefinition(text).definition?.fencing.devices ?? [];
-  const files = new Set(devices.flatMap(({ params }) => params.get("password-file") ?? []));
+/** The steps that a joining host needs besides its definition and key. */
+function hostSteps(text: string, directory: string): string[] {
+  const { fencing, messaging, quorum } = loadDefinition(text).definition!;
+  const { keyFile } = messaging;
+  const { arbiterKeyFile } = quorum;
+  const files = new Set(fencing.devices.flatMap(({ params }) => params.get("password-file") ?? []));
   const missing = [...files].filter((file) => !existsSync(file));
   return [
     ...(text.includes(FILL_IN)
       ? ["fill in the values marked FILL IN in cluster.yaml, as on the first node"]
+      : []),
+    ...(existsSync(keyFile)
+      ? []
+      : [`move ${join(directory, "key")} to ${keyFile}, where the definition expects it`]),
+    ...(arbiterKeyFile && !existsSync(arbiterKeyFile)
+      ? [`copy ${arbiterKeyFile} from another node`]
       : []),
     ...missing.map((file) => `write the fence device's password to ${file} (mode 0600)`),
   ];
@@ -77,7 +82,7 @@ export function joinCluster(context: CliContext, file: string, directory: string
     else replaceFile(keyFile, key, { mode: 0o600, lasting: true });
     putNew(file, definition);
   });
-  const steps = [`delete ${file}`, ...fencingSteps(definition), ENABLE_SERVICE];
+  const steps = [`delete ${file}`, ...hostSteps(definition, directory), ENABLE_SERVICE];
   context.out(`this host belongs to cluster ${cluster}\n\nNext:\n${stepList(steps)}`);
 }
 

@@ -17,7 +17,7 @@ import type { RequestPorts } from "./handler-ports.ts";
 
 const CONFLICT_HINT = "see the difference: `paceline config diff`; then apply again";
 const PRESENT_HINT =
-  "stop paceline there first (its resources move away), or, if it is permanently off: paceline fence confirm NODE";
+  "stop paceline there first: systemctl disable --now paceline (its resources move away); or, if it is permanently off: paceline fence confirm NODE";
 const FORGOTTEN_HINT =
   "keep it in the definition until paceline runs on that node again, or, if the node is off: paceline fence confirm NODE";
 
