@@ -2,6 +2,7 @@ import { statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { keepAddressNames } from "../../config/address-names.ts";
 import { diffDefinitions } from "../../config/diff/diff-definitions.ts";
+import { withRecordedHosts } from "../../config/host-names.ts";
 import { decodeDefinition, loadDefinition } from "../../config/load-definition.ts";
 import { expandedDefinition } from "../../config/write/expanded-definition.ts";
 import { maskDefinition } from "../../config/yaml/definition-secrets.ts";
@@ -180,7 +181,8 @@ export async function applySource(
  */
 async function refuseIfReplaced({ file, text }: CheckedSource): Promise<void> {
   if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return;
-  if (decodeDefinition(await readFile(file)).text === text) return;
+  const written = decodeDefinition(await readFile(file)).text ?? "";
+  if (withRecordedHosts(written, [text]) === text) return;
   const message = `${file} changed while it was being checked: nothing was applied`;
   throw new CliError("VERSION_CONFLICT", message, `see: paceline config diff ${file}`);
 }

@@ -9,6 +9,7 @@ import { stepList } from "../../views/format/step-list.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { checkBytes } from "../common/definition-source.ts";
 import { type AnswerOptions, errorsIn, InitDialogue } from "./init-dialogue.ts";
 import { ENABLE_SERVICE, joinCluster, joinStep, writeCluster } from "./join-file.ts";
 
@@ -48,7 +49,9 @@ async function writeAnswers(
   const errors = errorsIn(text);
   const left = preparations(answers, directory);
   if (options.write === true && errors.length === 0) {
-    const joinFile = writeCluster(answers.cluster, text, directory);
+    // Host names are resolved once, so that all nodes start with the same addresses.
+    const resolved = checkBytes(Buffer.from(text), "template").text;
+    const joinFile = writeCluster(answers.cluster, resolved, directory);
     const steps = [
       joinStep(joinFile, "each other node"),
       ...left,

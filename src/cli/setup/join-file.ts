@@ -9,6 +9,7 @@ import { createKeyFile, parseKeys } from "../../io/storage/key-file.ts";
 import { stepList } from "../../views/format/step-list.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
+import { checkBytes } from "../common/definition-source.ts";
 import { asRoot } from "./install-command.ts";
 
 /** Everything that another node needs to join a new cluster, including the secret key. */
@@ -40,7 +41,9 @@ export function writeCluster(cluster: string, definition: string, directory: str
 }
 
 export function writeJoinFile(file: string, parts: Omit<JoinFile, "paceline-join">): void {
-  const content: JoinFile = { "paceline-join": JOIN_FORMAT, ...parts };
+  // This resolves host names.
+  const definition = checkBytes(Buffer.from(parts.definition), file).text;
+  const content: JoinFile = { "paceline-join": JOIN_FORMAT, ...parts, definition };
   replaceFile(file, `${JSON.stringify(content)}\n`, { mode: 0o600 });
 }
 
