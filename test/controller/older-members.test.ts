@@ -17,6 +17,10 @@ test.each([
     "virtual_mac",
     "resources: { v: { agent: vip, params: { ip: 10.0.0.9, nic: e, virtual_mac: 02:00:00:00:00:01 } } }",
   ],
+  [
+    "the agent provider-address",
+    "resources: { p: { agent: provider-address, params: { kind: command, address: a, assign: b, holder: c } } }",
+  ],
   ["notify", `${RESOURCE}, notify: /etc/notify.sh } }`],
   ["requires", `checks: { up: { command: "true" } }\n${RESOURCE}, requires: up } }`],
 ])("a definition with %s waits until every member can read it", (section, lines) => {

@@ -2,6 +2,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { change, exampleLab, exampleText, PATIENCE } from "../support/example-lab.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { apart, setCuts } from "../support/lab-switch.ts";
 import { BRIDGE_FILTER, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
@@ -25,6 +26,7 @@ test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
     writeFileSync(path("holder"), "");
     for (const node of lab.nodes) node.start();
     const settlesOnNode1 = async () => {
+      await formed(lab.nodes);
       const state = async () => {
         const report = await node1.report();
         const places = report?.resources.flatMap(({ nodes }) => nodes);

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { run } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { exampleLab, exampleText, PATIENCE } from "../support/example-lab.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { apart, setCuts } from "../support/lab-switch.ts";
 import { BRIDGE_FILTER, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
@@ -60,6 +61,7 @@ test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "haproxy", "curl"))(
     const answers = (node: LabNode, path: string, text: string) =>
       expect.poll(() => probe(node, path), PATIENCE).toBe(text);
 
+    await formed(lab.nodes);
     await reaches("node1", "node2 node3");
     for (const path of ["db-set", "site", "w%65b?x=1"]) await answers(node1, path, "ok\n200");
     await answers(node2, "web", "web on node2: not running\n503");

@@ -58,6 +58,6 @@ export async function startAll(lab: Lab): Promise<void> {
 
 /** Runs a command of the CLI with `--wait`, and expects it to succeed. */
 export async function change(node: LabNode, command: string): Promise<void> {
-  const { code, stdout, stderr } = await node.paceline(...command.split(" "), "--wait");
+  const { code, stdout, stderr } = await node.paceline(...command.split(" "), "--wait", "5min");
   expect(code, stdout + stderr).toBe(0);
 }
