@@ -21,7 +21,7 @@ resources:
   web-ip:     { agent: ocf:paceline:vip, params: { ip: 10.77.0.100/24, nic: eth0 }, operations: { monitor: { interval: 10s } } }
   web-server: { agent: systemd:nginx, operations: { monitor: { interval: 10s, on-fail: restart } } }
   web:        { group: [web-ip, web-server], meta: { priority: 10 } }
-  cache:      { agent: ocf:heartbeat:redis, operations: [ { name: monitor, interval: 10s, role: Promoted }, { name: monitor, interval: 11s, role: Unpromoted } ] }
+  cache:      { agent: ocf:paceline:redis, operations: [ { name: monitor, interval: 10s, role: Promoted }, { name: monitor, interval: 11s, role: Unpromoted } ] }
   cache-set:  { clone: cache, meta: { promotable: true, clone-max: 2, notify: true } }
 constraints:
   location:   [ { resource: web, node: node1, score: 100 }, { resource: web, rule: "not_defined ping or ping lt 1", score: -INFINITY } ]   # crmsh's rule expressions

@@ -1,5 +1,5 @@
 # A stack with dependencies: ZooKeeper on three nodes, a manager with an address, a replicated database,
-# workers placed by memory use, and nginx in front. The data-loss warning in redis.yaml applies here too.
+# workers placed by memory use, and nginx in front. Prepare Redis as redis.yaml describes.
 cluster: sync
 nodes:
   node1: { addresses: [10.77.0.1], utilization: { memory: 16 } }
@@ -13,7 +13,7 @@ templates: { worker: { agent: service, utilization: { memory: 4 } } }
 resources:
   keeper: { agent: systemd:zookeeper }
   keepers: { clone: keeper, meta: { interleave: true } }
-  db: { agent: ocf:heartbeat:redis }
+  db: { agent: ocf:paceline:redis }
   db-set: { clone: db, meta: { promotable: true, notify: true } }
   db-ip: { agent: vip, params: { ip: 10.77.0.101/24 } }
   manager-ip: { agent: vip, params: { ip: 10.77.0.102/24 } }

@@ -1,9 +1,14 @@
 # Galera: MariaDB accepts writes on every node, and one node holds the address for clients. After all
-# nodes have stopped or lost power, the node with the newest data starts first.
+# nodes have stopped or lost power, the node with the newest data starts first. If all lose power at once,
+# only commits that reached a disk survive. See `paceline help database`.
 #
-# On every node, install mariadb-server, galera-4 and rsync, and disable the distribution's service.
-# In my.cnf, set binlog_format = row, wsrep_on = on, wsrep_provider, wsrep_cluster_address (as below)
-# and wsrep_node_address.
+# Prepare every node (Debian), with N set to its number:
+#   apt install mariadb-server galera-4 rsync resource-agents
+#   systemctl disable --now mariadb
+#   install -d -o mysql /var/log/mysql
+#   printf '%s\n' '[mariadbd]' bind-address=0.0.0.0 binlog-format=row wsrep-on=on \
+#     wsrep-provider=/usr/lib/galera/libgalera_smm.so wsrep-cluster-address=gcomm://node1,node2,node3 \
+#     "wsrep-node-address=10.77.0.$N" > /etc/mysql/mariadb.conf.d/90-cluster.cnf
 cluster: data
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
 

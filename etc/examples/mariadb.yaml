@@ -1,8 +1,18 @@
-# MariaDB 10 or later with semi-synchronous GTID replication: one primary, replicas, and an address that
+# MariaDB 10.11 with semi-synchronous GTID replication: one primary, replicas, and an address that
 # follows the primary. The first primary is chosen once all nodes are up.
 #
-# On every node, install mariadb-server and bc, and disable the distribution's service. Copy the data
-# with mariabackup and set gtid_slave_pos. In my.cnf, set log-bin and a unique server-id.
+# Limits (see `paceline help database`): a failover LOSES the commits that the replicas have received but
+# not yet applied; galera.yaml does not. A crashed primary may need a new copy before it can return.
+# Commits wait while no replica is connected; with a shorter timeout below, a failover would lose them.
+#
+# Prepare every node (Debian), with N set to its number and a password of your own:
+#   apt install mariadb-server resource-agents bc
+#   mariadb -e "GRANT ALL ON *.* TO repl IDENTIFIED BY 'secret'; SET GLOBAL gtid_slave_pos = '0-1-1'"
+#   systemctl disable --now mariadb
+#   install -d -o mysql /var/log/mysql
+#   printf '%s\n' '[mariadbd]' bind-address=0.0.0.0 "server-id=$N" log-bin=bin read-only=on \
+#     rpl-semi-sync-master-timeout=4294967295 > /etc/mysql/mariadb.conf.d/90-cluster.cnf
+# For existing data, copy one node's to the others with mariabackup, and use its GTID position.
 cluster: data
 nodes:   # replicas connect to the primary's attribute RESOURCE_mysql_master_IP
   node1: { addresses: [10.77.0.1], attributes: { db_mysql_master_IP: 10.77.0.1 } }

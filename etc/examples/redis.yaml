@@ -1,19 +1,22 @@
-# Redis: one primary, replicas on the other nodes, and an address that follows the primary.
+# Redis: one primary, replicas on the other nodes, and an address that follows the primary. A write survives
+# a failover once `WAIT 1 TIMEOUT` has returned 1 or more. `paceline help redis` describes the limits.
 #
-# WARNING: this example can lose all data, so use it only for a cache. If the primary's process crashes,
-# it restarts with its last saved data, or none, and is promoted again. The replicas then copy it, which
-# discards even writes that WAIT confirmed.
-#
-# On every node, install redis-server and resource-agents, and run `systemctl disable --now redis-server`.
-# Use the same /etc/redis/redis.conf, with `bind 0.0.0.0`. Without a password, Redis also needs
-# `protected-mode no`; restrict access with a firewall. Replicas find the primary by name, so list the
-# nodes in /etc/hosts or DNS.
+# Prepare every node (Debian):
+#   apt install redis-server
+#   systemctl disable --now redis-server
+#   printf '%s\n' 'bind 0.0.0.0' 'protected-mode no' 'repl-diskless-sync-delay 0' \
+#     'appendonly yes' 'appendfsync always' >> /etc/redis/redis.conf
+# This opens Redis to the network: use a firewall, or set the same `requirepass` on every node.
+# If a server already has data, first run `redis-cli config set appendonly yes` there and let the rewrite finish.
 cluster: cache
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
 
 resources:
-  db: { agent: ocf:heartbeat:redis }
-  db-set: { clone: db, meta: { promotable: true, notify: true } }   # notify points replicas to a new primary
+  db:
+    agent: ocf:paceline:redis
+    operations:
+      monitor: [ { interval: 1s, role: Promoted }, { interval: 2s, role: Unpromoted } ]
+  db-set: { clone: db, meta: { promotable: true, notify: true, failure-timeout: 60s } }
   db-ip: { agent: vip, params: { ip: 10.77.0.100/24 } }
 
 constraints:

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { checkPresence } from "../../src/config/checks/agent-presence-checks.ts";
-import { checkNotify } from "../../src/config/checks/notify-checks.ts";
+import { checkPromotables } from "../../src/config/checks/promotable-checks.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { SourceText } from "../../src/config/yaml/source-text.ts";
 import { parseMetaData } from "../../src/lrm/ocf-metadata.ts";
@@ -53,8 +53,8 @@ describe("agents that want to be notified", () => {
   const warned = (resources: string): string[] => {
     const { policy, agentUses, source } = load(resources);
     const metaDataOf = (name: string) =>
-      read.ok && name === "ocf:heartbeat:redis" ? read.metaData : undefined;
-    return checkNotify(policy, agentUses, metaDataOf, source).map(({ message }) => message);
+      read.ok && name === "ocf:heartbeat:pgsql" ? read.metaData : undefined;
+    return checkPromotables(policy, agentUses, metaDataOf, source).map(({ message }) => message);
   };
 
   test.each([
@@ -63,11 +63,23 @@ describe("agents that want to be notified", () => {
     ["promotable: true, notify: false", 1],
     ["clone-max: 2", 0],
   ])("in a clone with %s: %i", (meta, count) => {
-    const db = "db: { agent: ocf:heartbeat:redis }, ip: { agent: dummy }";
+    const db = "db: { agent: ocf:heartbeat:pgsql }, ip: { agent: dummy }";
     expect(warned(`${db}, set: { clone: db, meta: { ${meta} } }`)).toHaveLength(count);
     const group = `${db}, g: { group: [ip, db] }, set: { clone: g, meta: { ${meta} } }`;
     expect(warned(group)).toHaveLength(count);
   });
+});
+
+test.each([
+  ["ocf:heartbeat:redis", "promotable: true, notify: true", ["AGENT_LOSES_DATA"]],
+  ["ocf:redis", "promotable: yes", ["AGENT_LOSES_DATA"]],
+  ["ocf:heartbeat:redis", "clone-max: 2", []],
+  ["ocf:paceline:redis", "promotable: true, notify: true", []],
+])("the data-loss warning for %s with %s, whether or not it is installed", (agent, meta, codes) => {
+  const resources = `db: { agent: ${agent} }, set: { clone: db, meta: { ${meta} } }`;
+  const { policy, agentUses, source } = load(resources);
+  const found = checkPromotables(policy, agentUses, () => undefined, source);
+  expect(found.map(({ code }) => code)).toEqual(codes);
 });
 
 test("a rule that asks for almost the name of a node attribute is a slip", () => {

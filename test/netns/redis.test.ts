@@ -1,19 +1,30 @@
-import { afterEach, expect, test } from "vitest";
-import { DatabaseLab } from "../databases/database-lab.ts";
-import { REDIS } from "../databases/redis.ts";
+import { expect, onTestFinished, test } from "vitest";
+import { ExampleLab } from "../databases/example-lab.ts";
+import { REDIS, replicating } from "../databases/redis.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
-const FILES = ["/usr/bin/redis-server", "/usr/lib/ocf/resource.d/heartbeat/redis"];
-
-let lab: DatabaseLab | undefined;
-afterEach(() => lab?.close());
-
-test.skipIf(lacks(NAMESPACES, ...FILES))(
-  "Redis keeps what a replica has acknowledged, whatever ends",
+test.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))(
+  "the Redis example keeps confirmed writes through a killed server and power losses",
   async () => {
-    lab = new DatabaseLab(REDIS);
-    await lab.endure();
-    expect(lab.lab.nodes).toHaveLength(3);
+    const cluster = new ExampleLab(REDIS);
+    onTestFinished(() => cluster.lab.close());
+    await cluster.prepare();
+    cluster.start();
+    const first = await replicating(cluster);
+    await cluster.expectAllWrites();
+
+    cluster.killServer(first);
+    await cluster.expectAllWrites();
+
+    await Promise.all(cluster.lab.nodes.map((node) => node.crash()));
+    cluster.start();
+    await cluster.expectAllWrites();
+
+    const last = await replicating(cluster);
+    await last.crash();
+    const survivors = cluster.without(last);
+    await cluster.expectAllWrites(survivors);
+    expect(await cluster.missingOn(await cluster.primary(survivors))).toEqual([]);
   },
   600_000,
 );

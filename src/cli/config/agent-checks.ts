@@ -1,6 +1,6 @@
 import { checkForeignParams } from "../../config/checks/agent-param-checks.ts";
 import { checkPresence } from "../../config/checks/agent-presence-checks.ts";
-import { checkNotify } from "../../config/checks/notify-checks.ts";
+import { checkPromotables } from "../../config/checks/promotable-checks.ts";
 import { inOrder } from "../../config/yaml/definition-report.ts";
 import { SourceText } from "../../config/yaml/source-text.ts";
 import { readAgentFacts } from "../../io/executor/agent-facts.ts";
@@ -26,7 +26,7 @@ export async function checkWithAgents(
   const found = [
     ...checkPresence(agentUses, host, text),
     ...checkForeignParams(agentUses, metaDataOf, text),
-    ...checkNotify(definition.policy, agentUses, metaDataOf, text),
+    ...checkPromotables(definition.policy, agentUses, metaDataOf, text),
   ];
   const timeouts = Object.fromEntries(
     [...facts].map(([name, metaData]) => [name, advertisedTimeouts(metaData)]),

@@ -59,6 +59,7 @@ export const BUILTIN_PARAMS: Readonly<Record<string, Readonly<Record<string, Par
     },
     stateful: { ...TRYOUT, score_unpromoted: NUMBER, score_promoted: NUMBER },
     dummy: { ...TRYOUT, fake: TEXT, password: TEXT },
+    redis: { config: TEXT, user: TEXT, bin: TEXT, client_bin: TEXT, nodes: TEXT },
   };
 
 /** Parameters that may be written as YAML lists, each with the separator that the agent expects. */

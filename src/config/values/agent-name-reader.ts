@@ -8,6 +8,7 @@ export const BUILTIN_AGENTS: readonly string[] = [
   "vip",
   "service",
   "dummy",
+  "redis",
   "stateful",
   "provider-address",
 ];

@@ -3,6 +3,13 @@ import { appendFileSync } from "node:fs";
 import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 import { type DrilledDatabase, makeOwnedDirectories } from "./drilled-database.ts";
 
+const SETTINGS = `bind 0.0.0.0
+protected-mode no
+repl-diskless-sync-delay 0
+appendonly yes
+appendfsync always
+`;
+
 /** Debian's Redis, prepared as the example describes. */
 export const REDIS: DrilledDatabase = {
   processName: "redis-server",
@@ -14,7 +21,7 @@ export const REDIS: DrilledDatabase = {
   install(host) {
     makeOwnedDirectories("redis", host.pathOf("/var/lib/redis"), host.pathOf("/var/log/redis"));
     execFileSync("cp", ["-aT", "/etc/redis", host.pathOf("/etc/redis")]);
-    appendFileSync(host.pathOf("/etc/redis/redis.conf"), "bind 0.0.0.0\nprotected-mode no\n");
+    appendFileSync(host.pathOf("/etc/redis/redis.conf"), SETTINGS);
   },
 
   admitClients: async (node) => (await ask(node, "PING")) === "PONG\n",

@@ -11,10 +11,10 @@ import { DefinitionReport } from "../yaml/definition-report.ts";
 import type { SourceText } from "../yaml/source-text.ts";
 
 /**
- * Warns of promotable clones without `notify` whose agent supports it. Replicas would not learn of
- * a new primary, and this would go unnoticed until a failover.
+ * Warns of mistakes in promotable clones that would go unnoticed until a failover: an agent that
+ * loses data, or a missing `notify`, without which replicas would not learn of a new primary.
  */
-export function checkNotify(
+export function checkPromotables(
   { resources, resourceDefaults }: PolicyDefinition,
   uses: readonly AgentUse[],
   metaDataOf: (agent: string) => AgentMetaData | undefined,
@@ -27,13 +27,19 @@ export function checkNotify(
       .map((sets) => plainValue(sets, name))
       .find((value) => value !== undefined) === "true";
   for (const clone of resources) {
-    if (clone.kind !== "clone" || !isSet(clone, "promotable") || isSet(clone, "notify")) continue;
+    if (clone.kind !== "clone" || !isSet(clone, "promotable")) continue;
     const members = clone.child.kind === "group" ? clone.child.members : [clone.child];
     for (const { id } of members) {
       const use = byId.get(id);
       const agent = use?.agent ?? byId.get(use?.template ?? "")?.agent;
       if (use === undefined || agent === undefined) continue;
       const name = formatAgentName(agent);
+      if (name === "ocf:heartbeat:redis") {
+        const message = `${id} can lose all its data: ${name} promotes a crashed primary again, even if it is empty, and the replicas copy it`;
+        const hint = "use ocf:paceline:redis; `paceline help redis` describes the change";
+        report.warning("AGENT_LOSES_DATA", use.span, message, hint);
+      }
+      if (isSet(clone, "notify")) continue;
       if (metaDataOf(name)?.actions.some((action) => action.name === "notify") !== true) continue;
       const message = `${clone.id} does not notify its instances, but the agent ${name} needs to be notified of promotions`;
       report.warning("NOTIFY_MISSING", use.span, message, `${clone.id}: meta: { notify: true }`);
