@@ -1,6 +1,7 @@
-import { readdirSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
+import { installedVersion } from "../../drills/databases/drilled-postgresql.ts";
 import type { Manager } from "./postgresql-outages.ts";
 
 const HOSTS = ["10.77.0.1", "10.77.0.2", "10.77.0.3"];
@@ -84,7 +85,7 @@ postgresql:
   listen: "0.0.0.0:5432"
   connect_address: "${address}:5432"
   data_dir: /var/lib/postgresql/data
-  bin_dir: /usr/lib/postgresql/${Math.max(...readdirSync("/usr/lib/postgresql").map(Number))}/bin
+  bin_dir: /usr/lib/postgresql/${installedVersion()}/bin
   authentication:
     superuser: { username: postgres, password: bench }
     replication: { username: replicator, password: bench }

@@ -21,7 +21,7 @@ import {
   drawFaults,
 } from "./database-faults.ts";
 import type { DrilledDatabase } from "./drilled-database.ts";
-import { POSTGRESQL } from "./drilled-postgresql.ts";
+import { PACKAGED_POSTGRESQL, POSTGRESQL } from "./drilled-postgresql.ts";
 import { REDIS } from "./drilled-redis.ts";
 import { WritingClients } from "./writing-clients.ts";
 
@@ -41,7 +41,9 @@ export class DatabaseCluster implements DrilledCluster {
 
   /** `edit` changes the example, for tests of this checker. */
   constructor(kind: DrillKind, edit = (example: string) => example) {
-    this.#database = { postgresql: POSTGRESQL, redis: REDIS }[kind.database!];
+    // The two kinds also cover the two ways to begin.
+    const postgresql = kind.fenced ? PACKAGED_POSTGRESQL : POSTGRESQL;
+    this.#database = { postgresql, redis: REDIS }[kind.database!];
     this.#room = new MachineRoom(kind, (lab) => edit(definitionOf(kind, lab)), this.#database);
     this.#clients = new WritingClients(this.#room.lab, kind.database!, WRITE_PAUSE_MS);
   }
@@ -57,6 +59,13 @@ export class DatabaseCluster implements DrilledCluster {
   async start(): Promise<void> {
     const room = this.#room;
     room.start();
+    const { firstCommand } = this.#database;
+    if (firstCommand !== undefined) {
+      await this.#awaitNo(async () => {
+        const { code, stderr } = await this.nodes[0]!.paceline(...firstCommand);
+        return code === 0 ? undefined : stderr;
+      });
+    }
     await this.#awaitNo(() => failedCheck(room));
     await this.#awaitNo(async () => {
       const admitted = await Promise.all(this.nodes.map(this.#database.admitClients));

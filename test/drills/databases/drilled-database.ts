@@ -10,6 +10,8 @@ export interface DrilledDatabase extends Installation {
   readonly port: number;
   /** Whether it promises that two primaries never confirm writes at the same time. */
   readonly hasOnePrimary: boolean;
+  /** The arguments of a `paceline` command that the example requires at the first start. */
+  readonly firstCommand?: readonly string[];
   /** Lets the clients write to a running server. Returns false if it is too early for that. */
   admitClients(node: LabNode): Promise<boolean>;
   /** The keys in a node's copy; none if the server does not answer. */

@@ -1,4 +1,5 @@
-import { chmodSync, readFileSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { chmodSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 import { type DrilledDatabase, makeOwnedDirectories, serverPids } from "./drilled-database.ts";
 
@@ -44,6 +45,21 @@ export const POSTGRESQL: DrilledDatabase = {
       "select pg_logical_emit_message(true, 'bulk', repeat('x', 1000000)) from generate_series(1, 40)",
     ),
 };
+
+/** The same with the database that the package creates on each machine, configured in /etc. */
+export const PACKAGED_POSTGRESQL: DrilledDatabase = {
+  ...POSTGRESQL,
+  firstCommand: ["resource", "choose-data", "db", "node1", "--yes"],
+  install(host) {
+    POSTGRESQL.install(host);
+    const command = `${host.commands} && pg_createcluster ${installedVersion()} main`;
+    execFileSync("unshare", ["--mount", "--uts", "--net", "sh", "-c", command], { cwd: "/" });
+  },
+};
+
+export function installedVersion(): number {
+  return Math.max(...readdirSync("/usr/lib/postgresql").map(Number));
+}
 
 /** Runs a statement as the application. Returns "" if that fails. */
 export async function query(node: LabNode, sql: string): Promise<string> {
