@@ -54,6 +54,7 @@ import type { MonitoringLoader } from "./monitoring-loader.ts";
 import type { OutputMask } from "./output-mask.ts";
 
 export interface RealParts {
+  readonly node: string;
   readonly runDir: string;
   readonly log: Logger;
   readonly file: DefinitionFile;
@@ -157,7 +158,11 @@ export class RealWorld implements World {
   async probe(check: CheckSettings): Promise<ProbeResult> {
     if (check.kind === "command") {
       const { complaintOf } = await import("../io/probes/command-probe.ts");
-      const complaint = await complaintOf(check.command, {}, check.timeoutMs);
+      const complaint = await complaintOf(
+        check.command,
+        { PACELINE_NODE: this.#parts.node },
+        check.timeoutMs,
+      );
       return complaint === undefined ? { passed: [""] } : { passed: [], complaint };
     }
     const { probeWithReasons } = await import("../io/probes/check-probe.ts");

@@ -13,6 +13,17 @@ test.each([
   ['{\n  "primitives": [],\n  "clones": []\n}\n', "pcs config", "import pcs"],
   ["node1 IPaddr::10.0.0.1/24/eth0 nginx\n", "haresources", "import haresources"],
   ["node1 10.0.0.1 nginx\n", "haresources", "import haresources"],
+  ["node1 10.0.0.1/24\n", "haresources", "import haresources"],
+  ["keepalive 2\nping 10.0.0.254\nnode a b\n", "ha.cf", "import haresources haresources --ha-cf"],
+  [
+    "checktimeout=3\nvirtual=10.0.0.1:80\n\treal=10.0.0.2:80 gate\n",
+    "ldirectord.cf",
+    "import ldirectord",
+  ],
+  ['<cluster name="c" config_version="1"/>\n', "cluster.conf", "import rgmanager"],
+  ["sudo pcs -f cib resource create a ocf::heartbeat:Dummy\n", "pcs commands", "import pcs"],
+  ["# pcs property set stonith-enabled=false\n", "pcs commands", "import pcs"],
+  ["crm configure primitive vip IPaddr2 ip=10.0.0.1\n", "crm configure", "import crm"],
 ])("another manager's file is named, and nothing else: %j", (text, name, hint) => {
   const { diagnostics } = loadDefinition(text);
   expect(diagnostics).toHaveLength(1);

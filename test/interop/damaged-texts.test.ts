@@ -6,10 +6,11 @@ import { readCorosyncConf } from "../../src/interop/corosync/corosync-conf.ts";
 import { readCrmConfigure } from "../../src/interop/crm/crm-configure.ts";
 import { readHaCf } from "../../src/interop/heartbeat/ha-cf.ts";
 import { readHaresources } from "../../src/interop/heartbeat/haresources.ts";
+import { readPcsCommands } from "../../src/interop/pcs/pcs-commands.ts";
 import { readPcsConfig } from "../../src/interop/pcs/pcs-config.ts";
 import { readPcsJson } from "../../src/interop/pcs/pcs-json.ts";
 import { processorMs } from "../support/processor-time.ts";
-import { COROSYNC, CRM, PCS, PCS_FORMER, PCS_JSON } from "./foreign-texts.ts";
+import { COROSYNC, CRM, PCS, PCS_FORMER, PCS_JSON, PCS_SCRIPT } from "./foreign-texts.ts";
 
 /** Cut short, without a stretch in the middle, and with one that belongs elsewhere. */
 function* damaged(text: string): Generator<string> {
@@ -30,6 +31,7 @@ const READERS: Readonly<
   "pcs of RHEL 8": [PCS_FORMER, readPcsConfig],
   "pcs of RHEL 9": [PCS, readPcsConfig],
   "pcs as JSON": [PCS_JSON, readPcsJson],
+  "pcs commands": [PCS_SCRIPT, readPcsCommands],
   haresources: [HARESOURCES, (text) => readHaresources(text, readHaCf(text))],
 };
 
@@ -39,7 +41,7 @@ test.each(Object.keys(READERS))("damaged text is read as far as it goes: %s", (n
     const found = read(text);
     if (found !== undefined) readCibElement(new CibSource(text), found.cib);
   }
-  expect(read(whole)?.notes.filter((note) => !note.includes("init script"))).toEqual([]);
+  expect(read(whole)?.notes.filter((note) => !/init script|^pcs adds/.test(note))).toEqual([]);
 });
 
 test("so is a corosync.conf", () => {

@@ -8,7 +8,7 @@ import {
   importPcsCommand,
 } from "../../src/cli/import/import-text.ts";
 import { capture } from "../cli/captured-context.ts";
-import { CIB, COROSYNC, CRM, PCS, PCS_FORMER, PCS_JSON } from "./foreign-texts.ts";
+import { CIB, COROSYNC, CRM, PCS, PCS_FORMER, PCS_JSON, PCS_SCRIPT } from "./foreign-texts.ts";
 import { type Import, imported, withoutRemarks } from "./import-trial.ts";
 import { inputFiles } from "./input-files.ts";
 
@@ -33,6 +33,7 @@ describe("a cluster gives the same definition in every form", () => {
     ["crm configure show", importCrmCommand, CRM],
     ["pcs config of RHEL 8", importPcsCommand, PCS_FORMER],
     ["pcs config of RHEL 9", importPcsCommand, PCS],
+    ["pcs commands", importPcsCommand, PCS_SCRIPT],
     ["pcs with --output-format=json", importPcsCommand, PCS_JSON],
   ];
 
@@ -99,4 +100,17 @@ describe("a file of another kind", () => {
       });
     },
   );
+});
+
+test.each([
+  ["", ["a=10.0.0.1"], 0, /^$/],
+  ["", [], 0, /^warning: the definition is incomplete/],
+  ["order o web missing", ["a=10.0.0.1"], 5, /"missing".*the imported definition has 1 error/s],
+  ["order o web missing", [], 5, /"missing"/],
+])("an import checks its own output: %j with %j", (more, address, exit, message) => {
+  const { context, texts } = capture();
+  const path = file("alone/crm", `node a\nprimitive web Dummy\n${more}\n`);
+  expect(importCrmCommand(context, path, { address })).toBe(exit);
+  expect(texts.err).toMatch(message);
+  expect(texts.out).toContain("web: {");
 });

@@ -305,3 +305,17 @@ export const PCS_JSON = [
 ]
   .map((part) => `${JSON.stringify(part, null, 2)}\n`)
   .join("");
+
+export const PCS_SCRIPT = `pcs resource create vip IPaddr2 cidr_netmask=24 ip="10.0.0.100" \\
+  op monitor interval=10s timeout=20s --group web
+pcs resource create nginx systemd:nginx op monitor interval=10s --group web
+pcs resource create drbd ocf:linbit:drbd drbd_resource=r0 \\
+  op monitor interval=29s role=Master monitor interval=31s role=Slave
+pcs resource clone drbd disk notify=true promotable=true
+pcs constraint location add home web node1 50
+pcs constraint location web rule constraint-id=net score=-INFINITY not_defined uplink or uplink lt 1
+pcs constraint colocation add web with master disk id=with
+pcs constraint order promote disk then web kind=Mandatory id=after
+pcs property set no-quorum-policy=ignore stonith-enabled=false
+pcs resource defaults update resource-stickiness=100
+`;

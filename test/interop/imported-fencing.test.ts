@@ -104,7 +104,6 @@ describe("a fencing device of a CIB", () => {
   });
 
   test.each([
-    ["external/ipmi", {}, "", "by its name; define it under fencing: with agent: ipmi"],
     ["fence_x", {}, block("meta_attributes", "m", { "target-role": "Stopped" }), "Stopped"],
   ])("stays a resource where nothing of ours is the same: %s", (type, params, meta, why) => {
     const { remarks, errors } = imported(stonith("old", type, params, meta));
@@ -156,7 +155,7 @@ describe("a fencing device of a CIB", () => {
 const XML = resolve(import.meta.dirname, "../../../shared/cts/xml");
 const CASES = existsSync(XML) ? readdirSync(XML).filter((name) => name.endsWith(".xml")) : [];
 /** Nothing runs there but the device itself, which is no reason to fence any more. */
-const ONLY_THE_DEVICE = "suicide-needed-inquorate.xml";
+const ONLY_THE_DEVICE = ["suicide-needed-inquorate.xml", "node-pending-timeout.xml"];
 
 /** Whose power is cut. Letting in (`on`) is not the plan's where devices are no resources. */
 function cuts(planned: Plan): string[] {
@@ -178,7 +177,7 @@ describe.skipIf(lacks(sharedData("cts")))("with devices in place of resources", 
     for (const name of CASES) {
       const { definition, status, executionDate } = readCib(readFileSync(join(XML, name), "utf8"));
       const { policy, devices } = importDevices(definition!);
-      if (devices.length === 0 || name === ONLY_THE_DEVICE) continue;
+      if (devices.length === 0 || ONLY_THE_DEVICE.includes(name)) continue;
       count++;
       const now = executionDate ?? 1_800_000_000_000;
       const [before, after] = [definition!, reloaded(policy, devices)].map((each) =>
@@ -188,4 +187,40 @@ describe.skipIf(lacks(sharedData("cts")))("with devices in place of resources", 
     }
     expect(count).toBeGreaterThan(100);
   });
+});
+
+test.each([
+  ["external/ec2", { tag: "ha" }, "fence_legacy", [], { plugin: "external/ec2", tag: "ha" }],
+  [
+    "external/ec2",
+    { port: "node2" },
+    "fence_legacy",
+    ["node2"],
+    { plugin: "external/ec2", port: "node2" },
+  ],
+  ["external/ssh", { hostlist: "node1 node2" }, "ssh", ["node1", "node2"], {}],
+  [
+    "external/ipmi",
+    { hostname: "node1", ipaddr: "10.9.0.1", userid: "u", passwd: "/p", passwd_method: "file" },
+    "ipmi",
+    ["node1"],
+    { interface: "lan", address: "10.9.0.1", username: "u", "password-file": "/p" },
+  ],
+])("the plugin %s becomes a device: %j", (type, given, agent, targets, params) => {
+  const { definition, errors } = imported(stonith("old", type, given));
+  expect(errors).toEqual([]);
+  expect(definition.fencing.devices).toMatchObject([
+    { agent, targets, params: new Map(Object.entries(params)) },
+  ]);
+});
+
+test("a plugin that cuts no power does not count as fencing", () => {
+  expect(imported(stonith("old", "null", {})).remarks.join()).toContain(
+    "does not count as fencing",
+  );
+});
+
+test("a device for an unknown node does not become a device for all nodes", () => {
+  const { errors } = imported(stonith("old", "fence_ipmilan", { pcmk_host_list: "other" }));
+  expect(errors).toMatchObject([{ message: expect.stringContaining('"other"') }]);
 });

@@ -106,3 +106,17 @@ test("SBD without a disk becomes a watchdog", async () => {
   expect(definition.properties["fencing-watchdog-timeout"]).toBe("10s");
   expect([definition.quorum, definition.fencing]).toEqual([undefined, undefined]);
 });
+
+test("a pair whose SBD disk is unknown gets auto-tie-breaker, unless --sbd-disk names it", async () => {
+  const main = `${CRM}primitive pill stonith:external/sbd\n`;
+  const { text, definition } = await convert(importCrmCommand, { main });
+  expect(definition.quorum).toEqual({
+    "auto-tie-breaker": true,
+    "auto-tie-breaker-node": ["node1"],
+  });
+  expect(text).toContain("DOES NOT SURVIVE the loss of node1");
+  const options = { ...ADDRESSES, sbdDisk: "/dev/sdb" };
+  expect((await convert(importCrmCommand, { main }, options)).definition.quorum).toEqual({
+    disk: "/dev/sdb",
+  });
+});

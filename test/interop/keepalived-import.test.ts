@@ -95,9 +95,9 @@ test("a rule that has no address where one belongs is left out", () => {
 });
 
 test("what has no counterpart is listed with its line", () => {
-  const conf = file("a.conf", instance(100, "use_vmac"));
+  const conf = file("a.conf", instance(100, "use_ipvlan"));
   expect(imported([`a=${conf}`], { address: ["a=10.0.0.1"] })).toContain(
-    "# - use_vmac (a.conf:6) is left out:",
+    "# - use_ipvlan (a.conf:6) is left out:",
   );
 });
 

@@ -294,7 +294,7 @@ test.each([
   ["", "lvs_method DR", "lvs_method (FILE:13) is left out: packets reach all servers"],
   ["", "weight 1;", 'weight (FILE:13) is left out: "1;" is not a number from 0 to 65535'],
   [
-    "real_server 10.0.0.100 81 {\n }",
+    "real_server 10.0.0.100 80 {\n }",
     "",
     "real_server (FILE:11) is left out: a service cannot forward",
   ],

@@ -57,10 +57,9 @@ test("notify scripts run as they are, without the user that they had", () => {
   const [a, b] = ["a", "b"].map((name, i) => {
     return `${name}=${file(`${name}.conf`, instance(100 - i, i === 0 ? own : "notify /etc/n.sh"))}`;
   }) as [string, string];
-  const text = imported([a, b], ADDRESSES);
+  const text = imported([a], ADDRESSES);
   expect(text).toContain("notify: { master: /etc/up.sh WEB, fault: /etc/fault.sh } }");
   expect(text).toMatch(/^# - notify_master \(.*a\.conf:6\) runs as root, not as nobody$/m);
-  expect(text).toContain("# - the notify scripts of WEB are those of a; b had others:");
   expect(imported([b], ADDRESSES)).toContain("notify: /etc/n.sh }");
 });
 
@@ -210,7 +209,9 @@ test.each([
   const track = instance(100, `track_file {\n f ${tracked}\n }`);
   const conf = file("a.conf", `vrrp_track_file f {\n file /run/f\n ${own}\n }${track}`);
   const text = imported([`a=${conf}`], ADDRESS);
-  expect(text.includes(`f: { command: test "$(cat /run/f)" = 0,`)).toBe(expected);
+  expect(text.includes(`f: { command: test ! -s /run/f || test "$(cat /run/f)" = 0,`)).toBe(
+    expected,
+  );
   expect(text.includes("# - track_file f (a.conf:10) is left out: the number in")).toBe(!expected);
 });
 

@@ -5,7 +5,7 @@ import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
-import { cibText } from "../interop/cib-parts.ts";
+import { block, cibText } from "../interop/cib-parts.ts";
 import { COROSYNC, CRM, PCS } from "../interop/foreign-texts.ts";
 import { IpmiLab } from "../support/ipmi-lab.ts";
 import { commandLines, fenced } from "../support/manual-blocks.ts";
@@ -24,6 +24,7 @@ const FINDINGS: Readonly<Record<string, RegExp>> = {
 };
 
 const CIB = cibText({
+  options: block("cluster_property_set", "options", { "stonith-enabled": "false" }),
   resources: `<primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/>`,
 });
 

@@ -46,7 +46,9 @@ export async function testCheck(context: CliContext, name: string): Promise<Exit
     const check = checkNamed(loadDefinition(text, { inForce: true }).definition?.checks, name);
     requireFeature(report, report.dc ?? node, "what-if-attribute");
     const started = performance.now();
-    const { passed, reasons, complaint } = await probeWithReasons(check, true);
+    const { passed, reasons, complaint } = await probeWithReasons(check, true, {
+      PACELINE_NODE: node,
+    });
     const tookMs = Math.round(performance.now() - started);
     const changesAt = async (count: number) => {
       const attribute = { node, name: check.attribute, value: String(count * check.weight) };

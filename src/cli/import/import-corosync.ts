@@ -6,8 +6,9 @@ import { CliError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
 import { readForeignText } from "../simulate/cib-text.ts";
 import { importCibCommand } from "./import-cib.ts";
+import { writeChecked } from "./import-output.ts";
 import { importCrmCommand, importPcsCommand } from "./import-text.ts";
-import { givenAddresses, type ImportOptions, writeOut } from "./imported-cluster.ts";
+import { givenAddresses, type ImportOptions } from "./imported-cluster.ts";
 import { cibBeside, readCorosync } from "./imported-corosync.ts";
 
 export interface ImportCorosyncOptions extends ImportOptions {
@@ -50,7 +51,7 @@ export async function importCorosyncCommand(
   const lines = [...notes.map((note) => `- ${note}`), ...remarks, resources];
   const head = "Imported from corosync. Before use:";
   const text = writePlain(plain, [head, ...lines, "- check it: paceline config check"]);
-  return writeOut(context, text, options.output);
+  return writeChecked(context, text, options);
 }
 
 /** Takes the nodes from the nodelist, else from `--address`, else from the member addresses. */

@@ -1,7 +1,5 @@
 import { readdirSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
-import { loadDefinition } from "../../config/load-definition.ts";
-import { writePlain } from "../../config/write/plain-writer.ts";
 import { clusterOf } from "../../interop/keepalived/keepalived-cluster.ts";
 import { readHost } from "../../interop/keepalived/keepalived-host.ts";
 import type { KeepalivedHost } from "../../interop/keepalived/keepalived-model.ts";
@@ -11,12 +9,12 @@ import {
   type KeepalivedText,
   readKeepalived,
 } from "../../interop/keepalived/keepalived-text.ts";
-import { moveLimits } from "../../model/network/service-limits.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
 import { readForeignText, refuseOtherKind } from "../simulate/cib-text.ts";
-import { givenAddresses, writeOut } from "./imported-cluster.ts";
+import { withHeader, writeChecked } from "./import-output.ts";
+import { givenAddresses } from "./imported-cluster.ts";
 
 export interface ImportKeepalivedOptions {
   readonly cluster?: string;
@@ -70,16 +68,12 @@ export function importKeepalivedCommand(
     throw new CliError("NOTHING_TO_IMPORT", message, found.remarks.reason ?? guess);
   }
   const cluster = clusterOf(hosts, options.cluster, givenAddresses(options.address ?? []));
-  const { definition } = loadDefinition(writePlain(cluster.plain, []), { simulation: true });
-  const text = writePlain(cluster.plain, [
-    "Imported from keepalived. Before use:",
+  const text = withHeader("keepalived", cluster.plain, [
     ...remarks,
     ...[...found.guesses, ...found.remarks.texts].map((each) => `- ${each}`),
     ...cluster.remarks,
-    ...moveLimits(definition?.services).map((each) => `- ${each}`),
-    "- check it: paceline config check",
   ]);
-  return writeOut(context, text, options.output);
+  return writeChecked(context, text, options);
 }
 
 function namedFile(text: string): { readonly name?: string; readonly file: string } {

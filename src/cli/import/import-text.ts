@@ -1,13 +1,18 @@
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { PCS_COMMANDS } from "../../config/yaml/foreign-files.ts";
+import { SourceText } from "../../config/yaml/source-text.ts";
+import { readXml } from "../../core/xml/xml-reader.ts";
 import type { ForeignCib } from "../../interop/cib/cib-builder.ts";
 import { readCibElement } from "../../interop/cib/cib-reader.ts";
 import { CibSource } from "../../interop/cib/cib-source.ts";
 import { readCrmConfigure } from "../../interop/crm/crm-configure.ts";
 import { readHaCf } from "../../interop/heartbeat/ha-cf.ts";
 import { readHaresources } from "../../interop/heartbeat/haresources.ts";
+import { readPcsCommands } from "../../interop/pcs/pcs-commands.ts";
 import { readPcsConfig } from "../../interop/pcs/pcs-config.ts";
 import { readPcsJson } from "../../interop/pcs/pcs-json.ts";
+import { readRgmanager } from "../../interop/rgmanager/rgmanager-cluster.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
@@ -26,13 +31,22 @@ export function importCrmCommand(
   return importText(context, file, text, { ...readCrmConfigure(text), origin: "crmsh" }, options);
 }
 
-/** `paceline import pcs FILE`: from the text of `pcs config`, or the JSON of its parts. */
+/** `paceline import pcs FILE`: from pcs commands, the text of `pcs config`, or the JSON of its parts. */
 export function importPcsCommand(
   context: CliContext,
   file: string,
   options: ImportOptions,
 ): ExitCode {
   const text = readForeignText(file, context.err);
+  if (PCS_COMMANDS.test(text) && !/^Corosync Nodes:/m.test(text)) {
+    return importText(
+      context,
+      file,
+      text,
+      { ...readPcsCommands(text), origin: "pcs commands" },
+      options,
+    );
+  }
   refuseOtherKind(file, text, "pcs");
   if (text.trimStart().startsWith("{")) {
     const found = readPcsJson(text);
@@ -40,6 +54,31 @@ export function importPcsCommand(
     return importText(context, file, text, { ...found, origin: "pcs" }, options);
   }
   return importText(context, file, text, { ...readPcsConfig(text), origin: "pcs" }, options);
+}
+
+/** `paceline import rgmanager FILE`: from the cluster.conf of cman and rgmanager. */
+export function importRgmanagerCommand(
+  context: CliContext,
+  file: string,
+  options: ImportOptions,
+): ExitCode {
+  const text = readForeignText(file, context.err);
+  refuseOtherKind(file, text, "rgmanager");
+  const { root, error } = readXml(text);
+  if (root?.name !== "cluster") {
+    const { line } = new SourceText(text).positionAt(error?.offset ?? 0);
+    throw new CliError(
+      "CLUSTER_CONF",
+      `${file}:${line}: ${error?.message ?? "expected <cluster>"}`,
+    );
+  }
+  return importText(
+    context,
+    file,
+    text,
+    { ...readRgmanager(text, root), origin: "rgmanager" },
+    options,
+  );
 }
 
 export interface ImportHaresourcesOptions extends ImportOptions {
@@ -76,7 +115,11 @@ function importText(
   const { definition, diagnostics, ...more } = readCibElement(new CibSource(text), cib);
   reportDiagnostics(context, file, diagnostics);
   if (definition === undefined || definition.resources.length + definition.nodes.length === 0) {
-    throw new CliError("NOTHING_TO_IMPORT", `${file} has neither nodes nor resources`);
+    throw new CliError(
+      "NOTHING_TO_IMPORT",
+      `${file} has neither nodes nor resources`,
+      found.notes[0],
+    );
   }
   return writeImported(context, { ...more, ...found, definition, file, mayBePart: true }, options);
 }

@@ -1,4 +1,3 @@
-import { writeFileSync } from "node:fs";
 import { writeDefinition } from "../../config/write/definition-writer.ts";
 import { foreignAgents } from "../../interop/convert/imported-agents.ts";
 import { importAlerts } from "../../interop/convert/imported-alerts.ts";
@@ -19,7 +18,8 @@ import type { NodeSettings } from "../../model/definition/definition.ts";
 import type { PolicyDefinition, PolicyNode } from "../../model/definition/policy-definition.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { usageError } from "../common/cli-error.ts";
-import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import type { ExitCode } from "../common/cli-exit-codes.ts";
+import { writeChecked } from "./import-output.ts";
 import { corosyncBeside, readCorosync } from "./imported-corosync.ts";
 
 /** The options shared by all imports of a Pacemaker cluster. */
@@ -27,6 +27,7 @@ export interface ImportOptions {
   readonly cluster?: string;
   readonly address?: readonly string[];
   readonly corosync?: string;
+  readonly sbdDisk?: string;
   readonly output?: string;
 }
 
@@ -45,6 +46,8 @@ export interface ForeignCluster {
   readonly checks?: Readonly<Record<string, unknown>>;
   /** The input may be an excerpt without the cluster options. */
   readonly mayBePart?: boolean;
+  /** The input has no list of nodes, so `--address` may add some. */
+  readonly mayLackNodes?: boolean;
   /** The input mentions quorum options, but their values are unknown. */
   readonly hasQuorum?: boolean;
   /** Used if no corosync.conf is given. */
@@ -83,7 +86,7 @@ export function writeImported(
       ? (source.corosync ?? beside?.corosync)
       : readCorosync(options.corosync, context.err);
   const given = givenAddresses(options.address ?? []);
-  const definition = withNodes(source.definition, corosync, given);
+  const definition = withNodes(source, corosync, given);
   const nodes = nodeSettings(definition, corosync, given);
   const current = (source.isHeartbeat ? currentOptions : importOptions)(definition);
   const placeOf = (id: string) => {
@@ -91,7 +94,7 @@ export function writeImported(
     return line === undefined ? "" : ` (line ${line})`;
   };
   const quorum = corosync?.quorum ?? {};
-  const sbd = source.isUnchanged ? undefined : importSbd(current.policy, quorum);
+  const sbd = source.isUnchanged ? undefined : importSbd(current.policy, quorum, options.sbdDisk);
   const imported =
     sbd === undefined
       ? { policy: current.policy, devices: [], remarks: [AS_RESOURCES] }
@@ -131,7 +134,7 @@ export function writeImported(
       "- check it: paceline config check",
     ],
   });
-  return writeOut(context, text, options.output);
+  return writeChecked(context, text, options);
 }
 
 function withoutFencing(policy: PolicyDefinition): PolicyDefinition {
@@ -164,13 +167,6 @@ function notesOf({ notes, members }: CorosyncCluster): readonly string[] {
   return [...notes, ...unnamed];
 }
 
-/** Imported text may contain device passwords, so a new file is readable only by its owner. */
-export function writeOut(context: CliContext, text: string, output: string | undefined): ExitCode {
-  if (output === undefined) context.out(text);
-  else writeFileSync(output, text, { mode: 0o600 });
-  return EXIT.ok;
-}
-
 function importCurrent(policy: PolicyDefinition, placeOf: PlaceOf) {
   const states = importStates(policy, placeOf);
   const stops = importStops(states.policy, placeOf);
@@ -197,7 +193,7 @@ function sameNode(node: PolicyNode, other: { readonly name: string; readonly id?
 }
 
 function withNodes(
-  definition: PolicyDefinition,
+  { definition, mayLackNodes }: ForeignCluster,
   corosync: CorosyncCluster | undefined,
   given: ReadonlyMap<string, unknown>,
 ): PolicyDefinition {
@@ -206,7 +202,10 @@ function withNodes(
   );
   // Some inputs contain only resources.
   const isWithout = definition.nodes.length + others.length === 0;
-  const missing = isWithout ? [...given.keys()].map((name) => ({ name })) : others;
+  const isNew = (name: string) =>
+    ![...definition.nodes, ...others].some((each) => each.name === name);
+  const named = isWithout || mayLackNodes ? [...given.keys()].filter(isNew) : [];
+  const missing = [...others, ...named.map((name) => ({ name }))];
   const added = missing.map(
     ({ name, id = name }: Pick<CorosyncNode, "name" | "id">): PolicyNode => {
       return { name, id, type: "member", attributes: [], utilization: [] };
@@ -251,8 +250,9 @@ function nodeSettings(
   return definition.nodes.flatMap((node): NodeSettings[] => {
     const other = corosync?.nodes.find((each) => sameNode(node, each));
     const own = byNode.get(node.name) ?? other?.addresses ?? [];
-    if (own.length === 0) return [];
-    return [{ name: node.name, addresses: own, votes: other?.votes ?? 1, role: "full" }];
+    const votes = other?.votes ?? 1;
+    if (own.length === 0 && votes === 1) return [];
+    return [{ name: node.name, addresses: own, votes, role: "full" }];
   });
 }
 
@@ -264,7 +264,9 @@ function withoutAddresses(
 ): string[] {
   if (definition.nodes.length === 0) return [`- the text has no nodes; give them: ${options}`];
   const missing = definition.nodes.filter(({ type, name }) => {
-    return type === "member" && !nodes.some((each) => each.name === name);
+    return (
+      type === "member" && !nodes.some((each) => each.name === name && each.addresses.length > 0)
+    );
   });
   if (missing.length === 0) return [];
   return [`- give addresses: ${missing.map(({ name }) => name).join(", ")} (${options})`];

@@ -18,6 +18,8 @@ const COROSYNC: OptionSpec = [
   "a corosync.conf that is not beside the file: addresses, name and quorum",
 ];
 
+const SBD_DISK: OptionSpec = ["--sbd-disk <path>", "the first SBD_DEVICE, if the file names none"];
+
 /** `paceline import …`. */
 export function addImportCommands(program: Command, maker: CommandMaker): void {
   const group = commandGroup(program, "import", "write a definition from another manager's files");
@@ -31,6 +33,7 @@ export function addImportCommands(program: Command, maker: CommandMaker): void {
       ["--cluster <name>", "the cluster's name (default: as in the CIB)"],
       ["--address <node=address>", "an address of a node, which a CIB does not have", collect],
       COROSYNC,
+      SBD_DISK,
       ["--devices-as-resources", "leave fencing devices as they are in the CIB: to compare plans"],
       ["-o, --output <file>", "write to this file (default: print)"],
     ],
@@ -51,7 +54,7 @@ export function addImportCommands(program: Command, maker: CommandMaker): void {
   );
 }
 
-/** Adds the imports from crm, pcs, corosync and Heartbeat files. */
+/** Adds the imports from crm, pcs, corosync, Heartbeat, ldirectord and rgmanager files. */
 function addTextImports(group: Command, maker: CommandMaker): void {
   maker.add<ImportOptions>(
     group,
@@ -59,15 +62,15 @@ function addTextImports(group: Command, maker: CommandMaker): void {
     "from the text of `crm configure show`",
     async (context, [file], options) =>
       (await import("./import-text.ts")).importCrmCommand(context, file ?? "", options),
-    [...COMMON, COROSYNC],
+    [...COMMON, COROSYNC, SBD_DISK],
   );
   maker.add<ImportOptions>(
     group,
     "pcs <file>",
-    "from the text of `pcs config`, or from JSON (pcs resource config --output-format=json …)",
+    "from pcs command lines (never executed), or the text or JSON of `pcs config`",
     async (context, [file], options) =>
       (await import("./import-text.ts")).importPcsCommand(context, file ?? "", options),
-    [...COMMON, COROSYNC],
+    [...COMMON, COROSYNC, SBD_DISK],
   );
   maker.add<ImportCorosyncOptions>(
     group,
@@ -77,6 +80,7 @@ function addTextImports(group: Command, maker: CommandMaker): void {
       (await import("./import-corosync.ts")).importCorosyncCommand(context, file ?? "", options),
     [
       ...COMMON,
+      SBD_DISK,
       ["--cib <file>", "read the resources from this file: a CIB, or the output of crm or pcs"],
     ],
   );
@@ -87,5 +91,25 @@ function addTextImports(group: Command, maker: CommandMaker): void {
     async (context, [file], options) =>
       (await import("./import-text.ts")).importHaresourcesCommand(context, file ?? "", options),
     [...COMMON, ["--ha-cf <file>", "the ha.cf, if it is elsewhere"]],
+  );
+  maker.add<ImportOptions>(
+    group,
+    "ldirectord <file>",
+    "from an ldirectord.cf: load-balanced services",
+    async (context, [file], options) =>
+      (await import("./import-ldirectord.ts")).importLdirectordCommand(
+        context,
+        file ?? "",
+        options,
+      ),
+    COMMON,
+  );
+  maker.add<ImportOptions>(
+    group,
+    "rgmanager <file>",
+    "from the cluster.conf of cman and rgmanager",
+    async (context, [file], options) =>
+      (await import("./import-text.ts")).importRgmanagerCommand(context, file ?? "", options),
+    COMMON,
   );
 }

@@ -52,7 +52,7 @@ function checkServers(context: LoadContext, service: ServiceSource): void {
         "keep one of them, with a higher weight",
       );
     }
-    if (server.address === address) {
+    if (server.address === address && server.port === port) {
       const message = `server ${server.name} has the same address as its service ${name}`;
       context.report.error(
         "DUPLICATE_ADDRESS",

@@ -25,7 +25,7 @@ const SORRY = "sorry";
 const SERVERS = "servers: { web1: 10.0.0.11:80, web2: 10.0.0.12:80 }";
 const EXAMPLE = `web: { listen: 10.0.0.100:80, ${SERVERS} }`;
 /** The kernel accepts larger weights; this limit leaves room for the steps of a slow start. */
-const WEIGHT_MAX = 1000;
+export const WEIGHT_MAX = 1000;
 
 /** Applies to both a number of servers and a total weight. */
 const QUORUM_LIMITS = { min: 1, max: 10_000 };

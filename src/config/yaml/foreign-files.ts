@@ -1,10 +1,14 @@
 /** A recognized configuration file of another cluster manager. */
 export interface ForeignFile {
-  /** The `paceline import` that reads it. */
+  /** The `paceline import` that reads it, or the option that takes it. */
   readonly importer: string;
   readonly name: string;
   readonly hint: string;
 }
+
+/** Matches a pcs command that changes a cluster. */
+export const PCS_COMMANDS =
+  /\bpcs[\s\\]+(-f[\s\\]+\S+[\s\\]+|--\S+ +){0,3}((resource|stonith) +(create|update|group add)|property +set|cluster +setup|constraint +(location|order|colocation) +(?!show|config|-)\S)/;
 
 const KINDS: readonly (readonly [importer: string, pattern: RegExp, name: string])[] = [
   [
@@ -13,20 +17,32 @@ const KINDS: readonly (readonly [importer: string, pattern: RegExp, name: string
     "a keepalived.conf",
   ],
   ["cib FILE", /<cib[\s>]/, "a Pacemaker CIB"],
-  ["corosync FILE --cib cib.xml", /^[ \t]*totem[ \t]*\{/m, "a corosync.conf"],
+  [
+    "rgmanager FILE",
+    /<cluster\s[^<>]*\bconfig_version\b|<clusternodes[\s>]/,
+    "a cluster.conf of rgmanager",
+  ],
+  ["ldirectord FILE", /^[ \t]*virtual6?[ \t]*=[ \t]*\S/m, "an ldirectord.cf"],
+  ["corosync FILE --cib cib.xml", /^[ \t]*(totem|nodelist)\s*\{/m, "a corosync.conf"],
   [
     "crm FILE",
-    /^[ \t]*primitive[ \t]+\S+[ \t]+[\w:@./-]+([ \t]+(\\|(params|meta|op|operations|utilization)[ \t].*))?$/m,
+    /^[ \t]*((sudo )?crm configure )?primitive[ \t]+\S+[ \t]+[\w:@./-]+([ \t]+(\\|(params|meta|op|operations|utilization)[ \t].*|\w+=.*))?[ \t]*$|^node (\d+: |\$id=)|^property (\$id=|cib-bootstrap-options:)/m,
     "the output of `crm configure show`",
   ],
   [
     "pcs FILE",
-    /^(Cluster Name|Corosync Nodes):|^\s*\{\s*"(primitives|location|nvsets|target_node)":/m,
+    /^(Cluster Name|Corosync Nodes):|^[ \t]*Resource: \S+ \(class=|^\s*\{\s*"(primitives|location|nvsets|target_node)":/m,
     "the output of `pcs config`",
+  ],
+  ["pcs FILE", PCS_COMMANDS, "a list of pcs commands"],
+  [
+    "haresources haresources --ha-cf FILE",
+    /^[ \t]*(auto_failback|deadtime|initdead|udpport|logfacility|keepalive|[bmu]cast)[ \t]+\w/m,
+    "the ha.cf of Heartbeat",
   ],
   [
     "haresources FILE",
-    /^\w[\w.-]*[ \t]+(.*[ \t])?\w+::\S|^[a-z][\w.-]*[ \t]+\d+(\.\d+){3}(\/\S*)?[ \t]+[a-z]/m,
+    /^\w[\w.-]*[ \t]+(.*[ \t])?\w+::\S|^[a-z][\w.-]*[ \t]+\d+(\.\d+){3}(\/\S*)?([ \t]+[a-z]|[ \t]*$)/m,
     "a haresources file",
   ],
 ];
@@ -50,7 +66,7 @@ export function foreignFile(text: string): ForeignFile | undefined {
   if (found === undefined) return undefined;
   const [importer, , name] = found;
   return {
-    importer: importer.split(" ")[0]!,
+    importer: importer.includes("--ha-cf") ? "ha-cf" : importer.split(" ")[0]!,
     name,
     hint: `paceline import ${importer} > cluster.yaml`,
   };

@@ -90,3 +90,14 @@ export function valueSet(
   );
   return element(kind, offset, { id }, pairs);
 }
+
+/** Like `valueSet`, but omits empty values, and the whole block if no value remains. */
+export function givenValues(
+  kind: string,
+  id: string,
+  offset: number,
+  values: Fields,
+): XmlElement[] {
+  const given = Object.entries(values).filter(([, value]) => value);
+  return given.length === 0 ? [] : [valueSet(kind, id, offset, given)];
+}

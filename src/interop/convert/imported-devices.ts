@@ -1,4 +1,4 @@
-import { DEVICE_OPTIONS, replacementAgent } from "../../config/values/fencing-options.ts";
+import { DEVICE_OPTIONS } from "../../config/values/fencing-options.ts";
 import { currentOption } from "../../config/values/option-table.ts";
 import { parseDuration } from "../../core/written-duration.ts";
 import type { FencingDevice } from "../../model/definition/definition.ts";
@@ -13,6 +13,7 @@ import {
 import type { AttributeSet } from "../../model/definition/rule.ts";
 import { flawOf, flawText } from "../../model/definition/stock-fence-agents.ts";
 import { NOWHERE, type PlaceOf } from "./imported-options.ts";
+import { fromPlugin } from "./imported-plugins.ts";
 import { topologyOf } from "./imported-topology.ts";
 
 export interface ImportedDevices {
@@ -23,6 +24,11 @@ export interface ImportedDevices {
   readonly remarks: readonly string[];
 }
 
+const PACKAGES: Readonly<Record<string, string>> = {
+  fence_legacy: "cluster-glue",
+  ipmi: "ipmitool",
+};
+
 /** Parameters that Pacemaker interprets itself although they lack the prefix pcmk_. */
 const OTHER_NAMES: Readonly<Record<string, string>> = {
   action: "pcmk_reboot_action",
@@ -30,8 +36,9 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Converts stonith resources that use an executable fence agent to `fencing: devices:`, with the
- * same targets, actions and parameters. The others remain resources, which `config check` reports.
+ * Converts stonith resources to `fencing: devices:`, with the
+ * same targets, actions and parameters. Disabled ones and those with rules remain
+ * resources, which `config check` reports.
  */
 export function importDevices(
   policy: PolicyDefinition,
@@ -48,7 +55,7 @@ export function importDevices(
   }
   if (found.size === 0) return { policy, devices: [], remarks };
   const devices = [...found.values()];
-  const agents = [...new Set(devices.map(({ agent }) => agent))].sort();
+  const agents = [...new Set(devices.map(({ agent }) => PACKAGES[agent] ?? agent))].sort();
   remarks.unshift(
     `- install on every node that may fence: ${agents.join(", ")}`,
     "- devices are not resources here: among nodes that score the same, the choice may differ",
@@ -84,14 +91,25 @@ function readDevice(
   remarks: string[],
   place: string,
 ): FencingDevice | undefined {
-  const agent = primitive.agent?.type ?? "";
+  const type = primitive.agent?.type ?? "";
   const meta = valuesOf(primitive.meta);
-  const refusal = reasonNotToImport(primitive, agent, meta);
+  const refusal = reasonNotToImport(primitive, meta);
   if (refusal !== undefined) {
     remarks.push(`- define the fencing device ${primitive.id}${place} by hand: ${refusal}`);
     return undefined;
   }
-  const written = { agent, params: valuesOf(primitive.params) };
+  const leaveOut = (name: string, why: string) =>
+    remarks.push(`- ${name} of ${primitive.id}${place} is left out: ${why}`);
+  const given = valuesOf(primitive.params);
+  const written = type.startsWith("fence_")
+    ? { agent: type, params: given }
+    : fromPlugin(type, given, leaveOut);
+  const { agent } = written;
+  if (agent === "fence_legacy") {
+    remarks.push(
+      `- ${primitive.id}${place} uses a plugin that cannot report the power state, so its success is trusted; test it: paceline fence reboot NODE`,
+    );
+  }
   const flaw = flawOf(written);
   if (flaw !== undefined) {
     remarks.push(
@@ -100,8 +118,6 @@ function readDevice(
   }
   const params = new Map<string, string>();
   const options = new Map<string, string>();
-  const leaveOut = (name: string, why: string) =>
-    remarks.push(`- ${name} of ${primitive.id}${place} is left out: ${why}`);
   let targets: readonly string[] = [];
   for (const [name, value] of written.params) {
     if (name === "pcmk_host_list") targets = knownNodes(value, nodes, leaveOut);
@@ -117,13 +133,8 @@ function readDevice(
 /** Returns the reason why a resource cannot become a device, if there is one. */
 function reasonNotToImport(
   { params, meta: sets }: PrimitiveDefinition,
-  agent: string,
   meta: ReadonlyMap<string, string>,
 ): string | undefined {
-  if (!/^fence_[\w-]+$/.test(agent)) {
-    const instead = `define it under fencing: with agent: ${replacementAgent(agent)}`;
-    return `stonith:${agent} is not a fence agent that can be run by its name; ${instead}`;
-  }
   if ([...params, ...sets].some(({ rule }) => rule !== undefined)) return "it has rules";
   if (meta.get("target-role")?.toLowerCase() === "stopped") return "its target-role is Stopped";
   return undefined;
@@ -135,6 +146,8 @@ function knownNodes(
   leaveOut: (name: string, why: string) => void,
 ): string[] {
   const names = list.split(/[\s,;]+/).filter((name) => name !== "");
+  // An empty list would let the device fence any node.
+  if (!names.some((name) => nodes.has(name))) return names;
   for (const name of names) if (!nodes.has(name)) leaveOut(name, "the CIB has no such node");
   return names.filter((name) => nodes.has(name));
 }

@@ -29,7 +29,7 @@ const WATCHDOG = [
 ];
 
 /** Replaces SBD, with or without disks, by watchdog fencing and a tie-breaker on the first disk. */
-export function importSbd(policy: PolicyDefinition, quorum: Quorum): ImportedSbd {
+export function importSbd(policy: PolicyDefinition, quorum: Quorum, disk?: string): ImportedSbd {
   const primitives = policy.resources.flatMap(primitivesIn);
   const found = primitives.map((each) => withTemplate(each, policy)).filter(isSbd);
   const waitMs = watchdogWaitIn(policy.properties);
@@ -54,7 +54,24 @@ export function importSbd(policy: PolicyDefinition, quorum: Quorum): ImportedSbd
   }
   const rest = { ...withoutResources(policy, ids), fencingTopology };
   const withDisks = found.filter(({ agent }) => agent?.type !== "fence_watchdog");
-  return { policy: rest, properties, quorum: withDisk(quorum, withDisks, remarks), remarks };
+  const disks = [
+    ...new Set([...(disk === undefined ? [] : [disk]), ...withDisks.flatMap(disksOf)]),
+  ];
+  const decided = withDisks.length + disks.length === 0 ? quorum : withDisk(quorum, disks, remarks);
+  return { policy: rest, properties, quorum: withTieBreaker(decided, policy, remarks), remarks };
+}
+
+/** Without a tie-breaker, both nodes of a pair would reset themselves when they lose contact. */
+function withTieBreaker(quorum: Quorum, { nodes }: PolicyDefinition, remarks: string[]): Quorum {
+  const members = nodes.filter(({ type }) => type === "member");
+  const isDecided = ["disk", "arbiter", "auto-tie-breaker"].some((name) => name in quorum);
+  if (members.length !== 2 || isDecided) return quorum;
+  const { name } = members[0]!;
+  remarks.push(
+    `- until a disk or an arbiter replaces auto-tie-breaker, the cluster DOES NOT SURVIVE the loss of ${name}`,
+  );
+  const { "two-node": _, ...others } = quorum;
+  return { ...others, "auto-tie-breaker": "true", "auto-tie-breaker-node": [name] };
 }
 
 function isSbd({ agent, params }: PrimitiveDefinition): boolean {
@@ -63,13 +80,7 @@ function isSbd({ agent, params }: PrimitiveDefinition): boolean {
   return SBD_AGENTS.includes(type ?? "");
 }
 
-function withDisk(
-  quorum: Quorum,
-  found: readonly PrimitiveDefinition[],
-  remarks: string[],
-): Quorum {
-  if (found.length === 0) return quorum;
-  const disks = [...new Set(found.flatMap(disksOf))];
+function withDisk(quorum: Quorum, disks: string[], remarks: string[]): Quorum {
   const disk = quorum["arbiter"] === undefined ? disks.shift() : undefined;
   if (disk !== undefined) {
     remarks.push(
@@ -77,7 +88,7 @@ function withDisk(
     );
   } else if (quorum["arbiter"] === undefined) {
     remarks.push(
-      "- the SBD disk is named only by SBD_DEVICE in /etc/sysconfig/sbd or /etc/default/sbd: add the first as quorum: { disk: PATH }, then: paceline fence wipe-sbd PATH",
+      "- the SBD disk is named only by SBD_DEVICE in /etc/sysconfig/sbd or /etc/default/sbd: import again with the first as --sbd-disk PATH",
     );
   }
   if (disks.length > 0) {

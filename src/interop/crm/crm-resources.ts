@@ -46,7 +46,7 @@ export function readPrimitive(words: CrmCursor, kind: string): CrmResource {
  * Parses `[CLASS:[PROVIDER:]]TYPE`. Without a provider, crmsh searches the installed agents and
  * prefers heartbeat (disambiguate_ra_type in crmsh/ra.py).
  */
-function agentFields(text: string): Fields {
+export function agentFields(text: string): Fields {
   const parts = text.split(":");
   if (parts.length > 2) return { class: parts[0], provider: parts[1], type: parts[2] };
   const type = parts.at(-1)!;

@@ -1,62 +1,7 @@
-import type { VirtualAddress, VrrpInstance } from "./keepalived-model.ts";
+import type { VirtualAddress } from "./keepalived-model.ts";
 import { isAddress, isSameFamily } from "./keepalived-places.ts";
 import type { KeepalivedRemarks } from "./keepalived-remarks.ts";
 import { type KeepalivedBlock, linesOf } from "./keepalived-text.ts";
-
-type Plain = Record<string, unknown>;
-
-/**
- * Converts the addresses, routes and rules of an instance to one vip per interface and label.
- * `same` holds each host's version of the instance, since interface names may differ.
- */
-export function vipsOf(
-  same: ReadonlyMap<string, VrrpInstance>,
-): readonly { readonly suffix: string; readonly params: unknown }[] {
-  const [first] = [...same.values()] as [VrrpInstance];
-  const groups = new Map<string, number[]>();
-  first.addresses.forEach(({ nic, label }, at) => {
-    const key = `${nic} ${label}`;
-    groups.set(key, [...(groups.get(key) ?? []), at]);
-  });
-  return [...groups.values()].map((places, i) => {
-    const ways = i === 0 ? { routes: first.routes, rules: first.rules } : {};
-    const suffix = groups.size === 1 ? "" : `-${i + 1}`;
-    return { suffix, params: paramsOf(same, places, ways) };
-  });
-}
-
-function paramsOf(
-  same: ReadonlyMap<string, VrrpInstance>,
-  places: readonly number[],
-  ways: { readonly routes?: readonly string[]; readonly rules?: readonly string[] },
-): unknown {
-  const [first] = [...same.values()] as [VrrpInstance];
-  const [at = 0] = places;
-  const { nic, label } = first.addresses[at]!;
-  const nics = [...same].map(([host, { addresses }]) => [host, addresses[at]?.nic ?? nic] as const);
-  const isSame = nics.every(([, each]) => each === nic);
-  const refresh = [...same.values()].find((each) => each.refresh)?.refresh ?? first.refresh;
-  const common: Plain = {
-    ip: oneOrList(places.map((place) => withLength(first.addresses[place]!))),
-    ...(isSame && nic !== undefined ? { nic } : {}),
-    ...(label === undefined ? {} : { label }),
-    ...(refresh === undefined ? {} : { announce_interval: `${refresh}s` }),
-    ...(ways.routes?.length ? { routes: oneOrList(ways.routes) } : {}),
-    ...(ways.rules?.length ? { rules: oneOrList(ways.rules) } : {}),
-  };
-  if (isSame) return common;
-  const own = nics.map(([host, each]) => ({ rule: `#uname eq ${host}`, values: { nic: each } }));
-  return [{ values: common }, ...own];
-}
-
-function oneOrList(items: readonly string[]): unknown {
-  return items.length === 1 ? items[0] : items;
-}
-
-/** Without a prefix length, keepalived uses /32 or /128. */
-function withLength({ ip }: VirtualAddress): string {
-  return ip.includes("/") ? ip : `${ip}/${ip.includes(":") ? 128 : 32}`;
-}
 
 const TYPES = /^(unicast|local|broadcast|multicast|throw|unreachable|prohibit|blackhole)$/;
 
@@ -92,9 +37,11 @@ function withoutTracking(words: readonly string[]): string[] {
 
 /** Words of a virtual address that are followed by a value (vrrp_ipaddress.c, alloc_ipaddress). */
 const VALUED = /^(dev|label|scope|brd|broadcast|peer|preferred_lft|track_group)$/;
-const FLAGS = /^(home|-?nodad|mngtmpaddr|noprefixroute|autojoin|no_track|use_vmac)$/;
+const FLAGS = /^(home|-nodad|mngtmpaddr|noprefixroute|autojoin|no_track|use_vmac)$/;
+const WITHOUT_EFFECT = /^(nodad|scope global)$/;
 
 const ADDRESS_ADVICE: Readonly<Record<string, string>> = {
+  use_vmac: "set virtual_mac for this address",
   peer: "add a route to the peer: routes: [PEER dev INTERFACE]",
   preferred_lft: "set the source address of outgoing connections in a route: src ADDRESS",
 };
@@ -130,12 +77,14 @@ function addressesOf(line: KeepalivedBlock, remarks: KeepalivedRemarks): Virtual
   const found: Record<string, string> = {};
   for (let i = 0; i < words.length; i++) {
     const word = words[i]!;
-    if (FLAGS.test(word)) continue;
     const value = VALUED.test(word) ? words[++i] : undefined;
-    const advice = ADDRESS_ADVICE[word];
-    if (advice !== undefined) remarks.leaveOut(line, advice, `${word} ${value}`);
-    else if (value !== undefined) found[word] = value;
-    else remarks.leaveOut(line, "keepalived takes one address from a line, and ignores this", word);
+    const option = value === undefined ? word : `${word} ${value}`;
+    if (WITHOUT_EFFECT.test(option)) continue;
+    if (value !== undefined && /^(dev|label)$/.test(word)) found[word] = value;
+    else if (value !== undefined || FLAGS.test(word)) {
+      remarks.leaveOut(line, ADDRESS_ADVICE[word] ?? "vip has no such parameter", option);
+    } else
+      remarks.leaveOut(line, "keepalived takes one address from a line, and ignores this", word);
   }
   const label = found["label"]?.replace(/^[^:]*:/, "");
   return [{ ip, nic: found["dev"], label }];

@@ -1,4 +1,7 @@
+import { readableShellWord, shellWord } from "../../core/shell-word.ts";
+import { commandByNode } from "./keepalived-commands.ts";
 import { numberOf, SECONDS, timeoutIn } from "./keepalived-numbers.ts";
+import { withPort } from "./keepalived-places.ts";
 import type { KeepalivedRemarks } from "./keepalived-remarks.ts";
 import { has, type KeepalivedBlock, settingOf } from "./keepalived-text.ts";
 
@@ -11,7 +14,8 @@ export interface Tracked {
 }
 
 export interface TrackedCheck {
-  readonly settings: Readonly<Record<string, string>>;
+  readonly command: string;
+  readonly timing: Readonly<Record<string, string>>;
   readonly weight: number;
 }
 
@@ -21,13 +25,6 @@ const DEFAULTS = { interval: "1s", rise: "1", fall: "1" } as const;
 const REVERSED = "`reverse` is not supported: write a check with the opposite command";
 
 const WEIGHT = [-254, 254] as const;
-
-/** Settings that are imported or do not affect the result. */
-const READ = new Set(
-  "script interval timeout weight rise fall process file init_file full_command init_fail".split(
-    " ",
-  ),
-);
 
 /**
  * Converts a `vrrp_script` or a similar block. Returns undefined for other blocks, and, with a
@@ -46,61 +43,69 @@ export function checkOf(
   if (inner.some(({ words }) => words[0] === "weight" && words[2] === "reverse")) {
     return leaveOut(REVERSED);
   }
-  for (const each of inner) {
-    const [word = "", value] = each.words;
-    if (READ.has(word) || (word === "user" && value === "root")) continue;
-    remarks.leaveOut(each, word === "user" ? "checks run as root" : NO_SETTING);
-  }
   const isFile = kind.endsWith("track_file");
   const weight = numberOf(inner, "weight", WEIGHT, remarks) ?? (isFile ? 1 : 0);
   if (kind === "vrrp_script") {
     return has(inner, "script")
-      ? { settings: scriptSettings(block, remarks), weight }
+      ? { ...scriptSettings(block, remarks), weight }
       : leaveOut("it names no script, and keepalived ignores it");
   }
   if (kind === "vrrp_track_process") {
+    const line = inner.findLast(({ words }) => words[0] === "process");
+    if (line?.words[2] !== undefined) remarks.say(line, "is matched without its parameters");
     const option = has(inner, "full_command") ? "-f" : "-x";
-    const command = `pgrep ${option} ${quoted(settingOf(inner, "process") ?? "")}`;
-    return { settings: { command, ...DEFAULTS }, weight };
+    const command = `pgrep ${option} ${readableShellWord(settingOf(inner, "process") ?? "")}`;
+    return { command, timing: DEFAULTS, weight };
   }
   // With a weight of 0 any value but 0 is a failure (keepalived.conf(5), "Track files").
-  const command = `test "$(cat ${settingOf(inner, "file") ?? ""})" = 0`;
-  return { settings: { command, ...DEFAULTS }, weight };
+  const file = readableShellWord(settingOf(inner, "file") ?? "");
+  const command = `test ! -s ${file} || test "$(cat ${file})" = 0`;
+  return { command, timing: DEFAULTS, weight };
 }
-
-const NO_SETTING = "checks have no such setting";
 
 const FILE_WEIGHT =
   "the number in the file is added to the priority, which a check can't do; a check with a command can compare it";
 
-function quoted(text: string): string {
-  return /^[\w./-]+$/.test(text) ? text : `'${text}'`;
+/** Converts `</dev/tcp/127.0.0.1/80` to a TCP check, because it needs bash and checks run in sh. */
+export function questionOf(
+  byHost: ReadonlyMap<string, readonly string[]>,
+): Readonly<Record<string, string>> {
+  const [, host = "", port] = BASH_TCP.exec(commandByNode(byHost)) ?? [];
+  if (port !== undefined) return { tcp: withPort(host, port) };
+  const inBash = (each: string) => (BASH_TCP.test(each) ? `bash -c ${shellWord(each)}` : each);
+  return {
+    command: commandByNode(new Map([...byHost].map(([name, own]) => [name, own.map(inBash)]))),
+  };
 }
 
-/** Converts `</dev/tcp/127.0.0.1/80` to a TCP check, because it needs bash and checks run in sh. */
-function questionOf(script: string): Readonly<Record<string, string>> {
-  const [, host = "", port] = /^<\s*\/dev\/tcp\/([^/\s]+)\/(\d+)$/.exec(script.trim()) ?? [];
-  if (port === undefined) return { command: script };
-  return { tcp: host.includes(":") ? `[${host}]:${port}` : `${host}:${port}` };
-}
+const BASH_TCP = /^\s*<\s*\/dev\/tcp\/([^/\s]+)\/(\d+)\s*$/;
 
 function scriptSettings(
   { inner }: KeepalivedBlock,
   remarks: KeepalivedRemarks,
-): Readonly<Record<string, string>> {
+): Omit<TrackedCheck, "weight"> {
   const script = inner.findLast(({ words }) => words[0] === "script")!;
   const command = script.words.slice(1).join(" ");
   if (/\.\w+$/.test(script.words[1]?.split(/\s/)[0] ?? "")) remarks.say(script, STOPS_KEEPALIVED);
+  if (script.words.length > 2) {
+    remarks.say(script, "gets its unquoted arguments here; keepalived 2 ignores them");
+  }
+  if (/[|&;>]/.test(command.replace(/'[^']*'|"[^"]*"/g, ""))) {
+    remarks.say(
+      script,
+      "runs in a shell here; keepalived 2 may have passed |, &, ; and > as arguments",
+    );
+  }
   const count = (name: string) => String(numberOf(inner, name, [1, 1000], remarks) ?? 1);
   // keepalived treats 0 as 1.
   const interval = Math.max(0.1, numberOf(inner, "interval", SECONDS, remarks) || 1);
-  return {
-    ...questionOf(command),
+  const timing = {
     interval: `${interval}s`,
     ...timeoutIn(inner, "timeout", { interval, timeout: interval }, remarks),
     rise: count("rise"),
     fall: count("fall"),
   };
+  return { command, timing };
 }
 
 /** Many scripts stop keepalived in order to release the address. */
@@ -135,7 +140,10 @@ export function trackedIn(
       const isFile = kind === "track_file" && checks.has(name);
       if (isFile && (weight ?? checks.get(name)?.weight) !== 0) return leaveOut(FILE_WEIGHT);
       if (kind === "track_interface") {
-        return name === own ? [] : [linkCheck(name, weight, checks)];
+        if (name !== own) return [linkCheck(name, weight, checks)];
+        return weight
+          ? leaveOut("the address leaves a node without this link, whatever the weight")
+          : [];
       }
       return checks.has(name)
         ? [{ check: name, weight }]
@@ -150,6 +158,6 @@ export function linkCheck(
 ): Tracked {
   const command = `grep -q 1 /sys/class/net/${nic}/carrier`;
   const check = `link_${nic}`;
-  checks.set(check, { settings: { command, ...DEFAULTS }, weight: 0 });
+  checks.set(check, { command, timing: DEFAULTS, weight: 0 });
   return { check, weight, isLink: true };
 }

@@ -1,10 +1,13 @@
 import { failbackDelay } from "../../model/definition/failback.ts";
-import { vipsOf } from "./keepalived-addresses.ts";
 import { alertsOf } from "./keepalived-alerts.ts";
-import type { KeepalivedHost, Unit, VrrpInstance } from "./keepalived-model.ts";
+import { OWNER } from "./keepalived-host.ts";
+import type { KeepalivedHost, Unit } from "./keepalived-model.ts";
 import { notifySetting } from "./keepalived-notify.ts";
+import { withPort } from "./keepalived-places.ts";
 import { placingOf, type Scored } from "./keepalived-scores.ts";
-import { trackedOf } from "./keepalived-tracking.ts";
+import type { ImportedService } from "./keepalived-services.ts";
+import { trackingOf } from "./keepalived-tracking.ts";
+import { uniqueId, unitsOf } from "./keepalived-units.ts";
 
 type Plain = Record<string, unknown>;
 
@@ -26,29 +29,26 @@ export function clusterOf(
 ): ImportedCluster {
   const remarks: string[] = [];
   const resources: Plain = {};
-  const units = unitsOf(hosts, resources);
+  const units = unitsOf(hosts, resources, remarks);
   const nodes = nodesOf(hosts, addresses, remarks);
+  const tracked: Plain = {};
   const location = units.flatMap((unit) => {
-    const placing = placingOf(
-      unit.id,
-      scoredOf(unit, hosts),
-      trackedOf(unit, hosts, remarks),
-      remarks,
-    );
-    const notify = notifySetting(unit, hosts, remarks);
-    resources[unit.id] = { ...(resources[unit.id] as Plain), ...placing.settings, ...notify };
-    return placing.constraints;
+    const { weights, gains } = trackingOf(unit, hosts, tracked, remarks);
+    const placing = placingOf(unit.id, scoredOf(unit, gains, remarks), weights, remarks);
+    const settings = { ...placing.settings, ...notifySetting(unit) };
+    resources[unit.id] = { ...(resources[unit.id] as Plain), ...settings };
+    return [...placing.constraints, ...bansOf(unit, hosts, remarks)];
   });
-  const checks = checksOf(hosts, resources);
-  const services = servicesIn(hosts, remarks);
-  const isPair = Object.keys(nodes).length <= 2;
-  if (!isPair) {
+  const checks = requiredChecks(tracked, resources);
+  if (JSON.stringify([resources, checks]).includes("$PACELINE_NODE")) {
     remarks.push(
-      "- the last remaining node has no quorum and serves nothing; to behave like keepalived, set no-quorum-policy: ignore",
+      "- the hosts have different scripts, which are selected by $PACELINE_NODE: update those commands when you add or rename a node",
     );
   }
+  const services = servicesIn(hosts, remarks);
+  const properties = propertiesFor(Object.keys(nodes).length, remarks);
   const first = hosts.flatMap((host) => host.groups)[0]?.name ?? units[0]?.id ?? "imported";
-  const alerts = alertsOf(hosts);
+  const alerts = alertsOf(hosts, remarks);
   return {
     plain: {
       cluster: name ?? first.toLowerCase().replace(/[^a-z0-9.-]+/g, "-"),
@@ -56,9 +56,7 @@ export function clusterOf(
       ...(hosts.some((host) => host.instances.some(({ peers }) => peers.length > 0))
         ? { messaging: { transport: "unicast" } }
         : {}),
-      properties: isPair
-        ? { "no-quorum-policy": "ignore" }
-        : { "no-quorum-policy": "stop", "fencing-enabled": "false" },
+      properties,
       ...(Object.keys(resources).length > 0 ? { resources } : {}),
       ...(Object.keys(services).length > 0 ? { services } : {}),
       ...(Object.keys(checks).length > 0 ? { checks } : {}),
@@ -69,91 +67,13 @@ export function clusterOf(
   };
 }
 
-/**
- * Matches instances across hosts by router id and address family, not by name. A router id is
- * unique only per interface (keepalived.conf(5), virtual_router_id), so repeated ids are
- * distinguished by their addresses.
- */
-function keysOf(hosts: readonly KeepalivedHost[]): (instance: VrrpInstance) => string {
-  const numberOf = ({ addresses, routerId, name }: VrrpInstance): string => {
-    return `${routerId || name}/${addresses[0]?.ip.includes(":") === true ? 6 : 4}`;
-  };
-  const repeated = new Set(
-    hosts.flatMap(({ instances }) => {
-      const numbers = instances.map(numberOf);
-      return numbers.filter((number, at) => numbers.indexOf(number) !== at);
-    }),
+/** The cluster options for nodes that hold only addresses. */
+export function propertiesFor(nodeCount: number, remarks: string[]): Plain {
+  if (nodeCount <= 2) return { "no-quorum-policy": "ignore" };
+  remarks.push(
+    "- the last remaining node has no quorum and serves nothing; to behave like keepalived, set no-quorum-policy: ignore",
   );
-  return (instance) => {
-    const number = numberOf(instance);
-    if (!repeated.has(number)) return number;
-    const [address = instance.name] = instance.addresses.map(({ ip }) => ip.split("/")[0]!).sort();
-    return `${number} ${address} ${address.startsWith("fe80:") ? instance.interface : ""}`;
-  };
-}
-
-interface UnitParts {
-  readonly name: string;
-  readonly group: string | undefined;
-  readonly members: string[];
-  readonly instances: Map<string, VrrpInstance[]>;
-}
-
-function unitsOf(hosts: readonly KeepalivedHost[], resources: Plain): Unit[] {
-  const keyOf = keysOf(hosts);
-  const byKey = new Map<string, Map<string, VrrpInstance>>();
-  for (const host of hosts) {
-    for (const instance of host.instances) {
-      const key = keyOf(instance);
-      byKey.set(key, (byKey.get(key) ?? new Map()).set(host.name, instance));
-    }
-  }
-  const groupOf = new Map<string, string>();
-  for (const { name, members } of hosts.flatMap((host) => host.groups)) {
-    for (const member of members) groupOf.set(member, name);
-  }
-  const parts = new Map<string, UnitParts>();
-  for (const same of byKey.values()) {
-    const [[, first]] = [...same] as [[string, VrrpInstance]];
-    const group = groupOf.get(first.name);
-    const name = group ?? first.name;
-    // A group may have the name of an instance.
-    const key = `${group === undefined} ${name}`;
-    const part: UnitParts = parts.get(key) ?? { name, group, members: [], instances: new Map() };
-    part.members.push(...membersOf(same, resources));
-    for (const [host, instance] of same) {
-      part.instances.set(host, [...(part.instances.get(host) ?? []), instance]);
-    }
-    parts.set(key, part);
-  }
-  return [...parts.values()].map(({ name, group, members, instances }) => {
-    const id = members.length === 1 ? members[0]! : uniqueId(name, resources);
-    if (members.length > 1) resources[id] = { group: members };
-    return { id, group, members, instances };
-  });
-}
-
-function membersOf(same: ReadonlyMap<string, VrrpInstance>, resources: Plain): string[] {
-  const [first] = [...same.values()] as [VrrpInstance];
-  if (first.addresses.length === 0) {
-    // The notify scripts do the work, for example by moving an address through a cloud API.
-    const id = uniqueId(first.name, resources);
-    resources[id] = { agent: "dummy" };
-    return [id];
-  }
-  return vipsOf(same).map(({ suffix, params }) => {
-    const id = uniqueId(`${first.name}${suffix}`, resources);
-    resources[id] = { agent: "vip", params, operations: { monitor: "2s" } };
-    return id;
-  });
-}
-
-function uniqueId(wanted: string, resources: Plain): string {
-  const id = wanted.replace(/[^\w.-]/g, "_");
-  for (let n = 1; ; n++) {
-    const name = n === 1 ? id : `${id}-${n}`;
-    if (resources[name] === undefined) return name;
-  }
+  return { "no-quorum-policy": "stop", "fencing-enabled": "false" };
 }
 
 function nodesOf(
@@ -198,20 +118,43 @@ function delayOf(failback: string): number {
   return failbackDelay(failback) ?? 0;
 }
 
-function scoredOf(unit: Unit, hosts: readonly KeepalivedHost[]): Scored[] {
-  return hosts.flatMap(({ name }) => {
-    const instances = unit.instances.get(name) ?? [];
-    if (instances.length === 0) return [];
-    const priority = Math.max(...instances.map((each) => each.priority));
+/** Scores each host as if all its checks passed. */
+function scoredOf(unit: Unit, gains: ReadonlyMap<string, number>, remarks: string[]): Scored[] {
+  const common = Math.min(...[...unit.instances.keys()].map((node) => gains.get(node) ?? 0));
+  return [...unit.instances].map(([node, instances]) => {
+    const priorities = instances.map((each) => each.priority);
+    const highest = Math.max(...priorities);
+    if (priorities.some((each) => each !== highest)) {
+      remarks.push(
+        `- the members of ${unit.id} had different priorities on ${node}; ${highest} is used`,
+      );
+    }
+    const priority = Math.min(highest + (gains.get(node) ?? 0), Math.max(highest, OWNER - 1));
+    if (priority < highest + (gains.get(node) ?? 0)) {
+      remarks.push(
+        `- keepalived limited the priority of ${unit.id} on ${node} to ${priority}; a failed check now lowers it by its full weight`,
+      );
+    }
     // A sync group fails back after the longest delay of its instances.
     const failbacks = instances.map(({ failback }) => failback);
     const failback = failbacks.reduce((a, b) => (delayOf(b) > delayOf(a) ? b : a));
-    return [{ node: name, priority, failback }];
+    return { node, priority: priority - common, failback };
   });
 }
 
+function bansOf({ id, instances }: Unit, hosts: readonly KeepalivedHost[], remarks: string[]) {
+  return hosts
+    .filter(({ name }) => !instances.has(name))
+    .map(({ name }) => {
+      remarks.push(
+        `- ${id} never runs on ${name}, which has no instance with its virtual_router_id`,
+      );
+      return { resource: id, node: name, score: "-INFINITY" };
+    });
+}
+
 /** Returns the checks that at least one resource requires. */
-function checksOf(hosts: readonly KeepalivedHost[], resources: Plain): Plain {
+function requiredChecks(checks: Plain, resources: Plain): Plain {
   const used = new Set(
     Object.values(resources).flatMap((resource) => {
       const { requires = [] } = resource as { readonly requires?: unknown };
@@ -219,35 +162,44 @@ function checksOf(hosts: readonly KeepalivedHost[], resources: Plain): Plain {
       return Array.isArray(requires) ? requires : Object.keys(requires as Plain);
     }),
   );
-  const checks: Plain = {};
-  for (const host of hosts) {
-    for (const [name, { settings }] of host.checks) {
-      if (used.has(name)) checks[name] ??= settings;
-    }
-  }
-  return checks;
+  return Object.fromEntries(Object.entries(checks).filter(([name]) => used.has(name)));
 }
 
 /**
- * Names each service after its port and the instance that holds its address. The first host's
- * services apply to all.
+ * Collects the services of all hosts, and names each after its port and the instance that holds its
+ * address. If the hosts disagree, the first one's settings apply.
  */
 function servicesIn(hosts: readonly KeepalivedHost[], remarks: string[]): Plain {
-  const [first, ...others] = hosts.filter((host) => host.services.length > 0);
+  const keyOf = ({ address, port, settings }: ImportedService) =>
+    `${address} ${port} ${settings["protocol"]}`;
+  const instances = hosts.flatMap((host) => host.instances);
+  const all = hosts.flatMap((host) =>
+    host.services.map((each) => ({ ...each, host: host.name, key: keyOf(each) })),
+  );
   const services: Plain = {};
-  for (const { address, port, settings } of first?.services ?? []) {
-    const owner = first?.instances.find(({ addresses }) =>
+  for (const key of new Set(all.map((each) => each.key))) {
+    const versions = all.filter((each) => each.key === key);
+    const { address, port, settings, host } = versions[0]!;
+    const owner = instances.find(({ addresses }) =>
       addresses.some(({ ip }) => ip.split("/")[0] === address),
     );
     const name = uniqueId(`${owner?.name ?? "service"}-${port}`, services);
-    const listen = address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
-    services[name] = { listen, ...settings };
-  }
-  const own = JSON.stringify(first?.services);
-  const different = others.filter((host) => JSON.stringify(host.services) !== own);
-  if (first !== undefined && different.length > 0) {
-    const names = different.map(({ name }) => name).join(", ");
-    remarks.push(`- the services are those of ${first.name}; ${names} had others`);
+    services[name] = { listen: withPort(address, port), ...settings };
+    if (owner === undefined) {
+      remarks.push(`- no vrrp_instance has ${address}; the cluster adds that address to one node`);
+    }
+    for (const other of versions) {
+      const different = Object.keys({ ...settings, ...other.settings }).filter(
+        (each) => JSON.stringify(settings[each]) !== JSON.stringify(other.settings[each]),
+      );
+      if (different.length === 0) continue;
+      remarks.push(
+        `- service ${name} has the settings of ${host}; a virtual_server of ${other.host} differs in: ${different.join(", ")}`,
+      );
+    }
+    for (const other of hosts.filter((each) => !versions.some((one) => one.host === each.name))) {
+      remarks.push(`- every node forwards service ${name}, although ${other.name} did not`);
+    }
   }
   return services;
 }

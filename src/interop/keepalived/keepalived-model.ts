@@ -14,6 +14,9 @@ export interface KeepalivedHost {
 export interface VrrpInstance {
   readonly name: string;
   readonly interface: string | undefined;
+  readonly virtualMac: string | undefined;
+  /** `dont_track_primary`. */
+  readonly ignoresLink: boolean;
   readonly routerId: string;
   readonly priority: number;
   /**
@@ -36,6 +39,7 @@ export interface VrrpInstance {
 
 export interface VirtualAddress {
   readonly ip: string;
+  /** If undefined, the instance's interface applies. */
   readonly nic: string | undefined;
   readonly label: string | undefined;
 }
@@ -64,11 +68,10 @@ export interface KeepalivedMail {
   readonly from: string | undefined;
 }
 
-/** A resource of the new cluster, with the corresponding VRRP instances of each host. */
+/** A resource of the new cluster, with the corresponding sync groups and instances of each host. */
 export interface Unit {
   readonly id: string;
-  /** The name of the sync group, if the resource represents one. */
-  readonly group: string | undefined;
+  readonly groups: ReadonlyMap<string, readonly SyncGroup[]>;
   readonly instances: ReadonlyMap<string, readonly VrrpInstance[]>;
   /** The member ids in start order. */
   readonly members: readonly string[];

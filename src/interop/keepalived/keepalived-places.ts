@@ -40,7 +40,7 @@ export function placesOf(
 }
 
 /** Expands a single address, or a range such as `10.0.0.1-10` or `fd00::a-1f`. */
-function addressesIn(text: string): readonly string[] {
+export function addressesIn(text: string): readonly string[] {
   if (ADDRESS.test(text)) return [text];
   const [, network = "", first = "", last = ""] =
     /^(.*[.:])([\da-f]+)-([\da-f]+)$/i.exec(text) ?? [];
@@ -60,4 +60,9 @@ export function isAddress(text: string): boolean {
 /** Packets are forwarded to servers of the same family. */
 export function isSameFamily(one: string, other: string): boolean {
   return one.includes(":") === other.includes(":");
+}
+
+export function withPort(address: string, port: string | undefined): string {
+  if (port === undefined) return address;
+  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
 }

@@ -32,16 +32,16 @@ export function placingOf(
 ): Placing {
   const ordered = [...scored].sort((a, b) => b.priority - a.priority);
   const failback = ordered[0]?.failback ?? "always";
-  const required = [...tracked].filter(([, weight]) => weight === 0).map(([check]) => check);
-  const weighted = [...tracked]
-    .filter(([, weight]) => weight !== 0)
-    .map(([check, weight]) => [check, Math.abs(weight)] as const)
-    .filter(([check, weight]) => {
-      const reason = reasonWithoutEffect(weight, ordered, failback);
-      if (reason === undefined) return true;
-      remarks.push(ineffectiveCheckRemark(check, resource, reason));
-      return false;
-    });
+  const { required, weighted } = effectiveChecks(resource, ordered, tracked, remarks);
+  const others = ordered.filter((each, at) => {
+    // The last host can preempt only if a check lowers the priority of another.
+    return each.failback !== failback && (at < ordered.length - 1 || weighted.length > 0);
+  });
+  for (const other of others) {
+    remarks.push(
+      `- ${resource} has failback: ${failback} on every node; on ${other.node} it was ${other.failback}`,
+    );
+  }
   const isOrder = isPlainOrder(ordered, weighted);
   const nodes = ordered.map(({ node }) => node);
   // The weight exceeded every priority difference, so it must exceed every `prefer` difference.
@@ -62,19 +62,38 @@ export function placingOf(
   };
 }
 
-function reasonWithoutEffect(
-  weight: number,
+function effectiveChecks(
+  resource: string,
   ordered: readonly Scored[],
-  failback: string,
-): string | undefined {
+  tracked: ReadonlyMap<string, number>,
+  remarks: string[],
+): { readonly required: string[]; readonly weighted: (readonly [string, number])[] } {
+  const required = [...tracked].filter(([, weight]) => weight === 0).map(([check]) => check);
+  const weighted = [...tracked].filter(([, weight]) => weight !== 0);
   const gaps = ordered.slice(1).map(({ priority }, i) => ordered[i]!.priority - priority);
-  if (gaps.length === 0) return undefined;
-  if (weight <= Math.min(...gaps)) {
-    return `its weight of ${weight} is not more than the difference of the priorities`;
+  if (gaps.length === 0) return { required, weighted };
+  const gap = Math.min(...gaps);
+  const isTooLight = weighted.reduce((sum, [, weight]) => sum + weight, 0) <= gap;
+  const preempting = ordered.find(({ failback }) => failback !== "never");
+  // With three hosts, the check still decides which one is next.
+  if (isTooLight || (preempting === undefined && ordered.length === 2)) {
+    for (const [check, weight] of weighted) {
+      const reason = isTooLight
+        ? `its weight of ${weight} is not more than the difference of the priorities`
+        : "with nopreempt the holder keeps it";
+      remarks.push(ineffectiveCheckRemark(check, resource, reason));
+    }
+    return { required, weighted: [] };
   }
-  // The holder keeps the address whatever its priority; with three hosts the check decides which one is next.
-  const stays = failback === "never" && ordered.length === 2;
-  return stays ? "with nopreempt the holder keeps it" : undefined;
+  if (ordered[0]?.failback !== "never" || preempting === undefined) return { required, weighted };
+  // No weight moves a resource with `failback: never`.
+  for (const [check] of weighted.filter(([, weight]) => weight > gap)) {
+    required.push(check);
+    remarks.push(
+      `- ${resource} requires ${check}, so that ${preempting.node} takes over as it did without nopreempt; if the check fails on all nodes, none has the address`,
+    );
+  }
+  return { required, weighted: weighted.filter(([, weight]) => weight <= gap) };
 }
 
 /**

@@ -1,45 +1,21 @@
+import { BODY_ADVICE, SERVER_CHECKS } from "./keepalived-keywords.ts";
 import { COUNT, type NumberRange, numberOf, SECONDS, timeoutIn } from "./keepalived-numbers.ts";
 import type { KeepalivedRemarks } from "./keepalived-remarks.ts";
 import { has, type KeepalivedBlock, settingOf } from "./keepalived-text.ts";
 
 type Plain = Record<string, unknown>;
 
-const CHECKS =
-  /^(HTTP_GET|SSL_GET|TCP_CHECK|SMTP_CHECK|DNS_CHECK|MISC_CHECK|PING_CHECK|UDP_CHECK|BFD_CHECK|FILE_CHECK)$/;
-
 /** Whether a statement of a `real_server` is one of its checks. */
-export function isServerCheck({ words: [word = ""] }: KeepalivedBlock): boolean {
-  return CHECKS.test(word);
+function isServerCheck({ words: [word = ""] }: KeepalivedBlock): boolean {
+  return SERVER_CHECKS.includes(word);
 }
-
-/** Keywords that are imported or irrelevant. */
-const READ = new Set(
-  `connect_port connect_timeout retry nb_get_retry delay_before_retry delay_loop url path status_code virtualhost
-   host helo_name type name misc_path misc_timeout sni_name enable_sni warmup alpha log_all_failures http_protocol
-   fast_recovery tls_compliant regex_stack`.split(/\s+/),
-);
-
-const TEXT = "`body: TEXT` in the check requires the response to contain that text";
-const OWN_WAY = "checks use the node's normal routing; use a command check to change that";
-
-/** Advice for unsupported check settings. */
-const LOST: Readonly<Record<string, string>> = {
-  ...{ digest: TEXT, regex: TEXT, regex_no_match: TEXT, regex_options: TEXT },
-  ...{ regex_min_offset: TEXT, regex_max_offset: TEXT },
-  ...{ bindto: OWN_WAY, bind_if: OWN_WAY, bind_port: OWN_WAY, fwmark: OWN_WAY },
-  connect_ip: "checks connect to the server's own address; use a command check for another one",
-  misc_dynamic: "a check can't set a weight",
-  user: "checks run as root",
-  payload: "a ping check is used instead",
-  require_reply: "a ping check is used instead",
-};
 
 /** Converts a server's first check, because paceline supports one check per server. */
 export function serverCheckOf(
   server: KeepalivedBlock,
   service: KeepalivedBlock,
   remarks: KeepalivedRemarks,
-): unknown {
+): Plain | "none" {
   const [first, ...others] = server.inner.filter(isServerCheck);
   for (const each of others) {
     remarks.leaveOut(each, "a server has one check; a command may try several");
@@ -68,16 +44,23 @@ function remarkLost(
   if (check.words[0] === "DNS_CHECK" && has(inner, "name") && !has(inner, "type")) {
     remarks.say(check, "asks for an SOA record, which must exist; for a host: type: A");
   }
+  if (check.words[0] === "UDP_CHECK") remarks.leaveOut(check, "a ping check is used instead");
   const [, ...urls] = inner.filter(({ words }) => words[0] === "url");
   for (const each of urls) {
     remarks.leaveOut(each, "a check requests one URL; a command may try several");
   }
   for (const each of inner.flatMap((one) => (urls.includes(one) ? [] : [one, ...one.inner]))) {
     const [word = "", value] = each.words;
-    const isKept = word === "regex" && question?.["body"] !== undefined;
-    const isOwn = word === "connect_ip" && value === address;
-    if (READ.has(word) || isKept || isOwn) continue;
-    remarks.leaveOut(each, LOST[word] ?? "checks have no such setting");
+    if (word === "regex" && question?.["body"] === undefined) remarks.leaveOut(each, BODY_ADVICE);
+    if (word === "misc_path" && each.words.length > 2) {
+      remarks.say(each, "runs without its unquoted arguments, as in keepalived 2");
+    }
+    if (word === "connect_ip" && value !== address) {
+      remarks.leaveOut(
+        each,
+        "checks connect to the server's own address; use a command check for another one",
+      );
+    }
   }
 }
 

@@ -1,7 +1,8 @@
+import { WEIGHT_MAX } from "../../config/services/services-section.ts";
 import { COUNT, numberOf, SECONDS } from "./keepalived-numbers.ts";
-import { isAddress, isSameFamily, type Place, placesOf } from "./keepalived-places.ts";
+import { isAddress, isSameFamily, type Place, placesOf, withPort } from "./keepalived-places.ts";
 import type { KeepalivedRemarks } from "./keepalived-remarks.ts";
-import { isServerCheck, serverCheckOf } from "./keepalived-server-checks.ts";
+import { serverCheckOf } from "./keepalived-server-checks.ts";
 import { has, type KeepalivedBlock, settingOf } from "./keepalived-text.ts";
 
 type Plain = Record<string, unknown>;
@@ -19,7 +20,7 @@ const MODES: Readonly<Record<string, string>> = { NAT: "nat", DR: "direct", TUN:
  * of a director.
  */
 const SCHEDULERS: Readonly<Record<string, string | undefined>> = {
-  ...{ rr: undefined, wrr: undefined, dh: undefined, twos: undefined },
+  ...{ rr: undefined, wrr: undefined, twos: undefined },
   ...{ sh: "source-hash", mh: "source-hash" },
   ...Object.fromEntries(
     ["lc", "wlc", "lblc", "lblcr", "sed", "nq"].map((name) => [name, "least-connections"]),
@@ -30,23 +31,6 @@ const SCHEDULERS: Readonly<Record<string, string | undefined>> = {
 const PERSISTENCE = 360;
 /** IPVS_WEIGHT_LIMIT. */
 const WEIGHT = [0, 65_535] as const;
-
-/** Keywords that are imported or irrelevant. */
-const READ = new Set(
-  `lvs_sched lb_algo lvs_method lb_kind persistence_timeout protocol virtualhost connect_timeout retry nb_get_retry
-   delay_before_retry delay_loop quorum hysteresis sorry_server real_server weight nat_mask snmp_name smtp_alert
-   warmup ha_suspend alpha omega ip_family`.split(/\s+/),
-);
-
-const NO_SETTING = "services have no such setting";
-const SCRIPTS =
-  "an alert with select: [attributes] reports changes of service-NAME, the number of working servers; a check that an address `requires` moves it";
-
-/** A service works without these, but not exactly as it did under keepalived. */
-const LOST: Readonly<Record<string, string>> = {
-  ...{ notify_up: SCRIPTS, notify_down: SCRIPTS, quorum_up: SCRIPTS, quorum_down: SCRIPTS },
-  inhibit_on_failure: "the connections of a server end when it is down",
-};
 
 const WITHOUT_PROTOCOL =
   "has no protocol, which is UDP for keepalived: remove `protocol: udp` if it is for TCP";
@@ -74,27 +58,38 @@ export function servicesOf(
     });
 }
 
-/**
- * Keeps the servers of the service's address family, since a group may mix families. Drops a server
- * that has the service's own address.
- */
+/** Keeps the servers to which the service can forward. A group may mix address families. */
 function withOwnServers(
   block: KeepalivedBlock,
   place: Place,
   remarks: KeepalivedRemarks,
 ): KeepalivedBlock {
+  const isNat = modeOf(block.inner, remarks) === "nat";
   const inner = block.inner.filter((each) => {
-    const [word = "", address = ""] = each.words;
+    const [word = "", address = "", port = place.port] = each.words;
     if (!/^(real|sorry)_server$/.test(word)) return true;
-    const why = !isAddress(address)
-      ? `"${address}" is not an address`
-      : address === place.address
-        ? "a service cannot forward to its own address"
-        : undefined;
+    const isOtherFamily = isAddress(address) && !isSameFamily(address, place.address);
+    if (isOtherFamily && block.words[1] === "group") return false;
+    const server = { address, port: isNat ? port : place.port };
+    const why = reasonNotToForward(place, server, word === "sorry_server");
     if (why !== undefined) remarks.leaveOut(each, why);
-    return why === undefined && isSameFamily(address, place.address);
+    return why === undefined;
   });
   return { ...block, inner };
+}
+
+/** Returns the reason why a service cannot use a server, if there is one. */
+export function reasonNotToForward(
+  service: Place,
+  { address, port }: Place,
+  isSorry: boolean,
+): string | undefined {
+  if (!isAddress(address)) return `"${address}" is not an address`;
+  if (!isSameFamily(address, service.address)) return "its address is of another family";
+  if (isSorry) return undefined;
+  if (/^(127\.|::1$)/.test(address)) return "list the nodes' own addresses as servers instead";
+  const isLoop = address === service.address && port === service.port;
+  return isLoop ? "a service cannot forward to its own address and port" : undefined;
 }
 
 function settingsOf(
@@ -111,13 +106,24 @@ function settingsOf(
   }
   const mode = modeOf(inner, remarks);
   const servers = inner.filter(({ words }) => words[0] === "real_server");
-  remarkLost(inner, servers, remarks);
+  remarkMixedModes(inner, servers, remarks);
   // Only NAT can change the port.
   const isKept = mode !== "nat";
-  const checks = servers.map((server) => serverCheckOf(server, block, remarks));
+  const checks = servers.map((server) => {
+    const check = serverCheckOf(server, block, remarks);
+    const [, , port = place.port] = server.words;
+    if (!isKept || port === place.port || port === "0") return check;
+    remarks.say(
+      server,
+      `gets its connections on port ${place.port}, because only NAT changes ports`,
+    );
+    return check === "none" ? check : { ...check, port: check["port"] ?? port };
+  });
   const isShared = new Set(checks.map((check) => JSON.stringify(check))).size === 1;
-  const weights = weightsOf(inner, servers, remarks);
-  const sorry = inner.find(({ words }) => words[0] === "sorry_server")?.words;
+  const given = weightsOf(inner, servers, remarks);
+  const scale = weightScale(given, block, remarks);
+  const weights = given.map(scale);
+  const sorry = lastOf(inner, "sorry_server")?.words;
   const all = servers.map(({ words: [, address = "", own] }, i) => ({
     address,
     place: withPort(address, isKept || own === place.port ? undefined : own),
@@ -129,25 +135,21 @@ function settingsOf(
     servers: serversOf(all),
     ...(isShared ? { check: checks[0] } : {}),
     mode,
-    ...schedulerOf(inner, remarks),
+    ...schedulerOf(lastOf(inner, "lvs_sched", "lb_algo"), remarks),
     ...persistenceOf(inner, remarks),
-    ...quorumOf(inner, weights, remarks),
+    ...quorumOf(inner, weights, scale, remarks),
     ...(sorry === undefined
       ? {}
       : { sorry: withPort(sorry[1] ?? "", isKept ? undefined : sorry[2]) }),
   };
 }
 
-function remarkLost(
+function remarkMixedModes(
   inner: readonly KeepalivedBlock[],
   servers: readonly KeepalivedBlock[],
   remarks: KeepalivedRemarks,
 ): void {
   const own = servers.flatMap((server) => server.inner);
-  for (const each of [...inner, ...own.filter((one) => !isServerCheck(one))]) {
-    const [word = ""] = each.words;
-    if (!READ.has(word)) remarks.leaveOut(each, LOST[word] ?? NO_SETTING);
-  }
   const kind = settingOf(inner, "lvs_method") ?? settingOf(inner, "lb_kind") ?? "NAT";
   for (const each of own) {
     const [word, value] = each.words;
@@ -174,8 +176,8 @@ function modeOf(inner: readonly KeepalivedBlock[], remarks: KeepalivedRemarks): 
   return mode ?? "nat";
 }
 
-function schedulerOf(inner: readonly KeepalivedBlock[], remarks: KeepalivedRemarks): Plain {
-  const place = lastOf(inner, "lvs_sched", "lb_algo");
+/** Converts a directive whose value is a scheduler of IPVS. */
+export function schedulerOf(place: KeepalivedBlock | undefined, remarks: KeepalivedRemarks): Plain {
   const [, algorithm = ""] = place?.words ?? ["", "wlc"];
   const scheduler = SCHEDULERS[algorithm];
   if (place !== undefined && !(algorithm in SCHEDULERS)) {
@@ -195,6 +197,17 @@ function persistenceOf(inner: readonly KeepalivedBlock[], remarks: KeepalivedRem
   return seconds ? { persistence: `${seconds}s` } : {};
 }
 
+/** Returns a function that reduces weights in proportion, if any is too large for a service. */
+export function weightScale(
+  weights: readonly number[],
+  service: KeepalivedBlock,
+  remarks: KeepalivedRemarks,
+): (weight: number) => number {
+  const largest = Math.max(WEIGHT_MAX, ...weights);
+  if (largest > WEIGHT_MAX) remarks.say(service, `has its weights scaled to at most ${WEIGHT_MAX}`);
+  return (weight) => Math.ceil((weight * WEIGHT_MAX) / largest);
+}
+
 function weightsOf(
   inner: readonly KeepalivedBlock[],
   servers: readonly KeepalivedBlock[],
@@ -211,10 +224,11 @@ function weightsOf(
 function quorumOf(
   inner: readonly KeepalivedBlock[],
   weights: readonly number[],
+  scale: (weight: number) => number,
   remarks: KeepalivedRemarks,
 ): Plain {
-  const wanted = numberOf(inner, "quorum", COUNT, remarks) || 1;
-  const hysteresis = numberOf(inner, "hysteresis", COUNT, remarks) ?? 0;
+  const wanted = scale(numberOf(inner, "quorum", COUNT, remarks) || 1);
+  const hysteresis = scale(numberOf(inner, "hysteresis", COUNT, remarks) ?? 0);
   const sum = weights.reduce((total, weight) => total + weight, 0);
   const quorum = Math.min(wanted, sum - hysteresis);
   const place = lastOf(inner, "quorum");
@@ -237,7 +251,7 @@ interface Server {
 }
 
 /** Returns a list of addresses, or a map keyed by address if any server has its own settings. */
-function serversOf(servers: readonly Server[]): unknown {
+export function serversOf(servers: readonly Server[]): unknown {
   const isPlain = ({ weight, check }: Server) => weight === 1 && check === undefined;
   if (servers.every(isPlain)) return servers.map(({ place }) => place);
   const names = new Map<string, number>();
@@ -255,9 +269,4 @@ function serversOf(servers: readonly Server[]): unknown {
       return [unique, isPlain(server) ? place : { address: place, ...more }];
     }),
   );
-}
-
-function withPort(address: string, port: string | undefined): string {
-  if (port === undefined) return address;
-  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
 }

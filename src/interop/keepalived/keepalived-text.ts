@@ -270,3 +270,9 @@ export function has(inner: readonly KeepalivedBlock[], name: string): boolean {
 export function linesOf(inner: readonly KeepalivedBlock[], name: string): KeepalivedBlock[] {
   return inner.filter(({ words }) => words[0] === name).flatMap((block) => block.inner);
 }
+
+/** Reads a directive that may be followed by `on` or `off`; undefined if it is absent. */
+export function switchOf(inner: readonly KeepalivedBlock[], name: string): boolean | undefined {
+  const place = inner.findLast(({ words }) => words[0] === name);
+  return place === undefined ? undefined : !/^(false|off|no)$/i.test(place.words[1] ?? "");
+}

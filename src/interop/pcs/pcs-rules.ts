@@ -20,14 +20,15 @@ export function readPcsRule(line: PcsLine, ownId: string): XmlElement | undefine
     const innerId = `${id}-${index + 1}`;
     if (heading?.name.startsWith("Rule") === true) return readPcsRule(each, innerId);
     if (heading?.name !== "Expression") return undefined;
-    return readExpression(each, heading.rest, each.id ?? innerId);
+    return readPcsExpression(each, heading.rest, each.id ?? innerId);
   });
   const known = conditions.filter((each) => each !== undefined);
   if (known.length === 0 || known.length < conditions.length) return undefined;
   return element("rule", line.offset, { id, ...Object.fromEntries(readPcsPairs(rest)) }, known);
 }
 
-function readExpression(line: PcsLine, text: string, id: string): XmlElement | undefined {
+/** Reads one condition of a rule; undefined if it is not recognized. */
+export function readPcsExpression(line: PcsLine, text: string, id: string): XmlElement | undefined {
   const { offset } = line;
   const unary = UNARY.exec(text);
   if (unary !== null) {

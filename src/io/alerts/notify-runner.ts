@@ -71,7 +71,7 @@ export class NotifyRunner {
     timeoutMs: Millis,
   ): Promise<void> {
     try {
-      await runShell(command, { args, timeoutMs });
+      await runShell(command, { args, timeoutMs, env: { PACELINE_NODE: this.#node } });
     } catch (error) {
       const reason = errorText(error);
       this.#warn(`notify of ${resource}: ${reason}`);

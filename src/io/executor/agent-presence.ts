@@ -20,6 +20,7 @@ export function isInstalled(
   const isIn = (dirs: readonly string[], name: string) =>
     dirs.some((dir) => existsSync(join(root, dir, name)));
   if (agent.class === "stonith") {
+    if (agent.type === "fence_legacy") return isIn(PROGRAM_DIRS, "stonith");
     return !agent.type.startsWith("fence_") || isIn(PROGRAM_DIRS, agent.type);
   }
   if (agent.class !== "systemd" && agent.class !== "service") {

@@ -55,6 +55,8 @@ export async function buildCall(command: DeviceCommand, ask: AskAgent): Promise<
       return execCall(command);
     case "ssh":
       return sshCall(command);
+    case "fence_legacy":
+      return pluginCall(command);
     default:
       return await agentCall(command, ask);
   }
@@ -216,6 +218,24 @@ function plugArgument(names: ReadonlySet<string>): string | undefined {
   // Without metadata, assume the original name.
   if (names.size === 0) return "port";
   return names.has("plug") ? "plug" : names.has("port") ? "port" : undefined;
+}
+
+/**
+ * Runs a Linux-HA plugin through stonith(8), so that Pacemaker's wrapper need not be installed.
+ * The status of a plugin describes the device, never the node.
+ */
+function pluginCall(command: DeviceCommand): FenceCall {
+  const { params, action, target } = command;
+  const { plugin, ...env } = params;
+  if (plugin === undefined) throw new CallProblem("it has no parameter plugin");
+  const order = ["-T", (command.actionName ?? action).replace("reboot", "reset"), target];
+  const verb = action === "list" ? ["-l"] : action === "status" ? ["-S"] : order;
+  const read = (exit: CallExit): DeviceOutcome => {
+    const outcome = readByCode(command, { ...exit, code: Math.min(exit.code, 1) }, params);
+    return action === "status" ? withoutState(outcome) : outcome;
+  };
+  const args = ["-t", plugin, "-E", ...verb];
+  return { file: "stonith", args, env, install: "the package cluster-glue", read };
 }
 
 // --- exec

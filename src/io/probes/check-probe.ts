@@ -18,6 +18,7 @@ export async function probe(check: CheckSettings, isShown = false): Promise<stri
 export async function probeWithReasons(
   check: CheckSettings,
   isShown = false,
+  env: Readonly<Record<string, string>> = {},
 ): Promise<ProbeResult> {
   const { kind, timeoutMs } = check;
   if (isCapacityCheck(check)) {
@@ -26,7 +27,7 @@ export async function probeWithReasons(
   }
   if (check.kind === "command") {
     return {
-      passed: (await succeeds("sh", ["-c", check.command], timeoutMs, isShown)) ? [""] : [],
+      passed: (await succeeds("sh", ["-c", check.command], timeoutMs, isShown, env)) ? [""] : [],
     };
   }
   const reasons: Record<string, string> = {};
@@ -54,9 +55,11 @@ export async function succeeds(
   args: readonly string[],
   timeout: number,
   isShown = false,
+  env: Readonly<Record<string, string>> = {},
 ): Promise<boolean> {
   const output = isShown ? 2 : "ignore";
   const { code } = await runProgram([command, ...args], {
+    env: { ...process.env, ...env },
     detached: true,
     stdout: output,
     stderr: output,

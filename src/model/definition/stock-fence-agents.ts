@@ -45,9 +45,17 @@ const FLAWS: Readonly<Record<string, AgentFlaw>> = {
 /** These cut off storage or a switch port, wait for a crash kernel, or press the reset switch. */
 const NOT_POWER = /^fence_(brocade|cisco_mds|ifmib|kdump|mpath|rcd_serial|sanbox2|scsi)$/;
 
+const WEAK_PLUGINS = /(^|\/)(null|ssh|suicide|meatware|kdumpcheck|stonith-helper)$/;
+
 export function flawOf({ agent, params }: Device): AgentFlaw | undefined {
   if (agent.startsWith("fence_heuristics_")) return auxiliary("only tests the node that runs it");
-  return agent === "fence_legacy" && params.get("plugin") === "external/sbd" ? SBD : FLAWS[agent];
+  if (agent !== "fence_legacy") return FLAWS[agent];
+  const plugin = params.get("plugin") ?? "";
+  if (plugin === "external/sbd") return SBD;
+  const reason = `runs the plugin ${plugin}, which cannot cut the power of a lost node`;
+  return WEAK_PLUGINS.test(plugin)
+    ? { reason, remedy: "use a power device or a watchdog" }
+    : undefined;
 }
 
 /** Agents that are not listed here are assumed to switch power. */

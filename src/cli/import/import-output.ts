@@ -1,0 +1,55 @@
+import { writeFileSync } from "node:fs";
+import { loadDefinition } from "../../config/load-definition.ts";
+import { writePlain } from "../../config/write/plain-writer.ts";
+import { countText } from "../../core/count-text.ts";
+import { moveLimits } from "../../model/network/service-limits.ts";
+import type { CliContext } from "../common/cli-context.ts";
+import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { reportDiagnostics } from "../simulate/cib-diagnostics.ts";
+
+interface OutputOptions {
+  readonly output?: string;
+  /** The definition is meant only for `simulate`. */
+  readonly devicesAsResources?: boolean;
+}
+
+const INCOMPLETE =
+  "warning: the definition is incomplete, because the input lacks the addresses of nodes\n" +
+  "→ import again with --address NODE=ADDRESS for each node\n";
+
+/**
+ * Writes an imported definition and checks it. An invalid one is written too, so that it can be
+ * corrected. Missing node addresses are only a warning, because most formats do not contain them.
+ */
+export function writeChecked(context: CliContext, text: string, options: OutputOptions): ExitCode {
+  const { output, devicesAsResources: simulation = false } = options;
+  if (output === undefined) context.out(text);
+  // The text may contain device passwords.
+  else writeFileSync(output, text, { mode: 0o600 });
+  const { diagnostics } = loadDefinition(text, { simulation });
+  const all = diagnostics.filter(({ severity }) => severity === "error");
+  const errors = all.filter(({ code }) => code !== "NO_ADDRESS" && code !== "NO_NODES");
+  if (errors.length < all.length) context.err(INCOMPLETE);
+  if (errors.length === 0) return EXIT.ok;
+  reportDiagnostics(context, output ?? "(output)", errors);
+  context.err(
+    `error: the imported definition has ${countText(errors.length, "error")}\n` +
+      "→ read the comments at its top, correct it, then run: paceline config check\n",
+  );
+  return EXIT.invalidDefinition;
+}
+
+/** Returns a definition as YAML, headed by the remarks and the limits of its services. */
+export function withHeader(
+  origin: string,
+  plain: Readonly<Record<string, unknown>>,
+  remarks: readonly string[],
+): string {
+  const { definition } = loadDefinition(writePlain(plain), { simulation: true });
+  return writePlain(plain, [
+    `Imported from ${origin}. Before use:`,
+    ...remarks,
+    ...moveLimits(definition?.services).map((each) => `- ${each}`),
+    "- check it: paceline config check",
+  ]);
+}

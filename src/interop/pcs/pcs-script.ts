@@ -1,0 +1,168 @@
+/** A pcs command of a script or guide, split into words. Nothing is ever executed. */
+export interface ScriptCommand {
+  /** The words after `pcs`. */
+  readonly words: readonly string[];
+  readonly offset: number;
+  /** The first part whose value only a shell or a person can supply. */
+  readonly unknown: string | undefined;
+  /** The command is inside a condition, a loop or a function. */
+  readonly isConditional: boolean;
+}
+
+type Note = (offset: number, text: string) => void;
+
+/** `[root@node1 ~]# `, `root@node1:~# `, `node1:~ # `, `$ ` and the like. A lone `#` is ambiguous. */
+const PROMPT =
+  /(?:\[[^\]\n]{1,80}\] ?(?:[#$]|(?=pcs ))|\w[\w@.:~/-]{0,80} ?[#$>](?= ?(?:sudo|pcs) )|[$%>](?= )) */y;
+const PCS_START = /(?:sudo +)?(?:\/\S*\/)?pcs /y;
+const ASSIGNMENT = /^(\w+)=(.*)$/s;
+const CHANGE =
+  /\bpcs\b.{0,80}\b(create|add|set|update|meta|defaults|order|location|clone|master|promotable|setup|delete|remove|disable)\b|\b(crm_attribute|crm_resource|cibadmin|crm +configure) /is;
+const WORD =
+  /(?:\\[^\n]|\\\n(?=\S)|"(?:\\.|[^"\\]){0,4000}"|'[^']{0,4000}'|\$\([^)\n]{0,400}\)|`[^`\n]{0,400}`|\{\{[^}\n]{0,200}\}\}|>&|[^\s;&|\\])+/sy;
+const SPACE = /(?:[^\S\n]|\\[^\S\n]*\n(?:> )?)*/y;
+const OPERATOR = /[;&|\\]+/y;
+
+function matchAt(pattern: RegExp, text: string, at: number): string {
+  pattern.lastIndex = at;
+  return pattern.exec(text)?.[0] ?? "";
+}
+
+/**
+ * Finds the pcs commands in a shell script, a terminal session or a guide. `# pcs` is a root prompt
+ * if no other line changes the cluster, and otherwise a comment.
+ */
+export function readPcsScript(text: string, note: Note): ScriptCommand[] {
+  const trimmed = text.replace(/\\([ \t]+)\n/g, "$1\\\n");
+  const plain = new ScriptReader(trimmed, false, () => {}).read();
+  const isScript =
+    text.startsWith("#!") || plain.some(({ words }) => CHANGE.test(`pcs ${words.join(" ")}`));
+  return new ScriptReader(trimmed, !isScript, note).read();
+}
+
+class ScriptReader {
+  readonly #text: string;
+  readonly #isHashPrompt: boolean;
+  readonly #note: Note;
+  readonly #commands: ScriptCommand[] = [];
+  /** Variables that have a literal value. */
+  readonly #variables = new Map<string, string>();
+  #depth = 0;
+
+  constructor(text: string, isHashPrompt: boolean, note: Note) {
+    this.#text = text;
+    this.#isHashPrompt = isHashPrompt;
+    this.#note = note;
+  }
+
+  read(): ScriptCommand[] {
+    for (let at = 0; at < this.#text.length; ) at = this.#line(at) + 1;
+    return this.#commands;
+  }
+
+  /** Reads one line with its continuations, and returns the offset of its end. */
+  #line(start: number): number {
+    const text = this.#text;
+    let at = start + matchAt(/[ \t]*/y, text, start).length;
+    at += matchAt(PROMPT, text, at).length;
+    const hash = matchAt(/# */y, text, at).length;
+    if (this.#isHashPrompt && matchAt(PCS_START, text, at + hash) !== "") at += hash;
+    const line = matchAt(/.*/y, text, at);
+    // Only the quotes of a pcs command may span lines, since prose contains apostrophes.
+    const isPcs = matchAt(PCS_START, text, at) !== "";
+    const source = isPcs || line.endsWith("\\") ? text : text.slice(0, at + line.length);
+    let words: string[] = [];
+    let isAlternative = false;
+    for (;;) {
+      at += matchAt(SPACE, source, at).length;
+      const word = source[at] === "#" ? "" : matchAt(WORD, source, at);
+      at += word.length;
+      if (word !== "") {
+        words.push(word);
+        continue;
+      }
+      this.#command(words, start, isAlternative);
+      const operator = matchAt(OPERATOR, source, at);
+      if (operator === "") break;
+      at += operator.length;
+      isAlternative = operator === "||" || (operator === "&&" && !words.includes("pcs"));
+      words = [];
+    }
+    const comment = matchAt(/.*/y, text, at);
+    if (/^# *(sudo +)?pcs /.test(comment) && CHANGE.test(comment)) {
+      this.#note(at, "a pcs command is left out: it is a comment");
+    }
+    return at + comment.length;
+  }
+
+  #command(written: readonly string[], offset: number, isAlternative: boolean): void {
+    const [first = "", second = ""] = written;
+    if (/^(then|do)$/.test(first) || written.includes("{") || first.endsWith("(){")) this.#depth++;
+    else if (first === "case" && written[2] === "in") this.#depth++;
+    else if (/^(fi|elif|done|esac|\})$/.test(first)) this.#depth = Math.max(0, this.#depth - 1);
+    if (/^(for|read|unset)$/.test(first)) for (const name of written) this.#variables.delete(name);
+    const isConditional = this.#depth > 0 || isAlternative;
+    const at = written.findIndex(
+      (word) => !/^(sudo|-E|then|else|do|if|!|time|export|readonly|local)$/.test(word),
+    );
+    const [program = "", ...rest] = written.slice(at);
+    const [, name, value = ""] = ASSIGNMENT.exec(program) ?? [];
+    if (name !== undefined) {
+      const { words, unknown } = this.#expand([value]);
+      const isLiteral = unknown === undefined && !value.startsWith("(") && rest.length === 0;
+      if (isLiteral && !isConditional) this.#variables.set(name, words.join(" "));
+      else this.#variables.delete(name);
+    }
+    const [path = "", ...options] = this.#expand([program]).words;
+    if (/^(\/\S*\/)?pcs$/.test(path)) {
+      const end = rest.findIndex((word) => /^\d?>/.test(word));
+      // All CIB files count as one, so their names need not be literal.
+      const own = rest.filter(
+        (word, i) => (end < 0 || i < end) && word !== "-f" && rest[i - 1] !== "-f",
+      );
+      const { words, unknown } = this.#expand(own);
+      this.#commands.push({ words: [...options, ...words], unknown, offset, isConditional });
+    } else if (second !== "" && CHANGE.test(written.join(" "))) {
+      this.#note(offset, "this line is left out: it is not a literal pcs command");
+    } else if (
+      /^(op|meta|--group|--clone)$/.test(first) ||
+      (name !== undefined && this.#follows(offset))
+    ) {
+      this.#note(
+        offset,
+        "this line is left out: if it continues a command, end the previous line with \\",
+      );
+    }
+  }
+
+  /** Returns true if the previous line belongs to a pcs command. */
+  #follows(offset: number): boolean {
+    const last = this.#commands.at(-1);
+    return last !== undefined && !/[^\\]\n./s.test(this.#text.slice(last.offset, offset));
+  }
+
+  /** Removes quotes and substitutes variables. NUL marks the places where words are split. */
+  #expand(written: readonly string[]): Pick<ScriptCommand, "words" | "unknown"> {
+    let unknown: string | undefined;
+    const substitute = (text: string, isQuoted: boolean) =>
+      text.replace(
+        /\\(.)|\$(\w+)|\$\{(\w+)\}|\$[{(@*]|`|\{\{|<[\w -]+>|[“”‘’"']/gs,
+        (whole, escaped, bare, braced) => {
+          if (escaped === "\n") return "";
+          if (escaped !== undefined) return isQuoted && !/["\\$`]/.test(escaped) ? whole : escaped;
+          if (isQuoted && /^[“”‘’'<]/.test(whole)) return whole;
+          const value = this.#variables.get(bare ?? braced);
+          if (value === undefined) unknown ??= whole;
+          return (isQuoted ? value : value?.replace(/\s+/g, "\0")) ?? whole;
+        },
+      );
+    const words = written.flatMap((word) =>
+      word
+        .replace(/'([^']*)'|"((?:\\.|[^"\\])*)"|(?:\\.|[^'"\\])+|./gs, (bare, single, double) => {
+          return single ?? substitute(double ?? bare, double !== undefined);
+        })
+        .split("\0"),
+    );
+    return { words: words.filter((word) => word !== ""), unknown };
+  }
+}

@@ -1,0 +1,95 @@
+import { existsSync } from "node:fs";
+import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { importPcsCommand } from "../../src/cli/import/import-text.ts";
+import { capture } from "../cli/captured-context.ts";
+import { ADDRESSES, imported } from "./import-trial.ts";
+import { inputFiles } from "./input-files.ts";
+
+const { file, directory } = inputFiles();
+
+async function convert(script: string, options = ADDRESSES) {
+  const text = await imported(importPcsCommand, file("script", script), options);
+  return { text, ...parse(text) };
+}
+
+const TWO = "pcs resource create a Dummy\npcs resource create b Dummy\n";
+
+test.each([
+  "[root@node1 ~]# pcs resource create a Dummy \\\n> fake='x y'",
+  'root@node1:~# pcs resource create a Dummy fake="x y" # comment',
+  "Let's begin:\n# pcs resource create a Dummy fake='x y'\nThat's all.",
+  "$ sudo /usr/sbin/pcs -f $CIB resource create a Dummy fake=x\\ y --force >/dev/null 2>&1",
+  'Y="x y"\nP="pcs -f cib"\npcs resource create a Dummy && $P resource update a fake="$Y"',
+])("a command is found in a script, session or guide: %j", async (script) => {
+  const { resources, text } = await convert(script);
+  expect(resources.a.params).toEqual({ fake: "x y" });
+  expect(text).not.toContain("- line ");
+});
+
+test.each([
+  [`pcs resource create c Dummy fake=$(touch ${directory}/ran)`, "replace $( with literal text"],
+  ["for c in x y; do pcs resource create $c Dummy; done", "replace $c with literal text"],
+  ["pcs resource create c Dummy fake=<value>", "replace <value>"],
+  ["# pcs resource create c Dummy", "it is a comment"],
+  ["ssh node1 pcs resource create c Dummy", "not a literal pcs command"],
+  ["pcs resource move a node2", "this command is not converted"],
+  ["pcs resource create a Dummy", "a already exists"],
+  ["  op monitor interval=5s", "if it continues a command"],
+  ["if test -e /x; then pcs resource meta a priority=1; fi", "inside a condition"],
+  ["pcs constraint location a rule x eq 1 or y eq 1 and z eq 1", "needs parentheses"],
+])("the import reports %j", async (line, remark) => {
+  const { resources, text } = await convert(`${TWO}${line}\n`);
+  expect(/- line 3: .*/.exec(text)?.[0]).toContain(remark);
+  expect(Object.keys(resources)).toEqual(["a", "b"]);
+  expect(existsSync(`${directory}/ran`)).toBe(false);
+});
+
+test("later commands change the results of earlier ones", async () => {
+  const { resources, constraints } = await convert(`${TWO}pcs resource group add g a
+pcs resource create c Dummy fake=1 op monitor interval=5s --group g --before a --disabled
+pcs resource update c fake= op monitor interval=7s
+pcs resource enable c
+pcs constraint order g then b
+pcs constraint location g prefers node1=5 node2
+pcs constraint location g avoids node1=7
+pcs constraint remove location-g-node2-INFINITY
+pcs resource delete b`);
+  expect(resources.g).toEqual({ group: ["c", "a"] });
+  expect(resources.c).toEqual({
+    agent: "ocf:heartbeat:Dummy",
+    operations: [{ name: "monitor", interval: "7s" }],
+  });
+  expect(Object.values(constraints)).toMatchObject([[{ resource: "g", node: "node1", score: -7 }]]);
+});
+
+test.each([
+  [" promotable notify=true", "db-clone"],
+  [" meta notify=true --master", "db-master"],
+  ["; pcs resource master set db notify=true", "set"],
+  ["; pcs resource promotable db set meta notify=true", "set"],
+])("%j makes a promotable clone with a monitor for each role", async (rest, id) => {
+  const { resources } = await convert(`pcs resource create db Stateful${rest}`);
+  expect(resources[id]).toEqual({ clone: "db", meta: { promotable: true, notify: true } });
+  expect(resources.db.operations).toMatchObject([{ role: "Promoted" }, { role: "Unpromoted" }]);
+});
+
+test("nodes and fencing are converted", async () => {
+  const script = `pcs host auth n1 n2 -u hacluster -p secret
+pcs cluster setup shop --start n1 addr=10.0.0.1 n2 addr=10.0.0.2
+pcs stonith create pdu fence_apc ip=10.9.0.1 pcmk_host_map="n1:1;n2:2"
+pcs stonith level add 1 n1 pdu`;
+  expect(await convert(script, { address: [] })).toMatchObject({
+    cluster: "shop",
+    nodes: { n2: { addresses: ["10.0.0.2"] } },
+    fencing: {
+      devices: { pdu: { options: { "host-map": "n1:1;n2:2" } } },
+      topology: expect.anything(),
+    },
+  });
+});
+
+test("a fence device that is left out does not disable fencing", () => {
+  const path = file("script", `${TWO}pcs stonith create pdu fence_apc password=$SECRET`);
+  expect(importPcsCommand(capture().context, path, ADDRESSES)).toBe(5);
+});
