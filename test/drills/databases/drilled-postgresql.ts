@@ -49,7 +49,7 @@ export const POSTGRESQL: DrilledDatabase = {
 /** The same with the database that the package creates on each machine, configured in /etc. */
 export const PACKAGED_POSTGRESQL: DrilledDatabase = {
   ...POSTGRESQL,
-  firstCommand: ["resource", "choose-data", "db", "node1", "--yes"],
+  firstCommand: ["resource", "choose-data", "db", "node1"],
   install(host) {
     POSTGRESQL.install(host);
     const command = `${host.commands} && pg_createcluster ${installedVersion()} main`;
