@@ -31,6 +31,7 @@ import { settleAndVerify } from "../common/settle.ts";
 import { checkWithAgents } from "./agent-checks.ts";
 import { countDiagnostics, showDiagnostics } from "./config-check.ts";
 import { checkFailovers } from "./failover-checks.ts";
+import { explainOlderDc } from "./older-dc.ts";
 
 export interface ApplyOptions extends WaitOptions, YesOptions {
   readonly comment?: string;
@@ -171,7 +172,9 @@ export async function applySource(
   } as const;
   return await carryOut(context, options, steps, async (client, dryRun) => {
     await refuseIfReplaced(source);
-    return await client.request({ ...request, ...dryRun }, { timeoutMs: 60_000 });
+    return await client
+      .request({ ...request, ...dryRun }, { timeoutMs: 60_000 })
+      .catch((error: unknown) => explainOlderDc(client, error));
   });
 }
 
