@@ -135,6 +135,8 @@ resources:
     requires: [app, base]             # runs only where these checks pass; { app: 20 }: prefers such nodes
     notify: { master: /etc/up.sh, backup: /etc/down.sh, fault: /etc/fault.sh, stop: /etc/stop.sh, any: /etc/notify.sh, timeout: 30s }
   db: { agent: stateful, operations: { monitor: [ { interval: 10s, role: Promoted }, { interval: 11s, role: Unpromoted } ] } }
+  orders:                             # a replicated PostgreSQL database: orders, orders-server and orders-ip
+    postgresql: { durability: sync, without-replica: wait, max-retained-wal: 8GB, user: postgres }   # also: address, nic, nodes, data-directory, bin-directory, config-file
   db-set:
     clone: db                         # a primitive or a group
     meta:

@@ -11,6 +11,7 @@ export const BUILTIN_AGENTS: readonly string[] = [
   "redis",
   "stateful",
   "provider-address",
+  "postgresql",
 ];
 
 const CLASSES = ["ocf", "systemd", "lsb", "service", "heartbeat", "exec", "stonith"] as const;
