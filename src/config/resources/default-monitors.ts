@@ -8,7 +8,7 @@ import type {
 /** The monitor interval of a resource without `operations`. */
 export const DEFAULT_MONITOR_INTERVAL = "10s";
 /** Recurring operations are identified by name and interval, so a second role needs another interval. */
-const DEFAULT_UNPROMOTED_INTERVAL = "11s";
+export const DEFAULT_UNPROMOTED_INTERVAL = "11s";
 
 /**
  * Adds a default monitor, so that failures are detected. Pacemaker adds none; `operations: []`

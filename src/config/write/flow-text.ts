@@ -1,6 +1,10 @@
 /** A value of a definition. Scalars are strings, as the loader reads them. */
-export type Plain = string | readonly Plain[] | PlainMap;
-export type PlainMap = { readonly [key: string]: Plain };
+export type Plain = string | Plain[] | PlainMap;
+export type PlainMap = { [key: string]: Plain };
+
+export function isPlainMap(value: Plain | undefined): value is PlainMap {
+  return typeof value === "object" && !Array.isArray(value);
+}
 
 /** Scalars that need no quotes, in block and in flow style. */
 const BARE = /^(?!null$)-?[\w/.]([\w/.:@%+=-]*[\w/.%])?$/i;
