@@ -33,7 +33,10 @@ describe.each(["README.md", ...MANUAL])("%s", (page) => {
     test("every command and option exists", () => {
       for (const line of commands) {
         const [, ...words] = line.split(/\s+/);
-        const groups = "node resource server config agent alert fence import".split(" ");
+        const groups =
+          "node resource server config agent alert fence import constraint property cluster".split(
+            " ",
+          );
         const isGroup = groups.includes(words[0]!);
         const verbs = words.slice(0, isGroup ? 2 : 1);
         const program = join(ROOT, "dist/cli/main.js");

@@ -7,6 +7,7 @@ import { EXIT_CODE_HELP } from "./common/cli-exit-codes.ts";
 import { commandMaker, type ProgramHost, prepareCommand } from "./common/command-maker.ts";
 import { addConfigCommands } from "./config/program-config.ts";
 import { addDrillCommand } from "./drill/program-drill.ts";
+import { addEditCommands } from "./edit/program-edit.ts";
 import { addFenceCommands } from "./fence/program-fence.ts";
 import { addImportCommands } from "./import/program-import.ts";
 import { addNodeCommands } from "./node/program-node.ts";
@@ -35,6 +36,7 @@ export function buildProgram(programHost: ProgramHost): Command {
   addNodeCommands(program, maker);
   addResourceCommands(program, maker);
   addConfigCommands(program, maker);
+  addEditCommands(program, maker);
   addFenceCommands(program, maker);
   addServerCommands(program, maker);
   addTicketCommands(program, maker);

@@ -1,0 +1,95 @@
+import { isUnreachable } from "../../model/text/status-words.ts";
+import { type CliContext, confirm, printJson } from "../common/cli-context.ts";
+import { CliError, usageError } from "../common/cli-error.ts";
+import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { verifyHealthy } from "../common/health-verdict.ts";
+import type { Verify } from "../common/override-change.ts";
+import type { ApplyOptions } from "../config/config-command.ts";
+import { hasSystemd, systemctl } from "../setup/service-manager.ts";
+import { editDefinition, STOP_WAIT_MS } from "./apply-draft.ts";
+import { setPairs } from "./definition-draft.ts";
+
+export interface ClusterOptions extends ApplyOptions {
+  readonly all?: boolean;
+}
+
+/** `paceline cluster stop|start`. With `--all` the daemons keep running, so that any node can undo a stop. */
+export async function clusterCommand(
+  context: CliContext,
+  verb: "stop" | "start",
+  options: ClusterOptions,
+): Promise<ExitCode> {
+  if (options.all !== true) return await controlService(context, verb, options);
+  const isStop = verb === "stop";
+  return await editDefinition(
+    context,
+    { wait: STOP_WAIT_MS, ...options },
+    `cluster ${verb} --all`,
+    ({ values, original }) => {
+      setPairs(values, "properties", { "stop-all-resources": isStop ? "true" : "" });
+      return {
+        question: `This ${verb}s all resources of cluster ${original.cluster}. Continue?`,
+        verify: isStop ? verifyAllStopped : verifyAllStarted,
+      };
+    },
+  );
+}
+
+const verifyAllStopped: Verify = ({ resources, nodes }) => {
+  const active = resources.filter((row) => row.nodes.length > 0);
+  if (active.length > 0) {
+    const list = active.map(
+      (row) => `${row.id} on ${row.nodes.join(", ")}${row.managed ? "" : " (unmanaged)"}`,
+    );
+    return new CliError(
+      "NOT_REACHED",
+      `still running: ${list.join("; ")}`,
+      `paceline explain ${active[0]!.resource}`,
+    );
+  }
+  const unknown = nodes
+    .filter((node) => node.role === "full" && isUnreachable(node))
+    .map(({ name }) => name);
+  if (unknown.length > 0) {
+    const message = `the reachable nodes have stopped their resources, but the state of ${unknown.join(", ")} is unknown`;
+    return new CliError("NOT_REACHED", message, "see: paceline status");
+  }
+  return "all resources are stopped until paceline cluster start --all; the daemons keep running";
+};
+
+const verifyAllStarted: Verify = (report) => {
+  if (!report.warnings.some(({ code }) => code === "ALL_STOPPED")) {
+    return verifyHealthy("everything that should run is running")(report);
+  }
+  const hint = "it was set again, or by an agent with crm_attribute";
+  return new CliError("NOT_REACHED", "stop-all-resources is still set", hint);
+};
+
+async function controlService(
+  context: CliContext,
+  verb: "stop" | "start",
+  { yes, dryRun }: ClusterOptions,
+): Promise<ExitCode> {
+  const command = `systemctl ${verb} paceline`;
+  if (context.runDir !== "/run/paceline" || !hasSystemd() || dryRun === true) {
+    const obstacle = dryRun === true ? "has no dry run" : "does not control this daemon";
+    const message = `without --all, this means only the local node: ${command}, which ${obstacle}`;
+    throw usageError(message, `for the resources of all nodes: paceline cluster ${verb} --all`);
+  }
+  const question = "This node leaves the cluster, and its resources move away. Continue?";
+  if (verb === "stop" && context.interactive && !(await confirm(context, question, yes === true))) {
+    context.err("nothing was done\n");
+    return EXIT.failed;
+  }
+  if (!(await systemctl(verb, "paceline"))) {
+    throw new CliError(
+      "SERVICE_FAILED",
+      `${command} failed`,
+      "it needs root; for other causes, see: journalctl -u paceline",
+    );
+  }
+  const service = verb === "stop" ? "stopped" : "started";
+  if (context.json) printJson(context, { service });
+  else context.out(`paceline is ${service} on this node\n`);
+  return EXIT.ok;
+}

@@ -1,0 +1,126 @@
+import { accessSync, constants, existsSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { Definition } from "../../model/definition/definition.ts";
+import { plain } from "../../views/format/paint.ts";
+import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
+import { CliError, usageError } from "../common/cli-error.ts";
+import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { knownNode } from "../common/report-names.ts";
+import type { ApplyOptions } from "../config/config-command.ts";
+import { asRoot } from "../setup/install-command.ts";
+import { ENABLE_SERVICE, joinStep, writeJoinFile } from "../setup/join-file.ts";
+import { editDefinition } from "./apply-draft.ts";
+import { addNode, removeNode, setNodeAttributes } from "./node-edits.ts";
+import { printPairs } from "./property-commands.ts";
+import { readPairs } from "./resource-words.ts";
+
+export interface AddNodeOptions extends ApplyOptions {
+  readonly witness?: boolean;
+  readonly output?: string;
+}
+
+/** `paceline node add NAME ADDRESS…`; also `NAME=ADDRESS` as in `init`, and `NAME addr=ADDRESS` as in pcs. */
+export async function addNodeCommand(
+  context: CliContext,
+  [first = "", ...rest]: readonly string[],
+  options: AddNodeOptions,
+): Promise<ExitCode> {
+  const [name = "", ...given] = [...first.split("="), ...rest];
+  const addresses = given.flatMap((each) => each.replace(/^addr=/, "").split(","));
+  return await editDefinition(context, options, `node add ${name}`, (draft) => {
+    addNode(draft, name, addresses, options.witness === true ? "witness" : "full");
+    const { cluster, messaging } = draft.original;
+    const joinFile = options.output ?? join(dirname(messaging.keyFile), `${name}.join`);
+    if (options.output !== undefined && existsSync(joinFile)) {
+      throw new CliError("FILE_EXISTS", `${joinFile} already exists: nothing was changed`);
+    }
+    return {
+      commit: async (client, send) => {
+        const key = asRoot("node add", () => {
+          accessSync(dirname(joinFile), constants.W_OK);
+          return readFileSync(messaging.keyFile, "utf8");
+        });
+        const report = await send({});
+        const { text } = await client.request({ method: "config-show", version: report.version });
+        writeJoinFile(joinFile, { cluster, key, definition: text });
+        const next = [
+          joinStep(joinFile, name),
+          `on ${name}: ${ENABLE_SERVICE}`,
+          ...quorumSteps(draft.original),
+        ];
+        return { ...report, joinFile, next };
+      },
+    };
+  });
+}
+
+function quorumSteps({ nodes, choices }: Definition): string[] {
+  if (nodes.length !== 2 || choices.noQuorumPolicy !== "ignore" || choices.noQuorumPolicyIsDefault)
+    return [];
+  return [
+    "so that only the majority continues after a split: paceline property unset no-quorum-policy",
+  ];
+}
+
+/** `paceline node remove NAME`. The cluster refuses while the node may be running. */
+export async function removeNodeCommand(
+  context: CliContext,
+  name: string,
+  options: ApplyOptions,
+): Promise<ExitCode> {
+  return await editDefinition(context, options, `node remove ${name}`, (draft) => {
+    removeNode(draft, name);
+    const next = [
+      `on ${name}: systemctl disable --now paceline\n(otherwise it starts at the next boot, with the old definition)`,
+      `on ${name}: delete /etc/paceline and /var/lib/paceline, which hold the cluster's key and state`,
+    ];
+    return { commit: async (_client, send) => ({ ...(await send({})), next }) };
+  });
+}
+
+/** `paceline node attribute [NODE]`, followed by pcs's `NAME=VALUE…` or crmsh's `set`, `delete` or `show`. */
+export async function attributeCommand(
+  context: CliContext,
+  [node, ...args]: readonly string[],
+  options: ApplyOptions,
+): Promise<ExitCode> {
+  const [verb, name, value] = args;
+  if (node?.includes("="))
+    throw usageError("the node is missing", "write: paceline node attribute NODE NAME=VALUE");
+  if (node === undefined || verb === undefined || verb === "show")
+    return await showAttributes(context, node, args.slice(1));
+  let assignments = verb === "set" ? args.slice(1) : args;
+  if (verb === "delete") assignments = args.slice(1).map((each) => `${each.split("=")[0]}=`);
+  else if (verb === "set" && args.length === 3 && !name?.includes("="))
+    assignments = [`${name}=${value}`];
+  if (assignments.length === 0) throw usageError(`${verb} needs the name of an attribute`);
+  const pairs = readPairs(assignments);
+  const comment = `node attribute ${node} ${Object.keys(pairs).join(" ")}`;
+  return await editDefinition(context, options, comment, (draft) =>
+    setNodeAttributes(draft, node, pairs),
+  );
+}
+
+/** Shows the values that rules see, including those from agents and checks. */
+async function showAttributes(
+  context: CliContext,
+  node: string | undefined,
+  names: readonly string[],
+): Promise<ExitCode> {
+  const report = await withClient(context, (client) => client.request({ method: "status" }));
+  const byNode = new Map(report.nodes.map(({ name, attributes }) => [name, attributes]));
+  if (node !== undefined) {
+    const pairs = Object.entries(byNode.get(knownNode(report, node))!);
+    return printPairs(
+      context,
+      pairs.filter(([name]) => names.length === 0 || names.includes(name)),
+    );
+  }
+  if (context.json) printJson(context, Object.fromEntries(byNode));
+  else
+    for (const [name, attributes] of byNode) {
+      const pairs = Object.entries(attributes).map((pair) => ` ${pair.join("=")}`);
+      context.out(`${plain(`${name}:${pairs.join("")}`)}\n`);
+    }
+  return EXIT.ok;
+}

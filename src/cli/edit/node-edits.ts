@@ -1,0 +1,118 @@
+import { isSame } from "../../config/edit/patch-definition.ts";
+import { CLUSTER_OPTIONS } from "../../config/values/cluster-options.ts";
+import { isPlainMap, type Plain, type PlainMap } from "../../config/write/flow-text.ts";
+import { didYouMean } from "../../core/suggestion.ts";
+import { CliError } from "../common/cli-error.ts";
+import {
+  type DefinitionDraft,
+  listOf,
+  mapOf,
+  removeConstraints,
+  removeItems,
+  setPairs,
+} from "./definition-draft.ts";
+
+/** Adds a node, by default with its name as its address. The same node may be added again, for a new join file. */
+export function addNode(
+  { values, original }: DefinitionDraft,
+  name: string,
+  addresses: string[],
+  role: "full" | "witness",
+): void {
+  const nodes = mapOf(values["nodes"]);
+  const known = nodes[name];
+  if (known !== undefined) {
+    const entry = longForm(known);
+    if (addresses.length === 0) return;
+    if (isSame(listOf(entry["addresses"]), addresses) && (entry["role"] ?? "full") === role) return;
+    throw new CliError(
+      "ALREADY_EXISTS",
+      `node ${name} already exists, with other settings`,
+      "see: paceline config show",
+    );
+  }
+  nodes[name] = {
+    addresses: addresses.length > 0 ? addresses : [name],
+    ...(role === "witness" && { role }),
+  };
+  if (original.quorum.twoNode) delete mapOf(values["quorum"])["two-node"];
+  adjustExpectedVotes(values, 1);
+}
+
+/** Removes a node, and the settings that name it. */
+export function removeNode(draft: DefinitionDraft, name: string): void {
+  const { values, original } = draft;
+  const isNode = (item: Plain | undefined) => item === name;
+  delete nodesWith(values, name)[name];
+  for (const each of Object.values(mapOf(values["resources"])))
+    removeItems(mapOf(each), "prefer", isNode);
+  removeConstraints(values, "location", (each) => isNode(each["node"]));
+  const tags = mapOf(values["tags"]);
+  for (const tag of Object.keys(tags)) removeItems(tags, tag, isNode);
+  const quorum = mapOf(values["quorum"]);
+  if (removeItems(quorum, "auto-tie-breaker-node", isNode)) quorum["auto-tie-breaker"] ??= "true";
+  const votes = original.nodes.find((each) => each.name === name)?.votes ?? 0;
+  if (original.quorum.twoNode && votes > 0) delete quorum["two-node"];
+  adjustExpectedVotes(values, -votes);
+  const { devices, topology } = mapOf(values["fencing"]);
+  delete mapOf(topology)[name];
+  for (const [id, device] of Object.entries(mapOf(devices))) {
+    // A device without targets would apply to all nodes.
+    if (removeTarget(mapOf(device), name)) delete mapOf(devices)[id];
+  }
+  // Fencing is on by default only while there are devices, and must not turn off unnoticed.
+  if (
+    original.choices.fencingEnabled &&
+    original.fencing.devices.length > 0 &&
+    isSame(devices, {})
+  ) {
+    setPairs(values, "properties", { "fencing-enabled": "true" }, CLUSTER_OPTIONS);
+  }
+}
+
+/** Returns true if the node was the device's only target. */
+function removeTarget(device: PlainMap, name: string): boolean {
+  const options = mapOf(device["options"]);
+  if (removeKey(mapOf(options["delay-base"]), name)) delete options["delay-base"];
+  const { targets } = device;
+  return isPlainMap(targets)
+    ? removeKey(targets, name)
+    : removeItems(device, "targets", (each) => each === name);
+}
+
+/** Returns true if it was the only key. */
+function removeKey(map: PlainMap, key: string): boolean {
+  return map[key] !== undefined && delete map[key] && Object.keys(map).length === 0;
+}
+
+function adjustExpectedVotes(values: PlainMap, change: number): void {
+  const quorum = mapOf(values["quorum"]);
+  const votes = quorum["expected-votes"];
+  if (votes !== undefined) quorum["expected-votes"] = String(Number(votes) + change);
+}
+
+export function setNodeAttributes(
+  { values }: DefinitionDraft,
+  name: string,
+  pairs: PlainMap,
+): void {
+  const nodes = nodesWith(values, name);
+  const entry = longForm(nodes[name]!);
+  setPairs(entry, "attributes", pairs);
+  if (entry["attributes"] !== undefined) nodes[name] = entry;
+}
+
+function longForm(node: Plain): PlainMap {
+  return isPlainMap(node) ? node : { addresses: listOf(node) };
+}
+
+/** The section `nodes`, which must contain this node. */
+function nodesWith(values: PlainMap, name: string): PlainMap {
+  const nodes = mapOf(values["nodes"]);
+  if (nodes[name] !== undefined) return nodes;
+  throw new CliError(
+    "UNKNOWN_NODE",
+    `there is no node ${name}`,
+    didYouMean(name, Object.keys(nodes)),
+  );
+}
