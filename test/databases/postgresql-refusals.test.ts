@@ -59,7 +59,7 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
   test("adopts the only database, and does not initialize again when all nodes look empty", async () => {
     const db = new PostgresqlLab();
     const holder = db.lab.node("node3");
-    await succeed(onHost(holder, "pg_createcluster 15 main -- -N"));
+    await succeed(onHost(holder, "pg_createcluster 15 main --start -- -N"));
     db.start(db.others(holder));
     await db.problem(db.nodes[0]!, "no report about the data on node3");
     holder.start();
