@@ -1,10 +1,12 @@
-import { appendFileSync } from "node:fs";
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { afterEach, describe, expect, test } from "vitest";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { emptyDirectory } from "../../src/tools/lab/own-host.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { ExampleLab, onHost } from "./example-lab.ts";
 import { REDIS, replicating } from "./redis.ts";
+
+const STOCK_AGENT = "/usr/lib/ocf/resource.d/heartbeat/redis";
 
 let cluster: ExampleLab;
 afterEach(() => cluster.lab.close());
@@ -143,6 +145,27 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))("Redis", { timeout: 
     primary.start();
     await cluster.expectAllWrites();
     expect(await cluster.primary()).toBe(survivor);
+  });
+
+  test.skipIf(lacks(STOCK_AGENT))("takes over the data of the stock agent", async () => {
+    await prepare("appendonly no");
+    const node = cluster.lab.node("node1");
+    const text = readFileSync(node.configFile, "utf8");
+    const earlier = text.replace(/ocf:paceline:redis\n.*\n.*/, "ocf:heartbeat:redis");
+    for (const { configFile } of cluster.lab.nodes) writeFileSync(configFile, earlier);
+    const { stdout, stderr } = await node.paceline("config", "check", node.configFile);
+    expect(stdout + stderr).toContain("db can lose all its data");
+    cluster.start();
+    await cluster.expectAllWrites();
+
+    await command(node, "resource stop db-set --wait");
+    writeFileSync(`${node.directory}/new.yaml`, text);
+    await command(node, `config apply ${node.directory}/new.yaml --yes`);
+    await command(node, "resource start db-set");
+    const primary = await replicating(cluster);
+    await cluster.expectAllWrites();
+    cluster.killServer(primary);
+    await cluster.expectAllWrites();
   });
 
   test("replicates with a password that needs quotes, and leaves no user without it", async () => {
