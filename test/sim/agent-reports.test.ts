@@ -2,6 +2,7 @@ import { expect, test, vi } from "vitest";
 import { verifyHealthy } from "../../src/cli/common/health-verdict.ts";
 import { ForeseenPlans } from "../../src/controller/planning/foreseen-plans.ts";
 import { LocalRecords } from "../../src/lrm/local-records.ts";
+import type { WhatIfReport } from "../../src/model/reports/control.ts";
 import { replicationMetrics } from "../../src/monitoring/replication-metrics.ts";
 import { createPaint } from "../../src/views/format/paint.ts";
 import { findProblems } from "../../src/views/status/problems.ts";
@@ -97,4 +98,18 @@ test("changing lag causes no plan, and keeps the revision that standing orders n
   expect(replanned).not.toHaveBeenCalled();
   set("node2", "other", "1");
   expect(replanned).toHaveBeenCalled();
+});
+
+test.each([
+  ["state=following", "-100000", ["node3"]],
+  ["state=following", "-INFINITY", []],
+  ["state=following takeover=no", "-100000", []],
+])("a forecast for a replica with %s and score %s promotes %j", (state, score, expected) => {
+  const { cluster, set, report } = replicated();
+  set("node2", "master-db", "-INFINITY");
+  set("node3", "master-db", score);
+  report("node3", state);
+  const reply = asked(cluster, { method: "what-if", lost: "node1" });
+  const { changes } = (reply as { result: WhatIfReport }).result;
+  expect(changes.flatMap(({ toRole, to }) => (toRole === "Promoted" ? to : []))).toEqual(expected);
 });

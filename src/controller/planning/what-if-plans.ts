@@ -1,5 +1,6 @@
 import type { Instant } from "../../core/units.ts";
 import { judgeQuorum } from "../../membership/quorum.ts";
+import { readReplication, reportAttribute } from "../../model/agents/agent-report.ts";
 import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import { applyWhatIfs } from "../../policy/outcome/what-if.ts";
@@ -101,4 +102,23 @@ export function withoutNode(status: ClusterStatus, lost: string, quorate: boolea
   // If the lost node is the DC, another node takes that role.
   const { dcNode, ...others } = applyWhatIfs(status, [{ kind: "node-fail", node: lost }], 0);
   return { ...others, quorate, ...(dcNode !== undefined && dcNode !== lost && { dcNode }) };
+}
+
+/**
+ * Some agents give a replica a positive promotion score only after the primary has gone. A forecast assumes
+ * that score for each replica that reports that it could take over.
+ */
+export function withSuccessors(status: ClusterStatus, collected: CollectedStatus): ClusterStatus {
+  const prefix = reportAttribute("replication", "");
+  const nodes = status.nodes.map((node) => {
+    const attributes = new Map(node.attributes);
+    for (const [name, text] of Object.entries(collected.get(node.name)?.attributes ?? {})) {
+      if (!name.startsWith(prefix) || !readReplication(text).canTakeOver) continue;
+      const score = `master-${name.slice(prefix.length)}`;
+      // -INFINITY is not a number, and remains a veto.
+      if (Number(attributes.get(score)) < 0) attributes.set(score, "1");
+    }
+    return { ...node, attributes };
+  });
+  return { ...status, nodes };
 }

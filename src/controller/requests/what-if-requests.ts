@@ -20,7 +20,7 @@ import type { ReplicatedCib } from "../definition/replicated-cib.ts";
 import { peerGraceMs } from "../grace/grace-agreement.ts";
 import { releaseMs } from "../peers/release-time.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
-import { isQuorateWithout, withoutNode } from "../planning/what-if-plans.ts";
+import { isQuorateWithout, withoutNode, withSuccessors } from "../planning/what-if-plans.ts";
 import { actionTimes } from "../reports/action-times.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { withoutFailures } from "../state/forgotten-failures.ts";
@@ -50,7 +50,8 @@ export function whatIfQuestion(
     lost === undefined ? isQuorate(node) : isQuorateWithout(node, store, coordinator.status, lost);
   const wanted = override === undefined ? undefined : { ...override, at: wall };
   const isSet = wanted !== undefined || remove.length > 0;
-  const otherwise = (status: ClusterStatus): ClusterStatus => {
+  const otherwise = (current: ClusterStatus): ClusterStatus => {
+    const status = withSuccessors(current, coordinator.status);
     const given = attribute === undefined ? status : withAttribute(status, attribute);
     const forgiven =
       cleanup === undefined ? given : cleanedUp(activeDefinition, coordinator, given, cleanup);
