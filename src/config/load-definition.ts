@@ -180,6 +180,8 @@ export function decodeDefinition(
     return { diagnostics: [nameForeign({ name: "a compressed file", hint: UNPACK })] };
   }
   const lossy = new TextDecoder("utf-8").decode(bytes);
+  const foreign = foreignFile(lossy);
+  if (foreign !== undefined) return { diagnostics: [nameForeign(foreign)] };
   const report = new DefinitionReport(new SourceText(lossy, options.file));
   const at = Math.max(0, lossy.indexOf("\ufffd"));
   const hint =

@@ -55,3 +55,8 @@ test("a compressed file is named", () => {
     "this is a compressed file, not a definition",
   ]);
 });
+
+test("a file in another encoding is named", () => {
+  const { diagnostics } = decodeDefinition(Buffer.from("# größer\ndeadtime 30\n", "latin1"));
+  expect(diagnostics).toMatchObject([{ message: expect.stringContaining("ha.cf") }]);
+});

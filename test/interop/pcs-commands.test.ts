@@ -17,6 +17,8 @@ const TWO = "pcs resource create a Dummy\npcs resource create b Dummy\n";
 
 test.each([
   "[root@node1 ~]# pcs resource create a Dummy \\\n> fake='x y'",
+  "    root@node1: pcs resource create a Dummy\\\n    > fake='x y'",
+  "node1   # pcs resource create a Dummy > log fake='x y'",
   'root@node1:~# pcs resource create a Dummy fake="x y" # comment',
   "Let's begin:\n# pcs resource create a Dummy fake='x y'\nThat's all.",
   "$ sudo /usr/sbin/pcs -f $CIB resource create a Dummy fake=x\\ y --force >/dev/null 2>&1",
@@ -33,6 +35,9 @@ test.each([
   ["pcs resource create c Dummy fake=<value>", "replace <value>"],
   ["# pcs resource create c Dummy", "it is a comment"],
   ["ssh node1 pcs resource create c Dummy", "not a literal pcs command"],
+  ["cleanup() { pcs resource delete a; }", "is left out"],
+  ["if test -e /x; then pcs resource delete a; fi", "is left out: it is inside a condition"],
+  ["  clone-max=2", "if it continues a command"],
   ["pcs resource move a node2", "this command is not converted"],
   ["pcs resource create a Dummy", "a already exists"],
   ["  op monitor interval=5s", "if it continues a command"],
@@ -92,4 +97,10 @@ pcs stonith level add 1 n1 pdu`;
 test("a fence device that is left out does not disable fencing", () => {
   const path = file("script", `${TWO}pcs stonith create pdu fence_apc password=$SECRET`);
   expect(importPcsCommand(capture().context, path, ADDRESSES)).toBe(5);
+});
+
+test("commands without nodes cause only a warning", () => {
+  const { context, texts } = capture();
+  expect(importPcsCommand(context, file("script", TWO), {})).toBe(0);
+  expect(texts.err).toContain("--address NODE=ADDRESS");
 });

@@ -26,7 +26,8 @@ export function writeChecked(context: CliContext, text: string, options: OutputO
   if (output === undefined) context.out(text);
   // The text may contain device passwords.
   else writeFileSync(output, text, { mode: 0o600 });
-  const { diagnostics } = loadDefinition(text, { simulation });
+  const withNodes = /^nodes:/m.test(text) ? text : `${text}nodes: {}\n`;
+  const { diagnostics } = loadDefinition(withNodes, { simulation });
   const all = diagnostics.filter(({ severity }) => severity === "error");
   const errors = all.filter(({ code }) => code !== "NO_ADDRESS" && code !== "NO_NODES");
   if (errors.length < all.length) context.err(INCOMPLETE);

@@ -27,6 +27,9 @@ function laterParts({ services, drills, notify, policy, checks }: Definition): [
     return each.kind === "location" && each.setting === "requires";
   });
   const hasWeight = services?.some(({ quorumWeight }) => quorumWeight !== undefined) === true;
+  const hasLocalServer = (services ?? []).some(({ address, servers }) =>
+    servers.some((server) => server.address === address),
+  );
   const hasCredentials = (services ?? []).some(({ servers }) =>
     servers.some(({ check }) => check !== undefined && "credentials" in check),
   );
@@ -44,6 +47,7 @@ function laterParts({ services, drills, notify, policy, checks }: Definition): [
     ["disk, memory and load checks", "capacity-checks", checks.some(isCapacityCheck)],
     ["the agent provider-address", "provider-address", hasProvider],
     ["a postgresql resource", "postgresql", hasPostgresql],
+    ["a server on its service's address", "local-servers", hasLocalServer],
     ["drills", "drill", drills !== undefined],
     ["notify", "requires", notify !== undefined],
     ["requires", "requires", hasRequires],

@@ -66,6 +66,10 @@ function apply(
     if (unknown !== undefined) {
       refuse(`replace ${unknown} with literal text; commands are never executed`);
     }
+    // Scripts often have a branch that removes what the other branches create.
+    if (isConditional && / (delete|remove|ungroup|disable|unset)$/.test(name)) {
+      refuse("it is inside a condition, loop or function");
+    }
     HANDLERS[name]!(state, { words: words.slice(name.split(" ").length), options, offset });
   } catch (error) {
     if (!(error instanceof PcsCommandError)) throw error;

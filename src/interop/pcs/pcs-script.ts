@@ -13,14 +13,14 @@ type Note = (offset: number, text: string) => void;
 
 /** `[root@node1 ~]# `, `root@node1:~# `, `node1:~ # `, `$ ` and the like. A lone `#` is ambiguous. */
 const PROMPT =
-  /(?:\[[^\]\n]{1,80}\] ?(?:[#$]|(?=pcs ))|\w[\w@.:~/-]{0,80} ?[#$>](?= ?(?:sudo|pcs) )|[$%>](?= )) */y;
+  /(?:\[[^\]\n]{1,80}\] ?(?:[#$]|(?=pcs ))|\w[\w@.:~/-]{0,80} {0,8}[#$>](?= ?(?:sudo|pcs) )|\w{1,32}@[\w.-]{1,64}:(?= )|[$%>](?= )) */y;
 const PCS_START = /(?:sudo +)?(?:\/\S*\/)?pcs /y;
 const ASSIGNMENT = /^(\w+)=(.*)$/s;
 const CHANGE =
   /\bpcs\b.{0,80}\b(create|add|set|update|meta|defaults|order|location|clone|master|promotable|setup|delete|remove|disable)\b|\b(crm_attribute|crm_resource|cibadmin|crm +configure) /is;
 const WORD =
-  /(?:\\[^\n]|\\\n(?=\S)|"(?:\\.|[^"\\]){0,4000}"|'[^']{0,4000}'|\$\([^)\n]{0,400}\)|`[^`\n]{0,400}`|\{\{[^}\n]{0,200}\}\}|>&|[^\s;&|\\])+/sy;
-const SPACE = /(?:[^\S\n]|\\[^\S\n]*\n(?:> )?)*/y;
+  /(?:\\[^\n]|\\\n(?=[^\s>])|"(?:\\.|[^"\\]){0,4000}"|'[^']{0,4000}'|\$\([^)\n]{0,400}\)|`[^`\n]{0,400}`|\{\{[^}\n]{0,200}\}\}|>&|[^\s;&|\\])+/sy;
+const SPACE = /(?:[^\S\n]|\\[^\S\n]*\n(?:[ \t]*>(?! ?[/>]))?)*/y;
 const OPERATOR = /[;&|\\]+/y;
 
 function matchAt(pattern: RegExp, text: string, at: number): string {
@@ -115,10 +115,9 @@ class ScriptReader {
     }
     const [path = "", ...options] = this.#expand([program]).words;
     if (/^(\/\S*\/)?pcs$/.test(path)) {
-      const end = rest.findIndex((word) => /^\d?>/.test(word));
-      // All CIB files count as one, so their names need not be literal.
+      // Skips redirections and CIB files, whose names need not be literal.
       const own = rest.filter(
-        (word, i) => (end < 0 || i < end) && word !== "-f" && rest[i - 1] !== "-f",
+        (word, i) => !/^(\d?>|-f$)/.test(word) && !/^(\d?>+|-f)$/.test(rest[i - 1] ?? ""),
       );
       const { words, unknown } = this.#expand(own);
       this.#commands.push({ words: [...options, ...words], unknown, offset, isConditional });
@@ -126,7 +125,7 @@ class ScriptReader {
       this.#note(offset, "this line is left out: it is not a literal pcs command");
     } else if (
       /^(op|meta|--group|--clone)$/.test(first) ||
-      (name !== undefined && this.#follows(offset))
+      (/^([\w-]+=|--|(clone|promotable|then|with|set|rule)$)/.test(first) && this.#follows(offset))
     ) {
       this.#note(
         offset,
@@ -146,7 +145,7 @@ class ScriptReader {
     let unknown: string | undefined;
     const substitute = (text: string, isQuoted: boolean) =>
       text.replace(
-        /\\(.)|\$(\w+)|\$\{(\w+)\}|\$[{(@*]|`|\{\{|<[\w -]+>|[“”‘’"']/gs,
+        /\\(.)|\$(\w+)|\$\{(\w+)\}|\$[{(@*]|`|\{\{|<[\w.-]+>?|[“”‘’"']/gs,
         (whole, escaped, bare, braced) => {
           if (escaped === "\n") return "";
           if (escaped !== undefined) return isQuoted && !/["\\$`]/.test(escaped) ? whole : escaped;

@@ -20,6 +20,7 @@
  * - `postgresql`: read that short form, and run its agent.
  * - `virtual-mac`: give an address the MAC address in its parameter `virtual_mac`.
  * - `capacity-checks`: read disk, memory and load checks.
+ * - `local-servers`: read a server that is another port of its service's address.
  */
 export type Feature = (typeof FEATURES)[number];
 
@@ -42,6 +43,7 @@ export const FEATURES = [
   "postgresql",
   "virtual-mac",
   "capacity-checks",
+  "local-servers",
 ] as const;
 
 /** The part of a status report that lists features. */
