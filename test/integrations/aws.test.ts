@@ -12,7 +12,7 @@ import {
   PATIENCE,
   startAll,
   untilShown,
-} from "../support/example-lab.ts";
+} from "../support/example-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { type ApiAnswer, forStandIn, serveApi } from "./api-stand-in.ts";
 

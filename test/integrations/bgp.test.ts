@@ -11,7 +11,7 @@ import {
   PATIENCE,
   startAll,
   untilShown,
-} from "../support/example-lab.ts";
+} from "../support/example-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 /** The hold time outlasts the test's patience, so only BFD can remove the routes of a dead node. */

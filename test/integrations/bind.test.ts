@@ -2,7 +2,13 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { run } from "../../src/tools/lab/lab-commands.ts";
-import { exampleLab, exampleText, PATIENCE, startAll, untilShown } from "../support/example-lab.ts";
+import {
+  exampleLab,
+  exampleText,
+  PATIENCE,
+  startAll,
+  untilShown,
+} from "../support/example-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const ZONE = "$TTL 60\n@ SOA ns admin 1 60 60 60 60\n@ NS ns\nns A 10.77.0.250\n";

@@ -10,7 +10,7 @@ import {
   PATIENCE,
   startAll,
   untilShown,
-} from "../support/example-lab.ts";
+} from "../support/example-cluster.ts";
 import { formed } from "../support/formed-cluster.ts";
 import { apart, setCuts } from "../support/lab-switch.ts";
 import { BRIDGE_FILTER, lacks, NAMESPACES } from "../support/prerequisites.ts";

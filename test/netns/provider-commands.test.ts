@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { change, exampleLab, exampleText, PATIENCE } from "../support/example-lab.ts";
+import { change, exampleLab, exampleText, PATIENCE } from "../support/example-cluster.ts";
 import { formed } from "../support/formed-cluster.ts";
 import { apart, setCuts } from "../support/lab-switch.ts";
 import { BRIDGE_FILTER, lacks, NAMESPACES } from "../support/prerequisites.ts";

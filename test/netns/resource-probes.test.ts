@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { run } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
-import { exampleLab, exampleText, PATIENCE } from "../support/example-lab.ts";
+import { exampleLab, exampleText, PATIENCE } from "../support/example-cluster.ts";
 import { formed } from "../support/formed-cluster.ts";
 import { apart, setCuts } from "../support/lab-switch.ts";
 import { BRIDGE_FILTER, lacks, NAMESPACES } from "../support/prerequisites.ts";
