@@ -1,0 +1,16 @@
+# One paceline node; use it on every host. See `paceline help containers`.
+services:
+  paceline:
+    image: localhost/paceline
+    container_name: paceline
+    network_mode: host
+    cap_add: [NET_ADMIN, NET_RAW, SYS_NICE]
+    volumes:
+      - /etc/paceline:/etc/paceline
+      - /var/lib/paceline:/var/lib/paceline
+    restart: always
+    # A stop first moves the resources to other nodes.
+    stop_grace_period: 5m
+    healthcheck:
+      test: [CMD-SHELL, paceline status]
+      interval: 30s
