@@ -214,6 +214,14 @@ test.each([
   ]);
 });
 
+test.each([
+  [{}, "60s"],
+  [{ pcmk_reboot_timeout: "600s" }, "600s"],
+])("a plugin keeps the time that Pacemaker gave it: %j", (params, timeout) => {
+  const [device] = imported(stonith("old", "external/ec2", params)).definition.fencing.devices;
+  expect(device?.options.get("reboot-timeout")).toBe(timeout);
+});
+
 test("a plugin that cuts no power does not count as fencing", () => {
   expect(imported(stonith("old", "null", {})).remarks.join()).toContain(
     "does not count as fencing",

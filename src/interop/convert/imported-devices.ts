@@ -2,6 +2,7 @@ import { DEVICE_OPTIONS } from "../../config/values/fencing-options.ts";
 import { currentOption } from "../../config/values/option-table.ts";
 import { parseDuration } from "../../core/written-duration.ts";
 import type { FencingDevice } from "../../model/definition/definition.ts";
+import { plainValue } from "../../model/definition/plain-value.ts";
 import {
   type Constraint,
   type PolicyDefinition,
@@ -51,7 +52,7 @@ export function importDevices(
     const whole = withTemplate(primitive, policy);
     if (whole.agent?.class !== "stonith") continue;
     const device = readDevice(whole, nodes, remarks, placeOf(whole.id));
-    if (device !== undefined) found.set(device.name, device);
+    if (device !== undefined) found.set(device.name, withPluginTimeout(device, policy));
   }
   if (found.size === 0) return { policy, devices: [], remarks };
   const devices = [...found.values()];
@@ -66,6 +67,13 @@ export function importDevices(
     devices,
     remarks,
   };
+}
+
+/** A plugin such as external/ec2 may need the whole fencing timeout, which Pacemaker gives it. */
+function withPluginTimeout(device: FencingDevice, { properties }: PolicyDefinition): FencingDevice {
+  if (device.agent !== "fence_legacy" || device.options.has("timeout")) return device;
+  const timeout = plainValue(properties, "fencing-timeout") ?? "60s";
+  return { ...device, options: new Map([["reboot-timeout", timeout], ...device.options]) };
 }
 
 /** Merges a primitive with its template. */
