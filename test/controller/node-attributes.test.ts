@@ -51,6 +51,11 @@ describe("node attributes without a coordinator", () => {
     expect(ask({ ...score, action: "get" })).toEqual(at(null));
   });
 
+  test("the records of agents, which may be secret, cannot be read as attributes", () => {
+    const wish = { action: "get", name: "paceline-record-db/secret", scope: "cluster" } as const;
+    expect(code(startedNode()(wish))).toBe("BAD_REQUEST");
+  });
+
   test("those of others, and changes of permanent ones, wait for one", () => {
     const ask = startedNode();
     const wishes: Wish[] = [
