@@ -1,4 +1,5 @@
 import { note } from "../core/note.ts";
+import { RECORD_PREFIX } from "../model/agents/agent-record.ts";
 import { isGraceAttribute } from "../model/definition/grace-period.ts";
 import { configureServices, takeOutServers } from "./balancing/node-services.ts";
 import {
@@ -105,7 +106,8 @@ function cibChanged(
   // Bookkeeping aborts no transition. An idle DC plans nevertheless, to renew its standing orders.
   const isBookkeeping =
     command?.kind === "nothing" ||
-    (command?.kind === "set-attribute" && isGraceAttribute(command.name)) ||
+    (command?.kind === "set-attribute" &&
+      (isGraceAttribute(command.name) || command.name.startsWith(RECORD_PREFIX))) ||
     (command?.kind === "remove-overrides" && command.ids.length === 0);
   if (isBookkeeping && parts.planning.coordinator.runner.isWalking) return;
   node.events.add("coordinator", { kind: "replan", reason: changeReason(command) });

@@ -6,6 +6,7 @@ import { ROOT } from "../../src/tools/build/checkout.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import {
   attributesOf,
+  CREATE,
   DATA,
   DEBIAN_PROGRAMS,
   onHost,
@@ -32,8 +33,7 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
       `${DEBIAN_PROGRAMS}/pg_basebackup`,
       `#!/bin/sh\nexec ${program} -r "$(cat ${rate})" "$@"\n`,
     );
-    for (const each of [db.nodes[0]!, node])
-      await succeed(onHost(each, "pg_createcluster 15 main -- -N"));
+    for (const each of [db.nodes[0]!, node]) await succeed(onHost(each, CREATE));
     db.start();
     await db.until(
       "node1 can be chosen",

@@ -10,6 +10,8 @@ import { ADDRESS } from "./database-lab.ts";
 
 export const DEBIAN_PROGRAMS = "/usr/lib/postgresql/15/bin";
 export const DATA = "/var/lib/postgresql/15/main";
+/** Creates the database as Debian's package does. As root, the tool would also reload the host's systemd. */
+export const CREATE = "runuser -u postgres -- pg_createcluster 15 main -- -N";
 export const TEST_MS = 1_200_000;
 const WAIT_MS = 180_000;
 const PLACES = ["/var/lib", "/etc", "/run", "/var/log"].map((each) => `${each}/postgresql`);

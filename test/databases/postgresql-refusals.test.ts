@@ -4,6 +4,7 @@ import { ROOT } from "../../src/tools/build/checkout.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import {
+  CREATE,
   DATA,
   DEBIAN_PROGRAMS,
   insert,
@@ -59,7 +60,9 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
   test("adopts the only database, and does not initialize again when all nodes look empty", async () => {
     const db = new PostgresqlLab();
     const holder = db.lab.node("node3");
-    await succeed(onHost(holder, "pg_createcluster 15 main --start -- -N"));
+    await succeed(
+      onHost(holder, `${CREATE} && pg_ctlcluster --skip-systemctl-redirect 15 main start`),
+    );
     db.start(db.others(holder));
     await db.problem(db.nodes[0]!, "no report about the data on node3");
     holder.start();

@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { lacks, NAMESPACES, optional } from "../support/prerequisites.ts";
 import { ADDRESS, asClient } from "./database-lab.ts";
 import {
+  CREATE,
   DATA,
   DEBIAN_PROGRAMS,
   insert,
@@ -69,8 +70,7 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))(
       const db = new PostgresqlLab();
       const admit =
         "echo host all postgres 10.77.0.0/24 trust >>/etc/postgresql/15/main/pg_hba.conf";
-      for (const node of db.nodes)
-        await succeed(onHost(node, `pg_createcluster 15 main -- -N && ${admit}`));
+      for (const node of db.nodes) await succeed(onHost(node, `${CREATE} && ${admit}`));
       db.start();
       const chosen = db.lab.node("node2");
       await db.problem(chosen, "different databases (found on node1, node2, node3)");
