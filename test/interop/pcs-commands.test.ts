@@ -38,6 +38,7 @@ test.each([
   ["cleanup() { pcs resource delete a; }", "is left out"],
   ["if test -e /x; then pcs resource delete a; fi", "is left out: it is inside a condition"],
   ["  clone-max=2", "if it continues a command"],
+  ["function undo(){ :; pcs resource delete a; }", "it is inside a condition"],
   ["pcs resource move a node2", "this command is not converted"],
   ["pcs resource create a Dummy", "a already exists"],
   ["  op monitor interval=5s", "if it continues a command"],

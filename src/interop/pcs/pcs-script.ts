@@ -97,7 +97,8 @@ class ScriptReader {
 
   #command(written: readonly string[], offset: number, isAlternative: boolean): void {
     const [first = "", second = ""] = written;
-    if (/^(then|do)$/.test(first) || written.includes("{") || first.endsWith("(){")) this.#depth++;
+    if (/^(then|do)$/.test(first) || written.some((word) => /(^|\(\))\{$/.test(word)))
+      this.#depth++;
     else if (first === "case" && written[2] === "in") this.#depth++;
     else if (/^(fi|elif|done|esac|\})$/.test(first)) this.#depth = Math.max(0, this.#depth - 1);
     if (/^(for|read|unset)$/.test(first)) for (const name of written) this.#variables.delete(name);
