@@ -1,8 +1,10 @@
 import { execFileSync } from "node:child_process";
-import { chmodSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, readdirSync, readFileSync } from "node:fs";
+import { dirname } from "node:path";
 import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 import { type DrilledDatabase, makeOwnedDirectories, serverPids } from "./drilled-database.ts";
 
+const ACCESS = "host postgres app all trust";
 const OWNED = ["/etc/postgresql", "/var/log/postgresql"];
 
 /** The application's role is no superuser, so it cannot use the reserved connections. */
@@ -31,7 +33,11 @@ export const POSTGRESQL: DrilledDatabase = {
     const file = await queryAsOwner(node, "show hba_file");
     if (file === "") return false;
     const path = node.host!.pathOf(file);
-    writeFileSync(path, `host postgres app all trust\n${readFileSync(path)}`, { flush: true });
+    if (!readFileSync(path, "utf8").includes(ACCESS)) {
+      // The agent may read the file at any time, and sed replaces it atomically.
+      execFileSync("sed", ["-i", `1i ${ACCESS}`, path]);
+      execFileSync("sync", [path, dirname(path)]);
+    }
     await queryAsOwner(node, "select pg_reload_conf()");
     // This succeeds once, on the primary.
     await queryAsOwner(node, SCHEMA);
