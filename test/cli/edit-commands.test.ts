@@ -34,8 +34,8 @@ fencing:
     own: { agent: exec, targets: { node3: 1 }, params: { off: x, on: y, status: z } }
 `;
 
-function serve(): void {
-  daemon.answers["config-show"] = { ok: true, result: { version: 7, text: TEXT } };
+function serve(text = TEXT): void {
+  daemon.answers["config-show"] = { ok: true, result: { version: 7, text } };
   daemon.answers["config-apply"] = {
     ok: true,
     result: { version: 8, unchanged: false, changes: [] },
@@ -119,4 +119,27 @@ test("lists constraints with their ids, and properties", async () => {
     "order-sets-chain",
   ]);
   expect((await run("property config stonith-enabled")).out).toBe("stonith-enabled=true\n");
+});
+
+describe("node remove, with a database", () => {
+  const withDatabase = (entry: string) => TEXT.replace("  pg:", `  db: ${entry}\n  pg:`);
+
+  test.each([
+    ["{ postgresql: { nodes: [node1, node3, node2] } }", "nodes: [node1, node2] }"],
+    ['{ postgresql: { nodes: "node3, node1, node2" } }', 'nodes: "node1 node2" }'],
+    [
+      "{ agent: ocf:paceline:redis, params: { nodes: node1 node2 node3 } }\n  dbs: { clone: db, meta: { promotable: true, notify: true } }",
+      'nodes: "node1 node2" }',
+    ],
+  ])("removes the data node from %j", async (entry, expected) => {
+    serve(withDatabase(entry));
+    const { err } = await run("node remove node3");
+    expect(applied()[0]?.text, err).toContain(expected);
+  });
+
+  test("refuses to remove the only data node", async () => {
+    serve(withDatabase("{ postgresql: { nodes: [node3] } }"));
+    expect((await run("node remove node3")).err).toContain("node3 is the only data node of db");
+    expect(applied()).toEqual([]);
+  });
 });

@@ -7,6 +7,7 @@ import {
   type DefinitionDraft,
   listOf,
   mapOf,
+  notEditable,
   removeConstraints,
   removeItems,
   setPairs,
@@ -44,8 +45,10 @@ export function removeNode(draft: DefinitionDraft, name: string): void {
   const { values, original } = draft;
   const isNode = (item: Plain | undefined) => item === name;
   delete nodesWith(values, name)[name];
-  for (const each of Object.values(mapOf(values["resources"])))
+  for (const [id, each] of Object.entries(mapOf(values["resources"]))) {
     removeItems(mapOf(each), "prefer", isNode);
+    removeDataNode(id, mapOf(each), name);
+  }
   removeConstraints(values, "location", (each) => isNode(each["node"]));
   const tags = mapOf(values["tags"]);
   for (const tag of Object.keys(tags)) removeItems(tags, tag, isNode);
@@ -68,6 +71,18 @@ export function removeNode(draft: DefinitionDraft, name: string): void {
   ) {
     setPairs(values, "properties", { "fencing-enabled": "true" }, CLUSTER_OPTIONS);
   }
+}
+
+/** Removes a node from the `nodes` of a database, which is a list or one string. */
+function removeDataNode(id: string, { postgresql, agent, params }: PlainMap, name: string): void {
+  const isDatabase = /^(ocf:paceline:)?(postgresql|redis)$/.test(String(agent));
+  const settings = mapOf(isDatabase ? params : postgresql);
+  const names = listOf(settings["nodes"]).flatMap((each) => String(each).match(/[^\s,]+/g) ?? []);
+  if (!names.includes(name)) return;
+  const kept = names.filter((each) => each !== name);
+  // Without the setting, all other nodes would become data nodes.
+  if (kept.length === 0) throw notEditable(`${name} is the only data node of ${id}`);
+  settings["nodes"] = Array.isArray(settings["nodes"]) ? kept : kept.join(" ");
 }
 
 /** Returns true if the node was the device's only target. */
