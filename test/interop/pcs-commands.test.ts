@@ -40,6 +40,7 @@ test.each([
   ["  clone-max=2", "if it continues a command"],
   ["function undo(){ :; pcs resource delete a; }", "it is inside a condition"],
   ["pcs resource move a node2", "this command is not converted"],
+  ["pcs cluster config update totem token=30000", "this command is not converted"],
   ["pcs resource create a Dummy", "a already exists"],
   ["  op monitor interval=5s", "if it continues a command"],
   ["if test -e /x; then pcs resource meta a priority=1; fi", "inside a condition"],
@@ -104,4 +105,18 @@ test("commands without nodes cause only a warning", () => {
   const { context, texts } = capture();
   expect(importPcsCommand(context, file("script", TWO), {})).toBe(0);
   expect(texts.err).toContain("--address NODE=ADDRESS");
+});
+
+test.each(["X+=2", "Y=1 X=2", "declare -r X=2"])("%s makes a variable unknown", async (line) => {
+  const { text } = await convert(`X=1\n${line}\n${TWO}pcs resource update a fake=$X`);
+  expect(text).toContain("replace $X with literal text");
+});
+
+test("a monitor that is added for one role leaves the other role monitored", async () => {
+  const { resources } = await convert(`pcs resource create db Stateful promotable
+pcs resource op add db monitor interval=10 role=Promoted`);
+  expect(resources.db.operations).toMatchObject([
+    { role: "Promoted" },
+    { role: "Unpromoted", interval: "11s" },
+  ]);
 });

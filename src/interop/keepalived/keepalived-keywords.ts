@@ -18,7 +18,7 @@ const each = (names: string, advice: string) =>
 const NO_COUNTERPART = "paceline has no counterpart";
 const NO_SETTING = "checks have no such setting";
 const LVS_SYNC = "connections through a service survive a takeover without it";
-const UNIT = "a drop-in of pacelined.service can do it: systemctl edit pacelined";
+const UNIT = "a drop-in of paceline.service can do it: systemctl edit paceline";
 const BFD = "use a ping check to test whether a neighbour is reachable";
 const ACCEPT = "hosts answer on the address; a rule of the firewall can drop what is sent to it";
 

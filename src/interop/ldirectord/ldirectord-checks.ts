@@ -58,7 +58,8 @@ function questionOf(service: VirtualService, server: RealServer, type: string): 
   if (type.startsWith("external")) {
     const program = readableShellWord(settings.value("checkcommand") ?? "/bin/true");
     const prefix = type === "external-perl" ? "perl " : "";
-    return { command: `${prefix}${program} ${address} ${port} "$SERVER_ADDRESS" ${server.port}` };
+    const real = `"$SERVER_ADDRESS" ${readableShellWord(server.port)}`;
+    return { command: `${prefix}${program} ${address} ${port} ${real}` };
   }
   if (type !== "negotiate") remarks.say(settings.last("checktype")!, "is treated as negotiate");
   if (kind === "none") return undefined;

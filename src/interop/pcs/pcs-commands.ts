@@ -25,7 +25,7 @@ type Handler = (state: PcsClusterState, command: PcsArguments) => unknown;
 const WITHOUT_EFFECT = [
   /^(|\S+|config (show|backup|export)\b.*|(status|host|pcsd|client|help) .*)$/,
   /^cluster (auth|start|stop|enable|disable|cib|cib-push|cib-upgrade|push|sync|verify|reload|unstandby)\b/,
-  /^\S+ ((location|order|colocation|ticket|level|group|defaults|op defaults|sbd) )?(show|config|list|status|describe|ref)( |$)/,
+  /^\S+ ((location|order|colocation|ticket|level|group|defaults|op defaults|sbd) )?(show|config(?! update| uuid)|list|status|describe|ref)( |$)/,
   /^(resource|stonith) (cleanup|refresh|restart|clear|failcount|agents|standards|providers|debug-\w+|fence|history)\b/,
   /^(constraint \w+|stonith level|node (attribute|utilization|unstandby.*))$/,
 ];

@@ -18,6 +18,8 @@ export interface PcsResource {
   readonly params: Values;
   readonly meta: Values;
   readonly utilization: Values;
+  /** It was created without a monitor, so pcs added those of its agent. */
+  readonly hasDefaultMonitors?: boolean;
   operations: Values[];
   members: PcsResource[];
 }
@@ -64,7 +66,8 @@ export class PcsResources {
     // With `--master`, guides for pcs 0.9 write the options of the clone after any `meta`.
     if (keyword === "master") Object.assign(meta, settings.meta);
     const kept = keyword === "master" ? { ...settings, meta: {} } : settings;
-    let resource = this.#add({ kind: "primitive", id, offset, agent, ...kept });
+    const hasDefaultMonitors = kept.operations.every((each) => each["name"] !== "monitor");
+    let resource = this.#add({ kind: "primitive", id, offset, agent, hasDefaultMonitors, ...kept });
     if (CLONES.test(keyword)) resource = this.#wrap(resource, cloneId, keyword, meta);
     else if (group !== undefined) this.group({ words: [group, id], options: position, offset });
     if (keyword === "group") Object.assign(resource.meta, meta);
@@ -238,14 +241,24 @@ function elementOf(resource: PcsResource, isPromotable: boolean): XmlElement {
 
 /** pcs gives every primitive a monitor. The intervals of OCF agents are in their meta-data. */
 function defaultMonitors(
-  { kind, agent, operations }: PcsResource,
+  { kind, agent, operations, hasDefaultMonitors }: PcsResource,
   isPromotable: boolean,
 ): Values[] {
-  if (kind !== "primitive" || operations.some(({ name }) => name === "monitor")) return [];
-  if (!isPromotable)
-    return [{ name: "monitor", interval: agent["class"] === "ocf" ? "10s" : "60s" }];
-  return [
-    { name: "monitor", interval: "10s", role: "Promoted" },
-    { name: "monitor", interval: "11s", role: "Unpromoted" },
-  ];
+  const given = operations.filter(({ name }) => name === "monitor");
+  if (kind !== "primitive" || (given.length > 0 && !hasDefaultMonitors)) return [];
+  const roles: Values[] = isPromotable ? [{ role: "Promoted" }, { role: "Unpromoted" }] : [{}];
+  let seconds = isPromotable || agent["class"] === "ocf" ? 10 : 60;
+  return roles
+    .filter((role) => !given.some((each) => stateOf(each) === stateOf(role)))
+    .map((role) => {
+      // The monitors of a resource must differ in their intervals.
+      while (given.some(({ interval = "60" }) => Number.parseInt(interval, 10) === seconds))
+        seconds++;
+      return { name: "monitor", interval: `${seconds++}s`, ...role };
+    });
+}
+
+function stateOf({ role = "" }: Values): string {
+  if (/^(promoted|master)$/i.test(role)) return "promoted";
+  return /^stopped$/i.test(role) ? "stopped" : "started";
 }

@@ -108,6 +108,11 @@ class ScriptReader {
     );
     const [program = "", ...rest] = written.slice(at);
     const [, name, value = ""] = ASSIGNMENT.exec(program) ?? [];
+    // Other forms of assignment make a value unknown: `A+=1`, `A=1 B=2`, `declare A=1`.
+    const isList = name !== undefined || /^(declare|typeset|let|eval)$/.test(program);
+    for (const word of isList ? rest : [program]) {
+      this.#variables.delete(/^(\w+)\+?=/.exec(word)?.[1] ?? "");
+    }
     if (name !== undefined) {
       const { words, unknown } = this.#expand([value]);
       const isLiteral = unknown === undefined && !value.startsWith("(") && rest.length === 0;
