@@ -1,7 +1,8 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
@@ -146,5 +147,28 @@ describe.skipIf(lacks(CONTAINERS, "mmdebstrap", "ansible-playbook"))(
       const [first, second] = await onAll("dpkg-query", "--show", "paceline");
       expect(first).toBe(second!.replace("\n", ".1\n"));
     });
+  },
+);
+
+test.skipIf(lacks("ansible-playbook")).each([
+  ["free", "not supported in the free strategy"],
+  ["linear", "paceline_definition must be"],
+])(
+  "the role's first complaint with the strategy %s is %j",
+  { timeout: 120_000 },
+  (strategy, text) => {
+    const home = mkdtempSync(join(tmpdir(), "paceline-ansible-"));
+    onTestFinished(() => rmSync(home, { recursive: true }));
+    const roles = [join(ROOT, "etc/ansible/roles/paceline")];
+    writeFileSync(
+      join(home, "play.yml"),
+      JSON.stringify([{ hosts: "localhost", gather_facts: false, strategy, roles }]),
+    );
+    const { stdout, stderr } = spawnSync("ansible-playbook", ["--check", "play.yml"], {
+      cwd: home,
+      encoding: "utf8",
+      env: { PATH: process.env["PATH"], HOME: home, LC_ALL: "C.UTF-8" },
+    });
+    expect(stdout + stderr).toContain(text);
   },
 );

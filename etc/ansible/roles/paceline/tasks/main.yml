@@ -1,6 +1,11 @@
 - name: Set up paceline, and stop at the first host that fails
   any_errors_fatal: true
   block:
+    # The strategies `free` and `host_pinned` would upgrade all nodes at once. They reject even a skipped `pause`.
+    - name: Require the linear strategy
+      ansible.builtin.pause:
+      when: false
+
     - name: Check the variables
       ansible.builtin.assert:
         quiet: true
