@@ -70,7 +70,7 @@ function load(text: string, options: LoadOptions, inForce: boolean): Loaded {
   const tree = isText ? readYamlTree(text, report) : undefined;
   const strange = isText ? findLookalikes(text, tree) : [];
   if (tree === undefined && !report.hasErrors) {
-    report.error("EMPTY", undefined, "the definition is empty", FIRST_LINES);
+    reportEmpty(text, report);
   }
   const agentUses: AgentUse[] = [];
   // After a bad key every further error would be a consequence of it.
@@ -114,6 +114,13 @@ function load(text: string, options: LoadOptions, inForce: boolean): Loaded {
     hasMistakes,
   };
   return options.file === undefined ? result : { ...result, agentUses };
+}
+
+function reportEmpty(text: string, report: DefinitionReport): void {
+  if (/\r[^\r\n]/.test(text)) {
+    const message = "the definition is read as a comment, because lines end with CR alone";
+    report.error("EMPTY", undefined, message, "save it with LF or CRLF line ends");
+  } else report.error("EMPTY", undefined, "the definition is empty", FIRST_LINES);
 }
 
 /** The end of a quotation that was cut short, possibly inside a secret. */
@@ -173,8 +180,8 @@ export function decodeDefinition(
   const text = decodeWritten(bytes);
   if (text !== undefined) {
     // With bare carriage returns as line ends, the file would be read as one line or one comment.
-    const isOneLine = !text.includes("\n") && text.includes("\r");
-    return { text: isOneLine ? text.replaceAll("\r", "\n") : text, diagnostics: [] };
+    const isOneLine = /^[^\n\r]*\r[^\n]*$/.test(text.replace(/\r?\n$/, ""));
+    return { text: isOneLine ? text.replace(/\r\n?/g, "\n") : text, diagnostics: [] };
   }
   if (COMPRESSED.some((start) => start.every((byte, i) => bytes[i] === byte))) {
     return { diagnostics: [nameForeign({ name: "a compressed file", hint: UNPACK })] };

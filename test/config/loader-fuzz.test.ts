@@ -243,6 +243,11 @@ describe("what is no definition at all", () => {
     expect(decodeDefinition(Buffer.from(text.replaceAll("\n", "\r"))).text).toBe(text);
   });
 
+  test("CR line ends are read despite a final LF, and are named if they hide the text", () => {
+    expect(decodeDefinition(Buffer.from("# a\rcluster: c\r\n")).text).toBe("# a\ncluster: c\n");
+    expect(loadDefinition("# a\n# b\rcluster: c\r").diagnostics[0]?.message).toContain("CR alone");
+  });
+
   test("a byte order mark and Windows line ends are no trouble", () => {
     const text = "\ufeffcluster: c\r\nnodes: { a: 10.0.0.1 }\r\nresources: {}\r\n";
     const decoded = decodeDefinition(new TextEncoder().encode(text)).text!;

@@ -70,7 +70,9 @@ export const SPLIT_CHOICES: readonly { readonly choice: SplitChoice; readonly te
 export function initTemplate(answers: InitAnswers): string {
   const { cluster, split } = answers;
   const nodes = [
-    ...answers.nodes.map(({ name, address }) => `  ${flowText(name)}: { addresses: [${address}] }`),
+    ...answers.nodes.map(
+      ({ name, address }) => `  ${flowText(name)}: { addresses: ${listText(address)} }`,
+    ),
     ...witnessLines(answers),
   ];
   const sections = [
@@ -92,7 +94,7 @@ function witnessLines({ split, witness }: InitAnswers): string[] {
   // A missing answer becomes a placeholder that fails to load until it is filled in.
   const { name, address } = witness ?? { name: "witness", address: "ADDRESS" };
   return [
-    `  ${flowText(name)}: { addresses: [${address}], role: witness }   # votes, never runs anything`,
+    `  ${flowText(name)}: { addresses: ${listText(address)}, role: witness }   # votes, never runs anything`,
   ];
 }
 
@@ -115,7 +117,7 @@ function tieBreakerLines({ split, tieBreaker }: InitAnswers): string[] {
   if (split !== "ping") return [];
   return [
     "# A side that reaches none of these stops. If both sides reach one, both continue.",
-    `quorum: { ping-targets: [${tieBreaker ?? "ADDRESS"}] }`,
+    `quorum: { ping-targets: ${listText(tieBreaker ?? "ADDRESS")} }`,
   ];
 }
 
@@ -129,9 +131,9 @@ function splitLines(answers: InitAnswers): string[] {
     "fencing:",
     "  devices:",
     ...nodes.flatMap(({ name }) => [
-      `    ${name}-bmc:`,
+      `    ${flowText(`${name}-bmc`)}:`,
       "      agent: ipmi",
-      `      targets: [${name}]`,
+      `      targets: ${flowText([name])}`,
       ...bmcLines(name, answers),
     ]),
   ];
@@ -166,5 +168,11 @@ function propertyLines(split: SplitChoice | undefined, answers: InitAnswers): st
 
 function resourceLines(vip: string | undefined): string[] {
   if (vip === undefined) return ["  # vip: { agent: vip, params: { ip: 10.0.0.100/24 } }"];
-  return [`  vip: { agent: vip, params: { ip: ${vip} } }`];
+  const ip = /^\[.*\]$|,/.test(vip) ? listText(vip.replace(/^\[(.*)\]$/, "$1")) : flowText(vip);
+  return [`  vip: { agent: vip, params: { ip: ${ip} } }`];
+}
+
+/** Writes an answer whose items are separated by commas. */
+function listText(answer: string): string {
+  return flowText(answer.split(",").flatMap((each) => each.trim() || []));
 }
