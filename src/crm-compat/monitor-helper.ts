@@ -84,6 +84,7 @@ function nodeElement(node: NodeReport, report: StatusReport): string {
       maintenance: node.state === "maintenance",
       pending: node.state === "pending",
       unclean: node.state === "unclean",
+      shutdown: node.why?.code === "LEAVING",
       expected_up: isMember(node),
       is_dc: node.name === coordinatorOf(report),
       resources_running: running,

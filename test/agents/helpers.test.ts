@@ -37,7 +37,7 @@ describe.each(WAYS)("the helper commands %s", (_, isPiped) => {
     const promoted =
       /resource.*id="db".* role="(Promoted|Master)".* active="true".* orphaned="false".* failed="false"/;
     expect(out).toMatch(promoted);
-    expect(out).toMatch(/<node name="node2" .* online="true"/);
+    expect(out).toMatch(/<node name="node2" .* online="true".* shutdown="false"/);
     expect(out).toMatch(/<node name="node3" .* online="false"/);
     expect(out.match(/<resource id="db" .* role="Promoted"/g)).toHaveLength(1);
     expect((await lab.sh("crm_mon -1 -X")).out).toBe(out);
