@@ -69,11 +69,6 @@ test.each([
   expect(await convert([line])).toContain("(cf:5)");
 });
 
-test("the default of quiescent is reported", async () => {
-  expect(await convert([])).toContain("the default quiescent=yes (cf:3)");
-  expect(await convert(["quiescent=no"])).not.toContain("quiescent");
-});
-
 test("a server's port does not become shell syntax", async () => {
   const lines = ["virtual=10.0.0.100:81", "real=10.0.0.13:81;x gate", "checktype=external"];
   const { services } = parse(await convert([...lines, "checkport=81"]));

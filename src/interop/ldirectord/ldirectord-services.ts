@@ -55,9 +55,6 @@ export function readLdirectord(file: string, text: string, remarks: KeepalivedRe
       remarks.leaveOutWhole(directive, service, directive.words.join("="));
       for (const each of directive.inner) read.add(each);
     } else {
-      if (![...globals, ...directive.inner].some(({ words }) => words[0] === "quiescent")) {
-        remarks.leaveOut(directive, ADVICE.get("quiescent")!, "the default quiescent=yes");
-      }
       services[uniqueId(settings.value("servicename") ?? `service-${place.port}`, services)] =
         service;
     }
