@@ -54,17 +54,19 @@ describe.skipIf(lacks(NAMESPACES))("a renewal", () => {
     await lab.quick!.lifetimes.renewal;
   };
 
-  test.each([{}, { PACELINE_ADDRESS_LIFETIME: "0" }, { virtual_mac: "02:00:00:00:00:01" }])(
-    "sets the lifetime after a start with %j",
-    async (more) => {
-      await lab.act("start", { ...PARAMS, ...more });
-      await renew(more);
-      expect(lifetimes(lab)).toEqual([3, 3, 3, 3]);
-      expect(shown(lab, "fd09::100")).toContain("preferred_lft 0sec");
-      expect(ip(`-n ${lab.here} route get 10.9.0.2`)).toContain("dev eth0 src 10.9.0.1 ");
-      expectPermanentHostRoute(lab);
-    },
-  );
+  test.each([
+    {},
+    { PACELINE_ADDRESS_LIFETIME: "0" },
+    { virtual_mac: "02:00:00:00:00:01" },
+    { nic: "eth0:1" },
+  ])("sets the lifetime after a start with %j", async (more) => {
+    await lab.act("start", { ...PARAMS, ...more });
+    await renew(more);
+    expect(lifetimes(lab)).toEqual([3, 3, 3, 3]);
+    expect(shown(lab, "fd09::100")).toContain("preferred_lft 0sec");
+    expect(ip(`-n ${lab.here} route get 10.9.0.2`)).toContain("dev eth0 src 10.9.0.1 ");
+    expectPermanentHostRoute(lab);
+  });
 
   test("adds no address, and ignores one on another interface", async () => {
     ip(`-n ${lab.here} addr add 10.9.0.100/32 dev lo`);

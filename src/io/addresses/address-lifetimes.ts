@@ -53,7 +53,9 @@ export class AddressLifetimes {
   #renew(entries: readonly GuardEntry[]): void {
     for (const { resource, env } of entries) {
       if (this.#stopping.has(resource)) continue;
-      for (const target of readTargets(env) ?? []) {
+      // The agent also accepts an interface with a label, such as eth0:1.
+      const nic = (env["OCF_RESKEY_nic"] ?? "").replace(/:.*/, "");
+      for (const target of readTargets({ ...env, ["OCF_RESKEY_nic"]: nic }) ?? []) {
         const configured = env["OCF_RESKEY_virtual_mac"] ? undefined : target.nic;
         const home = configured ?? `${readPlace(target)?.nic ?? ""}/any`;
         this.#renewal = this.#keeper.ask(`renew ${target.address} ${home} ${lifetimeOf(env)}`);
