@@ -21,6 +21,7 @@ test.each([
     "the agent provider-address",
     "resources: { p: { agent: provider-address, params: { kind: command, address: a, assign: b, holder: c } } }",
   ],
+  ["the agent redis", "templates: { t: { agent: redis } }"],
   ["notify", `${RESOURCE}, notify: /etc/notify.sh } }`],
   ["requires", `checks: { up: { command: "true" } }\n${RESOURCE}, requires: up } }`],
 ])("a definition with %s waits until every member can read it", (section, lines) => {

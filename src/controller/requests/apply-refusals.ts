@@ -9,7 +9,7 @@ import { isCapacityCheck } from "../../model/definition/capacity-check.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { GRACE_PERIOD } from "../../model/definition/grace-period.ts";
 import { primitivesIn, type ResourceDefinition } from "../../model/definition/policy-definition.ts";
-import { isProviderAddress } from "../../model/definition/provider-address.ts";
+import { PROVIDER_ADDRESS } from "../../model/definition/provider-address.ts";
 import type { ControlFailure, ControlRequest } from "../../model/reports/control.ts";
 import { fail } from "../contracts/replies.ts";
 import { propertyOf } from "../settings/cluster-properties.ts";
@@ -33,20 +33,18 @@ function laterParts({ services, drills, notify, policy, checks }: Definition): [
   const hasCredentials = (services ?? []).some(({ servers }) =>
     servers.some(({ check }) => check !== undefined && "credentials" in check),
   );
-  const hasProvider = [...policy.resources.flatMap(primitivesIn), ...policy.templates].some(
-    ({ agent }) => isProviderAddress(agent),
-  );
-  const hasPostgresql = [...policy.resources.flatMap(primitivesIn), ...policy.templates].some(
-    ({ agent }) => agent?.provider === "paceline" && agent.type === "postgresql",
-  );
+  const primitives = [...policy.resources.flatMap(primitivesIn), ...policy.templates];
+  const hasAgent = (type: string): boolean =>
+    primitives.some(({ agent }) => agent?.provider === "paceline" && agent.type === type);
   const parts: readonly [string, Feature, boolean][] = [
     ["services", "services", services !== undefined],
     ["a service's quorum by weight", "service-weight", hasWeight],
     ["credentials of a check", "check-credentials", hasCredentials],
     ["virtual_mac", "virtual-mac", [...policy.resources, ...policy.templates].some(hasVirtualMac)],
     ["disk, memory and load checks", "capacity-checks", checks.some(isCapacityCheck)],
-    ["the agent provider-address", "provider-address", hasProvider],
-    ["a postgresql resource", "postgresql", hasPostgresql],
+    ["the agent provider-address", "provider-address", hasAgent(PROVIDER_ADDRESS)],
+    ["a postgresql resource", "postgresql", hasAgent("postgresql")],
+    ["the agent redis", "redis", hasAgent("redis")],
     ["a server on its service's address", "local-servers", hasLocalServer],
     ["drills", "drill", drills !== undefined],
     ["notify", "requires", notify !== undefined],

@@ -18,6 +18,7 @@
  * - `provider-address`: read and run a resource with that agent.
  * - `check-credentials`: read a server check with `credentials`.
  * - `postgresql`: read that short form, and run its agent.
+ * - `redis`: run that agent, and store its record as the DC.
  * - `virtual-mac`: give an address the MAC address in its parameter `virtual_mac`.
  * - `capacity-checks`: read disk, memory and load checks.
  * - `local-servers`: read a server that is another port of its service's address.
@@ -41,6 +42,7 @@ export const FEATURES = [
   "provider-address",
   "check-credentials",
   "postgresql",
+  "redis",
   "virtual-mac",
   "capacity-checks",
   "local-servers",
