@@ -14,6 +14,10 @@ afterEach(() => cluster.lab.close());
 async function prepare(settings: string): Promise<void> {
   cluster = new ExampleLab(REDIS);
   await cluster.prepare();
+  configure(settings);
+}
+
+function configure(settings: string): void {
   for (const { host } of cluster.lab.nodes) {
     appendFileSync(host!.pathOf("/etc/redis/redis.conf"), `${settings}\n`);
   }
@@ -133,6 +137,30 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))("Redis", { timeout: 
     cluster.start();
     await expectNoPrimary(node, "Redis ignores the data in /var/lib/redis/dump.rdb");
     await expectNoPrimary(node, "the newest data may be on node2\n");
+  });
+
+  test("keeps the snapshots when all nodes restart with appendonly turned on", async () => {
+    const [primary] = await begin("appendonly no");
+    const restartWith = async (setting: string) => {
+      await command(primary, "resource stop db-set");
+      await cluster.until("all servers are stopped", async () => {
+        const report = await primary.report();
+        return (
+          report?.transition.state === "idle" &&
+          report.resources.every(({ role }) => role === "Stopped")
+        );
+      });
+      configure(setting);
+      await command(primary, "resource cleanup db");
+      await command(primary, "resource start db-set");
+    };
+    await restartWith("appendonly yes");
+    await expectNoPrimary(primary, "Redis ignores the data in /var/lib/redis/dump.rdb");
+    await restartWith("appendonly no");
+    await replicating(cluster);
+    configure("appendonly yes");
+    await command(primary, "resource restart db --rolling");
+    await cluster.expectAllWrites();
   });
 
   test("promotes an unproven copy once the operator accepts the loss", async () => {
