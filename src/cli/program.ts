@@ -1,5 +1,6 @@
 import { Command } from "commander";
 import { VERSION_WITH_COMMIT } from "../core/version.ts";
+import { addAdoptCommand } from "./adopt/program-adopt.ts";
 import { addAgentCommands } from "./agent/program-agent.ts";
 import { addAlertCommands } from "./alert/program-alert.ts";
 import { addCheckCommands } from "./check/program-check.ts";
@@ -46,6 +47,7 @@ export function buildProgram(programHost: ProgramHost): Command {
   addAgentCommands(program, maker);
   addSimulateCommands(program, maker);
   addImportCommands(program, maker);
+  addAdoptCommand(program, maker);
   addSetupCommands(program, maker);
   addHelpCommand(program, programHost);
   return program;

@@ -1,5 +1,5 @@
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ROOT } from "../../src/tools/build/checkout.ts";
@@ -19,6 +19,8 @@ export interface ContainerOptions {
   readonly tree?: string;
   /** A network namespace; by default it gets one that leads nowhere. */
   readonly namespace?: string;
+  /** Disables the services that are enabled on this machine. */
+  readonly isBare?: boolean;
 }
 
 /**
@@ -62,6 +64,8 @@ export class BootedContainer {
     const layers = `lowerdir=${this.#options.tree ?? "/"},upperdir=${part("upper")},workdir=${part("work")}`;
     execFileSync("mount", ["-t", "overlay", "overlay", "-o", layers, this.root]);
     writeFileSync(join(this.root, "etc/hostname"), `${this.name}\n`);
+    const enabled = join(this.root, "etc/systemd/system/multi-user.target.wants");
+    if (this.#options.isBare) rmSync(enabled, { recursive: true, force: true });
   }
 
   async #start(): Promise<void> {

@@ -52,7 +52,7 @@ export function bootPacemaker(
   });
 }
 
-function corosyncConf(nodes: readonly LabNode[], token: number): string {
+export function corosyncConf(nodes: readonly LabNode[], token: number): string {
   const members = nodes.map(
     ({ name, index }) =>
       `  node {\n    name: ${name}\n    nodeid: ${index}\n    ring0_addr: 10.77.0.${index}\n  }\n`,

@@ -89,7 +89,7 @@ export function joinCluster(context: CliContext, file: string, directory: string
   context.out(`this host belongs to cluster ${cluster}\n\nNext:\n${stepList(steps)}`);
 }
 
-function readJoinFile(file: string): JoinFile {
+export function readJoinFile(file: string): JoinFile {
   const found = parseJson(readFileSync(file));
   const version = found["paceline-join"];
   if (typeof version === "number" && version > JOIN_FORMAT) {

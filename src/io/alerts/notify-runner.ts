@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
 import { errorText } from "../../core/error-text.ts";
 import { isFields } from "../../core/json-fields.ts";
 import type { Millis } from "../../core/units.ts";
@@ -87,6 +87,12 @@ export class NotifyRunner {
       this.#warn(`${this.#path} can't be written: ${because}`);
     }
   }
+}
+
+/** Records states for which the scripts have already run. Call it before the daemon starts. */
+export function recordNotified(runDir: string, states: ReadonlyMap<string, NotifyState>): void {
+  mkdirSync(runDir, { recursive: true, mode: 0o755 });
+  replaceFile(`${runDir}/${FILE}`, JSON.stringify(Object.fromEntries(states)));
 }
 
 function readTold(path: string): Map<string, NotifyState> {
