@@ -11,8 +11,6 @@ export interface Database {
   /** In etc/examples; `replace` adapts it to a host that has several nodes. */
   readonly example: string;
   readonly replace: readonly (readonly [from: string, to: string])[];
-  /** Every copy takes writes. */
-  readonly allPromoted?: true;
   /** Whether this node's copy leads, where the copies elect that themselves; no address follows it. */
   leads?(node: LabNode): Promise<boolean>;
   /** Whether the agent would promote this replica; absent: as soon as it has the data. */
@@ -74,7 +72,7 @@ export class DatabaseLab {
     const on = (role: string) =>
       rows.filter((row) => row.role === role).flatMap((row) => row.nodes);
     const promoted = on("Promoted");
-    if (promoted.length !== (this.#database.allPromoted ? nodes.length : 1)) return undefined;
+    if (promoted.length !== 1) return undefined;
     if (promoted.length + on("Unpromoted").length !== nodes.length) return undefined;
     const [address] = report.resources.filter(({ id }) => id === "db-ip");
     const primary = promoted.find((name) => address?.nodes.includes(name));

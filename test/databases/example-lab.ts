@@ -133,10 +133,10 @@ export class ExampleLab {
     }
   }
 
-  killServer(node: LabNode): void {
+  killServer(node: LabNode, signal: NodeJS.Signals = "SIGKILL"): void {
     const pid = Number(readFileSync(this.#example.pidFile(node), "utf8"));
     expect(pid).toBeGreaterThan(1);
-    process.kill(pid, "SIGKILL");
+    process.kill(pid, signal);
   }
 }
 

@@ -119,6 +119,15 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))("Redis", { timeout: 
     expect((await primary.report())?.failures).toEqual([]);
   });
 
+  test("recovers from a primary that hangs", async () => {
+    const [primary] = await begin("");
+    cluster.killServer(primary, "SIGSTOP");
+    await cluster.until("the hang is reported", async () =>
+      primary.logTail(Number.POSITIVE_INFINITY).includes("Redis runs, but does not answer"),
+    );
+    await cluster.expectAllWrites();
+  });
+
   test("leaves the choice between unrelated data to the operator", async () => {
     await prepare("");
     for (const node of cluster.lab.nodes.slice(1)) await seed(node, node.name);
