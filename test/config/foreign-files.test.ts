@@ -23,6 +23,10 @@ test.each([
   ['<cluster name="c" config_version="1"/>\n', "cluster.conf", "import rgmanager"],
   ["sudo pcs -f cib resource create a ocf::heartbeat:Dummy\n", "pcs commands", "import pcs"],
   ["# pcs property set stonith-enabled=false\n", "pcs commands", "import pcs"],
+  ["totem {\n}\n  [root@a ~]# pcs resource create a Dummy\n", "pcs commands", "import pcs"],
+  ["```\n<cib >\n# pcs resource create a Dummy\n```\n", "pcs commands", "import pcs"],
+  ["# pcs cluster setup c a b\ntotem {\n}\n", "corosync.conf", "import corosync"],
+  ['vrrp_instance A {\n notify "pcs property set a=b"\n}\n', "keepalived", "import keepalived"],
   ["crm configure primitive vip IPaddr2 ip=10.0.0.1\n", "crm configure", "import crm"],
 ])("another manager's file is named, and nothing else: %j", (text, name, hint) => {
   const { diagnostics } = loadDefinition(text);

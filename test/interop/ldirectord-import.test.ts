@@ -74,3 +74,17 @@ test("a server's port does not become shell syntax", async () => {
   const { services } = parse(await convert([...lines, "checkport=81"]));
   expect(services["service-81"].check.command).toMatch(/ '81;x'$/);
 });
+
+test("weights that the scheduler ignored are reported", async () => {
+  expect(await convert(["scheduler=rr# even", "real=10.0.0.13 masq 3"])).toContain(
+    "rr ignored the weights",
+  );
+  expect(await convert(["scheduler=rr", "real=10.0.0.13 masq 0"])).not.toContain("weights");
+});
+
+test("a shortened default timeout is reported", async () => {
+  const path = file("cf", START.replace("checktimeout=3\n", ""));
+  expect(await imported(importLdirectordCommand, path, ADDRESSES)).toMatch(
+    /the default timeout of 30s .* is 5s here/,
+  );
+});

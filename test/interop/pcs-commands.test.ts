@@ -18,6 +18,8 @@ const TWO = "pcs resource create a Dummy\npcs resource create b Dummy\n";
 test.each([
   "[root@node1 ~]# pcs resource create a Dummy \\\n> fake='x y'",
   "    root@node1: pcs resource create a Dummy\\\n    > fake='x y'",
+  "<pre><code>sudo pcs resource create <b>a</b> Dummy fake=&quot;<b>x</b> y&quot;</code></pre>",
+  "Last change: today by root via cibadmin on node1\npcs resource create a Dummy fake='x y'",
   "node1   # pcs resource create a Dummy > log fake='x y'",
   'root@node1:~# pcs resource create a Dummy fake="x y" # comment',
   "Let's begin:\n# pcs resource create a Dummy fake='x y'\nThat's all.",
@@ -33,6 +35,7 @@ test.each([
   [`pcs resource create c Dummy fake=$(touch ${directory}/ran)`, "replace $( with literal text"],
   ["for c in x y; do pcs resource create $c Dummy; done", "replace $c with literal text"],
   ["pcs resource create c Dummy fake=<value>", "replace <value>"],
+  ['pcs resource create c Dummy fake="<your value>"', "replace <your value>"],
   ["# pcs resource create c Dummy", "it is a comment"],
   ["ssh node1 pcs resource create c Dummy", "not a literal pcs command"],
   ["cleanup() { pcs resource delete a; }", "is left out"],
@@ -119,4 +122,9 @@ pcs resource op add db monitor interval=10 role=Promoted`);
     { role: "Promoted" },
     { role: "Unpromoted", interval: "11s" },
   ]);
+});
+
+test("an order may introduce its options with the word option", async () => {
+  const { constraints } = await convert(`${TWO}pcs constraint order a then b option kind=Optional`);
+  expect(constraints.order).toMatchObject([{ first: "a:start", kind: "Optional" }]);
 });

@@ -35,7 +35,10 @@ test("nodes, fencing, domains and services are converted", async () => {
         group: ["data", "ip-10.0.0.100", "web-2"],
         meta: { "resource-stickiness": "INFINITY", "migration-threshold": 1 },
       },
-      data: { params: { device: "-L www", directory: "/srv", force_unmount: true } },
+      data: {
+        params: { device: "-L www", directory: "/srv", force_unmount: true },
+        operations: [{ name: "monitor" }, { name: "start", timeout: "900s" }],
+      },
       "web-2": { agent: "lsb:httpd" },
     },
     constraints: {
@@ -50,6 +53,7 @@ test("nodes, fencing, domains and services are converted", async () => {
     agent: "fence_apc",
     targets: ["n2"],
     params: { ipaddr: "10.9.0.1", port: 2 },
+    options: { "host-argument": "port" },
   });
 });
 
@@ -69,4 +73,26 @@ test("shared storage is not valid without fencing", () => {
 test("broken XML is refused with its line", () => {
   const path = file("conf", CONF.replace("</resources>", "</resource>"));
   expect(() => importRgmanagerCommand(capture().context, path, OPTIONS)).toThrow("conf:7:");
+});
+
+const withScript = (path: string) =>
+  file(
+    "conf",
+    CONF.replace("</rm>", `<service name="b"><script name="s" file="${path}"/></service></rm>`),
+  );
+
+test("a script of two services is not probed outside a restricted domain", async () => {
+  const text = await imported(
+    importRgmanagerCommand,
+    withScript("/etc/rc.d/init.d/httpd"),
+    OPTIONS,
+  );
+  expect(text).toContain("service web shares /etc/rc.d/init.d/httpd with another service");
+  expect(text).toMatch(/node: n3, .*discovery: never/);
+});
+
+test("scripts with one name in different directories remain distinct", async () => {
+  const text = await imported(importRgmanagerCommand, withScript("/opt/b/httpd"), OPTIONS);
+  expect(parse(text).resources.s.agent).toBe("lsb:opt-b-httpd");
+  expect(text).not.toContain("discovery");
 });

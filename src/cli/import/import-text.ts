@@ -12,6 +12,7 @@ import { readHaresources } from "../../interop/heartbeat/haresources.ts";
 import { readPcsCommands } from "../../interop/pcs/pcs-commands.ts";
 import { readPcsConfig } from "../../interop/pcs/pcs-config.ts";
 import { readPcsJson } from "../../interop/pcs/pcs-json.ts";
+import { withoutMarkup } from "../../interop/pcs/pcs-script.ts";
 import { readRgmanager } from "../../interop/rgmanager/rgmanager-cluster.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
@@ -39,11 +40,12 @@ export function importPcsCommand(
 ): ExitCode {
   const text = readForeignText(file, context.err);
   if (PCS_COMMANDS.test(text) && !/^Corosync Nodes:/m.test(text)) {
+    const plain = withoutMarkup(text);
     return importText(
       context,
       file,
-      text,
-      { ...readPcsCommands(text), origin: "pcs commands" },
+      plain,
+      { ...readPcsCommands(plain), origin: "pcs commands" },
       options,
     );
   }

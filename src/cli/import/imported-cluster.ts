@@ -65,7 +65,7 @@ const QUORUM = "- its quorum options are in the corosync.conf: pass that file wi
 
 /** Pacemaker starts nothing with fencing enabled and no device. */
 const PART =
-  "- the text has no cluster options; without a fencing device the old cluster must have had stonith-enabled=false";
+  "- the text has no cluster options; without a fencing device the old cluster must have had stonith-enabled=false; if it has devices, add them and enable fencing";
 
 const ACLS =
   "- access control lists are left out: `access:` admits two groups besides root, one of them read-only";

@@ -60,7 +60,7 @@ export function refuseOtherKind(path: string, text: string, importer: string): v
     const hint = `paceline config check ${path}`;
     throw new CliError("FOREIGN_FILE", `${path} is already a paceline definition`, hint);
   }
-  const found = foreignFile(text);
+  const found = foreignFile(text, importer);
   if (found === undefined || found.importer === importer) return;
   throw new CliError("FOREIGN_FILE", `${path} is ${found.name}`, found.hint);
 }

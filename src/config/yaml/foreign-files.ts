@@ -10,6 +10,14 @@ export interface ForeignFile {
 export const PCS_COMMANDS =
   /\bpcs[\s\\]+(-f[\s\\]+\S+[\s\\]+|--\S+ +){0,3}((resource|stonith) +(create|update|group add)|property +set|cluster +setup|constraint +(location|order|colocation) +(?!show|config|-)\S)/;
 
+/** Matches such a command where it is typed: not in a comment, a quoted value or a sentence. */
+const TYPED_COMMAND = new RegExp(
+  `^[ \\t]*(([\\w[][^\\n"'=#$]{0,80}[#$]|[$>]) *)?(sudo +)?${PCS_COMMANDS.source}`,
+  "m",
+);
+
+const COMMAND_LIST = ["pcs FILE", PCS_COMMANDS, "a list of pcs commands"] as const;
+
 const KINDS: readonly (readonly [importer: string, pattern: RegExp, name: string])[] = [
   [
     "keepalived node1=FILE node2=FILE",
@@ -34,7 +42,7 @@ const KINDS: readonly (readonly [importer: string, pattern: RegExp, name: string
     /^(Cluster Name|Corosync Nodes):|^[ \t]*Resource: \S+ \(class=|^\s*\{\s*"(primitives|location|nvsets|target_node)":/m,
     "the output of `pcs config`",
   ],
-  ["pcs FILE", PCS_COMMANDS, "a list of pcs commands"],
+  COMMAND_LIST,
   [
     "haresources haresources --ha-cf FILE",
     /^[ \t]*(auto_failback|deadtime|initdead|udpport|logfacility|keepalive|[bmu]cast)[ \t]+\w/m,
@@ -59,12 +67,16 @@ export function isOwnDefinition(text: string): boolean {
   return /^["']?cluster["']?[ \t]*:/m.test(text) && /^["']?nodes["']?[ \t]*:/m.test(text);
 }
 
-/** Identifies another cluster manager's file. Call this only after the text has failed to load. */
-export function foreignFile(text: string): ForeignFile | undefined {
+/**
+ * Identifies another cluster manager's file. Call this only after the text has failed to load.
+ * A pcs guide may quote other files; it counts as one of those only for the `expected` importer.
+ */
+export function foreignFile(text: string, expected?: string): ForeignFile | undefined {
   if (OWN_SECTION.test(text)) return undefined;
   const found = KINDS.find(([, pattern]) => pattern.test(text));
   if (found === undefined) return undefined;
-  const [importer, , name] = found;
+  const isGuide = (/^[ \t]*```/m.test(text) ? PCS_COMMANDS : TYPED_COMMAND).test(text);
+  const [importer, , name] = isGuide && found[0].split(" ")[0] !== expected ? COMMAND_LIST : found;
   return {
     importer: importer.includes("--ha-cf") ? "ha-cf" : importer.split(" ")[0]!,
     name,

@@ -15,6 +15,7 @@ import type { AttributeSet } from "../../model/definition/rule.ts";
 import { flawOf, flawText } from "../../model/definition/stock-fence-agents.ts";
 import { NOWHERE, type PlaceOf } from "./imported-options.ts";
 import { fromPlugin } from "./imported-plugins.ts";
+import { withFixedPlug } from "./imported-plugs.ts";
 import { topologyOf } from "./imported-topology.ts";
 
 export interface ImportedDevices {
@@ -52,7 +53,7 @@ export function importDevices(
     const whole = withTemplate(primitive, policy);
     if (whole.agent?.class !== "stonith") continue;
     const device = readDevice(whole, nodes, remarks, placeOf(whole.id));
-    if (device !== undefined) found.set(device.name, withPluginTimeout(device, policy));
+    if (device !== undefined) found.set(device.name, withWholeTimeout(device, policy));
   }
   if (found.size === 0) return { policy, devices: [], remarks };
   const devices = [...found.values()];
@@ -69,10 +70,11 @@ export function importDevices(
   };
 }
 
-/** A plugin such as external/ec2 may need the whole fencing timeout, which Pacemaker gives it. */
-function withPluginTimeout(device: FencingDevice, { properties }: PolicyDefinition): FencingDevice {
-  if (device.agent !== "fence_legacy" || device.options.has("timeout")) return device;
+/** Pacemaker gives one call the whole fencing timeout. Plugins need that, as do agents for which it was raised. */
+function withWholeTimeout(device: FencingDevice, { properties }: PolicyDefinition): FencingDevice {
+  if (!device.agent.startsWith("fence_") || device.options.has("timeout")) return device;
   const timeout = plainValue(properties, "fencing-timeout") ?? "60s";
+  if (device.agent !== "fence_legacy" && (parseDuration(timeout) ?? 0) <= 60_000) return device;
   return { ...device, options: new Map([["reboot-timeout", timeout], ...device.options]) };
 }
 
@@ -135,7 +137,9 @@ function readDevice(
   if (meta.get("provides") === "unfencing") options.set("provides", "unfencing");
   const check = primitive.operations.find(({ name }) => name === "monitor")?.interval ?? "0";
   if ((parseDuration(check) ?? 0) > 0) options.set("check-interval", check);
-  return { name: primitive.id, agent, targets, params, options };
+  return withFixedPlug({ name: primitive.id, agent, targets, params, options }, nodes, (text) =>
+    remarks.push(`- ${primitive.id}${place} ${text}`),
+  );
 }
 
 /** Returns the reason why a resource cannot become a device, if there is one. */

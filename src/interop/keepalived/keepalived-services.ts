@@ -203,6 +203,14 @@ export function weightScale(
   service: KeepalivedBlock,
   remarks: KeepalivedRemarks,
 ): (weight: number) => number {
+  const scheduler = lastOf(service.inner, "lvs_sched", "lb_algo", "scheduler");
+  const algorithm = scheduler?.words[1] ?? "";
+  if (/^(rr|lc)$/.test(algorithm) && new Set(weights.filter((each) => each > 0)).size > 1) {
+    remarks.say(
+      scheduler!,
+      `${algorithm} ignored the weights, but they apply here: remove them for an even load`,
+    );
+  }
   const largest = Math.max(WEIGHT_MAX, ...weights);
   if (largest > WEIGHT_MAX) remarks.say(service, `has its weights scaled to at most ${WEIGHT_MAX}`);
   return (weight) => Math.ceil((weight * WEIGHT_MAX) / largest);

@@ -34,13 +34,18 @@ export function realCheckOf(service: VirtualService, server: RealServer): unknow
   const isNegotiated = /^(negotiate|\d+)$/.test(type);
   const timeouts = ["checktimeout", "negotiatetimeout"].filter((name) => settings.last(name));
   const name = timeouts.at(isNegotiated ? -1 : 0) ?? "";
+  const timeout = isNegotiated ? 30 : 5;
+  if (name === "" && timeout > interval) {
+    const why = `is ${interval}s here: a check must end before the next one begins`;
+    remarks.say(service.directive, why, `the default timeout of ${timeout}s`);
+  }
   const isPortKept = server.mode !== "nat" && server.port !== service.port;
   const port = settings.value("checkport") ?? (isPortKept ? server.port : undefined);
   return {
     ...question,
     ...(port !== undefined && { port }),
     interval: `${interval}s`,
-    ...timeoutIn(settings.all(name), name, { interval, timeout: isNegotiated ? 30 : 5 }, remarks),
+    ...timeoutIn(settings.all(name), name, { interval, timeout }, remarks),
     fall: String(number("failurecount", COUNT) || 1),
     rise: "1",
   };

@@ -74,7 +74,8 @@ function serviceOf(service: VirtualService): Plain | string {
   }
   const servers = settings.all("real").flatMap((each) => serversIn(each, service));
   const mode = servers[0]?.mode;
-  if (mode === undefined) return "it has no real server that can be imported";
+  if (mode === undefined)
+    return "it has no usable real server: write the IP addresses of the servers, not names or loopback";
   const fallback = settings.all("fallback").filter((each) => {
     return isSameFamily(placeOf(each.words[1]!.split(/\s/)[0]!, port).address, address);
   });

@@ -13,7 +13,7 @@ export function readDirectives(
   const top: Directive[] = [];
   let section: Directive[] | undefined;
   for (const [index, raw] of text.split("\n").entries()) {
-    const content = raw.replace(/("[^"]*")|(?:^|\s)#.*/g, "$1").trim();
+    const content = raw.replace(/("[^"]*")|#.*/g, "$1").trim();
     if (content === "") continue;
     const [, name, value = ""] = /^([a-z]+)6?\s*=\s*(.*)$/.exec(content) ?? [];
     const words = [name ?? "text", value.replace(/^"(.*)"$/, "$1")];

@@ -41,7 +41,15 @@ function reference(words: readonly string[] = [], prefix: RegExp): [string, stri
 /** `[ACTION] FIRST then [ACTION] THEN [OPTIONS]`. */
 export function orderCommand({ words, offset }: PcsArguments): XmlElement[] {
   const [names, options] = namesAndPairs(
-    words.map((word) => word.replace(/^(non)?symmetrical$/, (_, non) => `symmetrical=${!non}`)),
+    // Early releases of pcs 0.9 ignored a literal `option` or `options` from their usage text.
+    words
+      .filter(
+        (word, i) =>
+          !/^options?$/.test(word) ||
+          i < 3 ||
+          /^(then|start|stop|promote|demote)$/.test(words[i - 1]!),
+      )
+      .map((word) => word.replace(/^(non)?symmetrical$/, (_, non) => `symmetrical=${!non}`)),
   );
   const parts = partsOf(names, /^then$/).map(([, own]) => reference(own, ACTION));
   if (parts.length !== 2) refuse("expected FIRST then SECOND");

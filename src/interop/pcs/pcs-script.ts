@@ -17,11 +17,23 @@ const PROMPT =
 const PCS_START = /(?:sudo +)?(?:\/\S*\/)?pcs /y;
 const ASSIGNMENT = /^(\w+)=(.*)$/s;
 const CHANGE =
-  /\bpcs\b.{0,80}\b(create|add|set|update|meta|defaults|order|location|clone|master|promotable|setup|delete|remove|disable)\b|\b(crm_attribute|crm_resource|cibadmin|crm +configure) /is;
+  /\bpcs\b.{0,80}\b(create|add|set|update|meta|defaults|order|location|clone|master|promotable|setup|delete|remove|disable)\b|\b(?<!via )(crm_attribute|crm_resource|cibadmin|crm +configure) /is;
 const WORD =
   /(?:\\[^\n]|\\\n(?=[^\s>])|"(?:\\.|[^"\\]){0,4000}"|'[^']{0,4000}'|\$\([^)\n]{0,400}\)|`[^`\n]{0,400}`|\{\{[^}\n]{0,200}\}\}|>&|[^\s;&|\\])+/sy;
 const SPACE = /(?:[^\S\n]|\\[^\S\n]*\n(?:[ \t]*>(?! ?[/>]))?)*/y;
 const OPERATOR = /[;&|\\]+/y;
+
+const ENTITIES: Readonly<Record<string, string>> = { lt: "<", gt: ">", quot: '"', amp: "&" };
+
+/** Converts the HTML code blocks of a guide to plain text. Line numbers are preserved. */
+export function withoutMarkup(text: string): string {
+  return text.replace(/<pre\b[^<>\n]*>(.*?)(?:<\/pre>|$)/gs, (_, block: string) =>
+    block.replace(
+      /<\/?(?:code|b|strong|em|i|span)(?: [^<>\n]*)?>|&(lt|gt|quot|amp);/g,
+      (_, name) => ENTITIES[name] ?? "",
+    ),
+  );
+}
 
 function matchAt(pattern: RegExp, text: string, at: number): string {
   pattern.lastIndex = at;
@@ -168,6 +180,9 @@ class ScriptReader {
         })
         .split("\0"),
     );
+    // Quotes protect angle brackets, unless they enclose the whole value. `testregex` matches HTML.
+    for (const word of words)
+      unknown ??= /^(?!testregex)(?:[\w-]+=)?(<\w[\w .-]*>)$/.exec(word)?.[1];
     return { words: words.filter((word) => word !== ""), unknown };
   }
 }

@@ -1,4 +1,4 @@
-import { attribute, type XmlElement } from "../../core/xml/xml-element.ts";
+import { attribute, descendants, type XmlElement } from "../../core/xml/xml-element.ts";
 import { element, type Fields, givenValues } from "../cib/cib-builder.ts";
 import type { RgmanagerSource } from "./rgmanager-source.ts";
 
@@ -17,7 +17,8 @@ export function addServices(
   const { builder } = source;
   const shared = source.elements(rm, "resources").flatMap(({ children }) => children);
   const domains = source.elements(rm, "failoverdomains").flatMap(({ children }) => children);
-  for (const service of source.elements(rm, "service")) {
+  const services = source.elements(rm, "service");
+  for (const service of services) {
     const { offset } = service;
     const id = source.newId(source.value(service, "name") ?? "service");
     const recovery = source.value(service, "recovery") ?? "restart";
@@ -38,7 +39,18 @@ export function addServices(
     }
     const name = source.value(service, "domain");
     const domain = domains.find((each) => attribute(each, "name") === name);
-    if (domain !== undefined) addDomain(source, domain, id, nodes);
+    const script = scriptsOf(service, shared).find((file) =>
+      services.some((other) => other !== service && scriptsOf(other, shared).includes(file)),
+    );
+    if (script !== undefined) {
+      builder.note(
+        offset,
+        `service ${id} shares ${script} with another service: they stop each other unless they are restricted to different nodes; consider a clone`,
+      );
+    }
+    // A probe outside the domain would find the other service's instance, and stop it.
+    const ban = { score: "-INFINITY", "resource-discovery": script && "never" };
+    if (domain !== undefined) addDomain(source, domain, id, nodes, ban);
     else if (name !== undefined) builder.note(offset, `the failover domain ${name} does not exist`);
     const meta = givenValues("meta_attributes", `${id}-meta`, offset, {
       "target-role":
@@ -48,6 +60,19 @@ export function addServices(
     });
     builder.add("resources", element("group", offset, { id }, [...meta, ...members]));
   }
+}
+
+function scriptsOf(service: XmlElement, shared: readonly XmlElement[]): string[] {
+  return [...descendants(service)]
+    .filter(({ name }) => name === "script")
+    .flatMap((use) => attribute(referredTo(use, shared) ?? use, "file") ?? []);
+}
+
+function referredTo(use: XmlElement, shared: readonly XmlElement[]): XmlElement | undefined {
+  const key = use.name === "ip" ? "address" : "name";
+  return shared.find(
+    (each) => each.name === use.name && attribute(each, key) === attribute(use, "ref"),
+  );
 }
 
 function recoveryOf(source: RgmanagerSource, service: XmlElement, recovery: string): Fields {
@@ -82,8 +107,7 @@ function inStartOrder(parent: XmlElement): XmlElement[] {
 function resolved(source: RgmanagerSource, use: XmlElement, shared: readonly XmlElement[]) {
   if (attribute(use, "ref") === undefined) return use;
   const ref = source.value(use, "ref");
-  const key = use.name === "ip" ? "address" : "name";
-  const found = shared.find((each) => each.name === use.name && attribute(each, key) === ref);
+  const found = referredTo(use, shared);
   if (found === undefined) source.builder.note(use.offset, `<${use.name}> ${ref} is not defined`);
   return found;
 }
@@ -101,6 +125,13 @@ function primitiveOf(source: RgmanagerSource, resource: XmlElement | undefined, 
     interval: resource.name === "ip" ? "20s" : "30s",
     "on-fail": recovery === "disable" ? "stop" : undefined,
   });
+  // A start may include a file system check, for which rgmanager's fs.sh declares 900s.
+  const start = element("op", offset, {
+    id: `${id}-start`,
+    name: "start",
+    interval: "0s",
+    timeout: "900s",
+  });
   if (resource.name === "script") {
     source.builder.note(
       offset,
@@ -109,7 +140,7 @@ function primitiveOf(source: RgmanagerSource, resource: XmlElement | undefined, 
   }
   return element("primitive", offset, { id, ...found.agent }, [
     ...givenValues("instance_attributes", `${id}-params`, offset, found.params),
-    element("operations", offset, {}, [monitor]),
+    element("operations", offset, {}, resource.name === "fs" ? [monitor, start] : [monitor]),
   ]);
 }
 
@@ -148,8 +179,10 @@ function agentOf(
     }
     case "script": {
       const file = value("file") ?? "";
-      const type = file.replace(/.*\//, "");
-      if (!/^\/etc\/(rc\.d\/)?init\.d\/[^/]+$/.test(file)) {
+      const installed = /^\/etc\/(?:rc\.d\/)?init\.d\/([^/]+)$/.exec(file)?.[1];
+      // Scripts in different directories often have the same name.
+      const type = installed ?? file.replace(/^\/+/, "").replace(/[^\w.-]+/g, "-");
+      if (installed === undefined) {
         source.builder.note(
           resource.offset,
           `on every node, create /etc/init.d/${type} as a link to ${file}`,
@@ -168,6 +201,7 @@ function addDomain(
   domain: XmlElement,
   rsc: string,
   nodes: readonly string[],
+  ban: Fields,
 ): void {
   const name = source.value(domain, "name");
   const isOrdered = source.flag(domain, "ordered");
@@ -183,9 +217,9 @@ function addDomain(
   for (const node of nodes) {
     const priority = priorities.get(node);
     if (priority === undefined && !isRestricted) continue;
-    const score =
-      priority === undefined ? "-INFINITY" : String(RANK * (ranks.indexOf(priority) + 1));
-    const fields = { id: `${rsc}-on-${node}`, rsc, node, score };
+    const effect =
+      priority === undefined ? ban : { score: String(RANK * (ranks.indexOf(priority) + 1)) };
+    const fields = { id: `${rsc}-on-${node}`, rsc, node, ...effect };
     source.builder.add("constraints", element("rsc_location", domain.offset, fields));
   }
 }
