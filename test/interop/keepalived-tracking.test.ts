@@ -94,7 +94,7 @@ test.each([
   [
     "script x",
     "track_script {\n other\n }",
-    "track_script other (FILE:9) is left out: it is not defined earlier",
+    "track_script other (FILE:9) is left out: its definition is left out, or does not precede this line as keepalived requires",
   ],
   [
     "script x",
@@ -219,6 +219,8 @@ test.each([
 test("a script that is defined below what tracks it does not count", () => {
   const below = `${instance(100, "track_script {\n up\n }")}\nvrrp_script up {\n script x\n }`;
   const text = imported([`a=${file("a.conf", below)}`], ADDRESS);
-  expect(text).toContain("# - track_script up (a.conf:7) is left out: it is not defined earlier");
+  expect(text).toContain(
+    "# - track_script up (a.conf:7) is left out: its definition is left out, or does not precede this line as keepalived requires",
+  );
   expect(text).not.toContain("requires:");
 });

@@ -36,6 +36,7 @@ test.each([
   ["for c in x y; do pcs resource create $c Dummy; done", "replace $c with literal text"],
   ["pcs resource create c Dummy fake=<value>", "replace <value>"],
   ['pcs resource create c Dummy fake="<your value>"', "replace <your value>"],
+  ["pcs resource create c Dummy clone --group g", "a clone cannot be in a group"],
   ["# pcs resource create c Dummy", "it is a comment"],
   ["ssh node1 pcs resource create c Dummy", "not a literal pcs command"],
   ["cleanup() { pcs resource delete a; }", "is left out"],
@@ -127,4 +128,9 @@ pcs resource op add db monitor interval=10 role=Promoted`);
 test("an order may introduce its options with the word option", async () => {
   const { constraints } = await convert(`${TWO}pcs constraint order a then b option kind=Optional`);
   expect(constraints.order).toMatchObject([{ first: "a:start", kind: "Optional" }]);
+});
+
+test("the HANA agents are reported as untested", async () => {
+  const { text } = await convert("pcs resource create db SAPHanaController promotable");
+  expect(text).toContain("SAPHanaController is not tested with paceline");
 });

@@ -15,6 +15,9 @@ export function foreignAgents(policy: PolicyDefinition, placeOf: PlaceOf = NOWHE
     ({ id, owner, reason, hint }) => `- ${id}${placeOf(owner)} cannot run here: ${reason}; ${hint}`,
   );
   const foreign = policy.resources.flatMap(primitivesIn).flatMap(({ id, agent }) => {
+    if (agent !== undefined && /^SAPHana(Controller)?$/.test(agent.type)) {
+      return `- ${id}${placeOf(id)}: ${agent.type} is not tested with paceline, which provides only part of Pacemaker's tools (paceline help agents); test a takeover before production use`;
+    }
     const instead = agent?.class === "ocf" ? INSTEAD[agent.type] : undefined;
     if (agent === undefined || instead === undefined) return [];
     return `- ${id}${placeOf(id)} can't run here (${agent.provider}:${agent.type}): ${instead}`;

@@ -147,7 +147,9 @@ export function trackedIn(
       }
       return checks.has(name)
         ? [{ check: name, weight }]
-        : leaveOut("it is not defined earlier in the file, so keepalived ignores it");
+        : leaveOut(
+            "its definition is left out, or does not precede this line as keepalived requires",
+          );
     });
 }
 

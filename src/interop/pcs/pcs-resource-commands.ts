@@ -60,6 +60,8 @@ export class PcsResources {
     const cloneId = name ?? `${id}-${keyword === "master" ? "master" : "clone"}`;
     const group = keyword === "group" ? name : options.get("group");
     const position = place.length > 0 ? new Map([[place[0]!, place[1] ?? ""]]) : options;
+    if (CLONES.test(keyword) && group !== undefined)
+      refuse(`a clone cannot be in a group: remove --group, or clone ${group}`);
     if (CLONES.test(keyword)) this.#requireFree(cloneId);
     else if (group !== undefined) this.#requireGroup(group, position);
     const agent = isStonith ? { class: "stonith", type } : agentFields(type.replace("::", ":"));
