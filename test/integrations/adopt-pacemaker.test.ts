@@ -49,9 +49,11 @@ describe.skipIf(lacks(CONTAINERS, "corosync", "pacemakerd", "fence_dummy"))(
       const changes = await site.watchAddresses();
       const before = site.actions();
 
-      // The holder runs alone for a while, without quorum.
+      // The holder runs alone for a while, without quorum, and takes the way back from there.
       const alone = await first.run(PACELINE, "adopt", "--yes", "--timeout", "20s");
       expect(alone.stderr).toContain("for paceline on node2, node3");
+      await first.must("systemctl", "disable", "--now", "paceline");
+      expect([changes(), site.actions()]).toEqual([[], before]);
       const outputs = await site.adopt();
       await printGap("from Pacemaker", client);
       expect(outputs[0]).toMatch(/db +Promoted +node\d/);

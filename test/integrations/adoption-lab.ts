@@ -92,6 +92,10 @@ export class AdoptionLab {
       }),
     ]);
     await formed(this.hosts.map((host) => ({ name: host.name, report: () => reportOf(host) })));
+    await until("no node's file has the maintenance mode", async () => {
+      const files = await this.everywhere("cat", "/etc/paceline/cluster.yaml");
+      return files.every((text) => !/maintenance-mode|adopting-from/.test(text));
+    });
     return outputs;
   }
 
