@@ -77,9 +77,14 @@ async function serviceTrouble(room: MachineRoom, settings: Settings): Promise<st
   return undefined;
 }
 
-export async function failedCheck(room: MachineRoom): Promise<string | undefined> {
+/** Describes a failing `status --check`, unless all of its problems match `expected`. */
+export async function failedCheck(
+  room: MachineRoom,
+  expected?: RegExp,
+): Promise<string | undefined> {
   for (const { node, name } of room.machines) {
     const { code, stdout } = await node.paceline("status", "--check");
+    if (stdout.match(/✗.*/g)?.every((problem) => expected?.test(problem))) continue;
     if (code !== 0) return `status --check exits ${code} on ${name}:\n${stdout}`;
   }
   return undefined;
