@@ -89,11 +89,16 @@ export async function measureOutages(
         results.get(name)!.push(ms);
       }
     }
-    return results;
+  } catch (error) {
+    // The other managers continue, and the samples so far are kept.
+    const logs = lab.nodes.map((node) => `--- ${node.name}\n${node.logTail(30)}\n`);
+    process.stderr.write(`${manager.name} failed: ${error}\n${logs.join("")}`);
+    process.exitCode = 1;
   } finally {
     for (const { namespace } of lab.nodes) releaseSharedMemory(namespace);
     lab.close();
   }
+  return results;
 }
 
 function boot(lab: Lab, manager: Manager, node: LabNode): void {

@@ -45,9 +45,11 @@ if (!canMakeNamespaces() || !files.every(existsSync)) {
 }
 const runs = Number(values.runs);
 const stolen = countStolen();
-const ours = await measureOutages(PACELINE, runs);
-// The peers mostly wait for their timers, so they can share the machine.
-const theirs = await Promise.all(peers.map((peer) => measureOutages(peer, runs)));
+// All clusters run at once, so that they see the same load. Most of their time is spent waiting.
+const [ours, ...theirs] = await Promise.all([
+  measureOutages(PACELINE, runs),
+  ...peers.map((peer) => measureOutages(peer, runs)),
+]);
 
 const head = [
   `ms, min / median / max of ${runs}`,
