@@ -28,6 +28,7 @@ test("the parameters are read as the agent reads them", () => {
     looksForDuplicates: true,
     announceCount: 2,
     hasRoutes: false,
+    lifetimeSeconds: 0,
   });
   const [target] = read({ ip: "FE80:0::1%eth0/64", duplicate_check: "No" })?.targets ?? [];
   expect(target).toMatchObject({ address: "fe80::1", family: 6, prefix: 64, nic: "eth0" });
