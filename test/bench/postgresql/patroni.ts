@@ -25,7 +25,8 @@ export function patroni(name: string, timers: Timers): Manager {
       const host = node.host!;
       writeFileSync(host.pathOf(CONFIG), configOf(node, timers));
       lab.spawn(node.namespace, "etcd", etcdArgs(node), { log: join(node.directory, "etcd.log") });
-      const command = `${host.commands} && cd / && exec runuser -u postgres patroni ${CONFIG}`;
+      // Patroni exits if etcd has not agreed on its version yet.
+      const command = `${host.commands} && cd / && until runuser -u postgres patroni ${CONFIG}; do sleep 1; done`;
       lab.spawn(node.namespace, "unshare", ["--mount", "--uts", "sh", "-c", command], {
         log: node.logFile,
       });
