@@ -56,6 +56,19 @@ export async function measureOutages(
   manager: Manager,
   runs: number,
 ): Promise<Map<string, number[]>> {
+  const results = new Map(Object.keys(OUTAGES).map((name) => [name, [] as number[]]));
+  // Patroni sometimes fails to rewind a diverged replica. A new cluster then takes the remaining samples.
+  const isComplete = () => [...results.values()].every(({ length }) => length === runs);
+  for (let i = 0; i <= runs && !isComplete(); i++) await addSamples(manager, runs, results);
+  if (!isComplete()) throw new Error(`${manager.name} did not complete ${runs} runs`);
+  return results;
+}
+
+async function addSamples(
+  manager: Manager,
+  runs: number,
+  results: Map<string, number[]>,
+): Promise<void> {
   const ownPlaces = [POSTGRESQL.volume, ...POSTGRESQL.places];
   const lab = new Lab({
     nodes: ["node1", "node2", "node3"],
@@ -63,7 +76,6 @@ export async function measureOutages(
     ownPlaces,
   });
   const clients = new WritingClients(lab, "postgresql", 10);
-  const results = new Map(Object.keys(OUTAGES).map((name) => [name, [] as number[]]));
   try {
     for (const node of lab.nodes) {
       POSTGRESQL.install(node.host!);
@@ -75,6 +87,7 @@ export async function measureOutages(
     for (const host of manager.hosts) clients.ensure(host, lab.clientNamespace, host);
     for (let run = 0; run < runs; run++) {
       for (const [name, inject] of Object.entries(OUTAGES)) {
+        if (results.get(name)!.length > run) continue;
         const scene = await settled(lab, manager);
         await sleep(1_000 + (manager.cycleMs * (run + Math.random())) / runs);
         const begun = now();
@@ -90,7 +103,6 @@ export async function measureOutages(
       }
     }
   } catch (error) {
-    // The other managers continue, and the samples so far are kept.
     const logs = lab.nodes.map((node) => `--- ${node.name}\n${node.logTail(30)}\n`);
     process.stderr.write(`${manager.name} failed: ${error}\n${logs.join("")}`);
     process.exitCode = 1;
@@ -98,7 +110,6 @@ export async function measureOutages(
     for (const { namespace } of lab.nodes) releaseSharedMemory(namespace);
     lab.close();
   }
-  return results;
 }
 
 function boot(lab: Lab, manager: Manager, node: LabNode): void {
