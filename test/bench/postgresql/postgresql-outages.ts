@@ -30,7 +30,7 @@ interface Scene {
 }
 
 /** Each injects a fault, and may return a function that heals it. */
-export const OUTAGES: Record<string, (scene: Scene) => Promise<(() => void) | undefined>> = {
+export const OUTAGES: Record<string, (scene: Scene) => Promise<() => void> | Promise<void>> = {
   "primary powered off": (scene) => powerOff(scene, scene.primary),
   "primary cut off": async ({ lab, primary }) => {
     lab.setCable(primary, false, 0);
