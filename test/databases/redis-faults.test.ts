@@ -195,10 +195,19 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))("Redis", { timeout: 
     cluster.start();
     await cluster.expectAllWrites();
 
+    const former = await cluster.primary();
     await command(node, "resource stop db-set --wait");
     writeFileSync(`${node.directory}/new.yaml`, text);
     await command(node, `config apply ${node.directory}/new.yaml --yes`);
     await command(node, "resource start db-set");
+    // The stock agent may leave snapshots that cannot be compared. The manual then advises a choice.
+    const outcome = await cluster.until("the election ends", async () => {
+      const report = await node.report();
+      if (report?.resources.some(({ role }) => role === "Promoted")) return "elected";
+      const { attributes = {} } = report?.nodes.find(({ name }) => name === former.name) ?? {};
+      return attributes["paceline-choice-db"]?.startsWith("first ") && "undecided";
+    });
+    if (outcome === "undecided") await command(node, `resource choose-data db ${former.name}`);
     const primary = await replicating(cluster);
     await cluster.expectAllWrites();
     cluster.killServer(primary);
