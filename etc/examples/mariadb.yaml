@@ -4,6 +4,7 @@
 # Limits (see `paceline help database`): a failover LOSES the commits that the replicas have received but
 # not yet applied; galera.yaml does not. A crashed primary may need a new copy before it can return.
 # Commits wait while no replica is connected; with a shorter timeout below, a failover would lose them.
+# If the replicas restart while the primary is down, the agent promotes nobody until all nodes are back.
 #
 # Prepare every node (Debian), with N set to its number and a password of your own:
 #   apt install mariadb-server resource-agents bc

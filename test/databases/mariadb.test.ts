@@ -27,7 +27,11 @@ describe.skipIf(lacks(NAMESPACES, ...FILES))("the MariaDB example", { timeout },
   });
 
   test("keeps confirmed writes when the node with the address loses power", async () => {
-    await cluster.whileWriting(() => primary.crash());
+    await cluster.whileWriting(() => {
+      // A machine without power does not reset its connections.
+      cluster.lab.setCable(primary, false);
+      return primary.crash();
+    });
     await cluster.expectAllWrites(cluster.without(primary));
   });
 
