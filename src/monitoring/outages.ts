@@ -128,6 +128,9 @@ function unnoticedLoss(
  */
 const MISSED_WITHIN_MS: Millis = 60_000;
 
+/** A daemon records on its disk that it is alive at this interval. */
+const UNRECORDED_MS: Millis = 10_000;
+
 /** Returns no event if a peer recorded the loss, because the peer's time is more accurate. */
 function wentDown(
   { node = "", at: backAt }: TimelineEntry,
@@ -142,7 +145,18 @@ function wentDown(
       at > downSince - MISSED_WITHIN_MS &&
       at < backAt,
   );
-  return isSeen ? [] : [{ at: downSince, node, incident: `${node} down`, kind: "failed" }];
+  if (isSeen) return [];
+  // Other nodes may have stored operations of this node that are newer than its own last record.
+  const until = Math.min(backAt, downSince + UNRECORDED_MS);
+  const later = timeline.filter(({ at }) => at >= downSince && at < until);
+  const last = later.findLast((each) => each.node === node && each.operation !== undefined);
+  const end =
+    last &&
+    later.find(
+      ({ phase, incident, at }) =>
+        phase === "stable" && incident === last.incident && at >= last.at,
+    );
+  return [{ at: (end ?? last)?.at ?? downSince, node, incident: `${node} down`, kind: "failed" }];
 }
 
 /** Replays the events backwards to find where the resource was active before the first one. */

@@ -59,6 +59,12 @@ test("a move by hand is no fault, until the start fails", () => {
   });
 });
 
+test("a power loss counts although the node had not yet stored its last start", () => {
+  const back = entry(9_000, { phase: "note", node: "n1", downSince: BEGIN + 100 });
+  const told = [begins, did(500, "start", "n1"), back, did(9_500, "start", "n1")];
+  expect(seen(told)).toMatchObject({ downMs: 9_000, outages: 1, plannedMs: 0 });
+});
+
 test("when all machines went down at once, those that are back tell of it", () => {
   const back = entry(9_000, { phase: "note", node: "n1", downSince: BEGIN + 2_000 });
   const told = [begins, did(500, "start", "n1"), back, did(9_500, "start", "n1")];

@@ -1,4 +1,4 @@
-import { rmSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { TimelineEntry } from "../../src/model/reports/control.ts";
@@ -50,10 +50,15 @@ describe.skipIf(lacks(NAMESPACES))(
     /** All machines lose their power, and the report has it as a fault of that length. */
     async function powerCut(): Promise<void> {
       await startAll();
-      await until("it is told", async () => (await startsOn(lab.nodes[0]!)).length === 1);
-      await new Promise((resolve) => setTimeout(resolve, 1_000));
+      await until("it is told", async () => (await startsOn(lab.nodes[0]!)).length > 0);
+      await until("all nodes have stored the start", async () =>
+        lab.nodes.every(({ stateDir }) =>
+          readFileSync(join(stateDir, "timeline"), "utf8").includes('"operation":"start"'),
+        ),
+      );
       const cutAt = Date.now();
       await Promise.all(lab.nodes.map((node) => node.crash()));
+      const darkAt = Date.now();
       for (const node of lab.nodes) {
         rmSync(node.runDir, { recursive: true, force: true });
         emptyDirectory(node.agentRunDir);
@@ -68,7 +73,9 @@ describe.skipIf(lacks(NAMESPACES))(
       expect(from).toBeLessThan(cutAt);
       expect(resources).toMatchObject([{ resource: "work", plannedMs: 0 }]);
       expect(resources[0]!.downMs).toBeLessThan(Date.now() - from!);
-      expect(resources[0]!.downMs).toBeGreaterThan(500);
+      expect(resources[0]!.downMs).toBeGreaterThanOrEqual(
+        (await startsOn(node)).find(({ at }) => at > darkAt)!.at - darkAt,
+      );
     }
 
     test("a power cut of all is a fault, a stop of all is none, and all of it outlives a lost disk", async () => {
