@@ -1,3 +1,5 @@
+import { parseDuration } from "../core/written-duration.ts";
+import { optionAttribute } from "../model/agents/agent-report.ts";
 import type { AttributeAnswer, AttributeScope } from "../model/reports/control.ts";
 import {
   type Helper,
@@ -141,9 +143,12 @@ const ATTRD_UPDATER: OptionTable = {
   query: ["flag", "Q", "query"],
   all: ["flag", "A", "all"],
   refresh: ["flag", "R", "refresh"],
-  // Ignored: paceline sends every change at once, and has no delayed or private attributes.
-  flags: ["flag", "p", "private", "q", "quiet", "V", "verbose", "Y", "update-delay"],
-  values: ["value", "d", "delay", "S", "section", "s", "set", "l", "t", "lifetime"],
+  "update-delay": ["flag", "Y", "update-delay"],
+  delay: ["value", "d", "delay"],
+  private: ["flag", "p", "private"],
+  // In Pacemaker, these do not affect the value either.
+  flags: ["flag", "q", "quiet", "V", "verbose"],
+  values: ["value", "S", "section", "s", "set", "l", "t", "lifetime"],
   wait: ["optional", "W", "wait"],
   unsupported: ["flag", "z", "utilization", "P", "pattern"],
 };
@@ -151,7 +156,7 @@ const ATTRD_UPDATER: OptionTable = {
 /** `attrd_updater`: transient attributes. */
 export const attrdUpdater: Helper = async (context, args) => {
   const options = parseOptions(args, ATTRD_UPDATER);
-  const action = options.last("update", "delete", "query", "refresh");
+  const action = options.last("update", "delete", "query", "refresh", "update-delay");
   if (options.get("wait") === "cluster") throw unsupported("--wait=cluster");
   if (action === "refresh") return 0;
   const name = options.get("name");
@@ -168,9 +173,25 @@ export const attrdUpdater: Helper = async (context, args) => {
     action === "update"
       ? ({ action: "set", ...optional("value", newValue(options)) } as const)
       : ({ action: "delete" } as const);
-  await context.ask({ ...request, ...change });
+  if (action === "update-delay" && !options.has("delay"))
+    throw usage("--update-delay needs --delay");
+  // A deletion must succeed for an offline node, where nothing can be set.
+  for (const option of action === "delete" ? [] : storedOptions(options, name)) {
+    await context.ask({ ...request, action: "set", ...option });
+  }
+  if (action !== "update-delay") await context.ask({ ...request, ...change });
   return 0;
 };
+
+/** The attributes that tell the DC about `--delay` and `--private`. */
+function storedOptions(options: ParsedOptions, name: string): { name: string; value: string }[] {
+  if (options.has("private")) return [{ name: optionAttribute("private", name), value: "true" }];
+  const delay = options.get("delay");
+  if (!delay) return [];
+  const ms = parseDuration(delay);
+  if (ms === undefined) throw usage(`the delay ${delay} is not a duration`);
+  return [{ name: optionAttribute("delay", name), value: String(Math.ceil(ms)) }];
+}
 
 async function queryTransient(
   context: HelperContext,

@@ -153,28 +153,6 @@ function resourceElement(resource: ResourceReport): string {
   return [`    ${start}`, ...on, "    </resource>"].join("\n");
 }
 
-const CRM_SIMULATE: OptionTable = {
-  live: ["flag", "L", "live-check"],
-  ignored: ["flag", "s", "show-scores", "S", "simulate", "Q", "quiet", "V", "verbose"],
-};
-
-/** `crm_simulate -Ls`: lists the running actions. Agents poll until the list is empty. */
-export const crmSimulate: Helper = async (context, args) => {
-  if (!parseOptions(args, CRM_SIMULATE).has("live")) {
-    const message = "only --live-check is understood; for files there is paceline simulate";
-    throw new HelperError(HELPER_EXIT.unimplemented, message);
-  }
-  const { transition } = await context.ask({ method: "status" });
-  const lines = transition.running.map(
-    ({ operation, resource, node }) => `  * ${operation} ${resource ?? ""} ( ${node} )\n`,
-  );
-  if (lines.length === 0 && transition.state !== "idle") {
-    lines.push(`  * waiting: ${transition.waitingFor ?? "for the next action"}\n`);
-  }
-  context.out(`Transition Summary:\n${lines.join("")}`);
-  return 0;
-};
-
 const CIBADMIN: OptionTable = {
   query: ["flag", "Q", "query"],
   xpath: ["value", "A", "xpath"],

@@ -51,8 +51,7 @@ export const crmResource: Helper = async (context, args) => {
     case "cleanup":
       return await cleanup(context, options);
     case "list-operations":
-      listOperations(context, await context.ask({ method: "status" }), options);
-      return 0;
+      return await listOperations(context, options);
     case "get-parameter":
       return await getParameter(context, options);
     case undefined:
@@ -166,22 +165,50 @@ async function cleanup(context: HelperContext, options: ParsedOptions): Promise<
   return 0;
 }
 
-/** Lists only running operations, because agents only check whether any is pending. */
-function listOperations(
-  context: HelperContext,
-  report: StatusReport,
-  options: ParsedOptions,
-): void {
-  const node = options.get("node");
-  const rows = options.has("resource") ? instancesOf(report, resourceOf(options)) : undefined;
-  for (const { operation, resource, node: where } of report.transition.running) {
-    if (resource === null || (node !== undefined && where !== node)) continue;
-    if (rows?.every((each) => each.resource !== resourceIdOf(resource))) continue;
-    const agent = report.resources.find((each) => each.id === resource)?.agent ?? "";
-    const role = report.resources.find((each) => each.id === resource)?.role ?? "Stopped";
-    const name = `${resource}_${operation}_0 (node=${where}, call=-1, rc=193)`;
-    context.out(`${resource}\t(${agent}):\t ${role}: ${name}: pending\n`);
+/** Lists the last result of each operation, oldest first, and then the operations in progress. */
+async function listOperations(context: HelperContext, options: ParsedOptions): Promise<number> {
+  const { runs = [] } = await context.ask({ method: "explain" });
+  const report = await context.ask({ method: "status" });
+  const only = options.get("node");
+  if (only !== undefined && !report.nodes.some(({ name }) => name === only)) throw noSuch();
+  const rows = options.has("resource")
+    ? instancesOf(report, resourceOf(options))
+    : report.resources;
+  const print = (
+    id: string,
+    node: string,
+    operation: string,
+    details: string,
+    state: string,
+  ): void => {
+    const own = rows.filter((each) => each.resource === resourceIdOf(id));
+    if (own[0] === undefined || (only ?? node) !== node) return;
+    const role = own.find(({ nodes }) => nodes.includes(node))?.role ?? "Stopped";
+    const name = `${id}_${operation} (node=${node}, ${details})`;
+    context.out(`${id}\t(${own[0].agent}):\t ${role}: ${name}: ${state}\n`);
+  };
+  for (const {
+    resource,
+    node,
+    operation,
+    intervalMs,
+    rc,
+    tookMs = 0,
+    result,
+  } of runs.toReversed()) {
+    const state = result === "timed out" ? "Timed Out" : "complete";
+    print(
+      resource,
+      node,
+      `${operation}_${intervalMs}`,
+      `rc=${rc}, exec=${Math.round(tookMs)}ms`,
+      state,
+    );
   }
+  for (const { operation, resource, node } of report.transition.running) {
+    if (resource !== null) print(resource, node, `${operation}_0`, "call=-1, rc=193", "pending");
+  }
+  return 0;
 }
 
 const CRM_FAILCOUNT: OptionTable = {

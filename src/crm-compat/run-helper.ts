@@ -8,7 +8,7 @@ const HELPERS: Readonly<Record<string, () => Promise<Helper>>> = {
   crm_standby: async () => (await import("./standby-helper.ts")).crmStandby,
   crm_node: async () => (await import("./node-helper.ts")).crmNode,
   crm_mon: async () => (await import("./monitor-helper.ts")).crmMon,
-  crm_simulate: async () => (await import("./monitor-helper.ts")).crmSimulate,
+  crm_simulate: async () => (await import("./simulate-helper.ts")).crmSimulate,
   cibadmin: async () => (await import("./monitor-helper.ts")).cibadmin,
   crm_resource: async () => (await import("./resource-helper.ts")).crmResource,
   crm_failcount: async () => (await import("./resource-helper.ts")).crmFailcount,

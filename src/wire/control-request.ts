@@ -79,7 +79,7 @@ const SHAPES: Readonly<Record<ControlMethod, Shape>> = {
       },
     },
   },
-  explain: { resource: "string", "node?": "string" },
+  explain: { "resource?": "string", "node?": "string" },
   "what-if": {
     "lost?": "string",
     "override?": { fields: OVERRIDE },

@@ -87,7 +87,9 @@ describe.each(WAYS)("helper commands for attributes, %s", (_, isPiped) => {
       ),
     ).toEqual(["0 ", "0 ", "0 ", "0 ", "64 "]);
     expect([...lab.attributes]).toEqual([
+      ["node1/transient/paceline-delay-#health-x", "5000"],
       ["node1/transient/#health-x", "green"],
+      ["node2/transient/paceline-private-t", "true"],
       ["node2/transient/t", "1"],
     ]);
   });

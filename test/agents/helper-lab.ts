@@ -142,6 +142,8 @@ export class HelperLab {
       }
       case "setting":
         return ok({ value: null });
+      case "explain":
+        return ok({ placements: [], changes: [] });
       case "status":
         return ok({ ...REPORT, resources: this.resources ?? REPORT.resources });
       default:

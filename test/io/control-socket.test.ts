@@ -217,7 +217,7 @@ describe("many clients and answers", () => {
       handler: (request) =>
         new Promise((resolve) => {
           if (request.method !== "explain") throw new Error("unexpected");
-          gates.set(request.resource, () => resolve({ ok: true, result: request.resource }));
+          gates.set(request.resource!, () => resolve({ ok: true, result: request.resource }));
           if (gates.size === 2) bothThere.resolve();
         }),
     });

@@ -9,6 +9,8 @@ const RESOURCES = `  db: { agent: stateful, params: { delay: 0 }, utilization: {
   web: { agent: dummy, prefer: [node2, node3] }
   timed: { agent: dummy, params: [{ rule: "#uname eq node1", values: { fake: a } }] }
 defaults: { resource: { priority: 1 } }
+constraints:
+  location: [{ resource: web, rule: "defined reach and reach lt 1", score: -INFINITY }]
 `;
 
 /** `run` gives the exit code and output of a helper command on node1. */
@@ -95,4 +97,55 @@ test("a node that is cut off reads settings, and does not call unknown resources
   expect(await run("crm_resource -r db -m -g notify")).toBe("0 true");
   expect(await run("crm_resource -W -r web")).toBe("102");
   expect(await run("crm_mon -1")).toMatch(/web\t.*Unknown/);
+});
+
+test("a delayed attribute takes effect once no node has changed it for the delay", async () => {
+  const { cluster, run } = helpers();
+  const placeAfter = async (change: string, ms: number) => {
+    expect(await run(`attrd_updater -n reach ${change}`)).toBe("0");
+    cluster.runFor(ms);
+    return await run("crm_resource -WQ -r web");
+  };
+  await placeAfter("-N node2 -B 1 -d 10s", 1_000);
+  await placeAfter("-N node3 -B 1 -d 10", 1_000);
+
+  expect(await placeAfter("-N node2 -U 0", 8_000)).toBe("0 node2");
+  expect(await run("attrd_updater -n reach -N node2 -Q")).toContain('value="0"');
+  expect(await placeAfter("-N node2 -U 1", 20_000)).toBe("0 node2");
+
+  expect(await placeAfter("-N node2 -U 0", 8_000)).toBe("0 node2");
+  expect(await placeAfter("-N node3 -U 0", 8_000)).toBe("0 node2");
+  cluster.runFor(6_000);
+  expect(await run("crm_resource -WQ -r web")).toBe("0 node1");
+
+  // A first value is not delayed, and a deletion is.
+  expect(await placeAfter("-U 0 -d 1h", 4_000)).toBe("0");
+  expect(await placeAfter("-D", 20_000)).toBe("0");
+  await placeAfter("--update-delay -d 0", 0);
+  expect(await placeAfter("-U 1", 4_000)).toBe("0 node1");
+  expect(await run("attrd_updater -n reach -U 1 -d soon")).toBe("64");
+});
+
+test("rules do not see a private attribute", async () => {
+  const { cluster, run } = helpers();
+  await run("attrd_updater -n reach -N node2 -U 0 --private");
+  cluster.runFor(10_000);
+  expect(await run("attrd_updater -n reach -N node2 -Q")).toContain('value="0"');
+  expect(await run("crm_resource -WQ -r web")).toBe("0 node2");
+});
+
+test("scores, planned actions and completed operations are listed", async () => {
+  const { cluster, run } = helpers();
+  expect(await run("crm_simulate -L")).toBe("0 Transition Summary:");
+  const operations = await run("crm_resource --list-operations -r web -N node2");
+  expect(operations).toMatch(/Started: web_start_0 \(node=node2, rc=0, exec=\d+ms\): complete/);
+  expect(operations).not.toMatch(/db|node[13]|pending/);
+  expect(await run("crm_resource --list-operations -N node9")).toBe("105");
+
+  await run("crm_resource --ban -r web");
+  const plan = await run("crm_simulate -Ls");
+  expect(plan).toContain("web allocation score on node2: -INFINITY\n");
+  expect(plan).toMatch(/Summary:[\s\S]*\* (move|start) web \(.* node3 \)/);
+  cluster.runFor(10_000);
+  expect(await run("crm_simulate -L")).toBe("0 Transition Summary:");
 });

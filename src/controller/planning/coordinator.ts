@@ -93,7 +93,8 @@ export class Coordinator {
   }
 
   nextDeadline(): Instant | undefined {
-    return earliest([this.runner.nextDeadline(), this.#timers.next()]);
+    const held = this.#by && this.status.held.nextDeadline();
+    return earliest([this.runner.nextDeadline(), this.#timers.next(), held]);
   }
 
   /** Takes the DC role and asks every member for its status. */
@@ -172,7 +173,7 @@ export class Coordinator {
 
   acceptDelta(now: Instant, delta: StatusDelta): CoordinatorOutput[] {
     if (this.#by === undefined || !this.status.isMember(delta.node)) return [];
-    if (!this.status.acceptDelta(delta)) return this.#askOnce(now, delta.node);
+    if (!this.status.acceptDelta(now, delta)) return this.#askOnce(now, delta.node);
     const attribute = Object.entries(delta.attributes).find(([name]) => !isReportAttribute(name));
     if (attribute !== undefined) {
       this.#want(attributeReason(delta.node, ...attribute));
@@ -212,6 +213,7 @@ export class Coordinator {
     const outputs = this.#run(now, { kind: "tick" });
     if (expired.includes("collect")) outputs.push(...this.#collect(now));
     if (expired.includes("recheck")) this.#want("a time-based rule or an expiry is due");
+    for (const name of this.status.held.release(now)) this.#want(`the delay of ${name} has ended`);
     return [...outputs, ...this.#proceed(now)];
   }
 

@@ -260,7 +260,7 @@ export class RequestHandler {
 
 function explanation(
   plan: Plan | undefined,
-  resource: string,
+  resource: string | undefined,
   runsOf: RequestPorts["lastRuns"],
 ): ControlReply {
   if (plan === undefined) return notReady();

@@ -1,6 +1,5 @@
 import type { Instant } from "../../core/units.ts";
 import { timeoutOf } from "../../lrm/advertised-timeouts.ts";
-import { isReportAttribute } from "../../model/agents/agent-report.ts";
 import type { LocalStatus } from "../../model/agents/operation.ts";
 import type { Cib, TicketRecord } from "../../model/cluster/cib.ts";
 import type {
@@ -14,6 +13,7 @@ import type { PlanAction } from "../../model/reports/plan.ts";
 import type { InFlightAction, RunnerInput } from "../../transition/transition-events.ts";
 import type { CoordinatorContext } from "../contracts/coordinator-ports.ts";
 import { applyDelta, type StatusDelta } from "../contracts/status-delta.ts";
+import { HeldAttributes } from "./held-attributes.ts";
 
 /** Converts tickets for the policy engine, which counts time in seconds. */
 export function ticketsOf(tickets: readonly TicketRecord[]): TicketStatus[] {
@@ -41,6 +41,7 @@ export type Departure = "lost" | "left" | "fenced";
  * kept, because it shows which resources may still run there.
  */
 export class CollectedStatus {
+  readonly held = new HeldAttributes();
   readonly #statuses = new Map<string, LocalStatus>();
   readonly #members = new Map<string, number>();
   readonly #departures = new Map<string, Departure>();
@@ -177,14 +178,16 @@ export class CollectedStatus {
     const known = this.#statuses.get(status.node);
     if (known !== undefined && known.revision > status.revision) return false;
     this.#statuses.set(status.node, status);
+    this.held.forget(status.node);
     return true;
   }
 
   /** Applies a delta. Returns false if it does not fit, in which case the full status is needed. */
-  acceptDelta(delta: StatusDelta): boolean {
+  acceptDelta(now: Instant, delta: StatusDelta): boolean {
     const known = this.#statuses.get(delta.node);
     const next = known === undefined ? undefined : applyDelta(known, delta);
-    if (next === undefined) return false;
+    if (known === undefined || next === undefined) return false;
+    this.held.changed(now, delta.node, Object.keys(delta.attributes), known.attributes);
     this.#statuses.set(delta.node, next);
     return true;
   }
@@ -251,9 +254,8 @@ export class CollectedStatus {
     isNew: boolean,
   ): NodeStatus | undefined {
     const status = this.#statuses.get(name);
-    const attributes = Object.entries({ ...status?.attributes, ...more });
     const facts = {
-      attributes: new Map(attributes.filter(([key]) => !isReportAttribute(key))),
+      attributes: this.held.forPlanner(name, { ...status?.attributes, ...more }),
       history: status?.history ?? [],
     };
     if (this.#members.has(name)) {

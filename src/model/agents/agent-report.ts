@@ -8,7 +8,17 @@ export function reportAttribute(kind: (typeof REPORT_KINDS)[number], resource: s
   return `paceline-${kind}-${resource}`;
 }
 
-const PREFIXES = REPORT_KINDS.map((kind) => reportAttribute(kind, ""));
+const OPTIONS = ["delay", "private"] as const;
+
+/** Holds an option that `attrd_updater` was given for an attribute. The delay is in milliseconds. */
+export function optionAttribute(option: (typeof OPTIONS)[number], attribute: string): string {
+  return `paceline-${option}-${attribute}`;
+}
+
+const PREFIXES = [
+  ...REPORT_KINDS.map((kind) => reportAttribute(kind, "")),
+  ...OPTIONS.map((option) => optionAttribute(option, "")),
+];
 
 export function isReportAttribute(name: string): boolean {
   return PREFIXES.some((prefix) => name.startsWith(prefix));

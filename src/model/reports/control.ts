@@ -42,7 +42,8 @@ export type ControlRequest =
       readonly reason?: string;
     }
   | DrillRequest
-  | { readonly method: "explain"; readonly resource: string; readonly node?: string }
+  /** Explains every resource if none is named. */
+  | { readonly method: "explain"; readonly resource?: string; readonly node?: string }
   | WhatIfRequest
   /** Answers once the cluster is settled: no transition running, none wanted. */
   | { readonly method: "wait"; readonly timeoutMs: number }

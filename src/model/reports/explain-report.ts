@@ -15,14 +15,14 @@ export function placementsOf(plan: Plan, name: string): Placement[] {
   });
 }
 
-/** Explains the placement of a resource; undefined if the name is unknown. */
-export function explainReport(plan: Plan, resource: string): ExplainReport | undefined {
-  const placements = placementsOf(plan, resource);
-  if (placements.length === 0) return undefined;
+/** Explains the placement of one resource, or of all; undefined if the name is unknown. */
+export function explainReport(plan: Plan, resource?: string): ExplainReport | undefined {
+  const placements = resource === undefined ? plan.placements : placementsOf(plan, resource);
+  if (resource !== undefined && placements.length === 0) return undefined;
   const names = new Set(placements.map((each) => each.resource));
   const isMeant = (name: string | undefined) => name !== undefined && names.has(name);
   return {
-    resource,
+    resource: resource ?? "",
     placements,
     notices: plan.notices.filter((each) => each.resource === undefined || isMeant(each.resource)),
     changes: plan.summary.filter((each) => isMeant(each.resource)),
