@@ -4,13 +4,15 @@ import { afterEach, expect, test } from "vitest";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
+import { Browser, findBrowser } from "../support/browser.ts";
 import { formed } from "../support/formed-cluster.ts";
-import { lacks, NAMESPACES } from "../support/prerequisites.ts";
+import { lacks, NAMESPACES, required } from "../support/prerequisites.ts";
 
 const DEFINITION = `cluster: data
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
 messaging: { key-file: KEYFILE, advert-interval: 500ms }
 properties: { fencing-enabled: false }
+monitoring: { listen: 0.0.0.0:9770, open: true }
 resources:
   server:
     agent: ocf:paceline:replica
@@ -43,18 +45,22 @@ async function actionsOf(line: string): Promise<string[]> {
   return readFileSync(file, "utf8").match(/node\d (start|promote|demote)/g) ?? [];
 }
 
+async function startWithPrimaryOnNode1(): Promise<void> {
+  lab = new Lab({ nodes: ["node1", "node2", "node3"], definition: DEFINITION, withAgents: true });
+  copyFileSync(join(ROOT, "test/support/replica-agent.sh"), join(lab.agentDir, "replica"));
+  for (const node of lab.nodes) node.start();
+  await formed(lab.nodes);
+  await until("both replicas follow the primary", async () => {
+    const states = (await rows()).map(({ replication }) => replication?.state);
+    return states.sort().join() === "following,following,primary";
+  });
+  await actionsOf("resource switchover db node1");
+}
+
 test.skipIf(lacks(NAMESPACES))(
   "a switchover, a rolling restart and a drill wait for the replicas and leave no override",
   async () => {
-    lab = new Lab({ nodes: ["node1", "node2", "node3"], definition: DEFINITION, withAgents: true });
-    copyFileSync(join(ROOT, "test/support/replica-agent.sh"), join(lab.agentDir, "replica"));
-    for (const node of lab.nodes) node.start();
-    await formed(lab.nodes);
-    await until("both replicas follow the primary", async () => {
-      const states = (await rows()).map(({ replication }) => replication?.state);
-      return states.sort().join() === "following,following,primary";
-    });
-    await actionsOf("resource switchover db node1");
+    await startWithPrimaryOnNode1();
 
     await report("node2", "disconnected", 900);
     expect((await paceline("status --check")).code).toBe(1);
@@ -76,6 +82,34 @@ test.skipIf(lacks(NAMESPACES))(
       ...["node3 demote", "node2 promote", "node3 start"],
     ]);
     expect((await actionsOf("drill db --yes")).at(-1)).toBe("node2 promote");
+  },
+  180_000,
+);
+
+test.skipIf(
+  lacks(
+    NAMESPACES,
+    required("Chromium", () => findBrowser() !== undefined),
+  ),
+)(
+  "the status page follows each replica's state and lag",
+  async () => {
+    await startWithPrimaryOnNode1();
+    const browser = await Browser.open(findBrowser()!, lab.clientNamespace);
+    const shows = (selector: string, text: string) =>
+      until(`${selector} shows ${text}`, async () => (await browser.text(selector)).includes(text));
+    try {
+      await browser.call("Page.navigate", { url: "http://10.77.0.2:9770/" });
+      await report("node3", "following sync=yes", 1_572_864);
+      await shows("[aria-label=node3]", "following, synchronous, lag 1.5 MiB");
+      await report("node2", "disconnected", 900);
+      await shows("[aria-label=node2]", "disconnected, lag 900 B");
+      await shows("main", "on node2 does not follow the primary");
+      expect(await browser.text("[aria-label=node1]")).toContain("Promoted");
+      await browser.shots("replication");
+    } finally {
+      await browser.close();
+    }
   },
   180_000,
 );
