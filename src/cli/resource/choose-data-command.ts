@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ControlClient } from "../../io/control/control-client.ts";
+import type { StatusReport } from "../../model/reports/status-report.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
@@ -21,7 +22,7 @@ export async function chooseData(
   acceptsLoss: boolean,
 ): Promise<ExitCode> {
   return await withClient(context, async (client) => {
-    const status = await currentStatus(client);
+    const status = await statusAfterStart(client, target, nodeName);
     const node = knownNode(status, nodeName);
     const { attributes } = status.nodes.find(({ name }) => name === node)!;
     const [choice] = knownRows(status, target).flatMap(({ resource }) => {
@@ -44,6 +45,23 @@ export async function chooseData(
     else context.out(`${target} continues with the data on ${node}; the other nodes copy it\n`);
     return EXIT.ok;
   });
+}
+
+/** The agent makes its offer when it starts, which a preceding command may only just have requested. */
+async function statusAfterStart(
+  client: ControlClient,
+  target: string,
+  nodeName: string,
+): Promise<StatusReport> {
+  for (let poll = 0; ; poll++) {
+    const status = await currentStatus(client);
+    const node = knownNode(status, nodeName);
+    const hasStarted = knownRows(status, target).some(
+      ({ nodes, pending }) => nodes.includes(node) && !pending,
+    );
+    if (hasStarted || status.transition.state === "idle" || poll === POLLS) return status;
+    await sleep(POLL_MS);
+  }
 }
 
 async function answer(
