@@ -6,9 +6,16 @@ import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { run, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { releaseSharedMemory } from "../drills/safety/lab-machine.ts";
+import { optional } from "../support/prerequisites.ts";
 import { ADDRESS } from "./database-lab.ts";
 
 export const DEBIAN_PROGRAMS = "/usr/lib/postgresql/15/bin";
+export const NEWEST = process.env["POSTGRESQL_BIN"];
+export const OTHER_VERSION = optional(
+  "another PostgreSQL in POSTGRESQL_BIN",
+  () => NEWEST !== undefined,
+);
 export const DATA = "/var/lib/postgresql/15/main";
 /** Creates the database as Debian's package does. As root, the tool would also reload the host's systemd. */
 export const CREATE = "runuser -u postgres -- pg_createcluster 15 main -- -N";
@@ -33,7 +40,10 @@ export class PostgresqlLab {
       ownPlaces: PLACES,
     });
     this.nodes = this.lab.nodes;
-    onTestFinished(() => this.lab.close());
+    onTestFinished(() => {
+      for (const { namespace } of this.nodes) releaseSharedMemory(namespace);
+      this.lab.close();
+    });
     chmodSync(this.lab.directory, 0o711);
     const places = this.nodes.flatMap((node) => PLACES.map((each) => pathOn(node, each)));
     execFileSync("chown", ["postgres:", ...places]);

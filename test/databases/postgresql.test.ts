@@ -1,6 +1,8 @@
 import { readdirSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { lacks, NAMESPACES, optional } from "../support/prerequisites.ts";
+import { formed } from "../support/formed-cluster.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { ADDRESS, asClient } from "./database-lab.ts";
 import {
   CREATE,
@@ -8,6 +10,8 @@ import {
   DEBIAN_PROGRAMS,
   insert,
   keysOn,
+  NEWEST,
+  OTHER_VERSION,
   onHost,
   PostgresqlLab,
   serverLog,
@@ -17,8 +21,7 @@ import {
   TEST_MS,
 } from "./postgresql-lab.ts";
 
-const NEWEST = process.env["POSTGRESQL_BIN"];
-const OTHER_VERSION = optional("another PostgreSQL in POSTGRESQL_BIN", () => NEWEST !== undefined);
+const INTERRUPTION_MS = 3_000;
 
 async function endure(db: PostgresqlLab): Promise<void> {
   const first = await db.verify("first");
@@ -80,6 +83,47 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))(
       await endure(db);
       const query = ["psql", "-h", ADDRESS, "-U", "postgres", "-Atc", "select key from kept"];
       expect(await asClient(db.lab, ...query)).toContain("after-blackout");
+    });
+
+    test("keeps its servers and its primary through short interruptions", async () => {
+      const db = new PostgresqlLab();
+      db.start();
+      const primary = await db.verify("first");
+      const pids = db.nodes.map(serverPid);
+      for (const cut of [[primary], db.others(primary).slice(1), db.nodes]) {
+        for (const node of cut) db.lab.setCable(node, false);
+        await sleep(INTERRUPTION_MS);
+        for (const node of cut) db.lab.setCable(node, true);
+        await formed(db.nodes);
+        expect((await db.verify(`after-${cut.map(({ name }) => name)}`)).name).toBe(primary.name);
+      }
+      expect(db.nodes.map(serverPid)).toEqual(pids);
+      expect(await primary.hasFailure()).toBe(false);
+    });
+
+    test("works as on Red Hat, with bash as sh and the logging collector", async () => {
+      const db = new PostgresqlLab();
+      const shell = '#!/bin/bash\nexec -a sh /bin/bash "$@"\n';
+      for (const node of db.nodes) node.host!.replaceProgram("/bin/sh", shell);
+      const create = `runuser -u postgres -- ${DEBIAN_PROGRAMS}/initdb -N ${DATA}`;
+      await succeed(
+        onHost(db.nodes[0]!, `${create} && echo logging_collector=on >>${DATA}/postgresql.conf`),
+      );
+      db.start();
+      const first = await db.verify("first");
+      await first.crash();
+      await db.verify("second", db.others(first));
+      first.start();
+      await succeed((await db.verify("third")).paceline("resource", "switchover", "db"));
+
+      // Only the collector's file says why this server does not start.
+      const [damaged] = db.others(await db.verify("fourth"));
+      await damaged.stop();
+      await succeed(onHost(damaged, `echo mistake >>${DATA}/pg_hba.conf`));
+      damaged.start();
+      await db.problem(damaged, `could not load pg_hba.conf | see ${DATA}/log/`);
+      await succeed(onHost(damaged, `sed -i /^mistake/d ${DATA}/pg_hba.conf`));
+      await db.verify("fifth");
     });
 
     test.skipIf(lacks(OTHER_VERSION))("initializes empty nodes with another version", async () => {

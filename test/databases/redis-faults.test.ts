@@ -1,12 +1,16 @@
+import { execFileSync } from "node:child_process";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect, test } from "vitest";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { emptyDirectory } from "../../src/tools/lab/own-host.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { ExampleLab, onHost } from "./example-lab.ts";
 import { REDIS, replicating } from "./redis.ts";
 
 const STOCK_AGENT = "/usr/lib/ocf/resource.d/heartbeat/redis";
+const INTERRUPTION_MS = 3_000;
 
 let cluster: ExampleLab;
 afterEach(() => cluster.lab.close());
@@ -117,6 +121,35 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))("Redis", { timeout: 
     });
     await cluster.expectAllWrites();
     expect((await primary.report())?.failures).toEqual([]);
+  });
+
+  test("keeps its primary through short interruptions", async () => {
+    const [primary, replica] = await begin("");
+    for (const cut of [[primary], [replica], cluster.lab.nodes]) {
+      for (const node of cut) cluster.lab.setCable(node, false);
+      await sleep(INTERRUPTION_MS);
+      for (const node of cut) cluster.lab.setCable(node, true);
+      await formed(cluster.lab.nodes);
+      expect((await replicating(cluster)).name).toBe(primary.name);
+      await cluster.expectAllWrites();
+    }
+    for (const node of cluster.lab.nodes) {
+      expect(readFileSync(node.logFile, "utf8")).not.toMatch(/db (demoted|stopped) in/);
+    }
+  });
+
+  test("restores a backup as the manual describes", async () => {
+    const [primary, replica] = await begin("");
+    const files = (node: LabNode) => node.host!.pathOf("/var/lib/redis");
+    const backup = `${primary.directory}/backup`;
+    execFileSync("cp", ["-a", files(primary), backup]);
+    await primary.exec("redis-cli", "FLUSHALL");
+    await command(primary, "resource stop db-set --wait");
+    for (const node of cluster.lab.nodes) emptyDirectory(files(node));
+    execFileSync("cp", ["-aT", backup, files(replica)]);
+    await command(primary, "resource start db-set");
+    expect((await replicating(cluster)).name).toBe(replica.name);
+    await cluster.expectAllWrites();
   });
 
   test("recovers from a primary that hangs", async () => {
