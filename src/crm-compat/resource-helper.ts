@@ -165,6 +165,8 @@ async function cleanup(context: HelperContext, options: ParsedOptions): Promise<
   return 0;
 }
 
+const PENDING = { intervalMs: 0, details: "call=-1, rc=193", state: "pending" };
+
 /** Lists the last result of each operation, oldest first, and then the operations in progress. */
 async function listOperations(context: HelperContext, options: ParsedOptions): Promise<number> {
   const { runs = [] } = await context.ask({ method: "explain" });
@@ -174,39 +176,19 @@ async function listOperations(context: HelperContext, options: ParsedOptions): P
   const rows = options.has("resource")
     ? instancesOf(report, resourceOf(options))
     : report.resources;
-  const print = (
-    id: string,
-    node: string,
-    operation: string,
-    details: string,
-    state: string,
-  ): void => {
-    const own = rows.filter((each) => each.resource === resourceIdOf(id));
-    if (own[0] === undefined || (only ?? node) !== node) return;
+  const completed = runs.toReversed().map((run) => ({
+    ...run,
+    details: `rc=${run.rc}, exec=${Math.round(run.tookMs ?? 0)}ms`,
+    state: run.result === "timed out" ? "Timed Out" : "complete",
+  }));
+  const pending = report.transition.running.map((action) => ({ ...action, ...PENDING }));
+  for (const each of [...completed, ...pending]) {
+    const { resource, node } = each;
+    const own = rows.filter((row) => row.resource === resourceIdOf(resource ?? ""));
+    if (own[0] === undefined || (only ?? node) !== node) continue;
     const role = own.find(({ nodes }) => nodes.includes(node))?.role ?? "Stopped";
-    const name = `${id}_${operation} (node=${node}, ${details})`;
-    context.out(`${id}\t(${own[0].agent}):\t ${role}: ${name}: ${state}\n`);
-  };
-  for (const {
-    resource,
-    node,
-    operation,
-    intervalMs,
-    rc,
-    tookMs = 0,
-    result,
-  } of runs.toReversed()) {
-    const state = result === "timed out" ? "Timed Out" : "complete";
-    print(
-      resource,
-      node,
-      `${operation}_${intervalMs}`,
-      `rc=${rc}, exec=${Math.round(tookMs)}ms`,
-      state,
-    );
-  }
-  for (const { operation, resource, node } of report.transition.running) {
-    if (resource !== null) print(resource, node, `${operation}_0`, "call=-1, rc=193", "pending");
+    const call = `${resource}_${each.operation}_${each.intervalMs} (node=${node}, ${each.details})`;
+    context.out(`${resource}\t(${own[0].agent}):\t ${role}: ${call}: ${each.state}\n`);
   }
   return 0;
 }

@@ -126,6 +126,16 @@ test("a delayed attribute takes effect once no node has changed it for the delay
   expect(await run("attrd_updater -n reach -U 1 -d soon")).toBe("64");
 });
 
+test("a flapping attribute does not delay another node's change indefinitely", async () => {
+  const { cluster, run } = helpers();
+  for (const value of [1, 0]) await run(`attrd_updater -n reach -N node2 -U ${value} -d 10s`);
+  for (const value of [1, 2, 1, 2, 1]) {
+    await run(`attrd_updater -n reach -U ${value} -d 10s`);
+    cluster.runFor(5_000);
+  }
+  expect(await run("crm_resource -WQ -r web")).toBe("0 node3");
+});
+
 test("rules do not see a private attribute", async () => {
   const { cluster, run } = helpers();
   await run("attrd_updater -n reach -N node2 -U 0 --private");

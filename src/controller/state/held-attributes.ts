@@ -13,6 +13,8 @@ export class HeldAttributes {
   /** The values that the planner still sees, by node and name. */
   readonly #held = new Map<string, Map<string, string>>();
   readonly #timers = new Timers();
+  /** When each running delay began. It at most doubles, so that a flapping node cannot hide a fault of another. */
+  readonly #since = new Map<string, Instant>();
 
   /** A first value is not delayed, because a restarted daemon would seem to have lost the attribute. */
   changed(now: Instant, node: string, names: readonly string[], before: Attributes): void {
@@ -23,7 +25,9 @@ export class HeldAttributes {
       const value = held.get(name) ?? before[name];
       if (delayMs > 0 && value !== undefined) {
         held.set(name, value);
-        this.#timers.set(name, now + delayMs);
+        const since = this.#since.get(name) ?? now;
+        this.#since.set(name, since);
+        this.#timers.set(name, Math.min(now, since + delayMs) + delayMs);
       } else held.delete(name);
     }
   }
@@ -35,7 +39,10 @@ export class HeldAttributes {
   /** Returns the attributes whose delay has ended. */
   release(now: Instant): string[] {
     const names = this.#timers.takeExpired(now);
-    for (const name of names) for (const held of this.#held.values()) held.delete(name);
+    for (const name of names) {
+      this.#since.delete(name);
+      for (const held of this.#held.values()) held.delete(name);
+    }
     return names;
   }
 
