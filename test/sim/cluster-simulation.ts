@@ -79,9 +79,9 @@ function plannersOf(run: ClusterRun): Pick<NodeOptions, "planner" | "slicedPlann
 /** What is left of the time for faults in a short run. */
 const SHORT_SHARE = 0.4;
 
-function newDaemon(
+export function newDaemon(
   run: ClusterRun,
-  drawn: DrawnCluster,
+  drawn: Pick<DrawnCluster, "definition">,
   random: SeededRandom,
   host: SimulatedHost,
   incarnation: number,

@@ -1,6 +1,7 @@
 import type { Random } from "../../src/core/random.ts";
 import type { Millis } from "../../src/core/units.ts";
 import type { DeviceCommand, DeviceOutcome, PowerState } from "../../src/fencing/fence-types.ts";
+import type { PowerCut } from "../operator/mutual-fencing.ts";
 import type { EventQueue } from "./event-queue.ts";
 import type { SimulatedHost } from "./simulated-host.ts";
 
@@ -90,6 +91,11 @@ export class PowerPlant {
   readonly #liesUntil = new Map<string, number>();
   /** So much longer do hosts take to boot. */
   slowBootMs: Millis = 0;
+  /** The extra time from accepting `off` or `reboot` until the power is cut. */
+  switchingMs: Millis = 0;
+  /** Hosts whose calls every device refuses. */
+  refusedCallers: readonly string[] = [];
+  readonly cuts: PowerCut[] = [];
   /** Orders that were taken and not carried out yet. */
   #underWay = 0;
 
@@ -188,13 +194,20 @@ export class PowerPlant {
       this.#queue.after(latency, () => end(this.#gate(by, command, mood)));
     } else if (supply === undefined) {
       this.#queue.after(1, () => end({ ...failure("there is no such device"), permanent: true }));
+    } else if (this.refusedCallers.includes(by)) {
+      this.#queue.after(latency, () => end(failure("access denied")));
     } else if (isReached && !this.#isDead(supply)) {
       // What happens happens some time between the question and the answer.
       const moment = latency * this.#random.next();
       const isOrder = command.action !== "status";
       if (isOrder) this.#underWay++;
-      this.#queue.after(moment, () => {
+      const cut = { by, target: supply.host, orderedAt: this.#queue.now };
+      const cutsPower = command.action === "off" || command.action === "reboot";
+      this.#queue.after(moment + (cutsPower ? this.switchingMs : 0), () => {
         if (isOrder) this.#underWay--;
+        if (cutsPower && mood === "works" && this.#hostOf(supply.host).isOn) {
+          this.cuts.push({ ...cut, at: this.#queue.now });
+        }
         const outcome = this.#carryOut(supply, command, mood);
         if (outcome !== undefined) this.#queue.after(latency - moment, () => end(outcome));
       });

@@ -1,9 +1,20 @@
 import { InvariantViolation } from "./checkers/checker.ts";
-import { type Profile, simulateCluster } from "./cluster-simulation.ts";
+import {
+  type ClusterResult,
+  type ClusterRun,
+  type Profile,
+  simulateCluster,
+} from "./cluster-simulation.ts";
 import { describeDecisions } from "./decision-time.ts";
+import { OPERATOR_PROFILES, type OperatorProfile } from "./operator-profiles.ts";
+import { simulateOperator } from "./operator-simulation.ts";
 import { PROFILES } from "./profiles.ts";
 import { readArguments, replayCommand } from "./replay.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
+
+type AnyProfile = Profile | OperatorProfile;
+
+const ALL_PROFILES: readonly AnyProfile[] = [...PROFILES, ...OPERATOR_PROFILES];
 
 const USAGE = `usage: npm run simulate -- [--seeds N] [--from S] [--profile NAME] [--short] [--for SECONDS]
        npm run simulate -- --nodes N [--interval MS] [--seeds N]
@@ -16,7 +27,8 @@ Runs whole clusters on virtual time under faults, and checks invariants after ev
 --nodes N   loses one node of N, and the DC of N: how long until it is missed, and until the others act
 --seed S    one seed of every profile, with a readable trace of those that fail; of one profile
             the trace is always printed
-profiles: ${PROFILES.map((profile) => profile.name).join(" ")}
+--profile   "operator" selects all profiles with the truthful operator
+profiles: ${ALL_PROFILES.map((profile) => profile.name).join(" ")}
 `;
 
 const print = (line: string): void => {
@@ -33,7 +45,14 @@ interface Campaign {
   readonly seconds: number;
 }
 
-function runMany(profiles: readonly Profile[], campaign: Campaign): number {
+function simulate(run: Omit<ClusterRun, "profile"> & { profile: AnyProfile }): ClusterResult {
+  const { profile } = run;
+  return "fencedBy" in profile
+    ? simulateOperator({ ...run, profile })
+    : simulateCluster({ ...run, profile });
+}
+
+function runMany(profiles: readonly AnyProfile[], campaign: Campaign): number {
   const { from, count, isShort } = campaign;
   let failures = 0;
   for (const profile of profiles) {
@@ -46,7 +65,7 @@ function runMany(profiles: readonly Profile[], campaign: Campaign): number {
       if (totals.failed >= FAILURES_MAX) break;
       totals.seeds++;
       try {
-        const { cluster, acknowledged, recoveryMs } = simulateCluster({ seed, profile, isShort });
+        const { cluster, acknowledged, recoveryMs } = simulate({ seed, profile, isShort });
         if (cluster.hosts.some((host) => host.standingStarts > 0)) standing++;
         totals.steps += cluster.steps;
         totals.acknowledged += acknowledged;
@@ -72,7 +91,7 @@ function runMany(profiles: readonly Profile[], campaign: Campaign): number {
   return failures;
 }
 
-function report(profile: Profile, seed: number, error: unknown, isShort: boolean): void {
+function report(profile: AnyProfile, seed: number, error: unknown, isShort: boolean): void {
   const message = error instanceof InvariantViolation ? error.message : describe(error);
   print(`FAILED ${profile.name} seed ${seed}: ${message.split("\n").slice(0, 12).join("\n  ")}`);
   print(`  replay: ${replayCommand({ profile: profile.name, seed, isShort })}`);
@@ -91,12 +110,12 @@ interface OneRun {
   readonly isAlwaysTold: boolean;
 }
 
-function runOne(profile: Profile, run: OneRun): number {
+function runOne(profile: AnyProfile, run: OneRun): number {
   const { seed, isShort, lines, node, isAlwaysTold } = run;
   let cluster: SimulatedCluster | undefined;
   let failure: unknown;
   try {
-    simulateCluster({
+    simulate({
       seed,
       profile,
       isShort,
@@ -122,7 +141,10 @@ function runOne(profile: Profile, run: OneRun): number {
 
 function main(): number {
   const values = readArguments(process.argv.slice(2));
-  const named = PROFILES.filter(({ name }) => name === values.profile);
+  const named =
+    values.profile === "operator"
+      ? OPERATOR_PROFILES
+      : ALL_PROFILES.filter(({ name }) => name === values.profile);
   if (values.help || (values.profile !== undefined && named.length === 0)) {
     print(USAGE);
     return values.help ? 0 : 2;
@@ -133,11 +155,11 @@ function main(): number {
     for (const line of lines) print(line);
     return isWithin ? 0 : 1;
   }
-  const profiles = named.length > 0 ? named : PROFILES;
+  const profiles = named.length > 0 ? named : ALL_PROFILES;
   if (values.seed !== undefined) {
     const run: OneRun = {
       ...{ seed: Number(values.seed), isShort: values.short, node: values.node },
-      ...{ lines: Number(values.lines), isAlwaysTold: named.length > 0 },
+      ...{ lines: Number(values.lines), isAlwaysTold: named.length === 1 },
     };
     return Math.max(...profiles.map((profile) => runOne(profile, run)));
   }

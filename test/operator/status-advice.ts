@@ -1,0 +1,44 @@
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
+import { findProblems } from "../../src/views/status/problems.ts";
+
+/** What the operator knows for certain, independently of the cluster. */
+export interface Facts {
+  readonly off: readonly string[];
+  readonly offByFencing: readonly string[];
+  readonly doDevicesWork: boolean;
+}
+
+/** The condition under which each command is advised. */
+const CONDITIONS: Readonly<Record<string, (target: string, facts: Facts) => boolean>> = {
+  "fence confirm": (target, { off }) => off.includes(target),
+  "fence on": (target, { offByFencing }) => offByFencing.includes(target),
+  "fence reboot": () => true,
+  "fence test": (_, { doDevicesWork }) => doDevicesWork,
+  "node acknowledge": () => true,
+  "node choose-state": () => true,
+  "resource cleanup": () => true,
+};
+
+/** The problems and hints that `paceline status` prints. */
+export function problemText(report: StatusReport): string {
+  return findProblems(report)
+    .map(({ text, help }) => (help === undefined ? text : `${text} (${help})`))
+    .join("\n");
+}
+
+/** The commands in a text whose conditions are true. `NODE` stands for each of the nodes. */
+export function advisedCommands(text: string, nodes: readonly string[], facts: Facts): string[] {
+  const commands = [...text.matchAll(/paceline (\w+ [\w-]+) (\w+)/g)].flatMap(([, verb, word]) =>
+    (word === "NODE" ? nodes : [word!])
+      .filter((target) => CONDITIONS[verb!]?.(target, facts))
+      .map((target) => `${verb} ${target}`),
+  );
+  return [...new Set(commands)];
+}
+
+/** The nodes whose state the report declares as set aside. */
+export function nodesSetAside({ warnings }: StatusReport): string[] {
+  return warnings
+    .filter(({ code }) => code === "STATE_SET_ASIDE")
+    .flatMap(({ hint }) => /paceline node acknowledge (\w+)/.exec(hint ?? "")?.[1] ?? []);
+}
