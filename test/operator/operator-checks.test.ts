@@ -38,7 +38,7 @@ describe("the journal of changes", () => {
 });
 
 describe("the order of agents", () => {
-  const after = (...runs: string[]) => {
+  const judgeAfter = (...runs: string[]) => {
     const judge = new OrderJudge();
     for (const run of runs) {
       const [action, resource, isRunning] = run.split(" ");
@@ -59,11 +59,11 @@ describe("the order of agents", () => {
     [[...READY, "start db"], "a stop store", "stop db"],
   ])("after %j, %s is too early", (runs, next, awaited) => {
     const [node, action, resource] = next.split(" ");
-    expect(after(...runs).begin(node!, action!, resource!)).toContain(`before ${awaited} has`);
+    expect(judgeAfter(...runs).begin(node!, action!, resource!)).toContain(`before ${awaited} has`);
   });
 
   test("a power cut undoes every start", () => {
-    const judge = after(...READY);
+    const judge = judgeAfter(...READY);
     judge.powerOff("a");
     expect(judge.begin("a", "start", "db")).toContain("before start store");
   });
