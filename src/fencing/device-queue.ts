@@ -11,6 +11,7 @@ interface Call {
   readonly action: DeviceAction;
   readonly latest: Instant;
   readonly urgency: Urgency;
+  readonly via?: string | undefined;
 }
 
 const RANK: Readonly<Record<Urgency, number>> = { fence: 0, ask: 1, check: 2 };
@@ -38,10 +39,10 @@ export class DeviceQueue {
     use: DeviceUse,
     action: DeviceAction,
     latest: Instant,
-    urgency: Urgency,
+    { urgency, via }: Pick<Call, "urgency" | "via">,
   ): number {
     this.#count += 1;
-    const call = { runId: this.#count, use, action, latest, urgency };
+    const call = { runId: this.#count, use, action, latest, urgency, via };
     this.#waiting.push(call);
     this.#waiting.sort((a, b) => RANK[a.urgency] - RANK[b.urgency] || a.runId - b.runId);
     if (urgency === "fence" && !this.#isFree(use)) this.#displaceCheck(now, use);
@@ -82,7 +83,8 @@ export class DeviceQueue {
       if (!this.#isFree(call.use)) continue;
       this.#waiting = this.#waiting.filter((each) => each !== call);
       this.#running.set(call.runId, call);
-      this.#emit({ kind: "run-device", command: commandOf(call, now) });
+      const { via } = call;
+      this.#emit({ kind: "run-device", command: commandOf(call, now), ...(via && { via }) });
     }
   }
 }

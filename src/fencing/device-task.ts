@@ -16,6 +16,8 @@ import { plugFor } from "./plug-list.ts";
 export interface DeviceCaller {
   call(now: Instant, use: DeviceUse, action: DeviceAction, latest: Instant): number;
   kill(runId: number): void;
+  /** When this node may repeat an `off` or try another level; infinity forbids even the first `off`. */
+  nextTurn?(): Instant;
   /** Whether to read the state before the order. */
   readonly readsStateFirst?: boolean;
 }
@@ -57,6 +59,10 @@ export class DeviceTask {
   #wakeAt: Instant | undefined;
   #ordered = false;
   #mayOrder = true;
+  #hasTried = false;
+  readonly #startedAt: Instant;
+  /** The time until the first success. */
+  tookMs: Millis | undefined;
   #retriesLeft: number;
   #polls = 0;
   #failedPolls = 0;
@@ -69,6 +75,7 @@ export class DeviceTask {
     this.#use = use;
     this.#goal = goal;
     this.#caller = io;
+    this.#startedAt = now;
     this.#deadline = Math.min(until, now + (deviceBudget(use.device) ?? Number.POSITIVE_INFINITY));
     this.#order = goal === "off" ? offAction(use.device) : "on";
     this.#retriesLeft = retriesOf(use.device);
@@ -104,6 +111,7 @@ export class DeviceTask {
     else if (this.#running === "check") this.#checked(now, outcome);
     else if (this.#running === "first-look") this.#lookedFirst(now, outcome);
     else this.#looked(now, outcome);
+    if (this.result?.ok) this.tookMs ??= now - this.#startedAt;
     return true;
   }
 
@@ -150,9 +158,20 @@ export class DeviceTask {
       this.cancel();
       return;
     }
+    if (what === "order" && this.#isOutOfTurn(now)) {
+      if (this.#ordered) this.#run(now, "look");
+      else this.#finish(false, this.#lastDetail);
+      return;
+    }
+    this.#hasTried ||= what === "order";
     this.#running = what;
     if (what === "order") this.#polls = 0;
     this.#runId = this.#caller.call(now, this.#use, this.#actionOf(what), this.#deadline);
+  }
+
+  #isOutOfTurn(now: Instant): boolean {
+    const turn = this.#goal === "off" ? (this.#caller.nextTurn?.() ?? now) : now;
+    return this.#hasTried ? turn > now : !Number.isFinite(turn);
   }
 
   #actionOf(what: Step): DeviceAction {
@@ -250,6 +269,7 @@ export class DeviceTask {
       return;
     }
     this.#retriesLeft -= 1;
+    this.#hasTried = true;
     this.#later(now, what);
   }
 

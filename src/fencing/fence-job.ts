@@ -47,6 +47,7 @@ export type JobEvent =
       readonly ok: boolean;
       readonly device?: string;
       readonly powerOn?: readonly string[];
+      readonly deviceMs?: Readonly<Record<string, Millis>>;
       detail: string;
     }
   | { readonly kind: "challenge"; readonly devices: readonly string[] }
@@ -67,10 +68,12 @@ export class FenceJob {
   readonly settings: JobSettings;
   readonly keys: string[] = [];
   readonly #io: JobPorts;
-  readonly #deadline: Instant;
+  #deadline: Instant;
   readonly #problems: string[] = [];
   #phase: "delay" | "work" | "challenge" | "hold" | "power-on" | "over" = "delay";
   #level = -1;
+  /** Set while the next level waits for this node's turn. */
+  #pausedAt: Instant | undefined;
   #hasVerifiedAgain = false;
   #tasks: DeviceTask[] = [];
   /** The power devices that have switched the node off, including those of levels that failed. */
@@ -111,6 +114,7 @@ export class FenceJob {
 
   nextDeadline(): Instant | undefined {
     if (this.#phase === "delay" || this.#phase === "hold") return this.#wakeAt;
+    if (this.#isPaused) return this.#wakeAt;
     return earliest(this.#tasks.map((task) => task.nextDeadline()));
   }
 
@@ -122,7 +126,16 @@ export class FenceJob {
   /** Turns the job into an operator's request, which skips delays and the limits on automatic fencing. */
   hurry(now: Instant): void {
     this.#byHand = true;
-    if (this.#phase === "delay") this.#wakeAt = now;
+    this.skipDelay(now);
+  }
+
+  skipDelay(now: Instant): void {
+    if (this.#phase === "delay") this.#deadline -= Math.max(0, this.#wakeAt - now);
+    if (this.#phase === "delay" || this.#isPaused) this.#wakeAt = now;
+  }
+
+  get #isPaused(): boolean {
+    return this.#phase === "work" && this.#pausedAt !== undefined;
   }
 
   /** Nothing was switched yet. */
@@ -167,6 +180,7 @@ export class FenceJob {
       return this.#nextLevel(now);
     }
     if (this.#phase === "hold" && now >= this.#wakeAt) return this.#powerOn(now);
+    if (this.#isPaused) return this.#nextLevelInTurn(now);
     for (const task of this.#tasks) task.tick(now);
     return this.#judge(now);
   }
@@ -195,6 +209,19 @@ export class FenceJob {
     for (const task of this.#tasks) task.cancel();
     this.#tasks = [];
     this.#phase = "over";
+  }
+
+  /** The wait for the turn is not part of the time budget. */
+  #nextLevelInTurn(now: Instant): JobEvent[] {
+    const { levels, operation } = this.settings;
+    const hasMore = operation !== "on" && this.#level + 1 < levels.length;
+    const turn = hasMore ? (this.#io.nextTurn?.() ?? now) : now;
+    this.#deadline += now - (this.#pausedAt ?? now);
+    if (!Number.isFinite(turn)) this.#level = levels.length;
+    this.#pausedAt = Number.isFinite(turn) && turn > now ? now : undefined;
+    if (this.#pausedAt === undefined) return this.#nextLevel(now);
+    this.#wakeAt = turn;
+    return [];
   }
 
   #nextLevel(now: Instant): JobEvent[] {
@@ -260,7 +287,7 @@ export class FenceJob {
       this.#noteSwitched();
       for (const task of this.#tasks) task.cancel();
       this.#tasks = [];
-      return this.#nextLevel(now);
+      return this.#nextLevelInTurn(now);
     }
     if (isRunning) return [];
     const { level, goal, until } = this.#after;
@@ -303,7 +330,10 @@ export class FenceJob {
     );
     this.#power &&= this.#switched.size > 0;
     const powerOn = this.#power ? { powerOn: [...this.#switched.keys()] } : {};
-    const event: JobEvent = { kind: "fenced", ok: true, device, detail, ...powerOn };
+    const deviceMs = Object.fromEntries(
+      this.#tasks.map((task) => [task.use.device.name, task.tookMs ?? 0]),
+    );
+    const event: JobEvent = { kind: "fenced", ok: true, device, deviceMs, detail, ...powerOn };
     this.#result = event;
     this.#phase = this.#power ? "hold" : "over";
     this.#wakeAt = now + COMMIT_WAIT_MS;

@@ -93,12 +93,16 @@ export type FencerInput =
       readonly target: string;
       /** Makes this a routine check of these devices, which fencing may preempt. */
       readonly devices?: readonly string[];
+      /** The node that must make the calls. By default, any node may. */
+      readonly via?: string;
       readonly timeoutMs: Millis;
     }
   /** The result of a fencing is committed, so a reboot may restore the power. */
   | { readonly kind: "committed"; readonly target: string }
   /** Switches on those of the devices that are still off, unless the node has a job. */
   | { readonly kind: "resume-reboot"; readonly target: string; readonly devices: readonly string[] }
+  /** Ends the present delay of a fencing, because the node is known to be off. */
+  | { readonly kind: "skip-delay"; readonly target: string }
   /** The answer to `challenge`. */
   | { readonly kind: "challenged"; readonly target: string; readonly isAlive: boolean }
   | { readonly kind: "device-done"; readonly runId: number; readonly outcome: DeviceOutcome }
@@ -122,7 +126,7 @@ export type FencerInput =
   | { readonly kind: "reset"; readonly keep?: readonly string[] };
 
 export type FencerOutput =
-  | { readonly kind: "run-device"; readonly command: DeviceCommand }
+  | { readonly kind: "run-device"; readonly command: DeviceCommand; readonly via?: string }
   | { readonly kind: "kill-device"; readonly runId: number }
   /** These power devices report a member as off: find out whether it still answers. */
   | { readonly kind: "challenge"; readonly target: string; readonly devices: readonly string[] }
@@ -143,6 +147,8 @@ export type FencerOutput =
       readonly device?: string;
       /** The devices that must restore the power. */
       readonly powerOn?: readonly string[];
+      /** How long each device of the successful level took, including the verification. */
+      readonly deviceMs?: Readonly<Record<string, Millis>>;
       /** The fencing is no longer needed, for example because the node returned. */
       readonly withdrawn?: true;
       /** The operator who confirmed that the node is off. */

@@ -20,6 +20,8 @@ export interface FencerOptions {
   readonly isMember?: (target: string) => boolean;
   /** Whether the device has reported that node as off while it ran. */
   readonly isDistrusted?: (use: DeviceUse) => boolean;
+  /** See `DeviceCaller.nextTurn`. */
+  readonly nextTurn?: (target: string) => Instant;
 }
 
 type FenceRequest = Extract<FencerInput, { kind: "fence" }>;
@@ -101,6 +103,9 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
         if (job !== undefined) this.#fromJob(now, job, job.challenged(now, input.isAlive));
         return;
       }
+      case "skip-delay":
+        this.#jobs.get(input.target)?.skipDelay(now);
+        return;
       case "resume-reboot":
         if (!this.#jobs.has(input.target)) this.#resume(now, input.target, input.devices);
         return;
@@ -320,7 +325,7 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
 
   #probe(now: Instant, request: Extract<FencerInput, { kind: "probe" }>): void {
     const until = now + request.timeoutMs;
-    const caller = this.#callerFor(request.devices === undefined ? "ask" : "check");
+    const caller = this.#callerFor(request.devices === undefined ? "ask" : "check", request.via);
     const levels = levelsFor(this.#settings, request.target);
     const probe = new DeviceProbe(request, levels, until, now, caller);
     this.#probes.set(request.key, probe);
@@ -348,18 +353,20 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
   }
 
   #portsFor(target: string, isResumed: boolean): JobPorts {
-    const { isMember, isDistrusted } = this.#options;
+    const { isMember, isDistrusted, nextTurn } = this.#options;
     return {
       ...this.#callerFor("fence"),
       isMember: () => isMember?.(target) === true,
       isDistrusted: (use) => isDistrusted?.(use) === true,
+      nextTurn: () => nextTurn?.(target) ?? this.#now,
       readsStateFirst: isResumed,
     };
   }
 
-  #callerFor(urgency: Urgency): DeviceCaller {
+  #callerFor(urgency: Urgency, via?: string): DeviceCaller {
     return {
-      call: (now, use, action, latest) => this.#queue.call(now, use, action, latest, urgency),
+      call: (now, use, action, latest) =>
+        this.#queue.call(now, use, action, latest, { urgency, via }),
       kill: (runId) => this.#queue.kill(this.#now, runId),
     };
   }
