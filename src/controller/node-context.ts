@@ -88,6 +88,10 @@ export class NodeContext implements ThisNode {
     return this.#parts.grace.agreement.ownGraceMs(this);
   }
 
+  olderNodes(): readonly string[] {
+    return this.#parts.peers.releases.olderNodes(this);
+  }
+
   silenceOf(peer: string): Silence | undefined {
     return this.#parts.grace.silences.get(peer);
   }

@@ -188,6 +188,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     this.#isUnsettled = false;
     settleFencing(node, parts.fencing, coordinator.plan);
     this.#takeEvents();
+    parts.peers.releases.record(node);
     settleGrace(parts);
     settleAddressRights(parts);
     this.#takeEvents();

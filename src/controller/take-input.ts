@@ -102,6 +102,7 @@ function readPeerEvent(parts: NodeParts, event: PeerEvent): void {
   if (event.kind === "message") readMessage(parts, event);
   else {
     parts.grace.heard(node, event);
+    parts.peers.releases.heard(event);
     if (event.kind === "self-paused") parts.standing.held.paused();
     peerEvent(node, parts.peers, parts.definition, parts.fencing, event);
   }

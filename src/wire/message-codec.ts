@@ -129,7 +129,7 @@ function writeAdvert(writer: ByteWriter, { body, ...advert }: Advert): void {
   writer.text(body.dc);
   writer.varint(body.term);
   writer.varint(body.definitionVersion);
-  writer.text(body.activeDigest);
+  writer.text(body.level === undefined ? body.activeDigest : `${body.activeDigest}\n${body.level}`);
   writer.f64(body.load);
   const heard = advert.heard.slice(0, MAX_HEARD);
   writer.varint(heard.length);
@@ -151,7 +151,7 @@ function readAdvert(reader: ByteReader): Advert {
     term: reader.varint(),
     quorate: (flags & FLAG.quorate) !== 0,
     definitionVersion: reader.varint(),
-    activeDigest: reader.text(),
+    ...readDigest(reader),
     load: reader.f64(),
     ...((flags & FLAG.packs) !== 0 && { readsPacks: true as const }),
     ...((flags & FLAG.grace) !== 0 && { supportsGrace: true as const }),
@@ -166,6 +166,13 @@ function readAdvert(reader: ByteReader): Advert {
     body,
     heard: readHeard(reader),
   };
+}
+
+/** All flags are taken, so the protocol level follows the digest, which no release interprets. */
+function readDigest(reader: ByteReader): Pick<Advert["body"], "activeDigest" | "level"> {
+  const text = reader.text();
+  const [, activeDigest = text, level] = /^(.*)\n([1-9]\d{0,8})$/s.exec(text) ?? [];
+  return level === undefined ? { activeDigest } : { activeDigest, level: Number(level) };
 }
 
 function readHeard(reader: ByteReader): Heard[] {

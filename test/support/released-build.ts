@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { git, ROOT } from "../../src/tools/build/checkout.ts";
 import { transpile } from "../../src/tools/build/transpile.ts";
@@ -14,7 +14,8 @@ export interface ReleasedBuild {
 
 export const RELEASE_0_1 = releasedBuild("0.1", "86e97f5");
 export const RELEASE_0_2 = releasedBuild("0.2", "1c872c77");
-export const EARLIER_RELEASES = [RELEASE_0_1, RELEASE_0_2];
+export const RELEASE_0_3 = releasedBuild("0.3", "34268fb3");
+export const EARLIER_RELEASES = [RELEASE_0_1, RELEASE_0_2, RELEASE_0_3];
 
 /** A prerequisite: archives and shallow clones do not contain the earlier releases. */
 export const GIT_HISTORY = {
@@ -46,7 +47,16 @@ async function build({ commit, directory }: ReleasedBuild): Promise<void> {
   execFileSync("tar", ["-x", "-C", work], { input: archive });
   // Releases 0.1 and 0.2 import @xmldom/xmldom, which is a development dependency for this reason.
   symlinkSync("../../..", join(work, "node_modules"));
-  await transpile(join(work, "src"), join(work, "dist"));
+  const builder = join(work, "src/tools/build.sh");
+  if (existsSync(builder)) {
+    // The script locates the checkout from its cache, so it needs a node_modules of its own.
+    rmSync(join(work, "node_modules"));
+    mkdirSync(join(work, "node_modules"));
+    for (const name of readdirSync(join(ROOT, "node_modules"))) {
+      if (name !== ".cache") symlinkSync(`../../../../${name}`, join(work, "node_modules", name));
+    }
+    execFileSync(builder, { cwd: work });
+  } else await transpile(join(work, "src"), join(work, "dist"));
   // 0.2 bundles its daemon with this script; 0.1 has no bundle.
   const bundler = join(work, "test/package/bundle.sh");
   if (existsSync(bundler)) execFileSync(bundler, { cwd: work });

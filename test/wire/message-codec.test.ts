@@ -9,7 +9,11 @@ const small = fc.integer({ min: 0, max: 100_000 });
 const span = fc.integer({ min: 0, max: 1e8 }).map((ticks) => ticks / 100);
 const finite = fc.double({ noNaN: true, noDefaultInfinity: true });
 
-const FLAGS = { supportsGrace: fc.constant(true as const), readsPacks: fc.constant(true as const) };
+const FLAGS = {
+  level: fc.integer({ min: 1, max: 99 }),
+  supportsGrace: fc.constant(true as const),
+  readsPacks: fc.constant(true as const),
+};
 
 const content = fc.record({
   priority: finite,

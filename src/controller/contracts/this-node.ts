@@ -19,6 +19,8 @@ export interface ThisNode extends NodeFacts {
   readonly isInGrace: boolean;
   /** The grace period of this node; 0 if none is in force. */
   readonly graceMs: Millis;
+  /** The nodes that are not known to run 0.4 or later. Rules that they would misunderstand must wait. */
+  olderNodes(): readonly string[];
   silenceOf(peer: string): Silence | undefined;
   /** Sends a message. A message to this node itself is delivered within the same step. */
   send(node: string, message: NodeMessage): void;

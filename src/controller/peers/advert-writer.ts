@@ -1,5 +1,5 @@
 import { RAFT_DEFAULTS } from "../../consensus/raft-types.ts";
-import { type AdvertBody, equalsIgnoringHints } from "../../model/cluster/peer.ts";
+import { type AdvertBody, equalsIgnoringHints, PROTOCOL_LEVEL } from "../../model/cluster/peer.ts";
 
 /** The advertised state of the node, apart from the view. */
 export interface AdvertFacts {
@@ -35,6 +35,7 @@ export class AdvertWriter {
       activeDigest: this.#digestOf(facts.active),
       load: facts.load,
       supportsGrace: true,
+      level: PROTOCOL_LEVEL,
     };
     if (this.#last !== undefined && isSame(this.#last, body)) return undefined;
     this.#last = body;

@@ -13,6 +13,7 @@ import { LinkTable } from "./link-table.ts";
 import { LostQuorum } from "./lost-quorum.ts";
 import { LastContacts } from "./node-contact.ts";
 import { Trust } from "./node-trust.ts";
+import { PeerReleases } from "./peer-releases.ts";
 import { Takeovers } from "./release-time.ts";
 import { Restarts } from "./restart-grace.ts";
 import { ShortReunions } from "./short-reunions.ts";
@@ -35,6 +36,7 @@ export class Peers {
   /** Last incarnation heard of each peer. */
   readonly incarnations = new Map<string, number>();
   readonly lastContacts: LastContacts;
+  readonly releases = new PeerReleases();
   readonly links = new LinkTable();
   readonly advert = new AdvertWriter();
   readonly listening: Listening;

@@ -20,7 +20,12 @@ export interface AdvertBody {
   readonly readsPacks?: true;
   /** It waits for the grace period of a silent node (`controller/grace/grace-agreement.ts`). */
   readonly supportsGrace?: true;
+  /** The sender's `PROTOCOL_LEVEL`; absent before 0.4. */
+  readonly level?: number;
 }
+
+/** Rises with each release whose rules apply only once all nodes follow them. */
+export const PROTOCOL_LEVEL = 4;
 
 /**
  * Compares two advertisements. Hints change twice per operation, so they travel with the next

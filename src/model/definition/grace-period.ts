@@ -19,7 +19,7 @@ export const GRACE_OVER = "#grace-over";
 
 /** These attributes are bookkeeping: they are not for rules or alerts. */
 export function isGraceAttribute(name: string): boolean {
-  return name === GRACE_RECORD || name === GRACE_OVER || name.startsWith("#power-");
+  return name === GRACE_RECORD || name === GRACE_OVER || /^#(power|fencing)-/.test(name);
 }
 
 /** A little more than Corosync's default token timeout for three nodes, 3.65 s. */
