@@ -18,7 +18,6 @@ import { mustWait, policyNow } from "./peers/planning-gate.ts";
 import { withoutEarlyReturns } from "./planning/early-returns.ts";
 import { leftActiveOn } from "./planning/left-active.ts";
 import { Planning } from "./planning/node-planning.ts";
-import { afterRunningStops } from "./planning/running-stops.ts";
 import { Reports } from "./reports/node-reports.ts";
 import type { Requests } from "./requests/node-requests.ts";
 import { FailureRetries } from "./retries/failure-retries.ts";
@@ -102,7 +101,7 @@ export class NodeParts {
           withoutEarlyReturns(
             node.definition,
             this.planning.coordinator,
-            withSurplusAddressesFirst(afterRunningStops(node.definition.policy, status(), plan)),
+            withSurplusAddressesFirst(plan),
           ),
         ),
       cib: () => node.cib,

@@ -204,6 +204,12 @@ function transitionReport(parts: NodeParts): TransitionReport {
       timeoutMs: flight.action.timeoutMs,
     }),
   );
+  for (const { operation, node: name, resource, record } of coordinator.inherited.running) {
+    const { lastRun, timeoutMs } = record;
+    // A member of 0.3 or earlier does not report the timeout.
+    if (lastRun === undefined || timeoutMs === undefined) continue;
+    running.push({ operation, node: name, resource, since: lastRun * 1_000, timeoutMs });
+  }
   const waitsFor =
     node.by === undefined
       ? undefined

@@ -21,7 +21,8 @@ export class OperationHistory {
 
   /** Marks an operation as running: it replaces the record that its result will replace. */
   recordPending(request: OperationRequest, startedAt: number): void {
-    if (isUnrecorded(request.operation)) return;
+    const { resource, operation, meta, timeoutMs } = request;
+    if (isUnrecorded(operation) && operation !== "notify") return;
     const id = isKeptApart(request) ? operationLabel(request) : lastId(request.resource);
     const record = this.#build(request, {
       id,
@@ -30,7 +31,10 @@ export class OperationHistory {
       changedAt: startedAt,
       ranAt: startedAt,
     });
-    this.#recordsOf(request).set(id, record);
+    if (operation === "notify") {
+      const notify = `${meta["CRM_meta_notify_type"]}-${meta["CRM_meta_notify_operation"]}`;
+      this.#resources.get(resource)?.setNotifying({ ...record, timeoutMs, notify });
+    } else this.#recordsOf(request).set(id, { ...record, timeoutMs });
   }
 
   /** Removes the pending mark of a recurring operation that will never end. */
@@ -51,7 +55,10 @@ export class OperationHistory {
     const failed = hasFailed(request, outcome);
     const id = this.#idFor(request, failed);
     const book = this.#resources.get(request.resource);
-    if (request.operation === "notify") book?.ran(lastRun(request, outcome, failed, endedAt));
+    if (request.operation === "notify") {
+      book?.setNotifying(undefined);
+      book?.ran(lastRun(request, outcome, failed, endedAt));
+    }
     const earlier = book?.operations.get(operationLabel(request));
     const same = request.intervalMs > 0 && earlier?.callId === callId && earlier.rc === outcome.rc;
     const changedAt = same ? (earlier?.lastRcChange ?? endedAt) : endedAt;
@@ -175,6 +182,7 @@ class ResourceRecords {
   readonly #agent: AgentName;
   readonly #operations = new Map<string, OperationRecord>();
   readonly #runs = new Map<string, LastRun>();
+  #notifying: OperationRecord | undefined;
   /** The same object as long as nothing changes: changes are found by comparing identity. */
   #snapshot: ResourceHistory | undefined;
 
@@ -189,6 +197,11 @@ class ResourceRecords {
 
   set(id: string, record: OperationRecord): void {
     this.#operations.set(id, record);
+    this.#snapshot = undefined;
+  }
+
+  setNotifying(record: OperationRecord | undefined): void {
+    this.#notifying = record;
     this.#snapshot = undefined;
   }
 
@@ -219,6 +232,7 @@ class ResourceRecords {
       ...(this.#agent.provider === undefined ? {} : { agentProvider: this.#agent.provider }),
       agentType: this.#agent.type,
       operations: operations.map(([, record]) => record),
+      ...(this.#notifying && { notifying: this.#notifying }),
       ...(this.#runs.size === 0 ? {} : { runs: [...new Set(this.#runs.values())] }),
     };
     return this.#snapshot;

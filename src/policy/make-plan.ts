@@ -1,4 +1,5 @@
 import type { WallTime } from "../core/units.ts";
+import type { RunningOperation } from "../model/agents/running-operation.ts";
 import type { ClusterStatus } from "../model/cluster/cluster-status.ts";
 import type { Failback } from "../model/definition/failback.ts";
 import type { PolicyDefinition } from "../model/definition/policy-definition.ts";
@@ -16,6 +17,7 @@ import { createSummary } from "./explain/summary.ts";
 import { createGraph } from "./graph/graph.ts";
 import { applyOrderings } from "./ordering/apply-orderings.ts";
 import { unpackOrder } from "./ordering/ordering-unpack.ts";
+import { afterRunning } from "./ordering/running-order.ts";
 import { unpackColocation } from "./placement/colocation-unpack.ts";
 import { findFailbacks, waitingAt } from "./placement/failback-waits.ts";
 import { applyInterfaceFaults } from "./placement/interface-faults.ts";
@@ -61,6 +63,10 @@ export interface PlanOptions {
   readonly wary?: boolean;
   /** The due and pending failbacks of the previous plan, by resource. */
   readonly failbacks?: ReadonlyMap<string, Failback> | undefined;
+  /** The operations under way. Actions that are ordered after them name them in `awaits`. */
+  readonly running?: readonly RunningOperation[];
+  /** Operations that have ended, and of which the other instances of a clone were not notified. */
+  readonly unnotified?: readonly RunningOperation[];
 }
 
 /** A plan and the working set that produced it, for outcomes and explanations. */
@@ -183,6 +189,7 @@ function* assigned(
   ws.explain = options.explain ?? false;
   ws.sanitized = options.sanitized ?? false;
   ws.promoting = options.promoting ?? ws.promoting;
+  ws.unnotified = options.unnotified ?? [];
   ws.wary = options.wary ?? false;
   yield* unpack(ws);
   for (const resource of ws.resources) propagateRunning(resource);
@@ -210,7 +217,7 @@ export function* scheduling(
   for (const { at } of failbacks.values()) ws.recheckBy(Math.ceil(at / 1000));
   yield* act(ws);
   noteBlocked(ws);
-  const actions = yield* createGraph(ws);
+  const actions = afterRunning(ws, yield* createGraph(ws), options.running ?? []);
   const plan: Plan = {
     actions,
     placements: createPlacements(ws),

@@ -86,6 +86,8 @@ export class FlightTable {
 
   /** Finds a leftover that does the same work as the action, so that it need not run twice. */
   adoptable(action: PlanAction): Flight | undefined {
+    // The engine repeats a pending start without its notifications, so the graph that began it must complete it.
+    if (action.operation === "start" && action.meta?.["notify"] === "true") return undefined;
     for (const flight of this.#bySubject.of(subjectOf(action))) {
       if (flight.graphId === undefined && isSameWork(flight.action, action)) return flight;
     }

@@ -9,6 +9,7 @@ import { buildCommand, expectsReply, fenceOrder, operationKey, resultTimeout } f
 import { DEFAULT_OPTIONS, type RunnerOptions } from "./runner-options.ts";
 import { type SupersededAction, SupersededWork } from "./superseded-work.ts";
 import {
+  awaitsEarlier,
   CHANGES_NOTHING,
   finished,
   mayStart,
@@ -186,6 +187,7 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
    * another node than the plan assumes, so the transition is aborted.
    */
   #succeed(flight: Flight): void {
+    this.#transition?.succeeded.add(flight.key);
     if (flight.graphId !== undefined) {
       this.#transition?.walk.complete(flight.graphId);
       return;
@@ -289,7 +291,8 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
     for (const owed of this.#owed.splice(0)) this.#dispatchOwed(now, owed);
     const transition = this.#transition;
     if (transition === undefined) return;
-    const isFree = (action: PlanAction) => !this.#superseded.mustWait(action);
+    const isFree = (action: PlanAction) =>
+      !this.#superseded.mustWait(action) && !awaitsEarlier(transition, action);
     const choose = (lane: readonly PlanAction[]) =>
       this.#flights.candidates(lane, transition.limits, isFree);
     let progress = true;
@@ -320,6 +323,7 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
       return false;
     }
     if (this.#flights.isHeld(action) || this.#superseded.mustWait(action)) return false;
+    if (awaitsEarlier(transition, action)) return false;
     if (!this.#flights.hasRoom(action, transition.limits)) return false;
     walk.start(action.id);
     return this.#dispatch(now, transition, action);

@@ -21,6 +21,8 @@ export interface Transition {
   limits: TransitionLimits;
   readonly startFailureIsFatal: boolean;
   readonly failed: FailedAction[];
+  /** The keys of the operations that have succeeded since this transition began. */
+  readonly succeeded: Set<string>;
   /** Actions below this priority are not started; undefined while nothing went wrong. */
   abortPriority: number | undefined;
   abortReason: string | undefined;
@@ -37,6 +39,7 @@ export function newTransition(input: Extract<RunnerInput, { kind: "start" }>): T
     limits: input.limits ?? UNLIMITED,
     startFailureIsFatal: input.startFailureIsFatal ?? true,
     failed: [],
+    succeeded: new Set(),
     abortPriority: undefined,
     abortReason: undefined,
     abortedFromOutside: false,
@@ -74,6 +77,11 @@ export function mayStart(transition: Transition, action: PlanAction): boolean {
   const { abortPriority } = transition;
   if (abortPriority === undefined || action.priority >= abortPriority) return true;
   return outlivesAbort(transition, action);
+}
+
+/** Whether the action waits for an operation from before its plan. If that fails or is inherited, a new plan follows. */
+export function awaitsEarlier({ succeeded }: Transition, { awaits }: PlanAction): boolean {
+  return awaits?.some((key) => !succeeded.has(key)) === true;
 }
 
 /** Builds the output that reports the end of a transition. */

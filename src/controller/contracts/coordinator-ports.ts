@@ -7,6 +7,7 @@ import type { ClusterStatus, LeftActive } from "../../model/cluster/cluster-stat
 import type { Failback } from "../../model/definition/failback.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { Plan } from "../../model/reports/plan.ts";
+import type { PlanOptions } from "../../policy/make-plan.ts";
 import type { Work } from "../../policy/state/work.ts";
 import type { RunnerInput } from "../../transition/transition-events.ts";
 import type { NodeMessage } from "./node-message.ts";
@@ -19,16 +20,7 @@ export type Planner = (
   definition: PolicyDefinition,
   status: ClusterStatus,
   now: WallTime,
-  options?: {
-    /** Records the components of each score, which takes extra time. */
-    readonly explain?: boolean;
-    /** Promotable clone to the nodes on which the plan under way promotes it. */
-    readonly promoting?: ReadonlyMap<string, readonly string[]>;
-    /** The partition has no quorum, so a resource known only from a failed probe may run elsewhere. */
-    readonly wary?: boolean;
-    /** The failbacks of the last plan, due or pending, by resource. */
-    readonly failbacks?: ReadonlyMap<string, Failback> | undefined;
-  },
+  options?: PlanOptions,
 ) => Plan;
 
 /** The same engine, run in time slices (see `PlanRun`). */

@@ -36,10 +36,10 @@ export function keptBy({ placements, actions }: Plan): KeptResource[] {
 export function withSurplusAddressesFirst(plan: Plan): Plan {
   const kept = new Map(keptBy(plan).map(({ resource, others }) => [resource, others]));
   const early = plan.actions.filter(
-    ({ kind, operation, resource = "", node = "", agent, after }) =>
+    ({ kind, operation, resource = "", node = "", agent, after, awaits }) =>
       kind === "resource" &&
       operation === "stop" &&
-      after.length > 0 &&
+      (after.length > 0 || awaits !== undefined) &&
       isLocalAddress(agent) &&
       kept.get(resource)?.includes(node),
   );
@@ -48,7 +48,7 @@ export function withSurplusAddressesFirst(plan: Plan): Plan {
   const actions = plan.actions.map((action) => {
     const after = new Set(skipped.has(action.id) ? [] : action.after);
     for (const id of after) for (const earlier of skipped.get(id) ?? []) after.add(earlier);
-    return { ...action, after: [...after] };
+    return { ...action, after: [...after], ...(skipped.has(action.id) && { awaits: [] }) };
   });
   return { ...plan, actions };
 }

@@ -22,6 +22,7 @@ import { propertyOf } from "../settings/cluster-properties.ts";
 import { WorkLimits } from "../settings/work-limits.ts";
 import { CollectedStatus, isEffective } from "../state/collected-status.ts";
 import { ForeseenPlans } from "./foreseen-plans.ts";
+import { InheritedWork } from "./inherited-work.ts";
 import { planInput } from "./plan-input.ts";
 import { PlanLog } from "./plan-log.ts";
 import {
@@ -52,6 +53,7 @@ export class Coordinator {
   readonly status = new CollectedStatus();
   readonly runner: TransitionRunner;
   readonly foreseen = new ForeseenPlans();
+  readonly inherited = new InheritedWork();
   readonly #context: CoordinatorContext;
   readonly #timers = new Timers<(typeof TIMERS)[number]>();
   readonly #pacer = new PlanPacer();
@@ -124,6 +126,7 @@ export class Coordinator {
     this.#settled = false;
     this.#stale = false;
     this.#making.drop();
+    this.inherited.clear();
     for (const name of TIMERS) this.#timers.clear(name);
     this.runner.step(now, { kind: "reset" });
     return [{ kind: "changed" }];
@@ -180,9 +183,9 @@ export class Coordinator {
       this.#timers.set("dampen", now + DAMPEN_MS);
       return [{ kind: "changed" }];
     }
-    if (concernsPlan(delta) && (this.runner.isIdle || this.#making.underWay)) {
+    const isNews = concernsPlan(delta) && (this.runner.isIdle || this.#making.underWay);
+    if (isNews || this.inherited.hasEnded(this.status))
       this.#want(`status of ${delta.node} changed`);
-    }
     return [{ kind: "changed" }, ...this.#proceed(now)];
   }
 
@@ -291,6 +294,7 @@ export class Coordinator {
     const input = this.inputFor({});
     if (input === undefined) return false;
     this.#stale = false;
+    input[3] = { ...input[3], ...this.inherited.forPlan(this.status, this.runner.inFlight()) };
     this.#making.begin(this.#context, input);
     return true;
   }
@@ -307,12 +311,11 @@ export class Coordinator {
     const unwanted = unwantedFencings(this.runner.inFlight(), whole);
     const { nextExpiry } = inForce;
     this.#timers.set("recheck", now + untilRecheck(this.#wall, plan.recheckAt, nextExpiry));
-    if (
-      !this.runner.isWalking &&
-      !plan.actions.some((action) => isEffective(action, this.status))
-    ) {
+    const hasWork = plan.actions.some((action) => isEffective(action, this.status));
+    if (!this.runner.isWalking && !hasWork) {
       // Actions in flight from earlier plans may require another plan; see `#run`.
-      return this.runner.isIdle && plan === whole ? this.#settle() : unwanted;
+      const isIdle = this.runner.isIdle && this.inherited.running.length === 0;
+      return isIdle && plan === whole ? this.#settle() : unwanted;
     }
     this.#transitionId += 1;
     return [
@@ -333,6 +336,7 @@ export class Coordinator {
 
   #settle(): CoordinatorOutput[] {
     this.#settled = true;
+    this.inherited.clear();
     this.#pacer.settled();
     return [...this.#log.settled(this.#transitionId), { kind: "settled" }, { kind: "changed" }];
   }
@@ -351,6 +355,7 @@ export class Coordinator {
     switch (output.kind) {
       case "dispatch":
         if (output.command.kind === "shutdown") this.status.setReleased(output.node);
+        if (output.command.kind === "execute") this.inherited.ordered(output.command.request);
         return [toMember(output.node, { t: "order", by, order: output.command })];
       case "fence":
         return [output];

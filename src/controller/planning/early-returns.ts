@@ -5,7 +5,6 @@ import type { Plan } from "../../model/reports/plan.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import { withoutHeld } from "../grace/held-actions.ts";
 import type { Coordinator } from "./coordinator.ts";
-import { isStopOrDemote, runningStops } from "./running-stops.ts";
 
 const BEGINNING: readonly string[] = ["start", "promote"];
 
@@ -17,15 +16,15 @@ const BEGINNING: readonly string[] = ["start", "promote"];
  */
 export function withoutEarlyReturns(
   definition: Definition,
-  { by, status, runner }: Coordinator,
+  { by, inherited }: Coordinator,
   plan: Plan,
 ): Plan {
   if (by?.acting !== false || !plan.actions.some(isStopOrDemote)) return plan;
   const { waiting } = quickness(definition);
   const familyOf = (instance = "") => waiting.get(resourceIdOf(instance))?.family;
   const busy = new Set(
-    runningStops(status)
-      .filter(({ key, resource }) => !runner.awaits(key) && familyOf(resource) !== undefined)
+    inherited.running
+      .filter((each) => isStopOrDemote(each) && familyOf(each.resource) !== undefined)
       .map(({ resource, node }) => `${familyOf(resource)} ${node}`),
   );
   if (busy.size === 0) return plan;
@@ -51,6 +50,10 @@ export function withoutEarlyReturns(
     plan,
     (action) => isStopOrDemote(action) && returning.has(familyOf(action.resource)),
   );
+}
+
+function isStopOrDemote({ operation }: { readonly operation: string }): boolean {
+  return operation === "stop" || operation === "demote";
 }
 
 /** False for an address, and where `multiple-active` demands that all copies stop. */

@@ -64,6 +64,8 @@ export interface ResourceHistory {
   /** Shutdown lock, seconds since the epoch. */
   readonly shutdownLock?: number;
   readonly operations: readonly OperationRecord[];
+  /** The notification that is running. It says nothing about the state, so the engine ignores it. */
+  readonly notifying?: OperationRecord;
   /** The last run and the last failure of each operation, for display. */
   readonly runs?: readonly LastRun[];
 }
@@ -116,6 +118,10 @@ export interface OperationRecord {
   readonly secureDigest?: string;
   readonly migrateSource?: string;
   readonly migrateTarget?: string;
+  /** Present while the operation is pending. */
+  readonly timeoutMs?: number;
+  /** For a notification: pre-start, post-promote and so on. */
+  readonly notify?: string;
   readonly crmVersion?: string;
   /** Anything else the source had, as written. */
   readonly other?: ReadonlyMap<string, string>;

@@ -37,6 +37,8 @@ export interface PlanAction {
   readonly node?: string;
   /** Ids of the actions that must have succeeded before. */
   readonly after: readonly number[];
+  /** The keys of operations from before this plan that must have succeeded too. */
+  readonly awaits?: readonly string[];
   readonly priority: number;
   /** The action's deadline once it runs. */
   readonly timeoutMs: number;

@@ -309,7 +309,43 @@ export function expandNotifications(ws: WorkingSet, clone: Resource): void {
       }
     }
     createFor(ws, clone, { marks, data });
+    if (!data.lists.has(task)) notifyOfInherited(ws, clone, marks);
   }
+}
+
+/**
+ * Sends the notifications that follow a start or promotion of an earlier DC, if the instance keeps that role. Stops
+ * and demotions are left out: a node that returns from a partition may report them after its successor's promotion.
+ */
+function notifyOfInherited(ws: WorkingSet, clone: Resource, marks: Notifications): void {
+  const { task } = marks;
+  if (ws.unnotified.length === 0 || (task !== "start" && task !== "promote")) return;
+  const [before, after] =
+    task === "start" ? [ROLE.stopped, ROLE.started] : [ROLE.unpromoted, ROLE.promoted];
+  const data: NotifyData = { lists: new Map(), environment: {} };
+  const active: [Resource, Node][] = [];
+  for (const resource of primitivesOf(clone)) {
+    const { role, failed, runningOn } = resource.found;
+    const [node] = runningOn;
+    const isServing = node !== undefined && !failed && resource.managed;
+    const hasChanged =
+      isServing &&
+      Math.min(role, resource.assignment.nextRole) >= after &&
+      ws.unnotified.some(
+        (each) =>
+          each.operation === task &&
+          each.node === node.name &&
+          [resource.id, resource.baseId].includes(each.resource),
+      );
+    // The lists describe the state before the operation.
+    const lists = hasChanged ? [task, ...STATE_LISTS[before]!] : STATE_LISTS[role];
+    for (const list of lists ?? []) add(data, list, { resource, node });
+    if (isServing && resource.assignment.node === node) active.push([resource, node]);
+  }
+  if (!data.lists.has(task)) return;
+  fillEnvironment(ws, clone, data);
+  for (const each of [marks.post, marks.postDone]) each?.clear(ACT.optional);
+  for (const [resource, node] of active) notifyAfter(ws, resource, node, { marks, data });
 }
 
 /** A stop implied by fencing is announced after the fencing. */

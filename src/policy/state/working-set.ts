@@ -1,3 +1,4 @@
+import type { RunningOperation } from "../../model/agents/running-operation.ts";
 import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import type { Failback } from "../../model/definition/failback.ts";
 import type {
@@ -124,6 +125,8 @@ export class WorkingSet {
   explain = false;
   /** See `PlanOptions.wary`. */
   wary = false;
+  /** See `PlanOptions`. */
+  unnotified: readonly RunningOperation[] = [];
   /** See `PlanOptions.promoting`. */
   promoting: ReadonlyMap<string, readonly string[]> = new Map();
   /** At least one resource has `failback: after`. */
