@@ -1,7 +1,15 @@
 import type { Instant } from "../core/units.ts";
+import { hostCheckOf } from "../model/definition/device-targets.ts";
 import { flawedDevice, flawText } from "../model/definition/stock-fence-agents.ts";
 import type { DeviceCaller } from "./device-task.ts";
-import { type DeviceUse, hostCheckOf, isRunnable, proofOf } from "./device-use.ts";
+import {
+  type DeviceUse,
+  hostCheckAction,
+  isRunnable,
+  proofOf,
+  queryTime,
+  withPlug,
+} from "./device-use.ts";
 import type { DeviceOutcome, ProbeAnswer } from "./fence-types.ts";
 import { plugFor } from "./plug-list.ts";
 
@@ -22,20 +30,22 @@ export class DeviceProbe {
     caller: DeviceCaller,
   ) {
     this.target = target;
-    this.#until = until;
     this.#caller = caller;
     const flawed = levels.map((level) => flawedDevice(level.map(({ device }) => device)));
     const uses = new Map(levels.flat().map((use) => [use.device.name, use]));
-    for (const use of uses.values()) {
-      if (devices?.includes(use.device.name) === false) continue;
+    const asked = [...uses.values()].filter(({ device }) => devices?.includes(device.name) ?? true);
+    this.#until = Math.max(until, ...asked.map(({ device }) => now + queryTime(device)));
+    for (const use of asked) {
       const device = use.device.name;
       this.#order.push(device);
       if (flawed.includes(use.device) || !isRunnable(use.device)) {
         this.#answers.set(device, { device, ok: false, detail: flawText(use.device) });
+      } else if (use.problem !== undefined) {
+        this.#answers.set(device, { device, ok: false, detail: use.problem });
       } else if (proofOf(use.device) === "none") {
-        const detail = "it cannot tell whether a node has power";
+        const detail = withPlug("it cannot tell whether a node has power", use);
         this.#answers.set(device, { device, ok: true, detail });
-      } else this.#ask(now, use, needsList(use));
+      } else this.#ask(now, use, hostCheckAction(use) === "list");
     }
   }
 
@@ -56,12 +66,12 @@ export class DeviceProbe {
     if (lists && outcome.unsupported === true && hostCheckOf(use.device) !== "list") {
       this.#ask(now, use, false);
     } else if (lists && outcome.ok) {
-      const plug = plugFor(this.target, outcome.plugs ?? []);
-      if (plug !== undefined) this.#ask(now, { ...use, plug }, false);
-      else
-        this.#answers.set(device, { device, ok: false, detail: `it does not list ${this.target}` });
+      const found = plugFor(use, outcome.plugs ?? []);
+      if ("plug" in found) this.#ask(now, { ...use, ...found }, false);
+      else this.#answers.set(device, { device, ok: false, ...found });
     } else {
-      this.#answers.set(device, { device, ...outcome });
+      const detail = lists ? outcome.detail : withPlug(outcome.detail, use);
+      this.#answers.set(device, { device, ...outcome, detail });
     }
     return true;
   }
@@ -96,8 +106,4 @@ export class DeviceProbe {
   answers(): ProbeAnswer[] {
     return this.#order.flatMap((device) => this.#answers.get(device) ?? []);
   }
-}
-
-function needsList(use: DeviceUse): boolean {
-  return use.plug === undefined && hostCheckOf(use.device).startsWith("list");
 }

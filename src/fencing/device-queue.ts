@@ -101,7 +101,7 @@ function commandOf({ runId, use, action, latest }: Call, now: Instant): DeviceCo
     agent: device.agent,
     action,
     target,
-    plug,
+    plug: plug ?? target,
     params: Object.fromEntries(device.params),
     ...namesOf(device, action),
     ...(action === "on" && isOnTarget(device) ? { onTarget: true as const } : {}),

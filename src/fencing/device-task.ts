@@ -1,13 +1,17 @@
 import type { Instant, Millis } from "../core/units.ts";
+import { hostCheckOf } from "../model/definition/device-targets.ts";
 import {
   type DeviceUse,
   deviceBudget,
-  hostCheckOf,
+  hostCheckAction,
   isOnTarget,
   offAction,
   proofOf,
   retriesOf,
+  runTimeout,
+  stepTimeout,
   verifyTimeout,
+  withPlug,
 } from "./device-use.ts";
 import type { DeviceAction, DeviceOutcome, PowerState } from "./fence-types.ts";
 import { plugFor } from "./plug-list.ts";
@@ -34,6 +38,9 @@ const PAUSE_MS: Millis = 1_000;
 /** The number of status polls after which the order is repeated. */
 const POLLS_PER_ORDER = 20;
 
+/** As in Pacemaker, a fence agent that has used this part of its timeout is not run again. */
+const RETRY_PART = 0.7;
+
 /**
  * Brings a node to a power state with one device.
  *
@@ -49,7 +56,11 @@ const POLLS_PER_ORDER = 20;
 export class DeviceTask {
   #use: DeviceUse;
   readonly #goal: PowerState;
-  readonly #deadline: Instant;
+  /** The end of the whole task. */
+  readonly #limit: Instant;
+  /** The end of the present step. */
+  #deadline: Instant = Number.POSITIVE_INFINITY;
+  #retryUntil: Instant = Number.POSITIVE_INFINITY;
   readonly #caller: DeviceCaller;
   readonly #order: DeviceAction;
   #runId: number | undefined;
@@ -76,11 +87,11 @@ export class DeviceTask {
     this.#goal = goal;
     this.#caller = io;
     this.#startedAt = now;
-    this.#deadline = Math.min(until, now + (deviceBudget(use.device) ?? Number.POSITIVE_INFINITY));
+    this.#limit = Math.min(until, now + (deviceBudget(use.device) ?? Number.POSITIVE_INFINITY));
     this.#order = goal === "off" ? offAction(use.device) : "on";
     this.#retriesLeft = retriesOf(use.device);
-    const check = use.plug === undefined ? hostCheckOf(use.device) : "given";
-    this.#run(now, check === "given" || check === "none" ? this.#firstStep() : "check");
+    if (use.problem !== undefined) this.result = { ok: false, detail: use.problem };
+    else this.#begin(now, hostCheckAction(use) === undefined ? this.#firstStep() : "check");
   }
 
   get use(): DeviceUse {
@@ -149,8 +160,17 @@ export class DeviceTask {
 
   #lookedFirst(now: Instant, { ok, power, detail }: DeviceOutcome): void {
     if (!ok) this.#finish(false, detail);
-    else if (power !== this.#goal) this.#run(now, "order");
+    else if (power !== this.#goal) this.#begin(now, "order");
     else this.#finish(true, `verified ${power}`);
+  }
+
+  /** Runs the first call of a step. A fence agent has its full time for each. */
+  #begin(now: Instant, what: Step): void {
+    const [{ device }, action] = [this.#use, this.#actionOf(what)];
+    const time = stepTimeout(device, action);
+    this.#deadline = Math.min(this.#limit, now + (time ?? Number.POSITIVE_INFINITY));
+    if (time !== undefined) this.#retryUntil = now + RETRY_PART * runTimeout(device, action);
+    this.#run(now, what);
   }
 
   #run(now: Instant, what: Step): void {
@@ -176,8 +196,7 @@ export class DeviceTask {
 
   #actionOf(what: Step): DeviceAction {
     if (what === "order") return this.#order;
-    if (what !== "check") return "status";
-    return hostCheckOf(this.#use.device) === "status" ? "status" : "list";
+    return (what === "check" && hostCheckAction(this.#use)) || "status";
   }
 
   #later(now: Instant, what: Step): void {
@@ -193,22 +212,21 @@ export class DeviceTask {
 
   /** Handles the host check, which says whether the device can switch the node, and by which plug. */
   #checked(now: Instant, outcome: DeviceOutcome): void {
-    const { device, target } = this.#use;
-    const check = hostCheckOf(device);
+    const check = hostCheckOf(this.#use.device);
     this.#lastDetail = outcome.detail;
     if (outcome.permanent === true) this.#finish(false, outcome.detail);
     else if (check === "list-if-known" && outcome.unsupported === true)
-      this.#run(now, this.#firstStep());
+      this.#begin(now, this.#firstStep());
     else if (!outcome.ok) this.#retry(now, "check");
-    else if (check === "status") this.#run(now, this.#firstStep());
+    else if (check === "status") this.#begin(now, this.#firstStep());
     else {
-      const plug = plugFor(target, outcome.plugs ?? []);
-      if (plug === undefined) {
-        this.#finish(false, `it does not list ${target}`);
+      const found = plugFor(this.#use, outcome.plugs ?? []);
+      if ("detail" in found) {
+        this.#finish(false, found.detail);
         return;
       }
-      this.#use = { ...this.#use, plug };
-      this.#run(now, this.#firstStep());
+      this.#use = { ...this.#use, ...found };
+      this.#begin(now, this.#firstStep());
     }
   }
 
@@ -260,11 +278,15 @@ export class DeviceTask {
 
   #startVerifying(now: Instant): void {
     this.#ordered = true;
-    this.#verifyUntil = now + (verifyTimeout(this.#use.device) ?? Number.POSITIVE_INFINITY);
+    const { device } = this.#use;
+    const lag = verifyTimeout(device);
+    this.#verifyUntil = now + (lag ?? Number.POSITIVE_INFINITY);
+    const end = now + (lag ?? 0) + (stepTimeout(device, "status") ?? 0);
+    this.#deadline = Math.min(this.#limit, Math.max(this.#deadline, end));
   }
 
   #retry(now: Instant, what: Step = "order"): void {
-    if (this.#retriesLeft <= 0) {
+    if (this.#retriesLeft <= 0 || now >= this.#retryUntil) {
       this.#finish(false, this.#lastDetail);
       return;
     }
@@ -277,6 +299,6 @@ export class DeviceTask {
     if (this.#runId !== undefined) this.#caller.kill(this.#runId);
     this.#runId = undefined;
     this.#wakeAt = undefined;
-    this.result = { ok, detail };
+    this.result = { ok, detail: this.#running === "check" ? detail : withPlug(detail, this.#use) };
   }
 }

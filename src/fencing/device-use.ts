@@ -2,6 +2,15 @@ import type { Random } from "../core/random.ts";
 import type { Millis } from "../core/units.ts";
 import { parseDuration } from "../core/written-duration.ts";
 import type { FencingDevice, FencingSettings } from "../model/definition/definition.ts";
+import { canFence, hostCheckOf } from "../model/definition/device-targets.ts";
+import { mappingsFor } from "../model/definition/host-map.ts";
+import {
+  isFenceAgent,
+  overridingSelector,
+  paramOf,
+  usesPlugs,
+} from "../model/definition/plug-parameters.ts";
+import { definedPlug, plugProblems } from "../model/definition/plug-problems.ts";
 import { flawOf, isPowerAgent } from "../model/definition/stock-fence-agents.ts";
 import type { DeviceAction, DeviceCommand } from "./fence-types.ts";
 
@@ -9,14 +18,28 @@ import type { DeviceAction, DeviceCommand } from "./fence-types.ts";
 export interface DeviceUse {
   readonly device: FencingDevice;
   readonly target: string;
+  /** From the definition or the device's list. By default the agent receives the node's name. */
   readonly plug: string | undefined;
+  /** All nodes of the cluster. */
+  readonly nodes: readonly string[];
+  /** Why the device must not be called for this node. */
+  readonly problem: string | undefined;
 }
 
-/** The default timeout of one device call. */
+/** The default timeout of one call of a built-in agent. */
 const RUN_TIMEOUT_MS: Millis = 20_000;
 
 /** How long most fence agents wait for a power change (lib/fencing.py.py, `power_timeout`). */
 const POWER_TIMEOUT_MS: Millis = 20_000;
+
+/** The default of the property fencing-timeout. */
+const FENCING_TIMEOUT_MS: Millis = 60_000;
+
+/** The time for fence_kdump to start, and to report that its wait is over. */
+const KDUMP_MARGIN_MS: Millis = 2_000;
+
+/** A step outlasts its call, to allow for the device's queue and for a look at the state after a timeout. */
+const STEP_FACTOR = 1.2;
 
 const RETRIES = 2;
 
@@ -31,12 +54,12 @@ export function levelsFor(settings: FencingSettings, target: string): DeviceUse[
   if (levels === undefined) {
     return settings.devices
       .filter((device) => canFence(device, target))
-      .map((device) => [use(device, target)]);
+      .map((device) => [use(settings, device, target)]);
   }
   return levels.map((names) =>
     names.flatMap((name) => {
       const device = settings.devices.find((each) => each.name === name);
-      return device === undefined ? [] : [use(device, target)];
+      return device === undefined ? [] : [use(settings, device, target)];
     }),
   );
 }
@@ -56,7 +79,10 @@ export function powerLevels(settings: FencingSettings, target: string): DeviceUs
 export function unfencingLevels(settings: FencingSettings, target: string): DeviceUse[][] {
   const found = new Map<string, DeviceUse>();
   const beside = settings.devices.filter((device) => canFence(device, target));
-  const all = [...levelsFor(settings, target).flat(), ...beside.map((each) => use(each, target))];
+  const all = [
+    ...levelsFor(settings, target).flat(),
+    ...beside.map((each) => use(settings, each, target)),
+  ];
   for (const each of all) {
     if (providesUnfencing(each.device) && isRunnable(each.device) && !found.has(each.device.name)) {
       found.set(each.device.name, each);
@@ -75,55 +101,29 @@ export function isOnTarget({ options }: FencingDevice): boolean {
   return options.get("on-target") === "true";
 }
 
-function canFence(device: FencingDevice, target: string): boolean {
-  return hostCheckOf(device) !== "given" || isGiven(device, target);
+function use(settings: FencingSettings, device: FencingDevice, target: string): DeviceUse {
+  const found = plugProblems(settings).find(
+    (each) => each.device === device.name && each.node === target,
+  );
+  const problem = found && `${found.reason}; ${found.remedy}`;
+  return { device, target, plug: definedPlug(device, target), nodes: settings.nodes, problem };
 }
 
-/** Whether the definition assigns the node to the device. */
-function isGiven({ targets, options }: FencingDevice, target: string): boolean {
-  return targets.includes(target) || plugOf(options.get("host-map") ?? "", target) !== undefined;
+/** The action that first asks whether the device can switch the node, if one is needed. */
+export function hostCheckAction({ device, plug }: DeviceUse): "list" | "status" | undefined {
+  const check = hostCheckOf(device);
+  if (check === "list") return "list";
+  if (plug !== undefined || check === "given" || check === "none") return undefined;
+  return check === "status" ? "status" : "list";
 }
 
-/**
- * How a device's targets are determined (Pacemaker's pcmk_host_check).
- *
- * - `given`: by its targets or host-map.
- * - `list`: by its list action.
- * - `list-if-known`: the same, but all nodes if it has no list action.
- * - `status`: any node whose state it can report.
- * - `none`: all nodes.
- */
-export function hostCheckOf(
-  device: FencingDevice,
-): "given" | "list" | "list-if-known" | "status" | "none" {
-  const { targets, options, agent } = device;
-  switch (options.get("host-check")) {
-    case "static-list":
-      return "given";
-    case "dynamic-list":
-      return "list";
-    case "status":
-      return "status";
-    case "none":
-      return "none";
-    default:
-      if (targets.length > 0 || options.has("host-map")) return "given";
-      return agent.startsWith("fence_") ? "list-if-known" : "none";
-  }
-}
-
-function use(device: FencingDevice, target: string): DeviceUse {
-  const map = device.options.get("host-map");
-  return { device, target, plug: map === undefined ? undefined : plugOf(map, target) };
-}
-
-/** `node1:1;node2:2,3`, as Pacemaker writes pcmk_host_map; blanks separate as well. */
-function plugOf(map: string, target: string): string | undefined {
-  for (const pair of map.split(/[;\s]+/)) {
-    const colon = pair.search(/[:=]/);
-    if (colon > 0 && pair.slice(0, colon) === target) return pair.slice(colon + 1);
-  }
-  return undefined;
+/** Appends to a result what selected the machine. */
+export function withPlug(detail: string, { device, target, plug }: DeviceUse): string {
+  const isAgent = isFenceAgent(device.agent) && !isHeuristic(device);
+  const selector = isAgent ? overridingSelector(device) : undefined;
+  if (selector !== undefined) return `${detail} (${selector.name} "${selector.value}")`;
+  const passed = plug ?? (isAgent && usesPlugs(device) ? target : undefined);
+  return passed === undefined ? detail : `${detail} (plug "${passed}")`;
 }
 
 function durationOf(device: FencingDevice, name: string): Millis | undefined {
@@ -165,33 +165,54 @@ function configuredTimeout(device: FencingDevice, action: DeviceAction): Millis 
   return own ?? (isPartOfReboot ? durationOf(device, "reboot-timeout") : undefined);
 }
 
-/**
- * A fence agent switches and then polls for up to `power_timeout` (fence-agents 4.12,
- * lib/fencing.py.py, fence_action). Logging in takes additional time.
- */
+/** As in Pacemaker, each call of a fence agent has the whole fencing-timeout. */
 function defaultTimeout(device: FencingDevice, action: DeviceAction): Millis {
   if (!device.agent.startsWith("fence_")) return RUN_TIMEOUT_MS;
-  const switches = action !== "status" && action !== "list";
-  return RUN_TIMEOUT_MS + (switches ? powerTimeout(device) : POWER_TIMEOUT_MS);
+  const timeout = durationOf(device, "fencing-timeout") ?? FENCING_TIMEOUT_MS;
+  if (action === "status" || action === "list") return timeout;
+  return Math.max(timeout, ownWait(device)) + (parseDuration(paramOf(device, "delay") ?? "") ?? 0);
 }
 
-/** The configured `power_timeout`, or the default from the agent's metadata. */
-function powerTimeout({ params, options }: FencingDevice): Millis {
-  const told = params.get("power_timeout") ?? params.get("power-timeout");
-  return parseDuration(told ?? options.get("power-timeout") ?? "") ?? POWER_TIMEOUT_MS;
+/** How long an order takes at most if the agent's parameters or metadata say that it is slow. */
+function ownWait(device: FencingDevice): Millis {
+  if (device.agent === "fence_kdump") {
+    return (parseDuration(paramOf(device, "timeout") ?? "60") ?? 0) + KDUMP_MARGIN_MS;
+  }
+  const written = paramOf(device, "power_timeout") ?? device.options.get("power-timeout");
+  const wait = parseDuration(written ?? "") ?? 0;
+  return wait > POWER_TIMEOUT_MS ? wait + RUN_TIMEOUT_MS : 0;
 }
 
 /**
- * The time that a device needs according to the definition or a slow agent's own timeout; 0 if
+ * The time for one step of a fence agent with its retries: the host check, the order or the
+ * verification. Undefined for devices whose steps share one limit.
+ */
+export function stepTimeout(device: FencingDevice, action: DeviceAction): Millis | undefined {
+  if (!device.agent.startsWith("fence_") || deviceBudget(device) !== undefined) return undefined;
+  return runTimeout(device, action) * STEP_FACTOR;
+}
+
+/**
+ * The time that a device needs for all its steps; 0 if
  * unknown. Its level gets this time even if the overall timeout is shorter, as in Pacemaker
  * (fenced_remote.c, get_op_total_timeout).
  */
 export function timeNeeded(device: FencingDevice, goal: "off" | "on"): Millis {
   const action = goal === "on" ? "on" : offAction(device);
-  const isSlow = device.agent.startsWith("fence_") && powerTimeout(device) > POWER_TIMEOUT_MS;
-  const isKnown = isSlow || configuredTimeout(device, action) !== undefined;
+  const order = stepTimeout(device, action);
+  if (order !== undefined) return order + queryTime(device) + (verifyTimeout(device) ?? 0);
+  const isKnown = configuredTimeout(device, action) !== undefined;
   const calls = isKnown ? runTimeout(device, action) + runTimeout(device, "status") : 0;
   return deviceBudget(device) ?? calls;
+}
+
+/** The time that a device may take to find a node and to report its state. */
+export function queryTime(device: FencingDevice): Millis {
+  const time = (action: DeviceAction): Millis =>
+    stepTimeout(device, action) ?? runTimeout(device, action);
+  const check = hostCheckOf(device);
+  if (check === "given" || check === "none") return time("status");
+  return time(check === "status" ? "status" : "list") + time("status");
 }
 
 /** The time limit for all calls of a device; by default, that of its level. */
@@ -222,7 +243,8 @@ export function retriesOf(device: FencingDevice): number {
 export function delayOf({ device, target }: DeviceUse, random: Random): Millis {
   const said = device.options.get("delay-base") ?? "";
   // `node1:0s;node2:10s`: a node that is not named has none (fenced_commands.c, get_action_delay_base).
-  const base = parseDuration(said.includes(":") ? (plugOf(said, target) ?? "") : said) ?? 0;
+  const base =
+    parseDuration(said.includes(":") ? (mappingsFor(said, target)[0]?.value ?? "") : said) ?? 0;
   const max = durationOf(device, "delay-max") ?? 0;
   return max > base ? base + random.next() * (max - base) : base;
 }

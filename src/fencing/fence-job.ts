@@ -254,6 +254,8 @@ export class FenceJob {
   #refusal(level: readonly DeviceUse[]): string | undefined {
     const flawed = flawedDevice(level.map(({ device }) => device));
     if (flawed !== undefined) return `${flawed.name}: ${flawText(flawed)}`;
+    const unclear = level.find(({ problem }) => problem !== undefined);
+    if (unclear !== undefined) return `${unclear.device.name}: ${unclear.problem}`;
     const use = level.find(
       (each) => proofOf(each.device) !== "none" && this.#io.isDistrusted(each),
     );
@@ -357,9 +359,11 @@ function resultsOf(tasks: readonly DeviceTask[]): string {
   return tasks.map((task) => `${task.use.device.name}: ${task.result?.detail}`).join("; ");
 }
 
-/** The devices of a level work at the same time. */
+/** The devices of a level work at the same time, after its heuristics. */
 function longest(level: readonly DeviceUse[], goal: PowerState): Millis {
-  return Math.max(0, ...level.map(({ device }) => timeNeeded(device, goal)));
+  return sum(
+    inTurn(level).map((uses) => Math.max(0, ...uses.map(({ device }) => timeNeeded(device, goal)))),
+  );
 }
 
 function sum(times: readonly Millis[]): Millis {

@@ -1,7 +1,7 @@
 import type { Tick } from "../core/machine.ts";
 import type { Note } from "../core/note.ts";
 import type { Millis } from "../core/units.ts";
-import type { FencingSettings } from "../model/definition/definition.ts";
+import type { DeclaredParameters, FencingSettings } from "../model/definition/definition.ts";
 import type { FenceLoopLimits } from "../model/definition/fence-loop.ts";
 
 export type FenceOperation = "off" | "on" | "reboot";
@@ -19,6 +19,7 @@ export interface FenceAgentFacts {
   readonly onTarget: boolean;
   /** The default number of seconds that the agent waits for a power change. */
   readonly powerTimeout?: string;
+  readonly declared?: DeclaredParameters;
 }
 
 /** One call of a device, for the outer layer to perform. */
@@ -29,7 +30,7 @@ export interface DeviceCommand {
   readonly action: DeviceAction;
   /** The node. */
   readonly target: string;
-  /** The device's name for the node, if configured. */
+  /** The device's name for the node. The call fails if the parameters name another plug. */
   readonly plug: string | undefined;
   readonly params: Readonly<Record<string, string>>;
   /** The parameter that carries the plug, where the definition sets it. */
@@ -167,4 +168,6 @@ export type FencerOutput =
 export interface ProbeAnswer
   extends Pick<DeviceOutcome, "ok" | "power" | "isAmbiguous" | "detail"> {
   readonly device: string;
+  /** The device's list makes the node's plug ambiguous, or gives it to another node too. */
+  readonly isPlugError?: true;
 }

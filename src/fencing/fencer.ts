@@ -40,7 +40,7 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
       for (const probe of this.#probes.values()) probe.drop(runId);
     },
   );
-  #settings: FencingSettings = { devices: [], topology: new Map() };
+  #settings: FencingSettings = { nodes: [], devices: [], topology: new Map() };
   #now: Instant = 0;
   #outputs: FencerOutput[] = [];
 

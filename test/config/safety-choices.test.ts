@@ -4,7 +4,7 @@ import { loadDefinition } from "../../src/config/load-definition.ts";
 const VIP = "vip: { agent: vip, params: { ip: 10.0.0.9/24 } }";
 const DATA = "db: { agent: 'systemd:postgresql' }";
 const BMC =
-  "fencing: { devices: { d: { agent: ipmi, params: { address: 10.9.0.1, username: u, password-file: /p } } } }";
+  "fencing: { devices: { d: { agent: fence_virsh, params: { ip: 10.9.0.1, username: u, password-file: /p } } } }";
 
 function decide(nodes: number, rest: string, resources: string) {
   const names = ["a", "b", "c", "d"].slice(0, nodes);

@@ -2,7 +2,11 @@ import { describe, expect, test } from "vitest";
 import { parsePlugs } from "../../src/fencing/plug-list.ts";
 import { type Behaviour, device, FenceLab, honest } from "./fence-lab.ts";
 
-const levels = (...devices: ReturnType<typeof device>[]) => ({ devices, topology: new Map() });
+const levels = (...devices: ReturnType<typeof device>[]) => ({
+  nodes: ["a", "b"],
+  devices,
+  topology: new Map(),
+});
 
 /** A power strip that lists what it can switch. */
 const listing =

@@ -165,7 +165,7 @@ export function settings(
   devices: FencingSettings["devices"],
   topology: Readonly<Record<string, readonly (readonly string[])[]>> = {},
 ): FencingSettings {
-  return { devices, topology: new Map(Object.entries(topology)) };
+  return { nodes: ["a", "b", "c"], devices, topology: new Map(Object.entries(topology)) };
 }
 
 /** Node a with one device. */

@@ -8,7 +8,7 @@ function settings(
   devices: FencingSettings["devices"],
   topology: Readonly<Record<string, readonly (readonly string[])[]>> = {},
 ): FencingSettings {
-  return { devices, topology: new Map(Object.entries(topology)) };
+  return { nodes: ["a", "b"], devices, topology: new Map(Object.entries(topology)) };
 }
 
 const BOTH = settings(

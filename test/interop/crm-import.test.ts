@@ -59,7 +59,7 @@ xml <rsc_location id="x" rsc="a" node="node2" score="7"/>
   });
 
   test("is told by line where it can't be taken over", async () => {
-    const text = `${pair}primitive st stonith:fence_ipmilan params ip=10.9.0.1 password="******"
+    const text = `${pair}primitive st stonith:fence_virsh params ip=10.9.0.1 password="******"
 group g nowhere
 location l st node1
 role admin write xpath:/cib

@@ -94,7 +94,7 @@ pcs stonith level add 1 n1 pdu`;
     cluster: "shop",
     nodes: { n2: { addresses: ["10.0.0.2"] } },
     fencing: {
-      devices: { pdu: { options: { "host-map": "n1:1;n2:2" } } },
+      devices: { pdu: { targets: { n1: 1, n2: 2 } } },
       topology: expect.anything(),
     },
   });

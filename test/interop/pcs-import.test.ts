@@ -34,7 +34,7 @@ describe("what pcs prints", () => {
 
   test("has devices, levels and alerts", async () => {
     const devices = `Stonith Devices:
- Resource: bmc (class=stonith type=fence_ipmilan)
+ Resource: bmc (class=stonith type=fence_virsh)
   Attributes: ip=10.9.0.1 password="it's me" pcmk_host_list="node1 node2"
 Fencing Levels:
  Target: node1
@@ -51,7 +51,7 @@ Fencing Levels:
     );
     const found = await imported(importPcsCommand, file("pcs", text), ADDRESSES);
     expect(found).toContain(
-      "bmc: { agent: fence_ipmilan, targets: [ node1, node2 ], params: { ip: 10.9.0.1, password: it's me }",
+      "bmc: { agent: fence_virsh, targets: [ node1, node2 ], params: { ip: 10.9.0.1, password: it's me }",
     );
     expect(found).toContain("topology:\n    node1: [ [ bmc ] ]");
     expect(found).toContain("mail: { command: /usr/bin/mail.sh, recipients: [ ops@example.org ]");
@@ -118,7 +118,7 @@ Ordering Constraints:
 
   test("has fencing levels as pcs 0.12 lists them", async () => {
     const levels = `Stonith Devices:
-  Resource: bmc (class=stonith type=fence_ipmilan)
+  Resource: bmc (class=stonith type=fence_virsh)
   Resource: pdu (class=stonith type=fence_apc)
 Fencing Levels:
   Target (node): node1

@@ -2,7 +2,8 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { DeviceCommand } from "../../src/fencing/fence-types.ts";
-import { FenceDeviceRunner, readMetadata } from "../../src/io/fencing/fence-device-runner.ts";
+import { readMetadata } from "../../src/io/fencing/agent-metadata.ts";
+import { FenceDeviceRunner } from "../../src/io/fencing/fence-device-runner.ts";
 import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
 import { run, until } from "../../src/tools/lab/lab-commands.ts";
 import { IPMI_PASSWORD } from "../support/ipmi-sim.ts";
@@ -78,7 +79,7 @@ describe.skipIf(lacks(required("fence-agents", () => agents.length > 0)))(
 
     test.skipIf(lacks("/usr/sbin/fence_scsi"))("facts of those that are installed", async () => {
       const facts = await runner.facts(["fence_scsi", "fence_dummy", "fence_nowhere"]);
-      expect([...facts]).toEqual([
+      expect([...facts]).toMatchObject([
         ["fence_scsi", { unfences: true, onTarget: true, powerTimeout: "20" }],
         ["fence_dummy", { unfences: false, onTarget: false, powerTimeout: "20" }],
       ]);

@@ -10,6 +10,7 @@ import { isOption, type OptionTable, readOption } from "../values/option-table.t
 import { quote, readMap, readScalar, warnOfBareName } from "../values/value-readers.ts";
 import type { Span } from "../yaml/source-text.ts";
 import type { YamlEntry, YamlValue } from "../yaml/yaml-tree.ts";
+import { checkPlugs } from "./fencing-plugs.ts";
 import { readTopology } from "./fencing-topology.ts";
 import type { NodeSource } from "./nodes-section.ts";
 
@@ -35,7 +36,12 @@ export function readFencing(
   entry: YamlEntry | undefined,
   nodes: readonly NodeSource[],
 ): FencingSource {
-  const none = { settings: { devices: [], topology: new Map() }, levels: [], devices: undefined };
+  const names = nodes.map(({ name }) => name);
+  const none = {
+    settings: { nodes: names, devices: [], topology: new Map() },
+    levels: [],
+    devices: undefined,
+  };
   const map = entry && readMap(context, entry.value, "fencing", `fencing: { ${DEVICES_EXAMPLE} }`);
   if (entry === undefined || map === undefined) return none;
   const fields = new MapFields(context, map, "fencing", entry.keySpan);
@@ -45,8 +51,9 @@ export function readFencing(
   const read = devices.flatMap((each) => readDevice(context, each) ?? []);
   const topology = readTopology(context, fields.value("topology"), nodes, read);
   fields.finish();
-  const settings = { devices: read, topology: topology.byNode };
+  const settings = { nodes: names, devices: read, topology: topology.byNode };
   checkFlaws(context, settings, devices);
+  checkPlugs(context.report, settings, (name) => devices.find(({ key }) => key === name)?.keySpan);
   return { settings, levels: topology.levels, devices: given };
 }
 
@@ -79,7 +86,7 @@ function readDevice(context: LoadContext, entry: YamlEntry): FencingDevice | und
     label: `options of ${name}`,
     example: "options: { delay-base: 5s }",
   });
-  const targets = readTargets(context, fields, options);
+  const targets = readTargets(context, fields);
   const table = { ipmi: IPMI_PARAMS, exec: EXEC_PARAMS, ssh: SSH_PARAMS }[agent ?? ""];
   const spans = new Map<string, Span>();
   const block = { label: `params of ${name}`, example: "params: { address: 10.0.9.1 }" };
@@ -98,7 +105,7 @@ function readDevice(context: LoadContext, entry: YamlEntry): FencingDevice | und
   });
   checkSecrets(context, fields);
   checkParams(context, fields, agent, params, (param) => spans.get(param) ?? fields.span);
-  return { name, agent, targets, params, options };
+  return { name, agent, ...targets, params, options };
 }
 
 function readFenceAgent(context: LoadContext, fields: MapFields): string | undefined {
@@ -117,28 +124,38 @@ function readFenceAgent(context: LoadContext, fields: MapFields): string | undef
   return undefined;
 }
 
-/** `targets: [node1]`, or `targets: { node1: PLUG }`, which becomes the option host-map. */
+/** `targets: [node1]`, or `targets: { node1: PLUG }`. */
 function readTargets(
   context: LoadContext,
   fields: MapFields,
-  options: Map<string, string>,
-): string[] {
+): Pick<FencingDevice, "targets" | "plugs"> {
   const value = fields.value("targets");
   const by = fields.label;
   if (value?.kind === "map") {
-    const plugs = value.entries.map((entry) => {
+    const plugs = value.entries.map((entry): [string, string] => {
       context.references.push({ kind: "node", name: entry.key, span: entry.keySpan, by });
-      const scalar = readScalar(context, entry.value, `plug of ${entry.key}`);
-      return `${entry.key}:${scalar?.text ?? ""}`;
+      return [entry.key, readPlug(context, entry)];
     });
-    options.set("host-map", plugs.join(";"));
-    return value.entries.map((entry) => entry.key);
+    return { targets: plugs.map(([node]) => node), plugs: new Map(plugs) };
   }
   const words = fields.words("targets") ?? [];
   for (const { text: name, span } of words) {
     context.references.push({ kind: "node", name, span, by, isListed: true });
   }
-  return words.map((word) => word.text);
+  return { targets: words.map((word) => word.text) };
+}
+
+/** After an error, the node's name stands in, so that no second error follows. */
+function readPlug(context: LoadContext, { key, value }: YamlEntry): string {
+  if (value.kind !== "list") return readScalar(context, value, `plug of ${key}`)?.text ?? key;
+  const hint = `write several plugs as the agent expects them: ${key}: "1,2"`;
+  context.report.error(
+    "WRONG_TYPE",
+    value.span,
+    `plug of ${key} must be one value, not a list`,
+    hint,
+  );
+  return key;
 }
 
 /**

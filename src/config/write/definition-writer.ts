@@ -215,9 +215,9 @@ function plainOperation(operation: OperationDefinition): Plain {
 
 function plainDevices(devices: readonly FencingDevice[]): Plain {
   return Object.fromEntries(
-    devices.map(({ name, agent, targets, params, options }) => {
+    devices.map(({ name, agent, targets, plugs, params, options }) => {
       const plain = {
-        targets,
+        targets: plugs === undefined ? targets : Object.fromEntries(plugs),
         params: Object.fromEntries(params),
         options: Object.fromEntries(options),
       };

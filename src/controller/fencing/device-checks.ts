@@ -3,13 +3,13 @@ import type { Instant, Millis } from "../../core/units.ts";
 import {
   checkInterval,
   type DeviceUse,
-  hostCheckOf,
   isRunnable,
   levelsFor,
   proofOf,
   switchesPower,
 } from "../../fencing/device-use.ts";
 import type { ProbeAnswer } from "../../fencing/fence-types.ts";
+import { hostCheckOf } from "../../model/definition/device-targets.ts";
 import { isDc } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { isSpared } from "../grace/silences.ts";
@@ -60,7 +60,8 @@ export class DeviceChecks {
     const checks = subjects.flatMap(({ last }) => last ?? []).sort((a, b) => b.at - a.at);
     // A device that finds its nodes itself need not know all of them.
     const needsAll = subjects.every(({ use }) => /given|none/.test(hostCheckOf(use.device)));
-    return checks.find(({ ok }) => ok !== needsAll) ?? checks[0];
+    const unclear = checks.find(({ isPlugError }) => isPlugError);
+    return unclear ?? checks.find(({ ok }) => ok !== needsAll) ?? checks[0];
   }
 
   /** The devices whose first answer is outstanding. */
@@ -119,7 +120,15 @@ export class DeviceChecks {
     this.#subjects = new Map();
     for (const use of isDc(node) ? usesToCheck(node, fencing) : []) {
       const { name, agent, params, options } = use.device;
-      const key = JSON.stringify([name, agent, [...params], [...options], use.target]);
+      const key = JSON.stringify([
+        name,
+        agent,
+        [...params],
+        [...options],
+        use.target,
+        use.plug,
+        use.problem,
+      ]);
       const incarnation = node.members().get(use.target);
       const subject = before.get(key) ?? { use, incarnation, dueAt: node.now, isOn: false };
       if (incarnation !== subject.incarnation) {

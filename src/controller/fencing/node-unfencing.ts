@@ -2,6 +2,7 @@ import { lastFencing } from "../../cib/away-nodes.ts";
 import { namesOf, unfencingLevels } from "../../fencing/device-use.ts";
 import type { DeviceCommand, DeviceOutcome, FenceAgentFacts } from "../../fencing/fence-types.ts";
 import type { FencingDevice } from "../../model/definition/definition.ts";
+import { mappedPlug } from "../../model/definition/device-targets.ts";
 import { isSecretName } from "../../model/definition/secret-mask.ts";
 import { digestOf } from "../../policy/unpack/digests.ts";
 import { coordinatorOf, isDc, type NodeFacts } from "../contracts/node-facts.ts";
@@ -103,7 +104,9 @@ function circumstancesOf(
   if (boot === undefined) return undefined;
   const lastId = lastFencing(node.cib.fencing, name)?.id ?? "-";
   const devices = unfencingLevels(withAgentFacts(node, fencing), name).flat();
-  const digests = devices.map(({ device, plug }) => digestOfDevice(device, plug ?? name));
+  const digests = devices.map(({ device }) =>
+    digestOfDevice(device, mappedPlug(device, name) ?? name),
+  );
   return [boot, lastId, ...digests];
 }
 

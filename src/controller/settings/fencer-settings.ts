@@ -78,25 +78,36 @@ export function withWatchdog(node: NodeFacts, fencing: FencerSetup): FencingSett
     const levels = topology.get(target);
     if (levels !== undefined) topology.set(target, [...levels, [WATCHDOG]]);
   }
-  return { devices: [...settings.devices, device], topology };
+  return { ...settings, devices: [...settings.devices, device], topology };
 }
 
-/** The fencing settings, with device options completed from the agents' metadata. */
-export function withAgentFacts(node: NodeFacts, fencing: KnownFenceAgents): FencingSettings {
+/** The fencing settings, with device options completed from the properties and the agents' metadata. */
+export function withAgentFacts(
+  node: Pick<NodeFacts, "definition">,
+  fencing: KnownFenceAgents,
+): FencingSettings {
   const settings = node.definition.fencing;
-  const devices = settings.devices.map((device) => withFacts(device, fencing));
+  const timeout = propertyOf(node.definition.policy, "fencing-timeout");
+  const devices = settings.devices.map((device) =>
+    withFacts(withTimeout(device, timeout), fencing),
+  );
   return { ...settings, devices };
+}
+
+function withTimeout(device: FencingDevice, timeout: string | undefined): FencingDevice {
+  if (timeout === undefined || !parseDuration(timeout)) return device;
+  return { ...device, options: new Map(device.options).set("fencing-timeout", timeout) };
 }
 
 function withFacts(device: FencingDevice, fencing: KnownFenceAgents): FencingDevice {
   const facts = fencing.agentFacts.get(device.agent);
   if (facts === undefined) return device;
-  const { powerTimeout } = facts;
+  const { powerTimeout, declared } = facts;
   const options = new Map(device.options);
   if (powerTimeout !== undefined) options.set("power-timeout", powerTimeout);
   if (facts.unfences && !options.has("provides")) options.set("provides", "unfencing");
   if (facts.onTarget && !options.has("on-target")) options.set("on-target", "true");
-  return { ...device, options };
+  return { ...device, options, ...(declared && { declared }) };
 }
 
 export function configureFencing(node: ThisNode, fencing: FencerSetup): void {

@@ -15,7 +15,7 @@ import type { AttributeSet } from "../../model/definition/rule.ts";
 import { flawOf, flawText } from "../../model/definition/stock-fence-agents.ts";
 import { NOWHERE, type PlaceOf } from "./imported-options.ts";
 import { fromPlugin } from "./imported-plugins.ts";
-import { withFixedPlug } from "./imported-plugs.ts";
+import { nodeNamed, withPlugs } from "./imported-plugs.ts";
 import { topologyOf } from "./imported-topology.ts";
 
 export interface ImportedDevices {
@@ -70,7 +70,7 @@ export function importDevices(
   };
 }
 
-/** Pacemaker gives one call the whole fencing timeout. Plugins need that, as do agents for which it was raised. */
+/** Pacemaker gives one call the whole fencing timeout. Daemons before 0.4 do so only with this option. */
 function withWholeTimeout(device: FencingDevice, { properties }: PolicyDefinition): FencingDevice {
   if (!device.agent.startsWith("fence_") || device.options.has("timeout")) return device;
   const timeout = plainValue(properties, "fencing-timeout") ?? "60s";
@@ -137,7 +137,7 @@ function readDevice(
   if (meta.get("provides") === "unfencing") options.set("provides", "unfencing");
   const check = primitive.operations.find(({ name }) => name === "monitor")?.interval ?? "0";
   if ((parseDuration(check) ?? 0) > 0) options.set("check-interval", check);
-  return withFixedPlug({ name: primitive.id, agent, targets, params, options }, nodes, (text) =>
+  return withPlugs({ name: primitive.id, agent, targets, params, options }, nodes, (text) =>
     remarks.push(`- ${primitive.id}${place} ${text}`),
   );
 }
@@ -157,7 +157,9 @@ function knownNodes(
   nodes: ReadonlySet<string>,
   leaveOut: (name: string, why: string) => void,
 ): string[] {
-  const names = list.split(/[\s,;]+/).filter((name) => name !== "");
+  const names = list
+    .split(/[\s,;]+/)
+    .flatMap((name) => (name === "" ? [] : nodeNamed(name, nodes)));
   // An empty list would let the device fence any node.
   if (!names.some((name) => nodes.has(name))) return names;
   for (const name of names) if (!nodes.has(name)) leaveOut(name, "the CIB has no such node");

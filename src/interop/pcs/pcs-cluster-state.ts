@@ -4,6 +4,7 @@ import {
   withAttribute,
   type XmlElement,
 } from "../../core/xml/xml-element.ts";
+import { parseHostMap } from "../../model/definition/host-map.ts";
 import { isIp } from "../../model/network/ip-literal.ts";
 import { CibBuilder, element, type ForeignCib, givenValues } from "../cib/cib-builder.ts";
 import type { CorosyncCluster } from "../corosync/corosync-conf.ts";
@@ -176,10 +177,8 @@ function nodesIn(cib: XmlElement): string[] {
     if (name !== "pcmk_host_list" && name !== "pcmk_host_map") {
       return attribute(each, "node") ?? attribute(each, "target") ?? [];
     }
-    return (
-      attribute(each, "value")
-        ?.replace(/[:=][^\s;]*/g, "")
-        .match(/[^\s,;]+/g) ?? []
-    );
+    const value = attribute(each, "value") ?? "";
+    if (name === "pcmk_host_list") return value.match(/[^\s,;]+/g) ?? [];
+    return parseHostMap(value).map(({ node }) => node);
   });
 }

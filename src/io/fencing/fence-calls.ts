@@ -1,15 +1,11 @@
-import { createHash } from "node:crypto";
 import { accessSync, constants, readFileSync, statSync } from "node:fs";
 import { firstLookAlike } from "../../core/look-alikes.ts";
 import { decodeWritten } from "../../core/written-text.ts";
-import type {
-  DeviceAction,
-  DeviceCommand,
-  DeviceOutcome,
-  FenceAgentFacts,
-} from "../../fencing/fence-types.ts";
+import type { DeviceAction, DeviceCommand, DeviceOutcome } from "../../fencing/fence-types.ts";
 import { parsePlugs } from "../../fencing/plug-list.ts";
 import { maskSecrets } from "../../model/definition/secret-mask.ts";
+import { agentEnvironment, agentInput } from "./agent-input.ts";
+import type { AgentKnowledge } from "./agent-metadata.ts";
 
 /** The process to run for a fence device, and how to interpret its result. */
 export interface FenceCall {
@@ -38,12 +34,6 @@ export class UnknownAction extends Error {
   override readonly name = "UnknownAction";
 }
 
-/** Facts from an agent's metadata. The sets are empty if the agent provides none. */
-export interface AgentKnowledge extends FenceAgentFacts {
-  readonly parameters: ReadonlySet<string>;
-  readonly actions: ReadonlySet<string>;
-}
-
 export type AskAgent = (agent: string) => Promise<AgentKnowledge>;
 
 /** Builds the call of a device; throws a CallProblem or UnknownAction. */
@@ -68,6 +58,9 @@ export async function buildCall(command: DeviceCommand, ask: AskAgent): Promise<
 const IPMI_PATIENCE = ["-N", "2", "-R", "2"];
 /** Without this flag, ipmitool does not say why a controller refuses a session. */
 const IPMI_VERBOSE = "-v";
+/** ipmitool falls back to suite 3 when its query times out. */
+const CIPHER_HINT =
+  "each call waits several seconds, because the controller ignores the query for its ciphers: set cipher-suite: 3 in params";
 
 /** Passwords are passed in a file or the environment, because all users can read arguments. */
 function ipmiCall(command: DeviceCommand): FenceCall {
@@ -107,7 +100,8 @@ function readIpmi(command: DeviceCommand, address: string, exit: CallExit): Devi
   const text = `${exit.stdout}\n${exit.stderr}`;
   const power = /Chassis Power is (on|off)/i.exec(text)?.[1]?.toLowerCase();
   if (command.action === "status" && (power === "on" || power === "off")) {
-    return { ok: true, power, detail: `power is ${power}` };
+    const hint = /Unable to Get Channel Cipher Suites/i.test(text) ? `; ${CIPHER_HINT}` : "";
+    return { ok: true, power, detail: `power is ${power}${hint}` };
   }
   if (exit.code === 0 && command.action !== "status") {
     return { ok: true, detail: `${command.action} ordered` };
@@ -148,51 +142,27 @@ function ipmiProblem(text: string, address: string): string {
  * codes for errors.
  */
 async function agentCall(command: DeviceCommand, ask: AskAgent): Promise<FenceCall> {
-  const { agent, params, action, target, plug } = command;
+  const { agent, action } = command;
   if (!/^fence_[\w-]+$/.test(agent)) throw new CallProblem(`${agent} is not a fence agent`);
   const known = await ask(agent);
   const named = command.actionName ?? agentAction(action, known);
   if (named === "list" && known.actions.size > 0 && !known.actions.has("list")) {
     throw new UnknownAction(`${agent} does not support the list action`);
   }
-  const lines = new Map<string, string>([["action", named]]);
-  for (const [name, value] of Object.entries(params)) {
-    if (name === "password-file") lines.set("password", readSecret(value));
-    // An `action` among the parameters would turn every status check into that action.
-    else if (name !== "action") lines.set(name.replaceAll("-", "_"), value);
-  }
-  if (action !== "list") lines.set("nodename", target);
-  const argument = command.hostArgument ?? plugArgument(known.parameters);
-  const isNamed = argument !== undefined && argument !== "none" && action !== "list";
-  if (isNamed && !lines.has(argument)) {
-    lines.set(argument, plug ?? target);
-  }
-  if (agent === "fence_scsi" && action !== "list" && !lines.has("key")) {
-    lines.set("key", registrationKey(target));
-  }
-  for (const [name, value] of lines) {
-    if (/[\r\n]/.test(name + value)) throw new CallProblem(`${name} contains a line break`);
-  }
-  const stdin = [...lines].map(([name, value]) => `${name}=${value}\n`).join("");
-  const isBlind = action === "status" && lines.get("action") === "monitor";
+  const params = Object.fromEntries(
+    Object.entries(command.params).map(([name, value]) =>
+      name === "password-file" ? ["password", readSecret(value)] : [name, value],
+    ),
+  );
+  const input = agentInput({ ...command, params }, named, known);
+  if ("problem" in input) throw new CallProblem(input.problem);
+  const isBlind = action === "status" && named === "monitor";
   const read = (exit: CallExit): DeviceOutcome => {
-    const outcome = readByCode(command, exit, {
-      ...params,
-      password: lines.get("password") ?? "",
-    });
-    return told(isBlind ? withoutState(outcome) : outcome, params["password-file"]);
+    const outcome = readByCode(command, exit, params);
+    return told(isBlind ? withoutState(outcome) : outcome, command.params["password-file"]);
   };
   const install = `the package fence-agents or ${agent.replaceAll("_", "-")}`;
-  return { file: agent, args: [], env: {}, stdin, install, read };
-}
-
-/**
- * The key that a node registers with shared disks: eight bytes (SPC-3, "PERSISTENT RESERVE OUT
- * parameter list"), computed identically on every node and never 0. Without a key, fence_scsi asks
- * corosync for the node id.
- */
-function registrationKey(node: string): string {
-  return `1${createHash("sha256").update(node).digest("hex").slice(0, 15)}`;
+  return { file: agent, args: [], env: agentEnvironment(), ...input, install, read };
 }
 
 /**
@@ -213,20 +183,14 @@ function withoutState({ ok, detail }: DeviceOutcome): DeviceOutcome {
   };
 }
 
-/** The parameter that names the target: `plug`, or `port` in older agents. */
-function plugArgument(names: ReadonlySet<string>): string | undefined {
-  // Without metadata, assume the original name.
-  if (names.size === 0) return "port";
-  return names.has("plug") ? "plug" : names.has("port") ? "port" : undefined;
-}
-
 /**
  * Runs a Linux-HA plugin through stonith(8), so that Pacemaker's wrapper need not be installed.
  * The status of a plugin describes the device, never the node.
  */
 function pluginCall(command: DeviceCommand): FenceCall {
   const { params, action, target } = command;
-  const { plugin, ...env } = params;
+  const { plugin, ...own } = params;
+  const env = { ...agentEnvironment(), ...own };
   if (plugin === undefined) throw new CallProblem("it has no parameter plugin");
   const order = ["-T", (command.actionName ?? action).replace("reboot", "reset"), target];
   const verb = action === "list" ? ["-l"] : action === "status" ? ["-S"] : order;
@@ -276,7 +240,7 @@ function readByCode(
     return { ok: true, power, isAmbiguous: true, detail: `power is off${complaint}` };
   }
   if (exit.code === 0 && command.action === "list") {
-    const plugs = parsePlugs(exit.stdout);
+    const plugs = parsePlugs(exit.stdout, command.params["separator"] || ",");
     return { ok: true, plugs, detail: `it lists ${plugs.length} plugs` };
   }
   if (exit.code === 0) return { ok: true, detail: `${command.action} ordered` };

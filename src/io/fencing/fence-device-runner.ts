@@ -5,13 +5,9 @@ import { OutputTail } from "../process/process-output.ts";
 import type { ProcessResult } from "../process/process-run.ts";
 import { runProgram } from "../process/run-program.ts";
 import { STANDARD_PATH } from "../process/start-process.ts";
-import {
-  type AgentKnowledge,
-  buildCall,
-  CallProblem,
-  type FenceCall,
-  UnknownAction,
-} from "./fence-calls.ts";
+import { agentEnvironment } from "./agent-input.ts";
+import { type AgentKnowledge, readMetadata } from "./agent-metadata.ts";
+import { buildCall, CallProblem, type FenceCall, UnknownAction } from "./fence-calls.ts";
 
 export interface FenceDeviceRunnerOptions {
   /** The PATH in which programs are found. */
@@ -73,7 +69,7 @@ export class FenceDeviceRunner {
     const found = new Map<string, FenceAgentFacts>();
     for (const agent of agents) {
       const { actions, parameters: _, ...facts } = await this.#ask(agent);
-      if (actions.size > 0) found.set(agent, facts);
+      if (actions.size > 0 || facts.declared !== undefined) found.set(agent, facts);
     }
     return found;
   }
@@ -120,7 +116,7 @@ export class FenceDeviceRunner {
   #ask(agent: string): Promise<AgentKnowledge> {
     const known = this.#agents.get(agent);
     if (known !== undefined) return known;
-    const call = { file: agent, args: [], env: {}, stdin: "action=metadata\n" };
+    const call = { file: agent, args: [], env: agentEnvironment(), stdin: "action=metadata\n" };
     const asked = this.#call(call, METADATA_TIMEOUT_MS).then(({ code, killedFor, stdout }) => {
       if (code !== 0 || killedFor !== undefined) this.#agents.delete(agent);
       return readMetadata(stdout);
@@ -128,31 +124,4 @@ export class FenceDeviceRunner {
     this.#agents.set(agent, asked);
     return asked;
   }
-}
-
-/** Scans a fence agent's metadata without parsing it, so that malformed XML cannot prevent a fencing. */
-export function readMetadata(metadata: string): AgentKnowledge {
-  const on = /<action\s[^>]*\bname="on"[^>]*>/.exec(metadata)?.[0] ?? "";
-  const powerTimeout = defaultOf(metadata, "power_timeout");
-  return {
-    parameters: namesIn(metadata, "parameter"),
-    actions: namesIn(metadata, "action"),
-    // `required` is the former name of `automatic`.
-    unfences: /\b(automatic|required)="1"/.test(on),
-    onTarget: /\bon_target="1"/.test(on),
-    ...(powerTimeout === undefined ? {} : { powerTimeout }),
-  };
-}
-
-function defaultOf(metadata: string, parameter: string): string | undefined {
-  const start = metadata.search(new RegExp(`<parameter\\s[^>]*\\bname="${parameter}"`));
-  if (start < 0) return undefined;
-  const [element = ""] = metadata.slice(start).split("</parameter>");
-  return /<content\s[^>]*\bdefault="([^"]*)"/.exec(element)?.[1];
-}
-
-/** The names of all elements of a kind, in the metadata of a fence agent. */
-function namesIn(metadata: string, element: string): ReadonlySet<string> {
-  const found = metadata.matchAll(new RegExp(`<${element}\\s[^>]*\\bname="([^"]+)"`, "g"));
-  return new Set([...found].map(([, name]) => name ?? ""));
 }

@@ -124,6 +124,8 @@ export type CheckSettings = {
 );
 
 export interface FencingSettings {
+  /** All nodes of the cluster, of which no two may share a plug. */
+  readonly nodes: readonly string[];
   readonly devices: readonly FencingDevice[];
   /** Per target: levels in order, each a list of device names that must all succeed. */
   readonly topology: ReadonlyMap<string, readonly (readonly string[])[]>;
@@ -135,9 +137,21 @@ export interface FencingDevice {
   readonly agent: string;
   /** The nodes that it can fence. If empty, its host map or its own list decides. */
   readonly targets: readonly string[];
+  /** Each target's plug as written, if `targets` is a map. */
+  readonly plugs?: ReadonlyMap<string, string>;
+  /** The daemon adds this once it has read the agent's metadata. */
+  readonly declared?: DeclaredParameters;
   readonly params: ReadonlyMap<string, string>;
   /** pcmk_* style options under their own names: delay-base, delay-max, timeout, retries … */
   readonly options: ReadonlyMap<string, string>;
+}
+
+/** The parameters in a fence agent's metadata. */
+export interface DeclaredParameters {
+  /** For each parameter, all its names. */
+  readonly synonyms: readonly (readonly string[])[];
+  /** The agent has `plug`, and a `port` that means something else. */
+  readonly hasOtherPort: boolean;
 }
 
 export interface AlertSettings {
