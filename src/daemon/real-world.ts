@@ -77,7 +77,9 @@ export class RealWorld implements World {
   readonly #parts: RealParts;
   readonly #replies = new Map<number, (reply: ControlReply) => void>();
   readonly #runs = new Map<number, (outcome: AgentOutcome) => void>();
-  readonly #devices = new FenceDeviceRunner();
+  readonly #devices = new FenceDeviceRunner({
+    onFacts: (facts) => this.#parts.onFenceAgents(facts),
+  });
   readonly definitionSync: DefinitionSync;
   readonly mask: OutputMask;
   readonly alerts: AlertSender;

@@ -49,18 +49,18 @@ describe("a fencing device of a CIB", () => {
     };
     const check = `<operations><op id="c" name="monitor" interval="60s"/></operations>`;
     const { definition, remarks, errors } = imported(
-      stonith("bmc", "fence_ipmilan", params, check),
+      stonith("bmc", "fence_virsh", params, check),
     );
     expect(errors).toEqual([]);
     expect(definition.policy.resources).toEqual([]);
     expect(remarks).toEqual([
-      "- install on every node that may fence: fence_ipmilan",
+      "- install on every node that may fence: fence_virsh",
       "- devices are not resources here: among nodes that score the same, the choice may differ",
     ]);
     expect(definition.fencing.devices).toEqual([
       {
         name: "bmc",
-        agent: "fence_ipmilan",
+        agent: "fence_virsh",
         targets: ["node1", "node2"],
         params: new Map([
           ["ip", "10.9.0.1"],

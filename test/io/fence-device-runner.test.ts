@@ -132,6 +132,16 @@ exit 1`;
     expect(readFileSync(join(directory, "args"), "utf8")).toBe("\n");
   });
 
+  test("the metadata of an agent that is installed later is reported at its first call", async () => {
+    const learnt = new Promise<ReadonlyMap<string, unknown>>((onFacts) => {
+      runner = new FenceDeviceRunner({ path: `${directory}:/usr/bin:/bin`, onFacts });
+    });
+    expect((await runner.facts(["fence_test"])).size).toBe(0);
+    script("fence_test", agent.replace("PLUG", "vm"));
+    await runner.run(command("fence_test", "status", {}));
+    expect((await learnt).get("fence_test")).toMatchObject({ declared: { synonyms: [["vm"]] } });
+  });
+
   test("an action goes by the name that the definition gives it", async () => {
     script("fence_test", agent);
     await runner.run(command("fence_test", "off", {}, { actionName: "diag" }));
@@ -226,6 +236,12 @@ describe("ipmi without a controller", () => {
     script("fence_test", "exit 0");
     const params = { ip: "10.0.0.1", "password-file": file };
     expect((await runner.run(command("fence_test", "off", params))).detail).toContain("not UTF-8");
+  });
+
+  test("a controller that ignores the cipher query earns a hint", async () => {
+    script("ipmitool", "echo Unable to Get Channel Cipher Suites >&2; echo Chassis Power is on");
+    const { detail } = await runner.run(command("ipmi", "status", { address: "127.0.0.1" }));
+    expect(detail).toMatch(/^power is on; .* set cipher-suite: 3/);
   });
 
   test("cipher suite, privilege and interface are ipmitool's own", async () => {

@@ -12,6 +12,8 @@ import { buildCall, CallProblem, type FenceCall, UnknownAction } from "./fence-c
 export interface FenceDeviceRunnerOptions {
   /** The PATH in which programs are found. */
   readonly path?: string;
+  /** Receives the result of `facts` again when a call finds an agent that was missing then. */
+  readonly onFacts?: (facts: ReadonlyMap<string, FenceAgentFacts>) => void;
 }
 
 /** Metadata and lists of plugs must fit whole. */
@@ -32,9 +34,14 @@ export class FenceDeviceRunner {
   readonly #path: string;
   readonly #running = new Map<number, AbortController>();
   readonly #agents = new Map<string, Promise<AgentKnowledge>>();
+  readonly #onFacts: FenceDeviceRunnerOptions["onFacts"];
+  /** The agents that `facts` was last asked about, and those without metadata. */
+  #wanted: readonly string[] = [];
+  readonly #missing = new Set<string>();
 
   constructor(options: FenceDeviceRunnerOptions = {}) {
     this.#path = options.path ?? STANDARD_PATH;
+    this.#onFacts = options.onFacts;
   }
 
   get runningCount(): number {
@@ -66,10 +73,12 @@ export class FenceDeviceRunner {
 
   /** Reads the metadata of those agents that are installed. */
   async facts(agents: readonly string[]): Promise<ReadonlyMap<string, FenceAgentFacts>> {
+    this.#wanted = agents;
     const found = new Map<string, FenceAgentFacts>();
     for (const agent of agents) {
       const { actions, parameters: _, ...facts } = await this.#ask(agent);
       if (actions.size > 0 || facts.declared !== undefined) found.set(agent, facts);
+      else this.#missing.add(agent);
     }
     return found;
   }
@@ -119,6 +128,7 @@ export class FenceDeviceRunner {
     const call = { file: agent, args: [], env: agentEnvironment(), stdin: "action=metadata\n" };
     const asked = this.#call(call, METADATA_TIMEOUT_MS).then(({ code, killedFor, stdout }) => {
       if (code !== 0 || killedFor !== undefined) this.#agents.delete(agent);
+      else if (this.#missing.delete(agent)) void this.facts(this.#wanted).then(this.#onFacts);
       return readMetadata(stdout);
     });
     this.#agents.set(agent, asked);
