@@ -19,6 +19,8 @@ export interface DrillKind {
   readonly mayServeTwice?: true;
   /** Runs under the safety checker, to which the following options apply. */
   readonly safety?: true;
+  /** The safety checker with the truthful operator instead of overlapping faults. */
+  readonly operator?: true;
   /** Nodes are fenced by their watchdogs instead of power switches. */
   readonly watchdog?: true;
   /** The nodes that run the previous release. */
@@ -45,6 +47,30 @@ export const SAFETY_KINDS: readonly DrillKind[] = [
   { ...SAFETY, name: "safety-arbiter", nodes: 2, arbiter: true, quorum: `arbiter: "${ARBITER}"` },
   { ...SAFETY, name: "safety-watchdog", nodes: 2, watchdog: true, quorum: "disk: KEYFILE.slots" },
   { ...SAFETY, name: "safety-mixed", nodes: 3, oldNodes: ["node1"] },
+];
+
+const OPERATOR = { operator: true, fenced: true } as const;
+
+/** The profiles of the safety checker's truthful operator. */
+export const OPERATOR_KINDS: readonly DrillKind[] = [
+  { ...OPERATOR, name: "operator-two", nodes: 2, quorum: "two-node: true" },
+  {
+    ...OPERATOR,
+    name: "operator-no-wait",
+    nodes: 2,
+    quorum: "two-node: true, wait-for-all: false",
+  },
+  {
+    ...OPERATOR,
+    name: "operator-arbiter",
+    nodes: 2,
+    arbiter: true,
+    quorum: `arbiter: "${ARBITER}"`,
+  },
+  { ...OPERATOR, name: "operator-disk", nodes: 2, watchdog: true, quorum: "disk: KEYFILE.slots" },
+  { ...OPERATOR, name: "operator-three", nodes: 3 },
+  { ...OPERATOR, name: "operator-watchdog", nodes: 3, watchdog: true },
+  { ...OPERATOR, name: "operator-mixed", nodes: 3, oldNodes: ["node1"] },
 ];
 
 /** Every quorum option on two to five nodes, services that change, the safety profiles, and databases. */
@@ -82,6 +108,7 @@ export const DRILL_KINDS: readonly DrillKind[] = [
   { name: "two-services", nodes: 2, fenced: false, services: true },
   { name: "three-services", nodes: 3, fenced: false, services: true },
   ...SAFETY_KINDS,
+  ...OPERATOR_KINDS,
   { name: "postgresql-fenced", nodes: 3, fenced: true, database: "postgresql" },
   { name: "postgresql-unfenced", nodes: 3, fenced: false, database: "postgresql" },
   { name: "redis-fenced", nodes: 3, fenced: true, database: "redis" },

@@ -6,6 +6,7 @@ import { DatabaseCluster } from "./databases/database-cluster.ts";
 import { DrillCluster } from "./drill-cluster.ts";
 import { type Evidence, evidenceOf } from "./drill-evidence.ts";
 import type { DrillKind } from "./drill-kinds.ts";
+import { OperatedCluster } from "./safety/operated-cluster.ts";
 import { SafetyCluster } from "./safety/safety-cluster.ts";
 import { ServiceCluster } from "./service-cluster.ts";
 
@@ -71,7 +72,7 @@ export async function runDrill(options: DrillOptions): Promise<DrillResult> {
   const rounds: string[] = [];
   const healMs: number[] = [];
   const problems: string[] = [];
-  const cluster = clusterOf(kind);
+  const cluster = clusterOf(kind, seed);
   let evidence: Evidence = {};
   let overlapMs: number[] = [];
   let lockTakenMs: (number | undefined)[] = [];
@@ -113,7 +114,8 @@ export async function runDrill(options: DrillOptions): Promise<DrillResult> {
   return { kind: kind.name, seed, rounds, ...measured, problems, evidence };
 }
 
-function clusterOf(kind: DrillKind): DrilledCluster {
+function clusterOf(kind: DrillKind, seed: number): DrilledCluster {
+  if (kind.operator) return new OperatedCluster(kind, seed);
   if (kind.database !== undefined) return new DatabaseCluster(kind);
   if (kind.safety) return new SafetyCluster(kind);
   return kind.services ? new ServiceCluster(kind) : new DrillCluster(kind);

@@ -1,11 +1,16 @@
+import { fork } from "node:child_process";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { runDrill } from "./drill.ts";
+import { atEnd } from "../../src/tools/lab/at-end.ts";
+import { setup as buildEarlierReleases } from "../support/released-build.ts";
+import { type DrillOptions, type DrillResult, runDrill } from "./drill.ts";
 import { keepEvidence } from "./drill-evidence.ts";
-import { DRILL_KINDS } from "./drill-kinds.ts";
+import { DRILL_KINDS, type DrillKind } from "./drill-kinds.ts";
+import { planEvents, planRounds } from "./drill-plan.ts";
+import { nodeNames } from "./safety/safety-definition.ts";
 
-const USAGE = `usage: npm run drills -- [--rounds N] [--seed S] [--kind NAME] [--each N] [--minutes N]
+const USAGE = `usage: npm run drills -- [--rounds N | --events N] [--kind NAME] [OPTION...]
 
 Splits clusters of real daemons in network namespaces, in every way, and watches that nothing
 exclusive is ever active twice and that all is served again once the fault is over. Kinds named
@@ -14,10 +19,14 @@ round what is defined is active once, and nothing else is. Kinds named safety-* 
 overlapping faults of networks, processes, power, disks and fence devices per round. They must never
 have two writers or lose an acknowledged change. Kinds named postgresql-* and redis-* run the shipped
 examples under two faults per round. They must keep every confirmed write and restore every copy.
+In kinds named operator-*, a round is an outage in which an operator follows the advice of status.
 --rounds N   so many rounds in all (30)
+--events N   instead, at least so many of the operator's events, half of them on two nodes
+--jobs N     so many clusters at a time (1)
+--released   all nodes of safety-* and operator-* run the previous release
 --each N     so many rounds per cluster (5); a new cluster of the next kind follows
 --seed S     where the seeds begin (1): the same seed draws the same rounds
---kind NAME  only clusters of that kind; "safety", "postgresql" and "redis" select all of theirs
+--kind NAME  only clusters of that kind; "safety", "operator", "postgresql" and "redis" are families
 --keep       keep the logs of clusters that passed, too
 --minutes N  begin no cluster after so long
 kinds: ${DRILL_KINDS.map((kind) => kind.name).join(" ")}
@@ -27,70 +36,108 @@ const print = (line: string): void => {
   process.stdout.write(`${line}\n`);
 };
 
+const { values } = parseArgs({
+  options: {
+    rounds: { type: "string", default: "30" },
+    events: { type: "string" },
+    each: { type: "string", default: "5" },
+    seed: { type: "string", default: "1" },
+    jobs: { type: "string", default: "1" },
+    minutes: { type: "string", default: "60" },
+    kind: { type: "string" },
+    released: { type: "boolean", default: false },
+    keep: { type: "boolean", default: false },
+    help: { type: "boolean", default: false },
+  },
+});
+
 async function main(): Promise<number> {
-  const { values } = parseArgs({
-    options: {
-      rounds: { type: "string", default: "30" },
-      each: { type: "string", default: "5" },
-      seed: { type: "string", default: "1" },
-      minutes: { type: "string", default: "60" },
-      kind: { type: "string" },
-      keep: { type: "boolean", default: false },
-      help: { type: "boolean", default: false },
-    },
-  });
-  const kinds = DRILL_KINDS.filter(
-    (kind) =>
-      values.kind === undefined ||
-      kind.name === values.kind ||
-      kind.database === values.kind ||
-      (kind.safety && values.kind === "safety"),
-  );
-  if (values.help || kinds.length === 0) {
+  const kinds = selectedKinds();
+  const numbers = [values.rounds, values.events ?? "1", values.each, values.jobs];
+  if (values.help || kinds.length === 0 || !numbers.every((text) => /^[1-9]\d*$/.test(text))) {
     print(USAGE);
     return 2;
   }
-  const [rounds, each, first] = [values.rounds, values.each, values.seed].map(Number) as [
-    number,
-    number,
-    number,
-  ];
+  const campaign = { kinds, firstSeed: Number(values.seed), roundsEach: Number(values.each) };
+  const waiting =
+    values.events === undefined
+      ? planRounds(campaign, Number(values.rounds))
+      : planEvents(campaign, Number(values.events));
+  if (waiting.some(({ kind }) => kind.oldNodes !== undefined)) await buildEarlierReleases();
   const until = Date.now() + Number(values.minutes) * 60_000;
-  const totals = { rounds: 0, failed: 0, healMs: [] as number[] };
-  const counts = new Map<string, number>();
-  for (let seed = first; totals.rounds < rounds && Date.now() < until; seed++) {
-    const kind = kinds[seed % kinds.length]!;
-    print(`${kind.name}, seed ${seed}`);
-    const result = await runDrill({ kind, seed, rounds: each, say: print });
-    // A cluster that fails to start counts as a round, so that the run ends.
-    totals.rounds += Math.max(1, result.rounds.length);
-    totals.healMs.push(...result.healMs);
-    for (const [name, count] of Object.entries(result.counts)) {
-      counts.set(name, (counts.get(name) ?? 0) + count);
-    }
-    if (result.overlapMs.length + result.lockTakenMs.length > 0) {
-      const why = kind.mayServeTwice ? "as its definition allows" : "without fencing";
-      print(
-        `  ${why}: address up twice for ${listMs(result.overlapMs)}, lock for ${listMs(result.lockTakenMs)}`,
-      );
-    }
-    for (const problem of result.problems) print(`  FAILED ${problem}`);
-    if (result.problems.length > 0) totals.failed++;
-    else if (!values.keep) continue;
-    const keepIn = join(tmpdir(), "paceline-drills", `${kind.name}-${seed}`);
-    keepEvidence(result.evidence, keepIn);
-    print(
-      `  logs in ${keepIn}; replay: npm run drills -- --kind ${kind.name} --seed ${seed} --rounds 1 --each ${each}`,
+  const results: DrillResult[] = [];
+  const work = async (): Promise<void> => {
+    while (waiting.length > 0 && Date.now() < until)
+      results.push(await runCluster(waiting.shift()!));
+  };
+  await Promise.all(Array.from({ length: Number(values.jobs) }, work));
+  printTotals(results);
+  return results.every(({ problems }) => problems.length === 0) ? 0 : 1;
+}
+
+function selectedKinds(): DrillKind[] {
+  const familyOf = (kind: DrillKind): string | undefined =>
+    kind.database ?? (kind.safety && "safety") ?? (kind.operator && "operator");
+  const kinds = DRILL_KINDS.filter(
+    (kind) => values.kind === undefined || [kind.name, familyOf(kind)].includes(values.kind),
+  ).filter((kind) => values.events === undefined || kind.operator);
+  if (!values.released) return kinds;
+  return kinds
+    .filter((kind) => kind.safety || kind.operator)
+    .map((kind) => ({ ...kind, oldNodes: nodeNames(kind) }));
+}
+
+async function runCluster(options: DrillOptions): Promise<DrillResult> {
+  const { kind, seed, rounds } = options;
+  const isAlone = values.jobs === "1";
+  const say = (line: string): void => print(isAlone ? line : `${kind.name} ${seed}:${line}`);
+  print(`${kind.name}, seed ${seed}`);
+  const result = await (isAlone ? runDrill : runInProcess)({ ...options, say });
+  if (result.overlapMs.length + result.lockTakenMs.length > 0) {
+    const why = kind.mayServeTwice ? "as its definition allows" : "without fencing";
+    say(
+      `  ${why}: address up twice for ${listMs(result.overlapMs)}, lock for ${listMs(result.lockTakenMs)}`,
     );
   }
-  const sorted = totals.healMs.sort((a, b) => a - b);
+  for (const problem of result.problems) say(`  FAILED ${problem}`);
+  if (result.problems.length > 0 || values.keep) {
+    const keepIn = join(tmpdir(), "paceline-drills", `${kind.name}-${seed}`);
+    keepEvidence(result.evidence, keepIn);
+    const args = `--kind ${kind.name} --seed ${seed} --rounds 1 --each ${rounds}`;
+    say(
+      `  logs in ${keepIn}; replay: npm run drills -- ${args}${values.released ? " --released" : ""}`,
+    );
+  }
+  return { ...result, evidence: {} };
+}
+
+function runInProcess(options: DrillOptions): Promise<DrillResult> {
+  const child = fork(new URL("forked-drill.js", import.meta.url), [JSON.stringify(options)]);
+  const forget = atEnd(() => child.kill("SIGTERM"));
+  return new Promise((resolve, reject) => {
+    child.on("message", (message: string | DrillResult) =>
+      typeof message === "string" ? options.say?.(message) : resolve(message),
+    );
+    child.once("close", () => {
+      forget();
+      reject(new Error(`${options.kind.name}, seed ${options.seed} ended without a result`));
+    });
+  });
+}
+
+function printTotals(results: readonly DrillResult[]): void {
+  const sorted = results.flatMap(({ healMs }) => healMs).sort((a, b) => a - b);
   const at = (share: number) => Math.round(sorted[Math.floor(share * (sorted.length - 1))] ?? 0);
+  const failed = results.filter(({ problems }) => problems.length > 0);
   print(
-    `${totals.rounds} rounds, ${totals.failed} clusters with problems; ` +
+    `${results.flatMap(({ rounds }) => rounds).length} rounds, ${failed.length} clusters with problems; ` +
       `served after the fault: median ${at(0.5)} ms, longest ${at(1)} ms`,
   );
-  for (const [name, count] of [...counts].sort()) print(`${name}: ${count}`);
-  return totals.failed === 0 ? 0 : 1;
+  const totals = new Map<string, number>();
+  for (const [name, count] of results.flatMap(({ counts }) => Object.entries(counts))) {
+    totals.set(name, (totals.get(name) ?? 0) + count);
+  }
+  for (const [name, count] of [...totals].sort()) print(`${name}: ${count}`);
 }
 
 function listMs(spans: readonly (number | undefined)[]): string {

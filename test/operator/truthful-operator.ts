@@ -19,7 +19,7 @@ const MINORITY_PATIENCE_MS: Millis = 10_000;
 const REPEAT_MS: Millis = 20_000;
 
 /** Ends a run that hangs. This is no assertion about speed. */
-const RECOVERY_MS: Millis = 180_000;
+const RECOVERY_MS: Millis = 120_000;
 
 /** The commands that set and remove an override. */
 function commandsFor(id: string): readonly [set: string, remove: string] {

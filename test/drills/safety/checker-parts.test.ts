@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../../src/config/load-definition.ts";
 import { SeededRandom } from "../../../src/core/random.ts";
-import { SAFETY_KINDS } from "../drill-kinds.ts";
+import { OPERATOR_KINDS, SAFETY_KINDS } from "../drill-kinds.ts";
 import { findSecondWriter, parseLedger } from "./ledger.ts";
 import { RememberedSetting } from "./remembered-setting.ts";
 import { safetyDefinition } from "./safety-definition.ts";
@@ -44,7 +44,7 @@ test("a seed determines the rounds, and every fault is timed to hit every operat
   expect(pairs.size).toBe(3 * Object.keys(FAULTS).length);
 });
 
-test.each(SAFETY_KINDS)("the definition of $name is valid", (kind) => {
+test.each([...SAFETY_KINDS, ...OPERATOR_KINDS])("the definition of $name is valid", (kind) => {
   const { diagnostics } = loadDefinition(safetyDefinition(kind, "/srv/lab", "0"));
   expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
 });

@@ -54,6 +54,9 @@ export class Machine {
   outages = 0;
   /** While this is above zero, the daemon is not restarted. */
   daemonHolds = 0;
+  /** After `systemctl stop`, the daemon stays down until the next boot. */
+  isDaemonStopped = false;
+  onHalt: (() => void) | undefined;
   readonly #installation: Installation | undefined;
   readonly #watchdog: number;
   #fedAt: number | undefined;
@@ -83,7 +86,7 @@ export class Machine {
     if (!this.isSwitchedOn || this.outages > 0 || this.node.isRunning) return;
     if (!this.isUp) this.#boot();
     else if (this.node.exitCode === DAEMON_EXIT.stayDown) return;
-    if (this.daemonHolds === 0) this.node.start(this.program);
+    if (this.daemonHolds === 0 && !this.isDaemonStopped) this.node.start(this.program);
   }
 
   /** Ends all processes, and discards memory and unsynced writes. */
@@ -98,6 +101,7 @@ export class Machine {
     releaseSharedMemory(namespace);
     endAllIn(namespace);
     this.node.signal("SIGKILL");
+    this.onHalt?.();
     ip("-n", namespace, "addr", "flush", "dev", "eth0", "to", `${ADDRESS}/32`);
     execFileSync("ip", ["netns", "exec", namespace, "nft", "flush ruleset"]);
     this.disk.cutPower();
@@ -126,6 +130,7 @@ export class Machine {
 
   #boot(): void {
     this.isUp = true;
+    this.isDaemonStopped = false;
     this.#installation?.boot?.(this.node.host!);
     writeFileSync(join(this.node.host!.pathOf(BOOT_ID_DIRECTORY), "boot_id"), `${randomUUID()}\n`);
     ip("-n", this.node.namespace, "link", "set", "eth0", "up");

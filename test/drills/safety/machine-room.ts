@@ -6,9 +6,10 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ROOT } from "../../../src/tools/build/checkout.ts";
 import { Lab } from "../../../src/tools/lab/lab.ts";
+import type { PowerCut } from "../../operator/mutual-fencing.ts";
 import { startArbiter } from "../../support/lab-arbiter.ts";
 import { type Cut, setCuts } from "../../support/lab-switch.ts";
-import { RELEASE_0_2 } from "../../support/released-build.ts";
+import { RELEASE_0_3 } from "../../support/released-build.ts";
 import { ARBITER, type DrillKind } from "../drill-kinds.ts";
 import { type Installation, MACHINE_OPTIONS, Machine } from "./lab-machine.ts";
 import { type LedgerEntry, parseLedger } from "./ledger.ts";
@@ -33,7 +34,11 @@ export class MachineRoom {
   readonly operations = new EventEmitter();
   readonly journal: string[] = [];
   readonly counts: Record<string, number> = {};
+  readonly powerCuts: PowerCut[] = [];
   deviceMode: DeviceMode;
+  /** The time that a fence device takes to cut the power. */
+  switchingMs = SWITCHING_MS;
+  refusedCallers: readonly string[] = [];
   arbiterOutages = 0;
   arbiter: ChildProcess | undefined;
   readonly #kind: DrillKind;
@@ -58,7 +63,7 @@ export class MachineRoom {
     const definition = define(directory);
     this.machines = this.lab.nodes.map((node) => {
       const isOld = kind.oldNodes?.includes(node.name);
-      return new Machine(node, definition, isOld ? RELEASE_0_2.daemon : undefined, installation);
+      return new Machine(node, definition, isOld ? RELEASE_0_3.daemon : undefined, installation);
     });
     this.#server = createServer(async (request, response) => {
       const [, caller, action, target] = request.url!.split("/");
@@ -125,16 +130,23 @@ export class MachineRoom {
       this.operations.emit(action, caller);
       return 0;
     }
+    // The operator's machines have their devices built in, and these need the mains too.
+    const isDead = this.#kind.operator && victim.outages > 0;
+    if (isDead || this.refusedCallers.includes(caller.name)) return 1;
+    const orderedAt = Date.now();
     if (action !== "status") {
       this.note(`${caller.name} orders ${action} for ${target}`);
       this.operations.emit("fencing", caller);
-      await sleep(SWITCHING_MS);
+      await sleep(action === "on" ? SWITCHING_MS : this.switchingMs);
     }
     while (this.deviceMode === "hangs") await sleep(50);
     if (this.deviceMode === "fails" || !this.#server.listening) return 1;
     if (this.deviceMode === "missing") return 2;
     if (action === "status") return victim.isSwitchedOn && !this.#falselyOff.has(victim) ? 0 : 2;
+    const wasUp = victim.isUp;
     this.#switch(victim, action);
+    if (wasUp && !victim.isUp)
+      this.powerCuts.push({ by: caller.name, target, orderedAt, at: Date.now() });
     return 0;
   }
 
@@ -149,7 +161,12 @@ export class MachineRoom {
   /** A fencing is needless if the machine runs and has been free of faults for a whole grace period. */
   #fence(victim: Machine): void {
     this.count("fencings");
-    if (victim.isUp && Date.now() > (this.#faultyUntil.get(victim) ?? 0) + GRACE_MS) {
+    // The operator does not mark machines as faulty.
+    if (
+      !this.#kind.operator &&
+      victim.isUp &&
+      Date.now() > (this.#faultyUntil.get(victim) ?? 0) + GRACE_MS
+    ) {
       this.count("needless fencings");
       this.note(`the fencing of ${victim.name} is needless`);
     }

@@ -1,3 +1,4 @@
+import { ORDER_CONSTRAINTS } from "../../operator/order-judge.ts";
 import type { DrillKind } from "../drill-kinds.ts";
 
 export const ADDRESS = "10.77.0.100";
@@ -19,9 +20,9 @@ export function nodeNames({ nodes }: DrillKind): string[] {
 export function safetyDefinition(kind: DrillKind, lab: string, revision: string): string {
   const names = nodeNames(kind);
   const properties = [
-    "fencing-timeout: 10s",
+    `fencing-timeout: ${kind.operator ? 30 : 10}s`,
     "fencing-loop-limit: 0",
-    ...(kind.oldNodes === undefined ? [`grace-period: ${GRACE_MS}ms`] : []),
+    `grace-period: ${GRACE_MS}ms`,
     ...(kind.watchdog ? [`fencing-watchdog-timeout: ${2 * WATCHDOG_RESET_MS}ms`] : []),
   ];
   return `# revision ${revision}
@@ -43,7 +44,18 @@ resources:
       - { name: monitor, interval: 3s, role: Promoted }
       - { name: monitor, interval: 5s, role: Unpromoted }
   replicas: { clone: replica, meta: { promotable: true } }
-${kind.watchdog ? "" : fencingSection(kind, lab)}`;
+${hasOrders(kind) ? orderedPart(lab) : ""}${kind.watchdog ? "" : fencingSection(kind, lab)}`;
+}
+
+/** A DC of release 0.3 is known to violate orders, so clusters with that release have none. */
+export function hasOrders({ operator, oldNodes }: DrillKind): boolean {
+  return operator === true && oldNodes === undefined;
+}
+
+function orderedPart(lab: string): string {
+  return `  store: { agent: ocf:paceline:ledger, params: { lab: ${lab}, passive: "true" } }
+  stores: { clone: store }
+${ORDER_CONSTRAINTS}`;
 }
 
 /** One power switch per node. */

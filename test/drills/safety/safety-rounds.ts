@@ -26,9 +26,6 @@ const NODE_LOSSES: readonly FaultName[] = [
   "power-cut",
 ];
 
-/** Release 0.2 is known to fail under these. */
-const UNSAFE_IN_0_2 = /device-|disk|damage|helpers/;
-
 /** Draws one fault that opens a round, and two that are timed to hit the operations that follow. */
 export function drawRound(kind: DrillKind, random: Random): PlannedFault[] {
   const names = faultsOf(kind);
@@ -59,7 +56,6 @@ export function describePlanned({ name, target, during, ms }: PlannedFault): str
 function faultsOf(kind: DrillKind): FaultName[] {
   return (Object.keys(FAULTS) as FaultName[]).filter((name) => {
     if (name === "arbiter-away") return kind.arbiter;
-    if (name.startsWith("device-") && (kind.watchdog || kind.lyingDevices)) return false;
-    return kind.oldNodes === undefined || !UNSAFE_IN_0_2.test(name);
+    return !(name.startsWith("device-") && (kind.watchdog || kind.lyingDevices));
   });
 }
