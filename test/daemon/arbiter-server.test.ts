@@ -112,6 +112,14 @@ describe("the arbiter", () => {
     expect(lab.desk.dropped).toBe(200);
   });
 
+  test("reports a wrong key once per sender, and for a bounded number of senders", () => {
+    const lab = new DeskLab();
+    for (let i = 0; i < 3; i++) lab.ask("shop", FILL, OWN);
+    expect(lab.log).toEqual([expect.stringMatching(/^warn: a node at 10.0.0.1 uses a key that/)]);
+    for (let i = 0; i < 200; i++) lab.desk.answer(lab.frame("shop", FILL, OWN), `10.0.1.${i}`);
+    expect(lab.log).toHaveLength(100);
+  });
+
   test("says once that nodes of a later release ask", () => {
     const lab = new DeskLab();
     for (let i = 0; i < 3; i++) {

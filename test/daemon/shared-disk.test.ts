@@ -2,6 +2,8 @@ import {
   existsSync,
   mkdtempSync,
   openSync,
+  readdirSync,
+  readlinkSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -46,6 +48,15 @@ describe("the register on a real file", () => {
       ? (answer.state?.electorate.join(" ") ?? "nothing")
       : answer.kind;
   }
+
+  test("closes the file if it is told to during a request", async () => {
+    const slow = disk("node1");
+    const answer = slow.ask({ kind: "read" });
+    slow.close();
+    expect((await answer).kind).toBe("register");
+    const links = readdirSync("/proc/self/fd").map((fd) => `/proc/self/fd/${fd}`);
+    expect(links.filter(existsSync).map((link) => readlinkSync(link))).not.toContain(path);
+  });
 
   test("is not made where it is missing: each node would have one of its own", async () => {
     rmSync(path);

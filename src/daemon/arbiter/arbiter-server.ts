@@ -6,6 +6,7 @@ import {
   type ArbiterSealer,
   arbiterClusterId,
   laterVersion,
+  looksLike,
   openArbiterFrame,
   parseArbiterRequest,
 } from "../../wire/arbiter-frame.ts";
@@ -13,6 +14,9 @@ import type { ClusterKey } from "../../wire/cluster-key.ts";
 
 /** The most clusters that one arbiter serves. This bounds its memory and its file. */
 const CLUSTERS_MAX = 1_000;
+
+/** The most senders that are reported for a wrong key. Their frames are not authenticated. */
+const WARNINGS_MAX = 100;
 
 export interface ArbiterKeys {
   /** The keys of every cluster that has none of its own. */
@@ -40,6 +44,8 @@ export class ArbiterServer {
   #keysById: ReadonlyMap<string, readonly ClusterKey[]> = new Map();
   dropped = 0;
   #hasWarnedOfFormat = false;
+  /** The senders that were reported for a wrong key, each with the id of its cluster. */
+  readonly #warned = new Set<string>();
 
   constructor(options: ArbiterServerOptions) {
     this.#options = options;
@@ -53,6 +59,7 @@ export class ArbiterServer {
       ([cluster, each]) => [arbiterClusterId(cluster), each] as const,
     );
     this.#keys = keys;
+    this.#warned.clear();
     this.#keysById = new Map(own);
   }
 
@@ -73,8 +80,10 @@ export class ArbiterServer {
     if (request === undefined || key === undefined || named !== id) {
       this.dropped += 1;
       this.#warnOfNewerFormat(bytes, from);
+      this.#warnOfWrongKey(bytes, from, named);
       return undefined;
     }
+    this.#warned.delete(`${from} ${id}`);
     const { cluster, node, token } = request;
     const before = this.#registers.get(cluster);
     const after = applyToRegister(before, request.request);
@@ -93,6 +102,18 @@ export class ArbiterServer {
     this.#options.log(
       "warn",
       `a node at ${from} uses format ${version}; this arbiter supports up to ${ARBITER_VERSION} and does not answer: upgrade paceline here`,
+    );
+  }
+
+  /** Warns once per sender, until it has used a valid key or the keys have changed. */
+  #warnOfWrongKey(bytes: Uint8Array, from: string, clusterId: string): void {
+    const sender = `${from} ${clusterId}`;
+    if (!looksLike("request", bytes) || laterVersion(bytes) !== undefined) return;
+    if (this.#warned.has(sender) || this.#warned.size >= WARNINGS_MAX) return;
+    this.#warned.add(sender);
+    this.#options.log(
+      "warn",
+      `a node at ${from} uses a key that this arbiter does not have, and gets no answer: install that cluster's key here, or its arbiter-key-file if it has one`,
     );
   }
 

@@ -37,38 +37,48 @@ export function slotOf(name: string): number {
 
 /** The vote register on a shared disk; see `disk-register.ts`. Handles one request at a time. */
 export class SharedDisk {
-  readonly #options: SharedDiskOptions;
+  #options: SharedDiskOptions;
   readonly #sealer = new ArbiterSealer(randomSeed());
   #slots: SharedSlots | undefined;
   #busy = false;
+  #mustClose = false;
 
   constructor(options: SharedDiskOptions) {
     this.#options = options;
   }
 
+  get path(): string {
+    return this.#options.path;
+  }
+
   /** Resolves with the answer, or with `failed`; never rejects. A disk that hangs answers late. */
-  async ask(request: RegisterRequest): Promise<TieBreakerAnswer> {
+  async ask(request: RegisterRequest, options = this.#options): Promise<TieBreakerAnswer> {
     // Concurrent requests would overwrite each other in this node's slot.
     if (this.#busy) return { kind: "failed", detail: "the disk has not answered yet" };
     this.#busy = true;
+    this.#options = options;
     try {
       return await this.#perform(request);
     } catch (error) {
-      await this.#reopen();
+      this.#mustClose = true;
       const detail = errorText(error);
       return { kind: "failed", detail };
     } finally {
+      if (this.#mustClose) await this.#reopen();
       this.#busy = false;
     }
   }
 
+  /** Closes the disk once the present request has ended. The next request opens it again. */
   close(): void {
+    this.#mustClose = true;
     if (!this.#busy) void this.#reopen();
   }
 
   async #reopen(): Promise<void> {
     const slots = this.#slots;
     this.#slots = undefined;
+    this.#mustClose = false;
     await slots?.close().catch(() => undefined);
   }
 

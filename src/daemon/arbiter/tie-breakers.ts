@@ -40,7 +40,6 @@ export class TieBreakers {
     this.#arbiter?.close();
     this.#disk?.close();
     this.#arbiter = undefined;
-    this.#disk = undefined;
   }
 
   /** Resolves with the answer or with `failed`. May reject on an unexpected error. */
@@ -85,13 +84,15 @@ export class TieBreakers {
   async #askDisk(request: NonNullable<TieBreakerAsk["request"]>): Promise<TieBreakerAnswer> {
     const { cluster, quorum, nodes } = this.#definition;
     if (quorum.disk === undefined) return { kind: "failed", detail: "there is no disk" };
-    this.#disk ??= new SharedDisk({
+    const options = {
       path: quorum.disk,
       cluster,
       self: this.#node,
       nodes: nodes.map((node) => node.name),
       keys: this.#keys,
-    });
-    return await this.#disk.ask(request);
+    };
+    // A second instance for the same disk could write this node's slot while a slow request still does.
+    if (this.#disk?.path !== options.path) this.#disk = new SharedDisk(options);
+    return await this.#disk.ask(request, options);
   }
 }

@@ -179,12 +179,16 @@ async function openDirect(
   } catch {
     return undefined;
   }
-  const offset = (await file.stat()).isFile()
-    ? await alignmentBeside(path, memory)
-    : await alignmentFor(file, memory);
-  if (offset !== undefined) return { file, area: memory.subarray(offset, offset + AREA_BYTES) };
-  await file.close();
-  return undefined;
+  let offset: number | undefined;
+  try {
+    offset = (await file.stat()).isFile()
+      ? await alignmentBeside(path, memory)
+      : await alignmentFor(file, memory);
+  } finally {
+    if (offset === undefined) await file.close();
+  }
+  if (offset === undefined) return undefined;
+  return { file, area: memory.subarray(offset, offset + AREA_BYTES) };
 }
 
 /**
@@ -195,9 +199,12 @@ async function alignmentBeside(path: string, memory: Buffer): Promise<number | u
   const scratch = `${path}.${process.pid}-${process.hrtime.bigint()}`;
   try {
     const full = await open(scratch, "wx", 0o600);
-    await full.write(Buffer.alloc(SLOT_BYTES, 1));
-    await full.sync();
-    await full.close();
+    try {
+      await full.write(Buffer.alloc(SLOT_BYTES, 1));
+      await full.sync();
+    } finally {
+      await full.close();
+    }
     const file = await open(scratch, constants.O_RDONLY | constants.O_DIRECT);
     try {
       return await alignmentFor(file, memory);
