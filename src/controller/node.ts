@@ -189,6 +189,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     settleFencing(node, parts.fencing, coordinator.plan);
     this.#takeEvents();
     parts.peers.releases.record(node);
+    parts.peers.shares.settle(node, coordinator.plan);
     settleGrace(parts);
     settleAddressRights(parts);
     this.#takeEvents();

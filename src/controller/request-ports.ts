@@ -25,6 +25,7 @@ function routerPorts(parts: NodeParts): RouterPorts {
   const ports = requestPorts(parts);
   return {
     self: node.self,
+    facts: node,
     now: () => node.now,
     coordinator: () => coordinatorOf(node),
     isEarlyFor: (request) => isEarlyFor(parts, request),

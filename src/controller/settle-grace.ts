@@ -33,11 +33,13 @@ export function settleGrace(parts: NodeParts): void {
   );
   const waits = grace.waits(node, status);
   const judged = waits.silent.filter(({ name }) => isResponsibleFor(parts, name));
-  grace.proof.settle(
-    node,
-    parts.fencing,
-    judged.filter((each) => isSpared(node, each)),
-  );
+  const yielded = grace.silences
+    .all()
+    .filter(({ name }) => parts.fencing.turns.isYielding(node, name));
+  grace.proof.settle(node, parts.fencing, [
+    ...judged.filter((each) => isSpared(node, each)),
+    ...yielded,
+  ]);
   for (const silence of judged) reportLoss(node, silence);
   noteReleaseWait(parts);
   if (grace.heldFor !== undefined && grace.heldFor !== summaryOf(node, waits)) {

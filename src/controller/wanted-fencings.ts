@@ -7,13 +7,14 @@ import { peersWithNewerDefinition } from "./definition/definition-gossip.ts";
 import { startFencing } from "./fencing/cluster-fencing.ts";
 import { backOff, listenDelay, planDelay } from "./fencing/fencing-delays.ts";
 import { doneUncommitted, failureKey } from "./fencing/fencing-log.ts";
+import { committedTurn } from "./fencing/fencing-order.ts";
 import { requesterOf } from "./fencing/fencing-records.ts";
 import type { FencingAnswer, FencingState } from "./fencing/fencing-state.ts";
 import { mayUnfence } from "./fencing/node-unfencing.ts";
 import { isSpared } from "./grace/silences.ts";
 import type { Peers } from "./peers/peers.ts";
 import { awaitsRestart } from "./peers/restart-grace.ts";
-import { fencingOperation, fencingTimeout, splitDelay } from "./settings/fencing-priority.ts";
+import { fencingOperation, fencingTimeout, localTurn } from "./settings/fencing-priority.ts";
 import type { CollectedStatus } from "./state/collected-status.ts";
 import type { OrderExecutor } from "./state/order-executor.ts";
 
@@ -89,8 +90,12 @@ export function fenceForQuorum(
     ) {
       continue;
     }
-    const active = executor.leftActive();
-    const delay = splitDelay(definition, active, node.self, targets);
+    const turn =
+      committedTurn(node) ?? localTurn(definition, executor.leftActive(), node.self, targets);
+    const leastMs = Math.max(
+      backOff(fencing, { target, operation: "off" }),
+      listenDelay(node, fencing),
+    );
     startFencing(node, fencing, {
       key,
       target,
@@ -98,10 +103,7 @@ export function fenceForQuorum(
       reason: `this side has quorum only once ${target} is certainly off`,
       requestedBy: requesterOf(node.self),
       timeoutMs: fencingTimeout(definition),
-      delayMs: Math.max(
-        delay + backOff(fencing, { target, operation: "off" }),
-        listenDelay(node, fencing),
-      ),
+      delayMs: fencing.turns.delay(node, target, turn, leastMs),
       answer: () => undefined,
     });
   }

@@ -62,8 +62,8 @@ export interface Situation {
         readonly side: readonly string[];
         /** This node's log is known to be complete enough to lead on the strength of a claim. */
         readonly mayClaim: boolean;
-        /** The DC is not on this side: the other side goes first. */
-        readonly lostDc: boolean;
+        /** The head start of the other side. */
+        readonly delayMs: Millis;
         /** Somebody on this side still hears the other one, and may act with it: rule 6. */
         readonly isPartial?: boolean;
       }
@@ -87,11 +87,8 @@ export type ArbitrationOutput =
   /** The status report has changed. */
   | { readonly kind: "changed" };
 
-/** The side without the DC delays its claim by this time, so that the DC's side can claim first. */
-const COURTESY_MS: Millis = 300;
-
 /**
- * During that delay it polls the register at this interval, so that it releases its resources soon after
+ * A side that delays its claim polls the register at this interval, so that it releases its resources soon after
  * losing. The winner relies on this (`release-time.ts`).
  */
 export const LOOK_AGAIN_MS: Millis = 50;
@@ -341,14 +338,14 @@ export class SplitArbitration implements Machine<ArbitrationInput, ArbitrationOu
     if (this.#mayClaim(now, split)) this.#nextAt = now;
     else if (split.mayClaim) {
       const lookAt = (this.#register?.askedAt ?? now) + LOOK_AGAIN_MS;
-      this.#nextAt = Math.min(this.#since + COURTESY_MS, lookAt);
+      this.#nextAt = Math.min(this.#since + split.delayMs, lookAt);
     }
     return "unknown";
   }
 
   #mayClaim(now: Instant, split: NonNullable<Situation["split"]>): boolean {
     if (!split.mayClaim || split.isPartial === true) return false;
-    return now >= this.#since + (split.lostDc ? COURTESY_MS : 0);
+    return now >= this.#since + split.delayMs;
   }
 
   // --- Requests.

@@ -7,8 +7,9 @@ import {
   requesterOf,
 } from "../../src/controller/fencing/fencing-records.ts";
 import {
+  localTurn,
+  priorityDelay,
   reasonNotToFence,
-  splitDelay,
   untilFenced,
 } from "../../src/controller/settings/fencing-priority.ts";
 import type { View } from "../../src/membership/view.ts";
@@ -98,6 +99,7 @@ ${more}`;
 }
 
 describe("a split of two", () => {
+  const position = (...args: Parameters<typeof localTurn>) => localTurn(...args).position;
   const started = (resource: string) => ({ resource, role: "Started" }) as const;
 
   test("the nodes never wait equally long, whatever is cloned, promoted or stopped", () => {
@@ -112,11 +114,9 @@ describe("a split of two", () => {
       const delayOf = (self: string, other: string) => {
         const role = placeOf("db") === self ? "Promoted" : "Started";
         const plain = ["web:0", ...names.slice(1).filter((name) => placeOf(name) === self)];
-        return splitDelay(cloned, [...plain.map(started), { resource: "db:0", role }], self, [
-          other,
-        ]);
+        return position(cloned, [...plain.map(started), { resource: "db:0", role }], self, [other]);
       };
-      expect(Math.abs(delayOf("a", "b") - delayOf("b", "a"))).toBeGreaterThanOrEqual(2_000);
+      expect(delayOf("a", "b")).not.toBe(delayOf("b", "a"));
       expect(delayOf("b", "a") === 0).toBe(placeOf("db") === "b");
     }
   });
@@ -126,8 +126,8 @@ describe("a split of two", () => {
     ["nothing against all", [], ["big", "small", "other"], "b"],
   ])("%s", (_what, onA, onB, winner) => {
     const delays = {
-      a: splitDelay(definition(), onA.map(started), "a", ["b"]),
-      b: splitDelay(definition(), onB.map(started), "b", ["a"]),
+      a: position(definition(), onA.map(started), "a", ["b"]),
+      b: position(definition(), onB.map(started), "b", ["a"]),
     };
     const loser = winner === "a" ? "b" : "a";
     expect(delays[winner]).toBe(0);
@@ -138,22 +138,14 @@ describe("a split of two", () => {
     const set = (score: number, delay: string) =>
       `{ score: ${score}, values: { priority-fencing-delay: ${delay} } }`;
     const both = definition(`properties: [ ${set(1, "5s")}, ${set(2, "15s")} ]\n`);
-    expect(splitDelay(both, [], "a", ["b"])).toBe(15_000);
-  });
-
-  test("priority-fencing-delay is the delay; 0s switches it off", () => {
-    const long = definition("properties: { priority-fencing-delay: 15s }\n");
-    expect(splitDelay(long, [], "a", ["b"])).toBe(15_000);
-    expect(splitDelay(long, [], "b", ["a"])).toBe(17_000);
-    const none = definition("properties: { priority-fencing-delay: 0s }\n");
-    expect(splitDelay(none, [], "b", ["a"])).toBe(0);
+    expect(priorityDelay(both)).toBe(15_000);
   });
 
   test("of equals exactly one waits", () => {
     const { policy, ...rest } = definition();
     const empty = { ...rest, policy: { ...policy, resources: [] } };
-    expect(splitDelay(empty, [], "a", ["b"])).toBe(0);
-    expect(splitDelay(empty, [], "b", ["a"])).toBeGreaterThan(0);
+    expect(position(empty, [], "a", ["b"])).toBe(0);
+    expect(position(empty, [], "b", ["a"])).toBeGreaterThan(0);
   });
 
   test("what runs is kept until the other side is fenced, unless the definition says otherwise", () => {

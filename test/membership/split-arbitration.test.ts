@@ -37,14 +37,14 @@ class Side {
   split(
     electorate: string,
     side: string,
-    more: { mayClaim?: boolean; lostDc?: boolean; isPartial?: boolean } = {},
+    more: { mayClaim?: boolean; delayMs?: number; isPartial?: boolean } = {},
   ): void {
     const words = (text: string) => text.split(" ");
     const split = {
       electorate: words(electorate),
       side: words(side),
       mayClaim: more.mayClaim ?? true,
-      lostDc: more.lostDc ?? false,
+      delayMs: more.delayMs ?? 0,
       isPartial: more.isPartial ?? false,
     };
     this.#take({ kind: "situation", situation: { split, wanted: undefined } });
@@ -129,7 +129,7 @@ describe("an even split with an arbiter or a disk", () => {
 
   test("the side that lost the DC lets the other go first", () => {
     const [a, b] = [new Side(), new Side()];
-    b.split("a b", "b", { lostDc: true });
+    b.split("a b", "b", { delayMs: 300 });
     a.split("a b", "a");
     let register = b.answerAll(WHOLE);
     register = a.answerAll(register);
@@ -141,7 +141,7 @@ describe("an even split with an arbiter or a disk", () => {
 
   test("alone, it does not wait for longer than that", () => {
     const b = new Side();
-    b.split("a b", "b", { lostDc: true });
+    b.split("a b", "b", { delayMs: 300 });
     let register = b.answerAll(WHOLE);
     b.pass(301);
     register = b.answerAll(register);

@@ -4,7 +4,7 @@ import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { configureFencing, watchdogWait } from "../settings/fencer-settings.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
-import { dcRoleMoved, tickForSuccessor } from "./dc-handover.ts";
+import { tickForSuccessor } from "./dc-handover.ts";
 import { readmitSurvivors, settleDepartures } from "./departures.ts";
 import { challengeFenced } from "./device-questions.ts";
 import {
@@ -33,8 +33,6 @@ import { callWatchdog } from "./watchdog-fencing.ts";
 /** The delay before a failed proposal is repeated. */
 const PROPOSE_AGAIN_MS: Millis = 500;
 
-// --- Gaining and losing the DC role.
-
 /** Called when this node becomes the DC. */
 export function beginFencingAsCoordinator(
   node: ThisNode,
@@ -49,46 +47,6 @@ export function beginFencingAsCoordinator(
   settleDepartures(node, status, fencing);
   closePending(node, fencing);
   commitResults(node, fencing);
-}
-
-/**
- * Called when this node loses the DC role. Abandons the fencings in progress and keeps finished results. If the
- * target took the quorum with it (one of two nodes), it must be fenced to regain quorum, so that fencing continues
- * under the same record.
- */
-export function endFencingAsCoordinator(node: ThisNode, fencing: FencingState): void {
-  dcRoleMoved(node, fencing);
-  const keep = node.view?.quorum.needsDismissal ?? [];
-  node.events.add("fencer", { kind: "reset", keep });
-  node.events.later(() => dropRequests(node, fencing, keep));
-}
-
-/** Drops the requests that the fencer has not kept. */
-function dropRequests(node: NodeFacts, fencing: FencingState, keep: readonly string[]): void {
-  const busy = fencing.fencer.busy();
-  const answer = { ok: false, confirmed: false, durationMs: 0 };
-  const asked = [...fencing.asked.values()];
-  const probes = [...fencing.probes, ...fencing.routineProbes];
-  fencing.asked.clear();
-  for (const request of asked) {
-    if (!keep.includes(request.target) || !busy.includes(request.target)) continue;
-    fencing.asked.set(request.key, { ...request, answer: () => undefined });
-  }
-  fencing.ending.clear();
-  fencing.notBegun.length = 0;
-  fencing.probes.clear();
-  fencing.routineProbes.clear();
-  const detail = `${node.self} is no longer the DC: try again`;
-  for (const [key, told] of probes) {
-    const answers = [{ device: node.self, ok: false, detail }];
-    told({ kind: "probed", key, target: "", answers });
-  }
-  fencing.failures.clear();
-  for (const request of asked) {
-    if (request.byHand === true) {
-      request.answer({ ...answer, detail });
-    }
-  }
 }
 
 export function tickFencing(node: ThisNode, status: CollectedStatus, fencing: FencingState): void {
@@ -120,7 +78,7 @@ function commitFencing(node: ThisNode, fencing: FencingState, asked: PendingFenc
   const dropped = (why: string): void => {
     fencing.asked.delete(key);
     const detail = `${target} is not fenced: ${why}`;
-    asked.answer({ ok: false, confirmed: false, durationMs: 0, detail });
+    asked.answer({ ok: false, confirmed: false, durationMs: 0, detail, isInterrupted: byHand });
   };
   node.events.propose({ kind: "record-fencing", record: pendingRecord(asked) }, (result) => {
     if (fencing.asked.get(key) !== asked) return;
@@ -164,6 +122,7 @@ function orderFencing(node: ThisNode, asked: PendingFencing): void {
     byHand = false,
     unfence = false,
   } = asked;
+  asked.isOrdered = true;
   node.events.add("fencer", {
     kind: "fence",
     key,
@@ -192,6 +151,7 @@ export function fromFencer(
     else if (output.kind === "challenge") challengeFenced(node, fencing, output);
     else if (output.kind === "powered") fencing.reboots.powered(node, output);
     else if (output.kind === "probed") {
+      fencing.offTimes.probed(node, output);
       const probes = fencing.probes.has(output.key) ? fencing.probes : fencing.routineProbes;
       const answer = probes.get(output.key);
       probes.delete(output.key);
@@ -229,6 +189,7 @@ function fenced(
   });
   const [first] = requests;
   if (first === undefined) return;
+  fencing.offTimes.fenced(node, result);
   // If an operator also requested the fencing, it is attributed to them, which resets the fence-loop breaker.
   const { requestedBy, reason } = requests.find((request) => request.byHand) ?? first;
   const asked = { ...first, requestedBy, reason };
@@ -236,7 +197,17 @@ function fenced(
     const { device, durationMs, confirmedBy } = result;
     const confirmed = confirmedBy !== undefined;
     const more = device === undefined ? {} : { device };
-    for (const request of requests) request.answer({ ok, confirmed, detail, durationMs, ...more });
+    // A node that is already back permits no recovery, but an operator's reboot has succeeded.
+    const isRebooted = result.ok && result.operation === "reboot" && isBack(node, asked);
+    for (const request of requests) {
+      request.answer({
+        ok: ok || (isRebooted && request.byHand === true),
+        confirmed,
+        detail,
+        durationMs,
+        ...more,
+      });
+    }
   };
   if (result.withdrawn === true) {
     closeRecord(node, result, asked, "withdrawn");
@@ -252,6 +223,8 @@ function fenced(
     fencing.failures.delete(failureKey(asked));
     answer(true, result.detail);
   } else {
+    for (const request of requests)
+      request.beforeCommit?.({ ...result, confirmed: result.confirmedBy !== undefined });
     succeeded(node, status, fencing, { result, request: asked, answer });
   }
 }

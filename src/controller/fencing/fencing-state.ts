@@ -8,13 +8,16 @@ import type { FencingRecord } from "../../model/cluster/cib.ts";
 import type { PeerEvent } from "../../model/cluster/peer.ts";
 import type { WatchdogState } from "../../model/cluster/watchdog.ts";
 import type { PendingProbes } from "../contracts/machine-inputs.ts";
-import type { NodeFacts } from "../contracts/node-facts.ts";
+import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { Coordination, NodeMessage } from "../contracts/node-message.ts";
 import type { Respond } from "../contracts/replies.ts";
 import { reasonNotToFence } from "../settings/fencing-priority.ts";
 import { DeviceChecks } from "./device-checks.ts";
 import { DeviceTrust } from "./device-trust.ts";
+import { FencingOrder } from "./fencing-order.ts";
+import { FencingTurns } from "./fencing-turns.ts";
 import { Liveness } from "./liveness.ts";
+import { OffTimes } from "./off-times.ts";
 import { UnfinishedReboots } from "./unfinished-reboots.ts";
 
 /** The answer to a request for a fencing, once the result is committed. */
@@ -24,6 +27,8 @@ export interface FencingAnswer {
   readonly device?: string;
   readonly detail: string;
   readonly durationMs: Millis;
+  /** There is no result, because this node lost the DC role. */
+  readonly isInterrupted?: boolean;
 }
 
 export interface FencingRequest {
@@ -38,9 +43,15 @@ export interface FencingRequest {
   /** With `on`: the plan unfences the node. */
   readonly unfence?: boolean;
   readonly answer: (answer: FencingAnswer) => void;
+  /** Receives a success at once. `answer` follows only if this node can commit it. */
+  readonly beforeCommit?: (answer: FencingAnswer) => void;
 }
 
 export interface PendingFencing extends FencingRequest {
+  /** The fencer has the request. */
+  isOrdered?: true;
+  /** It began under an earlier role of this node. */
+  readonly isCarried?: true;
   /** The id of the record in the CIB. */
   readonly id: string;
   readonly startedAt: WallTime;
@@ -113,6 +124,9 @@ export class FencingState {
   readonly trust = new DeviceTrust();
   readonly liveness = new Liveness();
   readonly reboots = new UnfinishedReboots();
+  readonly order = new FencingOrder();
+  readonly turns = new FencingTurns();
+  readonly offTimes = new OffTimes();
   readonly asked = new Map<string, PendingFencing>();
   readonly probes: PendingProbes = new Map();
   /** Device queries that no operator is waiting for. */
@@ -120,6 +134,8 @@ export class FencingState {
   readonly uncommitted: Uncommitted[] = [];
   /** Operators' requests to fence this node, which the next DC carries out. */
   readonly forSuccessor: ForSuccessor[] = [];
+  /** Replies to operators, for results that may never be committed. */
+  readonly lateReplies: { readonly at: Instant; readonly send: () => void }[] = [];
   /** Requests whose intent could not be committed yet. */
   readonly notBegun: PendingFencing[] = [];
   /** Consecutive failures by target (`on TARGET` for unfencing), with the id of their shared record. */
@@ -160,9 +176,21 @@ export class FencingState {
     this.fencer = new Fencer({
       random: new SeededRandom(seed),
       guard: (target) => reasonNotToFence(node.definition, node.view, target, this.fencer.busy()),
+      nextTurn: (target) => this.#nextTurn(node, target),
       isMember: (target) => node.members().has(target),
       isDistrusted: ({ device, target }) => this.trust.isDistrusted(node, device.name, target),
     });
+  }
+
+  /** A former DC gives no further orders, unless it needs them for quorum. An operator waits for no turn. */
+  #nextTurn(node: NodeFacts, target: string): Instant {
+    const byHand = [...this.asked.values()].filter((each) => each.target === target && each.byHand);
+    if (byHand.length === 0) return this.turns.next(node, target);
+    const mayOrder =
+      isDc(node) ||
+      node.view?.quorum.needsDismissal.includes(target) ||
+      byHand.some(({ isCarried }) => !isCarried);
+    return mayOrder ? node.now : Number.POSITIVE_INFINITY;
   }
 
   /** Some request waits for its result, a result for its commit, or a node for its power. */
@@ -181,6 +209,7 @@ export class FencingState {
       this.fencer.nextDeadline(),
       this.retryAt,
       first?.until,
+      this.lateReplies[0]?.at,
       ...echoes,
       ...routine,
     ]);

@@ -7,7 +7,7 @@ import {
   switchesPower,
 } from "../../fencing/device-use.ts";
 import type { FencingDevice } from "../../model/definition/definition.ts";
-import { POWER_RECORD } from "../../model/definition/grace-period.ts";
+import { configuredGraceMs, POWER_RECORD } from "../../model/definition/grace-period.ts";
 import type { PendingProbes } from "../contracts/machine-inputs.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { Silence, ThisNode } from "../contracts/this-node.ts";
@@ -53,9 +53,16 @@ export class PowerProof {
     return this.#dueAt;
   }
 
-  /** `silent`: the peers that this node would fence when their grace period ends. */
+  /** `silent`: the peers that this node would fence when their grace period or head start ends. */
   settle(node: ThisNode, fencing: PowerDevices, silent: readonly Silence[]): void {
-    const facts = [node.view, node.cib, node.by, fencing.agentFacts, fencing.checks.revision];
+    const facts = [
+      node.view,
+      node.cib,
+      node.by,
+      fencing.agentFacts,
+      fencing.checks.revision,
+      silent.length,
+    ];
     if (node.now < this.#dueAt && facts.every((each, i) => each === this.#looked[i])) return;
     this.#looked = facts;
     this.#dueAt = Number.POSITIVE_INFINITY;
@@ -108,7 +115,11 @@ function powerLevelsOf(
   fencing: PowerDevices,
   target: string,
 ): { record: string; devices: string[] }[] {
-  if (!node.definition.choices.fencingEnabled || peerGraceMs(node, target) === 0) return [];
+  const { choices, quorum, policy } = node.definition;
+  // Without a grace period, one of two nodes still waits for the other's head start.
+  const waits =
+    peerGraceMs(node, target) > 0 || (quorum.twoNode && configuredGraceMs(policy) === 0);
+  if (!choices.fencingEnabled || !waits) return [];
   return levelsFor(withAgentFacts(node, fencing), target).flatMap((level, index) => {
     const devices = level.map(({ device }) => device).filter((device) => !isHeuristic(device));
     if (devices.length === 0 || !devices.every(reportsPower)) return [];

@@ -8,6 +8,7 @@ import type { NodeOptions } from "../contracts/node-start.ts";
 import { Listening } from "../definition/listening.ts";
 import { arbitrationSettings } from "../settings/quorum-policy.ts";
 import { AdvertWriter } from "./advert-writer.ts";
+import { ServedShares } from "./claim-delay.ts";
 import { CutOff } from "./cut-off.ts";
 import { LinkTable } from "./link-table.ts";
 import { LostQuorum } from "./lost-quorum.ts";
@@ -37,6 +38,7 @@ export class Peers {
   readonly incarnations = new Map<string, number>();
   readonly lastContacts: LastContacts;
   readonly releases = new PeerReleases();
+  readonly shares = new ServedShares();
   readonly links = new LinkTable();
   readonly advert = new AdvertWriter();
   readonly listening: Listening;

@@ -6,10 +6,10 @@ import {
   type SplitArbitration,
 } from "../../membership/split-arbitration.ts";
 import type { TieBreakerAsk } from "../../model/cluster/vote-register.ts";
-import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ReplicatedCib } from "../definition/replicated-cib.ts";
 import { arbitrationSettings } from "../settings/quorum-policy.ts";
+import { claimDelay } from "./claim-delay.ts";
 import type { CutOff } from "./cut-off.ts";
 import type { Takeovers } from "./release-time.ts";
 
@@ -103,7 +103,7 @@ export function settleArbitration(
   node.events.add("arbitration", { kind: "situation", situation });
 }
 
-function situationOf(node: NodeFacts, followed: FollowedDc, store: ReplicatedCib): Situation {
+function situationOf(node: ThisNode, followed: FollowedDc, store: ReplicatedCib): Situation {
   const { view, self } = node;
   if (view === undefined) return { split: undefined, wanted: undefined };
   const { evenSplit, reason } = view.quorum;
@@ -118,6 +118,7 @@ function situationOf(node: NodeFacts, followed: FollowedDc, store: ReplicatedCib
   if (!side.includes(self)) return { split: undefined, wanted: undefined };
   const lostDc = followed.dc !== undefined && !view.members.includes(followed.dc);
   const isPartial = view.elsewhere.some((name) => electorate.includes(name));
-  const split = { electorate, side, mayClaim: store.inSync, lostDc, isPartial };
+  const delayMs = claimDelay(node, electorate, lostDc);
+  const split = { electorate, side, mayClaim: store.inSync, delayMs, isPartial };
   return { split, wanted: undefined };
 }

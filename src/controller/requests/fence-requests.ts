@@ -1,11 +1,14 @@
+import type { Millis } from "../../core/units.ts";
+import { levelsFor } from "../../fencing/device-use.ts";
+import type { FenceOperation } from "../../fencing/fence-types.ts";
 import type { ControlRequest, FenceReport } from "../../model/reports/control.ts";
 import { isQuorate } from "../contracts/node-facts.ts";
 import { fail, ok, type Respond } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { confirmOff, startFencing } from "../fencing/cluster-fencing.ts";
-import { leaveToSuccessor } from "../fencing/dc-handover.ts";
+import { INTERRUPTED, interruptionText, leaveToSuccessor } from "../fencing/dc-handover.ts";
 import { askDevices } from "../fencing/device-questions.ts";
-import type { FencingAnswer, FencingState } from "../fencing/fencing-state.ts";
+import type { FencingAnswer, FencingRequest, FencingState } from "../fencing/fencing-state.ts";
 import { fencingTimeout } from "../settings/fencing-priority.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 
@@ -13,6 +16,9 @@ type FenceRequest = Extract<ControlRequest, { method: "fence" }>;
 
 /** A request with the key of the resulting fencing. */
 type KeyedRequest = FenceRequest & { readonly key: string };
+
+/** A result that is not committed within this time is reported anyway. */
+const COMMIT_MS: Millis = 10_000;
 
 /** Handles an operator's fencing request on the DC. The reply is sent once the result is committed. */
 export function handleFenceRequest(
@@ -22,14 +28,13 @@ export function handleFenceRequest(
   request: FenceRequest,
   respond: Respond,
 ): void {
-  const { target, action, author } = request;
+  const { target, action } = request;
   const { definition } = node;
   if (!definition.nodes.some((each) => each.name === target)) {
     respond(fail("UNKNOWN_NODE", `there is no node ${target}`));
     return;
   }
   const key = `hand-${fencing.count++}-${target}`;
-  const timeoutMs = fencingTimeout(definition);
   if (action === "confirm") {
     confirm(node, status, fencing, { ...request, key }, respond);
   } else if (definition.fencing.devices.length === 0) {
@@ -38,19 +43,44 @@ export function handleFenceRequest(
   } else if (action === "status" || action === "test") {
     probe(node, fencing, { ...request, key }, respond);
   } else {
-    leaveToSuccessor(node, fencing, request, respond, () => {
-      startFencing(node, fencing, {
-        key,
-        target,
-        operation: action,
-        reason: `${author} asked for it`,
-        requestedBy: author,
-        timeoutMs,
-        byHand: true,
-        answer: (answer) => respond(ok(reportOf(target, action, answer))),
-      });
-    });
+    leaveToSuccessor(node, fencing, request, respond, () =>
+      switchPower(node, fencing, { ...request, action, key }, respond),
+    );
   }
+}
+
+function switchPower(
+  node: ThisNode,
+  fencing: FencingState,
+  { key, target, action, author }: KeyedRequest & { readonly action: FenceOperation },
+  respond: Respond,
+): void {
+  let isAnswered = false;
+  const answer = (said: FencingAnswer): void => {
+    if (isAnswered) return;
+    isAnswered = true;
+    respond(
+      said.isInterrupted ? fail(INTERRUPTED, said.detail) : ok(reportOf(target, action, said)),
+    );
+  };
+  const wanted: FencingRequest = {
+    key,
+    target,
+    operation: action,
+    reason: `${author} asked for it`,
+    requestedBy: author,
+    timeoutMs: fencingTimeout(node.definition),
+    byHand: true,
+    answer,
+    beforeCommit: (said) => {
+      const detail = `${said.detail}; not recorded yet, because that needs a DC with quorum`;
+      fencing.lateReplies.push({
+        at: node.now + COMMIT_MS,
+        send: () => answer({ ...said, detail }),
+      });
+    },
+  };
+  startFencing(node, fencing, wanted);
 }
 
 function confirm(
@@ -120,6 +150,10 @@ function probe(
   const startedAt = node.now;
   const record = fencing.checks.recorder(node, target);
   askDevices(node, fencing, { key, target, timeoutMs: 30_000 }, (answers) => {
+    if (answers.length === 0 && levelsFor(node.definition.fencing, target).flat().length > 0) {
+      respond(fail(INTERRUPTED, interruptionText(node)));
+      return;
+    }
     record(answers);
     const good = answers.filter((answer) => answer.ok);
     const isFine = action === "test" ? good.length === answers.length : good.length > 0;

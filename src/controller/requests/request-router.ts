@@ -1,17 +1,20 @@
-import { Timers } from "../../core/timers.ts";
+import { earliest, Timers } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { ControlReply, ControlRequest, LogRequest } from "../../model/reports/control.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import type { RouterInput } from "../contracts/machine-inputs.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { NodeMessage } from "../contracts/node-message.ts";
 import { fail, type Respond } from "../contracts/replies.ts";
 import { isMoved, moved } from "../fencing/dc-handover.ts";
+import { FenceRepeats } from "./fence-repeats.ts";
 
 /** The destinations of requests. */
 export interface RouterPorts {
   /** The DC that this node follows, which may be the node itself. */
   coordinator(): string | undefined;
   readonly self: string;
+  readonly facts: NodeFacts;
   now(): Instant;
   /** Whether the request should wait briefly, because the DC is changing or is still collecting statuses. */
   isEarlyFor(request: ControlRequest): boolean;
@@ -80,23 +83,27 @@ export class RequestRouter {
   readonly #timers = new Timers();
   readonly #moved: Moved[] = [];
   readonly #early: Early[] = [];
+  readonly #fences: FenceRepeats;
   #counter = 0;
 
   constructor(ports: RouterPorts) {
     this.#ports = ports;
+    this.#fences = new FenceRepeats(ports.facts, (...args) => this.#route(ports.now(), ...args));
   }
 
   nextDeadline(): Instant | undefined {
-    return this.#timers.next();
+    return earliest([this.#timers.next(), this.#fences.nextDeadline()]);
   }
 
   step(now: Instant, input: RouterInput): void {
     switch (input.kind) {
       case "tick":
         this.#tick(now);
+        this.#fences.tick(now);
         break;
       case "request":
-        this.#route(now, input.request, input.respond);
+        if (input.request.method === "fence") this.#fences.begin(input.request, input.respond);
+        else this.#route(now, input.request, input.respond);
         break;
       case "ask":
         this.#ask(now, input.from, input.id, input.request);

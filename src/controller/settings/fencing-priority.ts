@@ -6,10 +6,11 @@ import type { LeftActive } from "../../model/cluster/cluster-status.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import { primitivesIn, type ResourceDefinition } from "../../model/definition/policy-definition.ts";
+import type { Plan } from "../../model/reports/plan.ts";
 import { propertyOf, withProperty } from "./cluster-properties.ts";
 
-/** The default of priority-fencing-delay. */
-const PRIORITY_DELAY_MS: Millis = 2_000;
+/** The default of priority-fencing-delay before 0.4. A device delay above it outweighs the resources. */
+export const PRIORITY_DELAY_MS: Millis = 2_000;
 
 const FENCING_TIMEOUT_MS: Millis = 60_000;
 
@@ -24,31 +25,74 @@ export function fencingOperation(definition: Definition): "off" | "reboot" {
   return /^(power)?off$/i.test(text) ? "off" : "reboot";
 }
 
+/** priority-fencing-delay, if the definition sets it. */
+export function priorityDelay(definition: Definition): Millis | undefined {
+  return parseDuration(propertyOf(definition.policy, "priority-fencing-delay") ?? "");
+}
+
+/** A node's place in the order in which the sides of an even split fence each other. */
+export interface Turn {
+  readonly position: 0 | 1 | 2;
+  /** Neither side serves more than the other. */
+  readonly isTie: boolean;
+}
+
+/** The exclusive resources of a node or side. */
+export interface Share {
+  readonly priority: number;
+  readonly count: number;
+}
+
+export function compareShares(a: Share, b: Share): number {
+  return a.priority - b.priority || a.count - b.count;
+}
+
 /**
- * The wait before this node fences its peer in an even split. The two nodes must never wait equally long,
- * or they power each other off. The node that runs the greater share of the exclusive resources does not
- * wait. Stopped resources can leave both with the smaller share, so the last by name waits longer.
+ * The turn that this node derives from its own resources, if none is committed. The node with the greater share
+ * goes first. Stopped resources can leave both with the smaller share, so the last by name waits longer.
  */
-export function splitDelay(
+export function localTurn(
   definition: Definition,
   active: readonly LeftActive[],
   self: string,
   others: readonly string[],
-): Millis {
-  const text = propertyOf(definition.policy, "priority-fencing-delay");
-  const delay = (text === undefined ? undefined : parseDuration(text)) ?? PRIORITY_DELAY_MS;
+): Turn {
+  const { here, rest } = sharesOf(definition, active);
+  const order = compareShares(here, rest);
+  const isFirst = others.every((other) => self < other);
+  const isTie = order === 0;
+  if (order > 0 || (isTie && isFirst)) return { position: 0, isTie };
+  return { position: isFirst ? 1 : 2, isTie };
+}
+
+/** The share that a plan gives to a node, apart from the primitives in `ignored`. */
+export function plannedShare(
+  definition: Definition,
+  plan: Plan,
+  name: string,
+  ignored?: ReadonlySet<string>,
+): Share {
+  const active = plan.placements
+    .filter(
+      ({ resource, next }) => next.nodes.includes(name) && !ignored?.has(resourceIdOf(resource)),
+    )
+    .map(({ resource, next }) => ({ resource, role: next.role }));
+  return sharesOf(definition, active).here;
+}
+
+function sharesOf(
+  definition: Definition,
+  active: readonly { readonly resource: string; readonly role: string }[],
+): { here: Share; rest: Share } {
   const here = { priority: 0, count: 0 };
-  const there = { priority: 0, count: 0 };
+  const rest = { priority: 0, count: 0 };
   const roles = new Map(active.map(({ resource, role }) => [resourceIdOf(resource), role]));
   for (const { id, role, priority } of exclusivePrimitives(definition)) {
-    const side = roles.get(id) === role ? here : there;
+    const side = roles.get(id) === role ? here : rest;
     side.priority += priority;
     side.count += 1;
   }
-  const order = here.priority - there.priority || here.count - there.count;
-  const isFirst = others.every((other) => self < other);
-  if (order > 0 || (order === 0 && isFirst)) return 0;
-  return isFirst ? delay : delay + Math.min(delay, PRIORITY_DELAY_MS);
+  return { here, rest };
 }
 
 /**

@@ -1,0 +1,115 @@
+import type { Millis } from "../../core/units.ts";
+import { delayOf, levelsFor } from "../../fencing/device-use.ts";
+import type { Definition } from "../../model/definition/definition.ts";
+import type { Plan } from "../../model/reports/plan.ts";
+import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import {
+  compareShares,
+  PRIORITY_DELAY_MS,
+  plannedShare,
+  priorityDelay,
+  type Turn,
+} from "../settings/fencing-priority.ts";
+import { RecordWriter, recorded } from "../state/node-records.ts";
+import { agentDelay } from "./off-times.ts";
+
+/** A permanent attribute of the first node by name: both incarnations, the index in `STEPS`, and "tie". */
+const RECORD = "#fencing-order";
+
+/**
+ * The positions of the first and the last node by name. The DC moves one step per commit, and its peer is at most
+ * one commit behind. Neighbouring steps never give the two nodes the same position.
+ */
+const STEPS = [
+  [0, 1],
+  [0, 2],
+  [1, 2],
+  [1, 0],
+] as const;
+
+/** This step is also safe beside a node that has no record yet, and uses `localTurn`. */
+const FIRST_STEP = 2;
+
+/**
+ * Commits which of two nodes fences first in a split. Their own views of who serves can contradict each other,
+ * for example during a live migration or while a resource is active on both.
+ */
+export class FencingOrder {
+  readonly #writer = new RecordWriter();
+  #facts: readonly unknown[] = [];
+
+  settle(node: ThisNode, plan: Plan | undefined): void {
+    const facts = [plan, node.cib, node.view];
+    if (plan === undefined || !isDc(node) || facts.every((each, i) => each === this.#facts[i]))
+      return;
+    const pair = pairOf(node);
+    if (pair !== undefined && this.#writer.isOpen(pair[0], RECORD)) return;
+    this.#facts = facts;
+    if (!pair?.every((name) => node.members().has(name))) return;
+    const { definition } = node;
+    const [a, b] = pair;
+    const serving = Math.sign(
+      compareShares(plannedShare(definition, plan, a), plannedShare(definition, plan, b)),
+    );
+    // As in Pacemaker, a fixed delay protects the device's target, and adds to priority-fencing-delay.
+    const protection = fixedDelay(definition, a) - fixedDelay(definition, b);
+    const lead = serving * (priorityDelay(definition) ?? PRIORITY_DELAY_MS) + protection || serving;
+    const goal = lead >= 0 ? 0 : STEPS.length - 1;
+    const at = readRecord(node, pair)?.step;
+    const step = at === undefined ? FIRST_STEP : at + Math.sign(goal - at);
+    this.#writer.write(
+      node,
+      a,
+      RECORD,
+      `${stampOf(node, pair)} ${step}${serving === 0 ? " tie" : ""}`,
+    );
+  }
+}
+
+/** This node's turn, if one was committed for the present incarnations of both nodes. */
+export function committedTurn(node: ThisNode): Turn | undefined {
+  const pair = pairOf(node);
+  const record = pair && readRecord(node, pair);
+  if (pair === undefined || record === undefined) return undefined;
+  const position = STEPS[record.step]?.[pair.indexOf(node.self)];
+  return position === undefined ? undefined : { position, isTie: record.isTie };
+}
+
+/** The two voters, if a split makes them fence each other and both read the record. */
+function pairOf(node: ThisNode): [string, string] | undefined {
+  const { nodes, choices, fencing, quorum } = node.definition;
+  if (!choices.fencingEnabled || fencing.devices.length === 0) return undefined;
+  if (quorum.arbiter !== undefined || quorum.disk !== undefined) return undefined;
+  const [a, b, third] = nodes.flatMap(({ name, votes }) => (votes > 0 ? name : [])).sort();
+  return a && b && !third && node.olderNodes().length === 0 ? [a, b] : undefined;
+}
+
+function readRecord(
+  node: NodeFacts,
+  pair: [string, string],
+): { step: number; isTie: boolean } | undefined {
+  const [stamp, step, tie] = recorded(node, pair[0], RECORD)?.split(" ") ?? [];
+  return stamp === stampOf(node, pair)
+    ? { step: Number(step), isTie: tie !== undefined }
+    : undefined;
+}
+
+function stampOf({ self, incarnation, incarnations }: NodeFacts, pair: readonly string[]): string {
+  return pair.map((name) => (name === self ? incarnation : incarnations.get(name))).join("/");
+}
+
+function fixedDelay(definition: Definition, target: string): Millis {
+  const [first] = levelsFor(definition.fencing, target).flat();
+  return deviceDelay(definition, target).min + (first === undefined ? 0 : agentDelay(first));
+}
+
+/** The range of the delay that the fencer adds for `delay-base` and `delay-max`. */
+export function deviceDelay(definition: Definition, target: string): { min: Millis; max: Millis } {
+  const [first] = levelsFor(definition.fencing, target).flat();
+  if (first === undefined) return { min: 0, max: 0 };
+  return {
+    min: delayOf(first, { next: () => 0, below: () => 0 }),
+    max: delayOf(first, { next: () => 1, below: (bound) => bound - 1 }),
+  };
+}

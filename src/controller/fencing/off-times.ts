@@ -1,0 +1,118 @@
+import { textHash } from "../../core/text-hash.ts";
+import type { Instant, Millis } from "../../core/units.ts";
+import { parseDuration } from "../../core/written-duration.ts";
+import {
+  type DeviceUse,
+  isHeuristic,
+  isRunnable,
+  levelsFor,
+  proofOf,
+} from "../../fencing/device-use.ts";
+import type { FencerOutput } from "../../fencing/fence-types.ts";
+import { isSecretName } from "../../model/definition/secret-mask.ts";
+import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import { RecordWriter, recorded } from "../state/node-records.ts";
+
+/** The prefix of permanent node attributes, one per device: a digest of its settings, and its last times. */
+const RECORD = "#power-off-ms-";
+const SAMPLES = 5;
+
+/** The time of a device that has not been measured. */
+const ASSUMED_MS: Millis = 10_000;
+
+/** A measured device may take twice as long next time, but at most this much longer. */
+const VARIATION_MS: Millis = 5_000;
+
+export interface OffTime {
+  /** The longest recorded time; 0 if there is none. */
+  readonly measuredMs: Millis;
+  /** The time to allow for the slowest device. */
+  readonly allowedMs: Millis;
+  /** Every device of the node has been measured. */
+  readonly isMeasured: boolean;
+}
+
+/** How long the devices take to switch a node off, according to the CIB. */
+export function offTime(node: NodeFacts, target: string): OffTime {
+  const times = usesOf(node, target).map((use) => {
+    const ms = Math.max(0, ...samplesOf(node, use));
+    return { ms, allowed: ms === 0 ? assumedMs(use) : ms + Math.min(ms, VARIATION_MS) };
+  });
+  return {
+    measuredMs: Math.max(0, ...times.map(({ ms }) => ms)),
+    allowedMs: Math.max(0, ...times.map(({ allowed }) => allowed)),
+    isMeasured: times.every(({ ms }) => ms > 0),
+  };
+}
+
+/**
+ * Learns from fencings how long each device takes. An `off` for a machine that is already off returns at once,
+ * and so may one that is not verified. Such a time counts only if it is longer than expected.
+ */
+export class OffTimes {
+  readonly #writer = new RecordWriter();
+  /** When a device reported a node as on, if that was the last answer. */
+  readonly #onAt = new Map<string, Instant>();
+  /** Values by node and attribute. A survivor can commit them only after its election. */
+  readonly #unrecorded = new Map<string, { target: string; name: string; value: string }>();
+
+  probed(node: NodeFacts, { target, answers }: Extract<FencerOutput, { kind: "probed" }>): void {
+    if (answers.some(({ power }) => power === "off")) this.#onAt.delete(target);
+    else if (answers.some(({ power }) => power === "on")) this.#onAt.set(target, node.now);
+  }
+
+  fenced(node: ThisNode, result: Extract<FencerOutput, { kind: "fenced" }>): void {
+    const { target, operation, deviceMs, durationMs } = result;
+    const { twoNode, pingTargets } = node.definition.quorum;
+    if (deviceMs === undefined || operation === "on" || durationMs === 0) return;
+    if (!twoNode && pingTargets.length === 0) return;
+    const since = node.silenceOf(target)?.since ?? node.now;
+    const wasMember =
+      node.members().has(target) ||
+      (node.silenceOf(target)?.incarnation !== undefined && since > node.now - durationMs);
+    const wasOn = wasMember || (this.#onAt.get(target) ?? since) > since;
+    this.#onAt.delete(target);
+    for (const use of usesOf(node, target)) {
+      const ms = Math.ceil(deviceMs[use.device.name] ?? 0);
+      const before = samplesOf(node, use);
+      const isTypical = wasOn && proofOf(use.device) === "state";
+      if (ms <= (isTypical ? 0 : Math.max(0, ...before) || assumedMs(use))) continue;
+      const name = RECORD + use.device.name;
+      const value = [digestOf(use), ...[...before, ms].slice(-SAMPLES)].join(" ");
+      this.#unrecorded.set(`${target} ${name}`, { target, name, value });
+    }
+  }
+
+  settle(node: ThisNode): void {
+    for (const [key, { target, name, value }] of this.#unrecorded) {
+      const isDefined = node.definition.nodes.some((each) => each.name === target);
+      if (!isDefined || recorded(node, target, name) === value) this.#unrecorded.delete(key);
+      else if (isDc(node)) this.#writer.write(node, target, name, value);
+    }
+  }
+}
+
+function usesOf({ definition }: NodeFacts, target: string): DeviceUse[] {
+  const uses = levelsFor(definition.fencing, target).flat();
+  return uses.filter(({ device }) => isRunnable(device) && !isHeuristic(device));
+}
+
+function samplesOf(node: NodeFacts, use: DeviceUse): Millis[] {
+  const [digest, ...times] = recorded(node, use.target, RECORD + use.device.name)?.split(" ") ?? [];
+  return digest === digestOf(use) ? times.map(Number).filter((ms) => ms > 0) : [];
+}
+
+function assumedMs(use: DeviceUse): Millis {
+  return ASSUMED_MS + agentDelay(use);
+}
+
+/** A fence agent waits for its parameter `delay` before it switches a node off. */
+export function agentDelay({ device }: DeviceUse): Millis {
+  return parseDuration(device.params.get("delay") ?? "") ?? 0;
+}
+
+function digestOf({ device: { agent, params, options }, plug }: DeviceUse): string {
+  const open = [...params].filter(([name]) => !isSecretName(name)).sort();
+  return textHash(JSON.stringify([agent, open, plug, options.get("off-action")])).toString(16);
+}
