@@ -199,6 +199,11 @@ export interface WarningValues {
   /** These nodes have not acknowledged the grace period. */
   readonly GRACE_NOT_IN_FORCE: { readonly nodes: readonly string[] };
   /** The longest recent interruption used most of the grace period. */
+  readonly NODE_FLAPPING: {
+    readonly node: string;
+    readonly silentMs: Millis;
+    readonly windowMs: Millis;
+  };
   readonly GRACE_NEARLY_OVER: {
     readonly node: string;
     readonly ms: Millis;
@@ -253,7 +258,11 @@ export interface WarningValues {
   readonly ALL_STOPPED: Readonly<Record<string, never>>;
   readonly STARTED_AT_BOOT: StartedAtBoot & { readonly nodes: readonly string[] };
   /** The node left and did not stop these. */
-  readonly LEFT_ACTIVE: { readonly node: string; readonly resources: readonly string[] };
+  readonly LEFT_ACTIVE: {
+    readonly node: string;
+    readonly resources: readonly string[];
+    readonly isLost?: boolean;
+  };
 }
 
 interface FencingFailure {

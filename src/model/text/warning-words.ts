@@ -67,6 +67,10 @@ const WARNINGS: {
     message: `the grace period is not in force until ${nodes.join(", ")} ${nodes.length === 1 ? "has" : "have"} acknowledged it: a short interruption may stop resources or fence a node`,
     hint: "run paceline 0.3 or later on every node, or remove nodes that are gone from the definition",
   }),
+  NODE_FLAPPING: ({ node, silentMs, windowMs }) => ({
+    message: `${node} keeps falling silent, for ${spanText(silentMs)} within ${spanText(windowMs)}; it returns within the grace period and cannot be expelled, so its resources do not move`,
+    hint: "repair the network between the nodes; until then, put the node that clients cannot reach in standby",
+  }),
   GRACE_NEARLY_OVER: ({ node, ms, graceMs }) => ({
     message: `within the last hour ${node} was without quorum for ${spanText(ms)}, close to the grace period of ${spanText(graceMs)}`,
     hint: "find the cause (`paceline history` has the times), or raise properties: { grace-period: … }",
@@ -156,8 +160,8 @@ const WARNINGS: {
     message: `${nodes.join(", ")} ${nodes.length > 1 ? "start" : "starts"} ${unit} at every boot, even while ${resources.join(", ")} runs on another node`,
     hint: `leave that to the cluster; on ${nodes.join(", ")}: ${disableCommand(unit)}`,
   }),
-  LEFT_ACTIVE: ({ node, resources }) => ({
-    message: `${node} left and still runs ${resources.join(", ")}, which is unmanaged there; the cluster does not start it elsewhere until ${node} is back or confirmed off`,
+  LEFT_ACTIVE: ({ node, resources, isLost }) => ({
+    message: `${node} ${isLost ? "is lost and may still run" : "left and still runs"} ${resources.join(", ")}, which is unmanaged there; the cluster does not start it elsewhere until ${node} is back or confirmed off`,
     hint: `start its daemon: systemctl start paceline; or if you know that ${node} is off: paceline fence confirm ${node}`,
   }),
   LEAVE_WAITS: ({ node, resources, targets, patienceMs }) => ({
