@@ -34,7 +34,7 @@ fencing:
         privilege: operator
       options:
         delay-base: 0s          # fixed delay before fencing (per node: { node1: 0s, node2: 5s })
-        delay-max: 2s           # upper limit of a random delay, so that the nodes do not fence each other
+        delay-max: 2s           # upper limit of a random delay
         timeout: 40s            # for one action, retries included
         retries: 2
         action: "off"           # off or reboot

@@ -55,7 +55,7 @@ properties:
   untrusted-node-policy: move         # warn, fence: for a node with an unwritable disk or a wrong clock
   clock-offset-limit: 5min            # from the majority of the clocks; 0: no limit
   concurrent-fencing: true
-  priority-fencing-delay: 0s          # default 2s for two nodes: see `paceline help quorum`
+  priority-fencing-delay: 15s         # two nodes learn it by default: see `paceline help quorum`
   symmetric-cluster: true
   maintenance-mode: false
   start-failure-is-fatal: true
