@@ -46,6 +46,8 @@ export interface DeviceCommand {
 export interface DevicePlug {
   readonly plug: string;
   readonly alias?: string;
+  /** The whole line of the list, if the plug is only one of its words. */
+  readonly line?: string;
 }
 
 /** The result of one device call. */

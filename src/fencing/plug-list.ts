@@ -6,6 +6,8 @@ import type { DevicePlug, ProbeAnswer } from "./fence-types.ts";
 
 export type PlugLookup = { readonly plug: string } | Pick<ProbeAnswer, "detail" | "isPlugError">;
 
+const REMEDY = "name each node's plug with targets: { NODE: PLUG }";
+
 /** Finds the node's plug in the device's list. It must be unambiguous, and no other node's. */
 export function plugFor(use: DeviceUse, listed: readonly DevicePlug[]): PlugLookup {
   const { device, target, nodes } = use;
@@ -24,7 +26,7 @@ export function plugFor(use: DeviceUse, listed: readonly DevicePlug[]): PlugLook
       .flat()
       .flatMap((plug) => outletsOf(device, plug));
   const refusal = (reason: string): PlugLookup => ({
-    detail: `${reason}; name each node's plug with targets: { NODE: PLUG }`,
+    detail: `${reason}; ${REMEDY}`,
     isPlugError: true,
   });
   const own = entriesOf(target);
@@ -33,7 +35,7 @@ export function plugFor(use: DeviceUse, listed: readonly DevicePlug[]): PlugLook
     return refusal(`${target} is ambiguous: it lists ${several.map(entryText).join(" and ")}`);
   }
   const plug = use.plug ?? own[0]?.[0]?.plug;
-  if (plug === undefined) return { detail: `it does not list ${target}` };
+  if (plug === undefined) return { detail: unlistedText(target, listed) };
   if (use.plug === undefined && outletsOf(device, plug).length > 1) {
     return refusal(`the agent would read "${plug}" as several plugs`);
   }
@@ -55,7 +57,16 @@ function entriesNamed(name: string, listed: readonly DevicePlug[]): DevicePlug[]
   return [...new Map(entries.map((entry) => [entryText(entry), entry])).values()];
 }
 
-function entryText({ plug, alias }: DevicePlug): string {
+/** Names a near miss, such as a name with a domain or a line with further columns. */
+function unlistedText(node: string, listed: readonly DevicePlug[]): string {
+  const near = listed
+    .map(entryText)
+    .find((text) => text.split(/[^\w-]+/).some((word) => isSameName(word, node)));
+  return `it does not list ${node}${near === undefined ? "" : `, only ${near}; ${REMEDY}`}`;
+}
+
+function entryText({ plug, alias, line }: DevicePlug): string {
+  if (line !== undefined) return `"${line}"`;
   return alias === undefined ? `plug "${plug}"` : `plug "${plug}" (${alias})`;
 }
 
@@ -71,7 +82,9 @@ export function parsePlugs(text: string, separator = ","): DevicePlug[] {
     const [, name, uuid] = VIRT_LINE.exec(line.trim()) ?? [];
     if (name !== undefined && uuid !== undefined) return [{ plug: name, alias: uuid }];
     const [plug = "", ...rest] = line.split(separator).map((part) => part.trim());
-    if (rest.length === 0) return (plug.match(/[^\s;]+/g) ?? []).map((each) => ({ plug: each }));
+    const words = plug.match(/[^\s;]+/g) ?? [];
+    if (rest.length === 0 && words.length > 1)
+      return words.map((word) => ({ plug: word, line: plug }));
     if (plug === "") return [];
     if (rest.length > 1 && /^(on|off|unknown)$/i.test(rest.at(-1) ?? "")) rest.pop();
     const alias = rest.join(separator);

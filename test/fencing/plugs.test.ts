@@ -153,6 +153,8 @@ describe("a plug from the device's list", () => {
 
   test.each([
     [LISTING, "3,node1\n4,node1\n", 'ambiguous: it lists plug "3" (node1) and plug "4" (node1)'],
+    [LISTING, "3 node1\n4 node1\n", 'it lists "3 node1" and "4 node1"'],
+    [LISTING, "3,node1,old\n", 'does not list node1, only plug "3" (node1,old)'],
     [LISTING, "3,node1\n4,NODE1\n", "ambiguous"],
     [LISTING, `node1 ${UUID}1 on\nnode1 ${UUID}2 on\n`, "ambiguous"],
     [LISTING, `node1 old ${UUID}1 on\n`, "does not list node1"],
