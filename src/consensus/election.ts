@@ -22,7 +22,7 @@ type VoteReply = Extract<RaftMessage, { kind: "vote-reply" }>;
 /** In a large cluster, only this many top-ranked voters stand at once when a candidate's log is behind. */
 const EAGER_RANKS = 3;
 
-/** In a large cluster, each failed election doubles the wait for the next, up to this factor. */
+/** Each failed election doubles the wait for the next, up to this factor. */
 const BACKOFF_MAX = 4;
 
 /** Called whenever something changed that may call for an election, or end one. */
@@ -81,7 +81,9 @@ function armRetry(core: RaftCore): void {
   const rank = Math.max(0, core.candidates().indexOf(core.self));
   const { electionTimeoutMs, rankStepMs } = core.options;
   const slowness = slownessOf(core.voters);
-  const backoff = slowness === 1 ? 1 : Math.min(BACKOFF_MAX, 2 ** Math.max(0, core.elections - 1));
+  // Repeating a pre-vote is harmless among few voters. Repeating a vote discards the votes under way.
+  const isHarmless = slowness === 1 && core.role === "pre-candidate";
+  const backoff = isHarmless ? 1 : Math.min(BACKOFF_MAX, 2 ** Math.max(0, core.elections - 1));
   const waitMs = (electionTimeoutMs + rank * rankStepMs) * slowness * backoff;
   core.timers.set("election", core.now + waitMs);
 }
@@ -209,7 +211,28 @@ function giveWay(core: RaftCore, term: number): void {
   armRetry(core);
 }
 
-function refusePreVote(core: RaftCore, to: string): void {
+/** Asks a peer for its disk, epoch and log position. Term 0 is always refused, and the refusal has them. */
+export function survey(core: RaftCore, to: string): void {
+  const { lastIndex, lastTerm } = core.log;
+  core.send(to, {
+    kind: "pre-vote",
+    term: 0,
+    digest: votersDigest(core.voters),
+    lastIndex,
+    lastTerm,
+  });
+}
+
+/** Until they answer, surveys the living peers that this node has waited for since it booted. */
+export function surveyAfterBoot(core: RaftCore): void {
+  if (core.timers.isSet("boot-survey") || core.muted) return;
+  for (const name of core.boot.awaited().filter((each) => core.isAlive(each))) {
+    survey(core, name);
+    core.timers.set("boot-survey", core.now + core.options.heartbeatMs);
+  }
+}
+
+export function refusePreVote(core: RaftCore, to: string): void {
   core.send(to, {
     kind: "pre-vote-reply",
     term: core.term,
@@ -223,6 +246,7 @@ function refusePreVote(core: RaftCore, to: string): void {
 export function onPreVoteReply(core: RaftCore, from: string, m: PreVoteReply): void {
   core.learnDisk(from, m.disk);
   core.lost.learn(from, m);
+  if (core.lost.reported.has(from)) core.boot.answered.add(from);
   if (!m.granted) {
     const late = m.term > core.term;
     const wasAsking = core.role === "pre-candidate";

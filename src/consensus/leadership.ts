@@ -1,12 +1,15 @@
 import { assert } from "../core/assert.ts";
 import type { RaftCore } from "./raft-core.ts";
 import { advanceCommit, broadcast, heartbeatGap, isReplicated, progressOf } from "./replication.ts";
+import { takeOverTogether } from "./takeover.ts";
 import { wantedVoters } from "./voter-changes.ts";
 import { ABSENT_VOTES, findVoter, isSafeStep, nextVoterStep, type VoterSet } from "./voters.ts";
 
 /** A leader's duties other than replication: its first entry, the lease, voter changes and transfers. */
 
 export function becomeLeader(core: RaftCore): void {
+  takeOverTogether(core);
+  core.boot.end();
   core.role = "leader";
   core.leader = core.self;
   core.ready = false;

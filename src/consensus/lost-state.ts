@@ -48,8 +48,8 @@ export function reaches(a: LogEnd, b: LogEnd): boolean {
 export class LostState {
   /** Living peers that belong to a founded cluster. */
   readonly founded = new Set<string>();
-  /** Living peers whose committed log contradicts this node's. */
-  readonly conflicting = new Set<string>();
+  /** Living peers whose committed log contradicts this node's, with their epochs. */
+  readonly conflicting = new Map<string, string>();
   /** The positions that leaderless peers have reported since this node last heard from a leader. */
   readonly reported = new Map<string, LogEnd>();
   readonly #core: Replica;
@@ -70,6 +70,11 @@ export class LostState {
   /** This node knows from its own disk that it has lost a change. */
   get isLost(): boolean {
     return this.#missing !== undefined;
+  }
+
+  /** The position of the last user change, or a later one. */
+  get lastChange(): LogEnd | undefined {
+    return this.#stored;
   }
 
   /** The position beyond this node's own log that a candidate must reach (rules 1 and 2). */

@@ -1,8 +1,8 @@
-import { considerElection } from "./election.ts";
+import { considerElection, survey } from "./election.ts";
 import { RECOVERY_TERMS, reaches } from "./lost-state.ts";
 import type { RaftCore } from "./raft-core.ts";
 import { setCommit } from "./replication.ts";
-import { findVoter, HALVES, isQuorum, votersDigest, votersOf } from "./voters.ts";
+import { findVoter, isQuorum, onlyVoter, votersOf } from "./voters.ts";
 
 /*
  * After a split, a fencing or `last-man-standing`, few votes may count. If those voters lose their
@@ -36,11 +36,7 @@ export function onSurveyTimer(core: RaftCore): void {
     becomeOnlyVoter(core);
     return;
   }
-  const { lastIndex, lastTerm } = core.log;
-  const digest = votersDigest(core.voters);
-  // Term 0 is always refused, and the refusal carries the answer.
-  for (const name of others)
-    core.send(name, { kind: "pre-vote", term: 0, digest, lastIndex, lastTerm });
+  for (const name of others) survey(core, name);
 }
 
 function isSuccessor(core: RaftCore, others: readonly string[]): boolean {
@@ -68,11 +64,7 @@ function becomeOnlyVoter(core: RaftCore): void {
   const message = "too many voters have lost their state: continuing with that of this node";
   core.note("warn", "voters-lost", message);
   core.becomeFollower(core.term + RECOVERY_TERMS, undefined);
-  const voters = core.voters.map((voter) =>
-    voter.name === core.self
-      ? { ...voter, weight: HALVES, disk: core.disk }
-      : { ...voter, weight: 0 },
-  );
+  const voters = onlyVoter(core.voters, core.self, core.disk);
   const { founding } = core.log.latestVoters();
   setCommit(core, core.appendOwn({ kind: "voters", voters, founding }).index);
   considerElection(core);

@@ -16,11 +16,13 @@ export interface Progress {
   ackAt: Instant;
   /** The send time of the snapshot in flight, if any. */
   snapshotAt: Instant | undefined;
+  /** The send time of the first append since the last acknowledgement. */
+  unansweredSince: Instant | undefined;
 }
 
 /** The record for a replica that has not answered yet. */
 export function newProgress(next: number): Progress {
   const never = Number.NEGATIVE_INFINITY;
-  const unknown = { disk: undefined, snapshotAt: undefined };
+  const unknown = { disk: undefined, snapshotAt: undefined, unansweredSince: undefined };
   return { match: 0, matchAt: never, wentBack: false, next, ackAt: never, ...unknown };
 }

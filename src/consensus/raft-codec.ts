@@ -1,5 +1,6 @@
 import { type Fields, isCount, isFields, isFlag, isText } from "../core/json-fields.ts";
 import { LAST_CHANGE_KEY } from "../model/cluster/last-change.ts";
+import { areSavedStates, SAVED_STATES_KEY, type SavedState } from "../model/cluster/saved-state.ts";
 import {
   type Entry,
   FIRST_POSITION,
@@ -50,6 +51,10 @@ export function lastChangeWrite(position: LogEnd | undefined): Write {
   return { key: LAST_CHANGE_KEY, bytes: position && encode(position) };
 }
 
+export function savedStatesWrite(states: readonly SavedState[]): Write {
+  return { key: SAVED_STATES_KEY, bytes: states.length === 0 ? undefined : encode(states) };
+}
+
 export function entryRemoval(index: number): Write {
   return { key: entryKey(index), bytes: undefined };
 }
@@ -82,7 +87,12 @@ export function loadRaftState(stored: ReadonlyMap<string, Uint8Array>): LoadRaft
   }
   const position = readKey(stored, LAST_CHANGE_KEY, parsePosition);
   const lastChange = position === "bad" ? FIRST_POSITION : position;
-  return { ok: true, state: { hard, snapshot, entries, ...(lastChange && { lastChange }) } };
+  const savedStates = readKey(stored, SAVED_STATES_KEY, (value) =>
+    areSavedStates(value) ? value : undefined,
+  );
+  if (savedStates === "bad") return damaged(SAVED_STATES_KEY);
+  const more = { ...(lastChange && { lastChange }), ...(savedStates && { savedStates }) };
+  return { ok: true, state: { hard, snapshot, entries, ...more } };
 }
 
 function damaged(key: string, message = "not readable"): LoadRaftResult {
@@ -184,6 +194,8 @@ function hasBody(m: Fields): boolean {
       return isFlag(m["ok"]) && isCount(m["match"]) && isText(m["disk"]) && isTime(m["echo"]);
     case "snapshot":
       return isSnapshot(m["snapshot"]) && isTime(m["sentAt"]);
+    case "epoch":
+      return isSnapshot(m["snapshot"]);
     case "stand-now":
     case "stepped-down":
       return true;

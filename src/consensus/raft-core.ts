@@ -2,6 +2,7 @@ import { type NoteLevel, note } from "../core/note.ts";
 import { Timers } from "../core/timers.ts";
 import type { Instant } from "../core/units.ts";
 import { compareRank } from "./acting-coordinator.ts";
+import { BootWait } from "./boot-wait.ts";
 import { LostState } from "./lost-state.ts";
 import { Outbox } from "./outbox.ts";
 import type { Progress } from "./progress.ts";
@@ -44,6 +45,7 @@ export class RaftCore {
   readonly log: RaftLog;
   readonly timers = new Timers<RaftTimer>();
   readonly lost: LostState;
+  readonly boot: BootWait;
 
   now: Instant = 0;
   role: RaftRole = "follower";
@@ -66,7 +68,7 @@ export class RaftCore {
   /** See `Raft.isCurrent`. */
   isCurrent = false;
   /** Entries up to this one are from an earlier run of the daemon. */
-  readonly loadedUntil: number;
+  loadedUntil: number;
   /** The range (`after`, `until`] of entries that were already committed when they arrived. */
   late = { after: 0, until: 0 };
   /** The nodes that may regain their votes; undefined means all. */
@@ -124,6 +126,7 @@ export class RaftCore {
     this.#toldVoters = this.voters;
     this.#hardDirty = loaded.hard === undefined;
     this.lost = new LostState(this, loaded.lastChange);
+    this.boot = new BootWait(this, options.hasBooted === true);
   }
 
   // --- The cluster.
@@ -132,7 +135,7 @@ export class RaftCore {
     return this.log.latestVoters().voters;
   }
 
-  /** The founding this replica certainly belongs to; "" before anything is committed. */
+  /** The epoch that this replica certainly belongs to; "" before anything is committed. */
   get founding(): string {
     return this.commit > 0 ? this.log.latestVoters().founding : "";
   }
@@ -144,13 +147,19 @@ export class RaftCore {
     return voter.disk === "" || voter.disk === disk;
   }
 
+  /** Whether this node could lead if it had the votes. */
+  get isFit(): boolean {
+    if (this.muted || this.storageTrouble || this.lost.required !== undefined) return false;
+    return this.boot.awaited().length === 0;
+  }
+
   /**
    * A voter may stand. So may a node that lost its vote by an entry not known to be committed (thesis
    * §4.2.2): if the leader has lost that entry, no other log can win against this one. Such a candidate does
    * not count its own vote.
    */
   get canStand(): boolean {
-    if (this.muted || this.storageTrouble || this.lost.required !== undefined) return false;
+    if (!this.isFit) return false;
     if (this.countsFrom(this.self, this.disk)) return true;
     const own = findVoter(this.log.votersAt(this.commit).voters, this.self);
     return (own?.weight ?? 0) > 0 && (own?.disk === "" || own?.disk === this.disk);
@@ -194,17 +203,6 @@ export class RaftCore {
     const admitted = findVoter(this.voters, name)?.disk ?? "";
     const seen = this.seenDisks.get(name);
     return admitted !== "" && seen !== undefined && seen !== admitted;
-  }
-
-  /** Takes a new disk id, because this node's disk has lost acknowledged entries. */
-  renewDisk(): void {
-    const disk = `${this.self}:${this.options.incarnation}`;
-    if (disk === this.disk) return;
-    this.disk = disk;
-    this.inSync = false;
-    this.#hardDirty = true;
-    const message = `the state directory of ${this.self} is an older copy: it cannot vote until it has caught up`;
-    this.note("warn", "state-went-back", message);
   }
 
   learnDisk(name: string, disk: string): void {

@@ -46,6 +46,10 @@ export class RaftLog {
     return this.#entries.at(-1)?.term ?? this.#snapshot?.term ?? 0;
   }
 
+  get entries(): readonly Entry[] {
+    return this.#entries;
+  }
+
   get length(): number {
     return this.#entries.length;
   }
@@ -96,6 +100,14 @@ export class RaftLog {
     const dropped = this.#entries.splice(index - this.baseIndex - 1);
     this.#sizes.splice(this.#entries.length);
     return dropped.map((entry) => entry.index);
+  }
+
+  /** Drops the snapshot and all entries. Returns the entries. */
+  clear(): readonly Entry[] {
+    this.#latest = undefined;
+    this.#snapshot = undefined;
+    this.#sizes = [];
+    return this.#entries.splice(0);
   }
 
   /** Replaces everything up to the snapshot by it; entries after it stay if they continue it. */

@@ -1,6 +1,7 @@
 import type { Tick } from "../core/machine.ts";
 import type { Note } from "../core/note.ts";
 import type { Instant, Millis } from "../core/units.ts";
+import type { SavedState } from "../model/cluster/saved-state.ts";
 import type { VoterSet, VotingRules } from "./voters.ts";
 
 /** Any JSON value. It is opaque to Raft. */
@@ -47,11 +48,12 @@ export interface LoadedRaft {
   readonly entries: readonly Entry[];
   /** See `lost-state.ts`. */
   readonly lastChange?: LogEnd;
+  readonly savedStates?: readonly SavedState[];
 }
 
 interface Addressed {
   readonly term: number;
-  /** Which founding of the cluster the sender belongs to; "" while it has none. */
+  /** The sender's epoch (`epoch.ts`); "" while it has none. */
   readonly founding: string;
 }
 
@@ -103,6 +105,8 @@ export type RaftMessage = Addressed &
         readonly echo: Instant;
       }
     | { readonly kind: "snapshot"; readonly snapshot: Snapshot; readonly sentAt: Instant }
+    /** To a node of an older epoch: replace your log by this. */
+    | { readonly kind: "epoch"; readonly snapshot: Snapshot }
     /** Stand for election at once: the leader hands over. */
     | { readonly kind: "stand-now" }
     /** The sender led `term` and does not any more. */
@@ -142,6 +146,10 @@ export type RaftInput =
   | { readonly kind: "peer-dismissed"; readonly node: string; readonly why: DismissReason }
   /** The tie-breaker chose the other side: this node must not lead by dismissing others. */
   | { readonly kind: "tie-break-refused" }
+  /** After a boot: the tie-breaker still records this side. */
+  | { readonly kind: "tie-break-kept" }
+  /** An operator chose this node's log over those that contradict it. */
+  | { readonly kind: "choose-state" }
   /** That peer is known to have heard us at `at` (an echo in its advertisements): extends the lease. */
   | { readonly kind: "heard-by"; readonly node: string; readonly at: Instant }
   | { readonly kind: "propose"; readonly id: string; readonly command: Command }
@@ -203,6 +211,17 @@ export type RaftOutput =
       readonly isLate: boolean;
       readonly command: Command;
     }
+  /** This node gives up its log for the snapshot `data` of a newer epoch. A `restore` follows. */
+  | {
+      readonly kind: "yielded";
+      readonly peer: string;
+      /** See `takeoversSince`. */
+      readonly takeovers: readonly string[];
+      /** The log may have user changes that the newer epoch lacks. */
+      readonly hasDiverged: boolean;
+      readonly entries: readonly Entry[];
+      readonly data: string;
+    }
   /** Replace the state machine by this snapshot. */
   | { readonly kind: "restore"; readonly index: number; readonly data: string }
   | { readonly kind: "snapshot-wanted"; readonly index: number }
@@ -257,6 +276,25 @@ export interface RaftOptions {
   readonly maxProposals: number;
   /** Selects the commands whose loss only an operator may accept: see `lost-state.ts`. */
   readonly isUserChange?: (command: Command) => boolean;
+  /** No daemon has caught up with a leader since this machine booted: see `boot-wait.ts`. */
+  readonly hasBooted?: boolean;
+  readonly takeovers?: TakeoverPorts;
+}
+
+/** The facts about the cluster on which a forced takeover depends. */
+export interface TakeoverPorts {
+  /** All nodes can yield to a newer epoch. */
+  isSupported(): boolean;
+  /** Peers can continue without this node while its daemon runs and does not notice. */
+  mayBeExcluded(): boolean;
+  /** The commands to commit with a takeover whose log, which ends in `entries`, may be outdated. */
+  whenOutdated(takeover: string, entries: readonly Entry[]): readonly Command[];
+}
+
+export interface AwaitedPeers {
+  readonly nodes: readonly string[];
+  /** This node fences them instead of waiting. */
+  readonly mayFence: boolean;
 }
 
 export const RAFT_DEFAULTS = {
@@ -286,6 +324,7 @@ export type RaftTimer =
   | "silence"
   | "commit-flush"
   | "survey"
+  | "boot-survey"
   | "window"
   | "transfer"
   | "leave";

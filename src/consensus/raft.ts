@@ -1,34 +1,19 @@
 import type { Machine } from "../core/machine.ts";
 import type { Instant } from "../core/units.ts";
-import {
-  considerElection,
-  onLeaderLost,
-  onOwnVoteStored,
-  onPreVote,
-  onPreVoteReply,
-  onVote,
-  onVoteReply,
-  startVote,
-} from "./election.ts";
-import {
-  checkReady,
-  continueTransfer,
-  leaseEnd,
-  onPeersChanged,
-  startTransfer,
-  stepDown,
-} from "./leadership.ts";
+import { considerElection, onLeaderLost, onOwnVoteStored, surveyAfterBoot } from "./election.ts";
+import { checkReady, leaseEnd, onPeersChanged, startTransfer, stepDown } from "./leadership.ts";
 import { checkLeft, startLeaving } from "./leaving.ts";
 import { armSurvey } from "./lost-voters.ts";
 import { RaftCore } from "./raft-core.ts";
+import { onMessage } from "./raft-messages.ts";
 import { onTimer } from "./raft-timers.ts";
 import type {
+  AwaitedPeers,
   Command,
   DismissReason,
   LoadedRaft,
   Peer,
   RaftInput,
-  RaftMessage,
   RaftOptions,
   RaftOutput,
   RaftRole,
@@ -37,13 +22,12 @@ import {
   advanceCommit,
   applyCommitted,
   broadcast,
-  onAppend,
-  onAppendReply,
-  onSnapshot,
   onSnapshotTaken,
   progressOf,
   replicateTo,
+  stalledPeers,
 } from "./replication.ts";
+import { awaitedPeers, chooseOwnState, mayBeOutdated, takeOverAlone } from "./takeover.ts";
 import { possibleElectorate } from "./voter-changes.ts";
 import type { VoterSet } from "./voters.ts";
 
@@ -88,7 +72,8 @@ import type { VoterSet } from "./voters.ts";
  *       refused or before its verdict.
  *    d. The first thing a leader does that needs a dismissal is to take the dismissed voters'
  *       weight to 0 by a committed entry. From then on the log itself says who counts: this node
- *       may restart alone and lead, the other cannot lead without it. When the other is back and
+ *       may restart its daemon and lead (for a boot, see `boot-wait.ts`), the
+ *       other cannot lead without it. When the other is back and
  *       has caught up its votes are restored.
  *    e. A living voter that says it lost its disk counts as absent in the same way, `inSync` or not:
  *       the old disk can never vote again, and the node is on our side. (If that disk alone held a
@@ -97,7 +82,7 @@ import type { VoterSet } from "./voters.ts";
  *       a minority of the set that the others use.
  *    A dismissal ends when the node is seen again (`peers` with it after one without it, or with a
  *    new incarnation). An operator's confirmation skips `inSync`: the operator accepts that commits
- *    known only to the dismissed node are lost.
+ *    known only to the dismissed node are lost. That starts a new epoch: see `takeover.ts`.
  * 7. `no-quorum-policy: ignore` is not handled here: without a quorum nobody leads, and
  *    `actingCoordinator` names the coordinator of that partition.
  */
@@ -118,7 +103,11 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     core.now = now;
     if (!this.#started) this.#start();
     for (const timer of core.timers.takeExpired(now)) onTimer(core, timer);
+    const wasWaiting = this.isWaitingAfterBoot;
     this.#handle(input);
+    const hasTakenOver = takeOverAlone(core);
+    if (hasTakenOver || wasWaiting !== this.isWaitingAfterBoot) considerElection(core);
+    surveyAfterBoot(core);
     checkReady(core);
     checkLeft(core);
     armSurvey(core);
@@ -199,6 +188,27 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     return this.#core.isCurrent;
   }
 
+  /** `isCurrent`, and a restart would not return to an earlier epoch. */
+  get isDurablyCurrent(): boolean {
+    return this.#core.isCurrent && this.#core.durableIndex >= this.#core.commit;
+  }
+
+  get isWaitingAfterBoot(): boolean {
+    return this.#core.boot.awaited().length > 0;
+  }
+
+  get mayBeOutdated(): boolean {
+    return mayBeOutdated(this.#core);
+  }
+
+  awaited(): AwaitedPeers {
+    return awaitedPeers(this.#core);
+  }
+
+  stalledPeers(now: Instant): string[] {
+    return stalledPeers(this.#core, now);
+  }
+
   /** Restores the stored snapshot, then applies the entries known to be committed. */
   #start(): void {
     this.#started = true;
@@ -218,7 +228,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
       case "tick":
         return;
       case "message":
-        this.#onMessage(input.from, input.incarnation, input.body);
+        onMessage(core, input.from, input.incarnation, input.body);
         return;
       case "peers":
         this.#onPeers(input.alive);
@@ -254,7 +264,13 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     else if (input.kind === "peer-dismissed") this.#onDismissed(input.node, input.why);
     else if (input.kind === "tie-break-refused") {
       if (core.role !== "leader") core.inSync = false;
+      core.boot.isOverruled = true;
       onPeersChanged(core);
+      considerElection(core);
+    } else if (input.kind === "tie-break-kept") {
+      if (!core.boot.isOverruled) core.boot.end();
+    } else if (input.kind === "choose-state") {
+      chooseOwnState(core);
       considerElection(core);
     } else if (input.kind === "heard-by") {
       const progress = core.progress.get(input.node);
@@ -265,6 +281,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
       considerElection(core);
     } else if (input.kind === "accept-loss") {
       core.lost.accept();
+      core.boot.end();
       considerElection(core);
     } else if (input.kind === "admit") {
       core.admitted = input.names === undefined ? undefined : new Set(input.names);
@@ -306,6 +323,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
       return now !== undefined && before.get(name)?.incarnation === now.incarnation;
     };
     for (const name of [...core.seenDisks.keys()]) if (!isSame(name)) core.seenDisks.delete(name);
+    for (const name of before.keys()) if (!isSame(name)) core.boot.answered.delete(name);
     for (const name of [...core.earlyGrants.keys()]) {
       if (!isSame(name) && before.has(name)) core.earlyGrants.delete(name);
     }
@@ -326,72 +344,9 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     if (core.role !== "leader" || !core.replicas().includes(name)) return;
     const progress = progressOf(core, name);
     progress.snapshotAt = undefined;
+    progress.unansweredSince = undefined;
     progress.wentBack = false;
     progress.next = (progress.match > 0 ? progress.match : core.log.lastIndex) + 1;
     replicateTo(core, name);
-  }
-
-  #onMessage(from: string, incarnation: number, m: RaftMessage): void {
-    const core = this.#core;
-    const known = core.alive.get(from)?.incarnation;
-    if (core.muted || from === core.self || core.dismissed.has(from)) return;
-    if (known !== undefined && known !== incarnation) return;
-    if (m.kind === "append" || m.kind === "snapshot") core.lost.reported.clear();
-    if (this.#isForeign(from, m)) return;
-    if (m.founding !== "") core.lost.founded.add(from);
-    if (m.kind === "pre-vote") onPreVote(core, from, m);
-    else if (m.kind === "pre-vote-reply") onPreVoteReply(core, from, m);
-    else if (m.kind === "vote") onVote(core, from, m);
-    else if (m.kind === "vote-reply") onVoteReply(core, from, m);
-    else this.#onOtherMessage(from, m);
-  }
-
-  #onOtherMessage(
-    from: string,
-    m: Exclude<RaftMessage, { kind: "pre-vote" | "pre-vote-reply" | "vote" | "vote-reply" }>,
-  ): void {
-    const core = this.#core;
-    const fromLeader = m.kind === "append" || m.kind === "snapshot";
-    if (m.term < core.term) {
-      // The reply's higher term makes an old leader step down.
-      const { term, disk } = core;
-      if (fromLeader) {
-        core.send(from, { kind: "append-reply", term, ok: false, match: 0, disk, echo: m.sentAt });
-      }
-      return;
-    }
-    if (fromLeader) {
-      if (core.role === "leader" && m.term === core.term) {
-        core.note("error", "two-leaders", `${from} leads term ${m.term}, as does this node`);
-        return;
-      }
-      core.becomeFollower(m.term, from);
-      core.deferredPreVote = undefined;
-      if (m.kind === "append") onAppend(core, from, m);
-      else onSnapshot(core, from, m);
-      return;
-    }
-    if (m.term > core.term) {
-      core.becomeFollower(m.term, undefined);
-      considerElection(core);
-    } else if (m.kind === "append-reply") {
-      onAppendReply(core, from, m);
-      continueTransfer(core);
-    } else if (m.kind === "stepped-down" && core.leader === from) {
-      core.resigned = from;
-      onLeaderLost(core);
-    } else if (m.kind === "stand-now" && core.leader === from && core.canStand)
-      startVote(core, true);
-  }
-
-  /** A node that belongs to another founding of the cluster is not mixed with this one. */
-  #isForeign(from: string, m: RaftMessage): boolean {
-    const core = this.#core;
-    if (m.founding === "" || core.founding === "" || m.founding === core.founding) return false;
-    const advice = "clear the state directory of the node whose state is to be discarded";
-    const message = `${from} belongs to another cluster of that name (${m.founding}): ${advice}`;
-    core.lost.conflicting.add(from);
-    core.noteOnce("error", "foreign-founding", from, message);
-    return true;
   }
 }

@@ -1,10 +1,10 @@
 import { assert } from "../core/assert.ts";
-import type { Millis } from "../core/units.ts";
+import type { Instant, Millis } from "../core/units.ts";
 import { newProgress, type Progress } from "./progress.ts";
 import { entryRemoval, snapshotWrite } from "./raft-codec.ts";
 import type { RaftCore } from "./raft-core.ts";
 import type { Entry, RaftMessage, Snapshot } from "./raft-types.ts";
-import { slownessOf } from "./voters.ts";
+import { findVoter, slownessOf } from "./voters.ts";
 
 /** Log replication (Raft §5.3, §7), on both the leader and the follower. */
 
@@ -58,6 +58,17 @@ export function isReplicated(core: RaftCore): boolean {
     .every((name) => !core.isAlive(name) || core.progress.get(name)?.match === lastIndex);
 }
 
+/** Far longer than a write takes. */
+const STALLED_MS: Millis = 10_000;
+
+/** Leader: the living nodes without a vote that do not accept its entries. */
+export function stalledPeers(core: RaftCore, now: Instant): string[] {
+  return [...core.progress].flatMap(([name, { unansweredSince = now }]) => {
+    const isExcused = core.isAlive(name) && findVoter(core.voters, name)?.weight === 0;
+    return isExcused && now - unansweredSince > STALLED_MS ? name : [];
+  });
+}
+
 export function progressOf(core: RaftCore, name: string): Progress {
   const known = core.progress.get(name);
   if (known !== undefined) return known;
@@ -76,6 +87,7 @@ export function replicateTo(core: RaftCore, name: string): void {
   const prevIndex = progress.next - 1;
   const entries = core.log.entriesFrom(progress.next, MAX_ENTRIES, MAX_ENTRIES_BYTES);
   progress.next += entries.length;
+  progress.unansweredSince ??= core.now;
   core.send(name, {
     kind: "append",
     term: core.term,
@@ -121,6 +133,7 @@ export function onAppendReply(core: RaftCore, from: string, m: AppendReply): voi
   progress.ackAt = Math.max(progress.ackAt, m.echo);
   if (m.ok) {
     core.lost.conflicting.delete(from);
+    progress.unansweredSince = undefined;
     const match = Math.min(m.match, core.log.lastIndex);
     if (match > progress.match) progress.matchAt = core.now;
     progress.match = Math.max(progress.match, match);
@@ -179,10 +192,13 @@ export function applyCommitted(core: RaftCore): void {
   const kept = core.applied - core.log.baseIndex;
   const { snapshotEntries, snapshotBytes } = core.options;
   const isLong = kept >= snapshotEntries || (kept > 0 && core.log.bytes >= snapshotBytes);
-  if (isLong && !core.snapshotAsked) {
-    core.snapshotAsked = true;
-    core.emit({ kind: "snapshot-wanted", index: core.applied });
-  }
+  if (isLong) askForSnapshot(core);
+}
+
+export function askForSnapshot(core: RaftCore): void {
+  if (core.snapshotAsked) return;
+  core.snapshotAsked = true;
+  core.emit({ kind: "snapshot-wanted", index: core.applied });
 }
 
 function applyEntry(core: RaftCore, entry: Entry): void {
@@ -224,7 +240,7 @@ export function onAppend(core: RaftCore, from: string, m: Append): void {
   };
   if (contradictsCommitted(core, m)) {
     const message = `${from} leads with a log that contradicts what is committed here`;
-    core.lost.conflicting.add(from);
+    core.lost.conflicting.set(from, core.founding);
     core.noteOnce("error", "log-conflict", from, message);
     return;
   }
@@ -232,7 +248,7 @@ export function onAppend(core: RaftCore, from: string, m: Append): void {
     reply(false, conflictHint(core, m.prevIndex));
     return;
   }
-  if (m.wentBack === true) core.renewDisk();
+  if (m.wentBack === true) renewDisk(core);
   const { lastIndex } = core.log;
   for (const entry of m.entries) acceptEntry(core, entry);
   const decided = Math.min(m.commit, m.prevIndex + m.entries.length);
@@ -243,6 +259,17 @@ export function onAppend(core: RaftCore, from: string, m: Append): void {
   if (m.counted && match >= m.commit) core.inSync = true;
   if (core.commit >= m.commit && core.log.termAt(core.commit) === m.term) core.isCurrent = true;
   reply(true, match);
+}
+
+/** Takes a new disk id, because this node's disk has lost acknowledged entries. */
+function renewDisk(core: RaftCore): void {
+  const disk = `${core.self}:${core.options.incarnation}`;
+  if (disk === core.disk) return;
+  core.disk = disk;
+  core.inSync = false;
+  core.touchHard();
+  const message = `the state directory of ${core.self} is an older copy: it cannot vote until it has caught up`;
+  core.note("warn", "state-went-back", message);
 }
 
 /**
@@ -283,11 +310,7 @@ function conflictHint(core: RaftCore, prevIndex: number): number {
 export function onSnapshot(core: RaftCore, from: string, m: SnapshotMessage): void {
   const { snapshot } = m;
   if (snapshot.index > core.commit) {
-    installSnapshot(core, snapshot);
-    core.commit = snapshot.index;
-    core.applied = snapshot.index;
-    core.durableIndex = Math.min(core.durableIndex, core.log.lastIndex);
-    core.emit({ kind: "restore", index: snapshot.index, data: snapshot.data });
+    restoreSnapshot(core, snapshot);
     core.note("info", "snapshot-installed", `caught up by a snapshot from ${from}`, {
       index: snapshot.index,
     });
@@ -295,4 +318,13 @@ export function onSnapshot(core: RaftCore, from: string, m: SnapshotMessage): vo
   const match = snapshot.index;
   const { term, disk } = core;
   core.promise(from, { kind: "append-reply", term, ok: true, match, disk, echo: m.sentAt });
+}
+
+/** Continues from the snapshot of another node. */
+export function restoreSnapshot(core: RaftCore, snapshot: Snapshot): void {
+  installSnapshot(core, snapshot);
+  core.commit = snapshot.index;
+  core.applied = snapshot.index;
+  core.durableIndex = Math.min(core.durableIndex, core.log.lastIndex);
+  core.emit({ kind: "restore", index: snapshot.index, data: snapshot.data });
 }

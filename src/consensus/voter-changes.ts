@@ -13,7 +13,10 @@ import { ABSENT_VOTES, findVoter, isQuorum, type VoterSet, votersOf } from "./vo
 export function wantedVoters(core: RaftCore): VoterSet {
   const excused = new Set<string>();
   const disks = new Map<string, string>([[core.self, core.disk]]);
-  const needsDismissal = !hasPlainQuorum(core);
+  // A tie-breaker can record a forced takeover only when no absent node has a vote.
+  const isForced = [...core.dismissed.values()].includes("operator");
+  const needsDismissal =
+    !hasPlainQuorum(core, core.voters) || (isForced && !hasPlainQuorum(core, votersOf(core.rules)));
   for (const { name } of core.rules.nodes) {
     if (name === core.self) continue;
     const voter = findVoter(core.voters, name);
@@ -40,9 +43,9 @@ function isExcused(core: RaftCore, name: string, needsDismissal: boolean): boole
   return core.now >= since + lastManStandingWindowMs;
 }
 
-function hasPlainQuorum(core: RaftCore): boolean {
-  const living = core.voters.map((v) => v.name).filter((n) => n === core.self || core.isAlive(n));
-  return isQuorum(core.voters, new Set(living), new Set());
+function hasPlainQuorum(core: RaftCore, voters: VoterSet): boolean {
+  const living = voters.map((v) => v.name).filter((n) => n === core.self || core.isAlive(n));
+  return isQuorum(voters, new Set(living), new Set());
 }
 
 /** Alive, and everything committed is durable there. */

@@ -84,6 +84,14 @@ export function withVoter(voters: VoterSet, voter: Voter): VoterSet {
   return sortVoters([...voters.filter((other) => other.name !== voter.name), voter]);
 }
 
+/** The set in which only that node, with that disk, has a vote. */
+export function onlyVoter(voters: VoterSet, name: string, disk: string): VoterSet {
+  return withVoter(
+    voters.map((voter) => ({ ...voter, weight: 0 })),
+    { name, weight: HALVES, disk },
+  );
+}
+
 export function sortVoters(voters: readonly Voter[]): VoterSet {
   return [...voters].sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0));
 }
@@ -201,6 +209,8 @@ export interface VotingRules {
     | "lastManStanding"
     | "lastManStandingWindowMs"
   >;
+  /** How a reduced voter set treats the excused nodes after a boot. Default: `wait`. */
+  readonly afterBoot?: "wait" | "fence" | "continue";
 }
 
 /**

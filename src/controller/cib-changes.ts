@@ -80,5 +80,9 @@ export function publishExcusedVoters(
 ): void {
   if (!definitionNews.haveVotersChanged) return;
   definitionNews.haveVotersChanged = false;
-  node.events.add("membership", { kind: "excused", nodes: store.excused() });
+  node.events.add("membership", {
+    kind: "excused",
+    nodes: store.excused(),
+    awaited: store.awaited(),
+  });
 }

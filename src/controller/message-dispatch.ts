@@ -3,6 +3,7 @@ import type { RestartInput } from "./contracts/machine-inputs.ts";
 import type { Coordination, NodeMessage, NodeOrder } from "./contracts/node-message.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
+import { keepOwnState } from "./definition/state-conflict.ts";
 import { acceptLoss } from "./definition/state-recovery.ts";
 import { handleUnfenceReply, unfenceHere } from "./fencing/node-unfencing.ts";
 import {
@@ -39,6 +40,8 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
     case "definition":
     case "disk":
     case "accept-loss":
+    case "choose-state":
+    case "former-records":
       receiveAboutState(parts, from, message);
       break;
     case "collect":
@@ -99,7 +102,10 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
 function receiveAboutState(
   parts: NodeParts,
   from: string,
-  message: Extract<NodeMessage, { t: "raft" | "definition" | "disk" | "accept-loss" }>,
+  message: Extract<
+    NodeMessage,
+    { t: "raft" | "definition" | "disk" | "accept-loss" | "choose-state" | "former-records" }
+  >,
 ): void {
   const { node } = parts;
   if (message.t === "raft") {
@@ -108,6 +114,8 @@ function receiveAboutState(
     if (body !== undefined) node.events.add("cib", { kind: "message", from, incarnation, body });
   } else if (message.t === "definition") adoptPeerDefinition(parts, from, message);
   else if (message.t === "disk") parts.peers.trust.disks.receive(node, from, message.detail);
+  else if (message.t === "choose-state") keepOwnState(node, message.author);
+  else if (message.t === "former-records") parts.takeover.formerRecords = message;
   else acceptLoss(node, message.author);
 }
 

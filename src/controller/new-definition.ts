@@ -1,3 +1,4 @@
+import { compareEpochs } from "../consensus/epoch.ts";
 import { note } from "../core/note.ts";
 import { RECORD_PREFIX } from "../model/agents/agent-record.ts";
 import { isGraceAttribute } from "../model/definition/grace-period.ts";
@@ -16,6 +17,7 @@ import type { ClusterDefinition } from "./definition/cluster-definition.ts";
 import { updateOutdatedPeers } from "./definition/definition-gossip.ts";
 import { settleMoved } from "./definition/moved-nodes.ts";
 import type { ReplicatedCibOutput } from "./definition/replicated-cib.ts";
+import { isStateDisputed } from "./definition/state-conflict.ts";
 import { noteFencing, settleDepartures } from "./fencing/departures.ts";
 import type { FencingState } from "./fencing/fencing-state.ts";
 import { type BootStarts, noteBootStarts } from "./host/boot-starts.ts";
@@ -25,16 +27,20 @@ import { changeReason, definitionFact, manualChanges } from "./planning/replan-r
 import { configureStops } from "./planning/stop-plan.ts";
 import { configureFencing } from "./settings/fencer-settings.ts";
 import { arbitrationSettings } from "./settings/quorum-policy.ts";
+import { votingRules } from "./settings/voting-rules.ts";
 import type { OrderExecutor } from "./state/order-executor.ts";
 
 /** Carries out the outputs of the replicated CIB. */
 export function fromCib(parts: NodeParts, outputs: readonly ReplicatedCibOutput[]): void {
   const { node } = parts;
-  parts.definition.active.isStateLost = parts.definition.store.lost.isLost;
+  readStore(parts);
   for (const output of outputs) {
     switch (output.kind) {
       case "send":
         node.send(output.to, { t: "raft", body: output.body });
+        break;
+      case "yielded":
+        node.send(output.peer, output.records);
         break;
       case "role":
         roleChanged(node, parts.leadership, parts.definition.store, parts.definition.news, output);
@@ -59,6 +65,29 @@ export function fromCib(parts: NodeParts, outputs: readonly ReplicatedCibOutput[
     }
   }
   confirmDefinition(node, parts.definition.active, parts.definition.store, parts.definition.news);
+}
+
+/** Passes on the facts about the log that change without an output. */
+function readStore(parts: NodeParts): void {
+  const { node } = parts;
+  const { store, active, news } = parts.definition;
+  active.isStateLost = store.lost.isLost;
+  if (active.isDisputed !== isStateDisputed(node, store)) {
+    active.isDisputed = !active.isDisputed;
+    node.out.push({ kind: "changed" });
+    node.events.add("coordinator", {
+      kind: "replan",
+      reason: "the nodes' histories were compared",
+    });
+  }
+  const awaited = JSON.stringify(store.awaited());
+  if (awaited !== news.awaited) votersChanged(node, store, news);
+  news.awaited = awaited;
+  if (compareEpochs(news.epoch, store.epoch) !== "same") {
+    active.forgetHeard();
+    news.isUnconfirmed = true;
+  }
+  news.epoch = store.epoch;
 }
 
 /** Handles an applied command: distributes a new definition to the parts and requests a new plan. */
@@ -128,7 +157,7 @@ export function definitionChanged(
   configureStops(node);
   configureServices(node);
   noteBootStarts(node, executor, boots);
-  node.events.add("cib", { kind: "rules", rules: { nodes, quorum } });
+  node.events.add("cib", { kind: "rules", rules: votingRules(node.definition) });
   node.events.later(() => {
     publishExcusedVoters(node, definition.store, definition.news);
     node.events.add("membership", { kind: "rules", nodes, quorum });
@@ -142,9 +171,11 @@ export function definitionChanged(
 export function adoptPeerDefinition(
   parts: NodeParts,
   from: string,
-  { version, text }: Extract<NodeMessage, { t: "definition" }>,
+  { version, text, epoch = "" }: Extract<NodeMessage, { t: "definition" }>,
 ): void {
   const { node } = parts;
+  const order = compareEpochs(parts.definition.store.epoch, epoch);
+  if (order === "newer" || order === "conflict") return;
   const known = node.cib.definition?.version;
   if (version <= (known ?? 0) || !parts.definition.active.hear(version, text)) return;
   const before = known === undefined ? "its file" : `definition ${known}`;

@@ -22,8 +22,11 @@ import { Reports } from "./reports/node-reports.ts";
 import type { Requests } from "./requests/node-requests.ts";
 import { FailureRetries } from "./retries/failure-retries.ts";
 import { retryPorts } from "./retries/retry-ports.ts";
+import { withAgentFacts } from "./settings/fencer-settings.ts";
+import { mayExcludeRunningNode } from "./settings/voting-rules.ts";
 import { StandingParts } from "./standing/standing-parts.ts";
 import { OrderExecutor } from "./state/order-executor.ts";
+import { ForcedTakeovers } from "./takeover/forced-takeovers.ts";
 
 /**
  * The parts of a node, each implemented in the subfolder of the same name.
@@ -36,6 +39,7 @@ export class NodeParts {
   readonly peers: Peers;
   readonly leadership = new Leadership();
   readonly definition: ClusterDefinition;
+  readonly takeover: ForcedTakeovers;
   readonly planning: Planning;
   readonly fencing: FencingState;
   readonly grace = new Grace();
@@ -52,7 +56,12 @@ export class NodeParts {
     const node = new NodeContext(options, this);
     this.node = node;
     this.peers = new Peers(options);
-    this.definition = new ClusterDefinition(options);
+    this.definition = new ClusterDefinition(options, {
+      isSupported: () => node.olderNodes().length === 0,
+      mayBeExcluded: () =>
+        mayExcludeRunningNode(node.definition, withAgentFacts(node, this.fencing)),
+    });
+    this.takeover = new ForcedTakeovers(options);
     this.fencing = makeFencingState(node, boot);
     const executor = new OrderExecutor(
       new LocalManager({

@@ -15,8 +15,8 @@ import { transitionWaitWords } from "../model/text/status-words.ts";
 import { warning } from "../model/text/warning-words.ts";
 import type { Question } from "./contracts/coordinator-ports.ts";
 import { coordinatorOf, isQuorate, type NodeFacts } from "./contracts/node-facts.ts";
-import type { ActiveDefinition } from "./definition/active-definition.ts";
 import { peersWithNewerDefinition } from "./definition/definition-gossip.ts";
+import { conflictWarnings } from "./definition/state-conflict.ts";
 import { stateWarnings } from "./definition/state-recovery.ts";
 import { unfencedAttributes } from "./fencing/node-unfencing.ts";
 import { graceWait, graceWarnings, withGrace } from "./grace-report.ts";
@@ -25,7 +25,6 @@ import type { NodeParts } from "./node-parts.ts";
 import { elsewhereWarnings, nameConflictWarning } from "./peers/duplicate-name.ts";
 import { contactReport } from "./peers/node-contact.ts";
 import { distrustOf, trustWarnings } from "./peers/node-trust.ts";
-import type { Peers } from "./peers/peers.ts";
 import { noQuorumPolicyOf, policyNow } from "./peers/planning-gate.ts";
 import { nodesStillReleasing, type Takeovers } from "./peers/release-time.ts";
 import type { Restarts } from "./peers/restart-grace.ts";
@@ -39,6 +38,8 @@ import { measuredTimes } from "./reports/measured-times.ts";
 import { buildReport } from "./reports/status-report-builder.ts";
 import type { CollectedStatus } from "./state/collected-status.ts";
 import { placementsByPrimitive } from "./state/unfinished-work.ts";
+import { takeoverWarnings } from "./takeover/forced-takeovers.ts";
+import { savedStateWarnings } from "./takeover/saved-states.ts";
 import { TIMELINE_KEPT } from "./timeline/timeline.ts";
 
 /** Covers all retained entries. */
@@ -90,7 +91,7 @@ export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusRe
     dc: quorate ? (coordinatorName ?? null) : null,
     acting: quorate ? null : (coordinatorName ?? null),
     term: node.election.term,
-    quorum: quorumReport(node, parts.peers, parts.definition.active),
+    quorum: quorumReport(parts),
     members: node.members(),
     links: parts.peers.links.reports(definition.nodes),
     awaited: parts.peers.restarts.awaited,
@@ -146,12 +147,10 @@ function behind(node: NodeFacts, membership: Membership): string[] {
   return [...node.members().keys()].filter(isBehind).sort();
 }
 
-function quorumReport(
-  node: NodeFacts,
-  peers: Peers,
-  activeDefinition: ActiveDefinition,
-): StatusReport["quorum"] {
+function quorumReport({ node, peers, definition }: NodeParts): StatusReport["quorum"] {
+  const { store, active: activeDefinition } = definition;
   const verdict = node.view?.quorum;
+  const code = verdict?.reason === "may-be-outdated" ? "MAY_BE_OUTDATED" : "WAIT_FOR_ALL";
   const { quorum } = node.definition;
   const options: string[] = [];
   if (quorum.twoNode) options.push("two-node");
@@ -168,7 +167,9 @@ function quorumReport(
       verdict === undefined || verdict.waitingFor.length === 0 ? null : quorumWords(verdict),
     ...(verdict === undefined || verdict.waitingFor.length === 0
       ? {}
-      : { waitsFor: { code: "WAIT_FOR_ALL", nodes: verdict.waitingFor } }),
+      : { waitsFor: { code, nodes: verdict.waitingFor } }),
+    ...(!isQuorate(node) &&
+      store.mayBeOutdated && { mayBeOutdated: true, olderNodes: node.olderNodes() }),
     policy: noQuorumPolicyOf(node, peers.membership, peers.links, peers.cutOff, activeDefinition),
     tieBreaker: tieBreakerReport(node, peers.arbitration),
   };
@@ -249,7 +250,13 @@ function awaitedBy(
 
 function warnings(parts: NodeParts, coordinatorName: string | undefined): StatusWarning[] {
   const { node } = parts;
-  const found = stateWarnings(node, parts.definition.store);
+  const { store } = parts.definition;
+  const found = [
+    ...stateWarnings(node, store),
+    ...conflictWarnings(node, store),
+    ...savedStateWarnings(node, parts.planning.coordinator.status),
+    ...takeoverWarnings(node, store, parts.peers.arbitration),
+  ];
   const here = { node: node.self };
   if (coordinatorName === undefined) {
     found.push(warning("NO_DC", "error", { quorum: quorumOf(node) }));

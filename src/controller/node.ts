@@ -54,6 +54,7 @@ export interface NodeBelief {
   readonly follows: string | undefined;
   readonly view: View | undefined;
   readonly cib: Cib;
+  readonly epoch: string;
   /** The CIB has caught up since the start. Earlier changes may be replays from the log. */
   readonly isCibCurrent: boolean;
   /** This node is the coordinator and has nothing left to do. */
@@ -96,6 +97,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
       follows: coordinatorOf(node),
       view: node.view,
       cib: node.cib,
+      epoch: parts.definition.store.epoch,
       isCibCurrent: parts.definition.store.isCurrent,
       settled: parts.planning.coordinator.settled,
     };
@@ -189,6 +191,12 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     settleFencing(node, parts.fencing, coordinator.plan);
     this.#takeEvents();
     parts.peers.releases.record(node);
+    parts.takeover.settle(
+      node,
+      parts.definition.store,
+      parts.peers.arbitration,
+      coordinator.status,
+    );
     parts.peers.shares.settle(node, coordinator.plan);
     settleGrace(parts);
     settleAddressRights(parts);

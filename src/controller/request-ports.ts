@@ -1,6 +1,7 @@
 import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
 import { coordinatorOf, isDc, isQuorate } from "./contracts/node-facts.ts";
 import { ok } from "./contracts/replies.ts";
+import { chooseState } from "./definition/state-conflict.ts";
 import { recover } from "./definition/state-recovery.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { statusQuestion, statusReport } from "./node-report.ts";
@@ -15,6 +16,7 @@ import { readLocally } from "./requests/local-reads.ts";
 import { Requests } from "./requests/node-requests.ts";
 import type { RouterPorts } from "./requests/request-router.ts";
 import { whatIfQuestion } from "./requests/what-if-requests.ts";
+import { acknowledgeState } from "./takeover/saved-states.ts";
 
 export function makeRequests(parts: NodeParts): Requests {
   return new Requests(routerPorts(parts), requestPorts(parts));
@@ -22,17 +24,23 @@ export function makeRequests(parts: NodeParts): Requests {
 
 function routerPorts(parts: NodeParts): RouterPorts {
   const { node } = parts;
+  const { store } = parts.definition;
   const ports = requestPorts(parts);
   return {
     self: node.self,
     facts: node,
     now: () => node.now,
-    coordinator: () => coordinatorOf(node),
+    // An operator must be able to see both sides of a conflict.
+    coordinator: () =>
+      store.lost.conflicting.has(coordinatorOf(node) ?? "") ? undefined : coordinatorOf(node),
     isEarlyFor: (request) => isEarlyFor(parts, request),
     handle: (request, respond) => node.events.add("requests", { kind: "handle", request, respond }),
     alone: (request) => answerAlone(ports, request),
     readLog: (request, respond) => node.events.add("logs", { kind: "ask", request, respond }),
-    recover: (author) => recover(node, parts.definition.store, author),
+    recover: (request) =>
+      request.method === "recover"
+        ? recover(node, store, request.author)
+        : chooseState(node, store, request),
     isMember: (name) => node.members().has(name),
     send: (to, message) => node.send(to, message),
   };
@@ -91,6 +99,8 @@ export function requestPorts(parts: NodeParts): RequestPorts {
     cleanup: (resource, target) =>
       cleanup(node, activeDefinition, coordinator.status, resource, target),
     fail: (request, respond) => handleFailRequest(node, coordinator.status, request, respond),
+    acknowledgeState: (request, respond) =>
+      acknowledgeState(node, coordinator.status, request, respond),
     drill: (request, respond) => handleDrillRequest(node, coordinator.status, request, respond),
     fence: (request, respond) =>
       handleFenceRequest(node, coordinator.status, parts.fencing, request, respond),

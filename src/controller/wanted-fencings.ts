@@ -5,11 +5,12 @@ import type { ThisNode } from "./contracts/this-node.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
 import { peersWithNewerDefinition } from "./definition/definition-gossip.ts";
 import { startFencing } from "./fencing/cluster-fencing.ts";
-import { backOff, listenDelay, planDelay } from "./fencing/fencing-delays.ts";
+import { backOff, listenDelay, planDelay, startupLeft } from "./fencing/fencing-delays.ts";
 import { doneUncommitted, failureKey } from "./fencing/fencing-log.ts";
 import { committedTurn } from "./fencing/fencing-order.ts";
 import { requesterOf } from "./fencing/fencing-records.ts";
 import type { FencingAnswer, FencingState } from "./fencing/fencing-state.ts";
+import { dropAllWaiting } from "./fencing/fencing-withdrawal.ts";
 import { mayUnfence } from "./fencing/node-unfencing.ts";
 import { isSpared } from "./grace/silences.ts";
 import type { Peers } from "./peers/peers.ts";
@@ -81,6 +82,10 @@ export function fenceForQuorum(
     return;
   if (!definition.choices.fencingEnabled || definition.fencing.devices.length === 0) return;
   const targets = view.quorum.needsDismissal;
+  const isAfterBoot = view.quorum.reason === "may-be-outdated";
+  if (isAfterBoot && targets.length === 0) dropAllWaiting(node, fencing);
+  // Without having heard a peer, this node could not lead even after the fencing (`raft.ts`, rule 6 b).
+  if (!isAfterBoot && node.incarnations.size === 0) return;
   for (const target of targets) {
     const key = `quorum-${target}`;
     if (
@@ -95,6 +100,7 @@ export function fenceForQuorum(
     const leastMs = Math.max(
       backOff(fencing, { target, operation: "off" }),
       listenDelay(node, fencing),
+      isAfterBoot ? startupLeft(node, fencing) : 0,
     );
     startFencing(node, fencing, {
       key,

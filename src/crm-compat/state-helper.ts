@@ -4,17 +4,28 @@ import { type Helper, type HelperContext, usage } from "./helper-context.ts";
 export const pacelineState: Helper = async (context, [action, ...args]) => {
   const [name = "", first, second = ""] = args;
   if (action === "read" && args.length <= 2) await read(context, name, first);
-  else if (action === "swap" && args.length === 3) {
-    await context.ask({ method: "record", name, swap: { expected: first ?? "", value: second } });
+  else if ((action === "swap" || action === "choose") && args.length === 3) {
+    await context.ask({
+      method: "record",
+      name,
+      swap: {
+        expected: first ?? "",
+        value: second,
+        ...(action === "choose" && { isChoice: true }),
+      },
+    });
   } else if (action === "publish" && args.every((each) => each.includes("="))) {
     await Promise.all(args.map((each) => publish(context, each)));
-  } else throw usage("use read RECORD [ATTRIBUTE], swap RECORD, or publish NAME=VALUE...");
+  } else
+    throw usage(
+      "use read RECORD [ATTRIBUTE], swap RECORD, choose RECORD, or publish NAME=VALUE...",
+    );
   return 0;
 };
 
 async function read(context: HelperContext, name: string, attribute?: string): Promise<void> {
   const wanted = attribute === undefined ? {} : { attribute };
-  const { value, nodes } = await context.ask({ method: "record", name, ...wanted });
+  const { value, nodes, isOutdated } = await context.ask({ method: "record", name, ...wanted });
   context.out(`${value}\n`);
   for (const node of nodes) {
     const state = node.isOnline ? "online" : "offline";
@@ -22,6 +33,7 @@ async function read(context: HelperContext, name: string, attribute?: string): P
       `${node.name} ${node.addresses.join(",")} ${state} ${node.value.replaceAll("\n", " ")}\n`,
     );
   }
+  if (isOutdated === true && attribute !== undefined) context.out("#outdated\n");
 }
 
 async function publish(context: HelperContext, assignment: string): Promise<void> {

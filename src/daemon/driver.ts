@@ -52,6 +52,8 @@ export interface World {
   guardHold(hold: GuardianHold): void;
   /** Records a started resource for the next daemon. */
   remember?(resource: string, started: StartedResource | undefined): void;
+  /** Writes the files that outlast this daemon after a boot or a forced takeover. */
+  takeover?(output: Extract<NodeOutput, { kind: "boot-wait-over" | "set-aside" }>): void;
   /** Sends an event to the subscribers of the control socket. */
   publish(event: ControlEvent): void;
   keepTimeline?(entries: readonly TimelineEntry[]): void;
@@ -239,11 +241,6 @@ export class Driver {
       case "reply":
         world.reply(output.requestId, output.reply);
         break;
-      case "guard":
-      case "guard-hold":
-      case "remember":
-        this.#guard(output);
-        break;
       case "changed":
         world.publish({ kind: "status-changed" });
         break;
@@ -260,13 +257,22 @@ export class Driver {
       case "note":
         world.note(output);
         break;
+      default:
+        this.#writeFiles(output);
     }
   }
 
-  #guard(output: Extract<NodeOutput, { kind: "guard" | "guard-hold" | "remember" }>): void {
+  /** Updates the files that outlast this daemon. */
+  #writeFiles(
+    output: Extract<
+      NodeOutput,
+      { kind: "guard" | "guard-hold" | "remember" | "boot-wait-over" | "set-aside" }
+    >,
+  ): void {
     if (output.kind === "guard") this.#world.guard(output.entries, output.inactive);
     else if (output.kind === "guard-hold") this.#world.guardHold(output.hold);
-    else this.#world.remember?.(output.resource, output.started);
+    else if (output.kind === "remember") this.#world.remember?.(output.resource, output.started);
+    else this.#world.takeover?.(output);
   }
 
   #drill(output: Extract<NodeOutput, { kind: "begin-drill" | "cut-off" }>): void {

@@ -28,7 +28,7 @@ export function nodeOptions(
 }
 
 /** The kernel's boot id; absent without /proc. */
-function bootOf(): { readonly boot?: string } {
+export function bootOf(): { readonly boot?: string } {
   try {
     return { boot: readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim() };
   } catch {

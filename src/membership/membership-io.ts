@@ -3,7 +3,7 @@ import type { Note } from "../core/note.ts";
 import type { Millis } from "../core/units.ts";
 import type { PeerEvent } from "../model/cluster/peer.ts";
 import type { QuorumSettings } from "../model/definition/definition.ts";
-import type { TieBreakVerdict } from "./quorum.ts";
+import type { QuorumQuestion, TieBreakVerdict } from "./quorum.ts";
 import type { View } from "./view.ts";
 
 export interface MembershipOptions {
@@ -28,7 +28,11 @@ export type MembershipInput =
       readonly quorum: QuorumSettings;
     }
   /** Votes that do not count at present, by the leader's committed decision. */
-  | { readonly kind: "excused"; readonly nodes: readonly string[] }
+  | {
+      readonly kind: "excused";
+      readonly nodes: readonly string[];
+      readonly awaited?: QuorumQuestion["awaited"];
+    }
   /** A cut that was shorter than this is over as soon as it is repaired. */
   | { readonly kind: "tolerate"; readonly ms: Millis }
   /** That node is certain not to act until it is seen again. */

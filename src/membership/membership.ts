@@ -8,7 +8,12 @@ import { chooseDecision, latestDc } from "./hub-choice.ts";
 import { type HeardPeer, LinkMatrix } from "./link-matrix.ts";
 import type { MembershipInput, MembershipOptions, MembershipOutput } from "./membership-io.ts";
 import { contactWith, type PeerContact } from "./peer-contact.ts";
-import { judgeQuorum, type QuorumVerdict, type TieBreakVerdict } from "./quorum.ts";
+import {
+  judgeQuorum,
+  type QuorumQuestion,
+  type QuorumVerdict,
+  type TieBreakVerdict,
+} from "./quorum.ts";
 import { type LostNode, peersNotIn, type View, type ViewPeer } from "./view.ts";
 import { chooseGroups } from "./view-formation.ts";
 import {
@@ -52,6 +57,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   #nodes: MembershipOptions["nodes"];
   #settings: QuorumSettings;
   #excused: ReadonlySet<string> = new Set();
+  #awaited: QuorumQuestion["awaited"];
   #tieBreak: TieBreakVerdict = "unknown";
   #seenAll = false;
   #follows = false;
@@ -186,6 +192,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
         return;
       case "excused":
         this.#excused = new Set(input.nodes);
+        this.#awaited = input.awaited;
         return;
       case "dismissed":
         this.#dismissed.set(input.node, input.why ?? "fenced");
@@ -332,6 +339,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
       members: names,
       seenAll: this.#seenAll,
       excused,
+      awaited: this.#awaited,
       dismissed: new Set(this.#dismissed.keys()),
       tieBreak: this.#tieBreak,
     });

@@ -23,6 +23,8 @@ export interface QuorumQuestion {
   readonly seenAll: boolean;
   /** Nodes whose votes do not count at present, by a committed decision. */
   readonly excused: ReadonlySet<string>;
+  /** Nodes that may have a newer state, so that this node cannot lead even with enough votes. */
+  readonly awaited?: { readonly nodes: readonly string[]; readonly mayFence: boolean } | undefined;
   /** Nodes certain not to act: confirmed fenced, left cleanly, or confirmed off by an operator. */
   readonly dismissed: ReadonlySet<string>;
   /** The verdict of the ping targets, the shared disk or the arbiter on this partition. */
@@ -45,6 +47,7 @@ interface Tally {
 }
 
 export function judgeQuorum(question: QuorumQuestion): QuorumVerdict {
+  if ((question.awaited?.nodes.length ?? 0) > 0) return awaitPeers(question);
   const tally = count(question);
   const waitingFor = waitedFor(question, tally);
   const decision = decide(question, tally, waitingFor);
@@ -56,6 +59,22 @@ export function judgeQuorum(question: QuorumQuestion): QuorumVerdict {
     ...tally,
     evenSplit: isEven(tally),
     waitingFor: decision.reason === "waiting-for-all" ? waitingFor : [],
+  };
+}
+
+/** The excused votes count again, because the decision to excuse them may be outdated. */
+function awaitPeers(question: QuorumQuestion): QuorumVerdict {
+  const { nodes, mayFence } = question.awaited!;
+  const members = new Set([...question.members].filter((name) => !nodes.includes(name)));
+  const tally = count({ ...question, members, excused: new Set() });
+  return {
+    quorate: false,
+    reason: "may-be-outdated",
+    needsDismissal: mayFence ? nodes.filter((name) => !question.members.has(name)) : [],
+    mayDismiss: [],
+    ...tally,
+    evenSplit: isEven(tally),
+    waitingFor: nodes,
   };
 }
 

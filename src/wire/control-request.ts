@@ -116,10 +116,12 @@ const SHAPES: Readonly<Record<ControlMethod, Shape>> = {
   record: {
     name: "string",
     "attribute?": "string",
-    "swap?": { fields: { expected: "string", value: "string" } },
+    "swap?": { fields: { expected: "string", value: "string", "isChoice?": "boolean" } },
   },
   log: { "node?": "string", from: "integer", to: "integer" },
   recover: { author: "string" },
+  "choose-state": { node: "string", author: "string" },
+  "acknowledge-state": { node: "string", author: "string" },
   leave: {},
 };
 

@@ -102,6 +102,7 @@ export function newDaemon(
     environment: { ocfRoot: "/usr/lib/ocf", runDir: "/run/paceline" },
     remembered: [...host.started.values()],
     ...host.awaited(),
+    hasBooted: host.hasBooted,
     version: "0.0.0",
     now: host.now(),
     wall: host.wall(),
@@ -125,6 +126,7 @@ function observation(self: string, node: NodeMachine): NodeObservation {
     cibIndex: belief.cib.index,
     cibText: () => JSON.stringify(belief.cib),
     cib: belief.cib,
+    epoch: belief.epoch,
     settled: belief.settled,
   };
 }

@@ -315,13 +315,13 @@ describe("one of two that was taken out, and is to fence the other for quorum", 
     expectPeace(built);
   });
 
-  test("leaves it alone, too, if it comes to hear it before it has", () => {
+  test("does not fence a peer that it has never heard", () => {
     const built = goneOfTwo();
     const { cluster, stays, gone } = built;
     cluster.network.partition([[gone], [stays]], cluster.links);
     cluster.host(gone).startDaemon();
     const isAsked = () => cluster.trace.lines().some((line) => line.includes("warn fencing: "));
-    expect(cluster.runUntil(isAsked, 10_000)).toBe(true);
+    expect(cluster.runUntil(isAsked, 60_000)).toBe(false);
     cluster.network.healAll();
     expectPeace(built);
   });

@@ -82,6 +82,8 @@ export class SimulatedHost {
   });
   /** The run directory: what was started here. It goes with the power, as all that was started does. */
   readonly started = new Map<string, StartedResource>();
+  /** The run directory: no daemon has caught up since the power came on. */
+  hasBooted = true;
   /** What the daemon last gave as the reason for its exit. */
   exitReason: string | undefined;
   readonly #file = new HostFile();
@@ -227,6 +229,7 @@ export class SimulatedHost {
     this.#endDaemon();
     this.world.clear();
     this.started.clear();
+    this.hasBooted = true;
     this.#parts.onEvent({ kind: "power-off" });
   }
 
@@ -341,6 +344,9 @@ export class SimulatedHost {
       case "remember":
         if (output.started === undefined) this.started.delete(output.resource);
         else this.started.set(output.resource, output.started);
+        break;
+      case "boot-wait-over":
+        this.hasBooted = false;
         break;
       case "begin-drill":
         this.drills.push(output.drill.name);

@@ -22,6 +22,7 @@ import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { currentStatus } from "../common/override-change.ts";
 import type { YesOptions } from "../common/program-options.ts";
 import { activeNodes, knownNode } from "../common/report-names.ts";
+import { confirmRisks } from "./confirm-risks.ts";
 
 /** A BMC may need minutes for a power cycle. */
 const FENCE_TIMEOUT_MS = 600_000;
@@ -157,6 +158,7 @@ export async function fenceNode(
     const what =
       running.length === 0 ? "" : ` Active there: ${running.map((each) => each.id).join(", ")}.`;
     if (action === "confirm") {
+      for (const risk of confirmRisks(report, node)) context.err(`warning: ${plain(risk)}\n`);
       return `Is ${node} really off? If it still runs, its resources will run twice and data may be lost.`;
     }
     return `This cuts the power of ${node} at once.${what}${quorumCost(report, node)} Continue?`;

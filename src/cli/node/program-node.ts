@@ -65,6 +65,21 @@ function addRepairCommands(node: Command, maker: CommandMaker): void {
     async (context, _args, options) => (await load()).recoverNodes(context, options),
     [YES],
   );
+  maker.add<YesOptions>(
+    node,
+    "choose-state <node>",
+    "where the stored states contradict each other, keep that node's and save the others",
+    async (context, [name], options) =>
+      (await import("./state-commands.ts")).chooseState(context, name ?? "", options),
+    [YES],
+  );
+  maker.add(
+    node,
+    "acknowledge <node>",
+    "end the report about the changes that a node set aside after a forced takeover",
+    async (context, [name]) =>
+      (await import("./state-commands.ts")).acknowledgeState(context, name ?? ""),
+  );
   maker.add<NodeCheckOptions>(
     node,
     "check [node]",

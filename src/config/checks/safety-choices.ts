@@ -54,11 +54,13 @@ export function decideSafety(facts: SafetyFacts): SafetyDecision {
   const hasDevices = facts.fencing.devices.length > 0 || stonith;
   const fencingEnabled = given.fencing ?? (hasDevices || watchdogWaitIn(facts.properties) > 0);
   const openSplit = isSplitOpen(facts, fencingEnabled) && given.noQuorum === undefined;
+  const neverWaits = facts.quorum.waitForAllGiven && !facts.quorum.settings.waitForAll;
   const choices: SafetyChoices = {
     noQuorumPolicy: given.noQuorum ?? (openSplit ? "ignore" : "stop"),
     noQuorumPolicyIsDefault: given.noQuorum === undefined,
     fencingEnabled,
     fencingEnabledIsDefault: given.fencing === undefined,
+    ...(fencingEnabled && neverWaits && { fencesAfterBoot: true }),
     // Clones count too, because a promotable clone must not be promoted twice.
     harmlessTwice: facts.resources
       .flatMap(primitivesIn)

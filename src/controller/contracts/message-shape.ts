@@ -77,6 +77,8 @@ const SHAPES: Readonly<Record<string, Check>> = {
   unfence: has({ by: isCoordination, key: isText, device: isText, timeoutMs: isInteger }),
   disk: has({ detail: optional(isText) }),
   "accept-loss": has({ author: isText }),
+  "choose-state": has({ author: isText }),
+  "former-records": has({ takeovers: listOf(isText), changed: optional(valuesOf(isText)) }),
   clock: has({ wall: isNumber }),
   load: has({ part: isNumber }),
   "back-soon": has({ forMs: isInteger }),
@@ -84,7 +86,7 @@ const SHAPES: Readonly<Record<string, Check>> = {
   awaited: has({ node: isText, incarnation: isInteger, forMs: isNumber }),
   "ask-me": () => true,
   leaving: has({ active: optional(listOf(has({ resource: isText, role: isText }))) }),
-  definition: has({ version: isInteger, text: isText }),
+  definition: has({ version: isInteger, text: isText, epoch: optional(isText) }),
   failbacks: has({
     waiting: listOf(has({ resource: isText, node: isText, since: isInteger, at: isInteger })),
   }),

@@ -13,6 +13,7 @@ import type {
   StartedResource,
 } from "../../model/agents/operation.ts";
 import type { MessagingCommand, PeerEvent } from "../../model/cluster/peer.ts";
+import type { SavedState } from "../../model/cluster/saved-state.ts";
 import type { TieBreakerAnswer, TieBreakerAsk } from "../../model/cluster/vote-register.ts";
 import type { WatchdogState } from "../../model/cluster/watchdog.ts";
 import type { CheckSettings, Definition } from "../../model/definition/definition.ts";
@@ -119,6 +120,10 @@ export type NodeOutput =
       readonly resource: string;
       readonly started: StartedResource | undefined;
     }
+  /** This node has caught up with the cluster. Later daemons of this boot may trust its stored state. */
+  | { readonly kind: "boot-wait-over" }
+  /** Write a saved state to files for the operator, unless they exist. */
+  | { readonly kind: "set-aside"; readonly directory: string; readonly state: SavedState }
   /** Something that `status` shows may have changed. */
   | { readonly kind: "changed" }
   | { readonly kind: "timeline"; readonly entry: TimelineEntry }

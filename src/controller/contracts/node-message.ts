@@ -80,6 +80,14 @@ export type NodeMessage =
   | { readonly t: "disk"; readonly detail?: string }
   /** To all members, since 0.3: an operator has run `paceline node recover`. */
   | { readonly t: "accept-loss"; readonly author: string }
+  /** Since 0.4: an operator has run `paceline node choose-state` for the receiver. */
+  | { readonly t: "choose-state"; readonly author: string }
+  /** Since 0.4: the sender has yielded to these takeovers. `changed` has its agents' records, if they may be newer. */
+  | {
+      readonly t: "former-records";
+      readonly takeovers: readonly string[];
+      readonly changed?: Readonly<Record<string, string>>;
+    }
   /** Member to coordinator: the member's wall clock. */
   | { readonly t: "clock"; readonly wall: number }
   /** Member to coordinator: the share of the usual work that the member's load allows. */
@@ -92,7 +100,12 @@ export type NodeMessage =
    */
   | { readonly t: "leaving"; readonly active?: readonly LeftActive[] }
   /** To a node outside the view: a committed definition that is newer than its own. */
-  | { readonly t: "definition"; readonly version: number; readonly text: string }
+  | {
+      readonly t: "definition";
+      readonly version: number;
+      readonly text: string;
+      readonly epoch?: string;
+    }
   /** DC to members: the pending failbacks. Earlier releases ignore this message. */
   | { readonly t: "failbacks"; readonly waiting: readonly SharedFailback[] }
   /** Entries of the timeline that the other node lacks; `known`: see `TimelineBatch`. */

@@ -29,6 +29,9 @@ export interface NodeOptions {
   readonly version: string;
   /** The boot id of the machine. By default, every daemon start counts as a boot. */
   readonly boot?: string;
+  /** No daemon has reported `boot-wait-over` since the machine booted. */
+  readonly hasBooted?: boolean;
+  readonly stateDir?: string;
   readonly now: Instant;
   readonly wall: WallTime;
 }

@@ -58,6 +58,8 @@ export class ActiveDefinition {
   turns: number | undefined;
   /** This node has lost stored changes, so its definition and overrides may be incomplete. */
   isStateLost = false;
+  /** A member has a contradicting history, and an operator must choose between them. */
+  isDisputed = false;
   #leftOutBy: DefinitionVersion | undefined;
   #loaded: { readonly text: string; readonly result: LoadResult } | undefined;
   #heard = 0;
@@ -86,6 +88,11 @@ export class ActiveDefinition {
   /** The version adopted from a peer; 0 if there is none or the local CIB has caught up. */
   get heardVersion(): number {
     return this.#heard;
+  }
+
+  /** Version numbers of different epochs cannot be compared. */
+  forgetHeard(): void {
+    this.#heard = 0;
   }
 
   /** Adopts the definition in the CIB. */

@@ -26,7 +26,7 @@ export function updateOutdatedPeers(
     const told = `${node.incarnations.get(name) ?? 0} ${version}`;
     if (definitionNews.told.get(name) === told) continue;
     definitionNews.told.set(name, told);
-    node.send(name, { t: "definition", version, text });
+    node.send(name, { t: "definition", version, text, epoch: definitionNews.epoch });
   }
 }
 
@@ -51,4 +51,8 @@ export class DefinitionNews {
   isUnconfirmed = false;
   /** The membership has yet to learn the excused voters. */
   haveVotersChanged = false;
+  /** The awaited peers as the membership last learned them, in JSON. */
+  awaited = "";
+  /** The epoch of the CIB. */
+  epoch = "";
 }

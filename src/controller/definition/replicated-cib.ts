@@ -1,7 +1,9 @@
 import { applyCommand, emptyCib } from "../../cib/apply-command.ts";
 import { decodeCib, encodeCib, newerCib } from "../../cib/cib-codec.ts";
 import { Raft } from "../../consensus/raft.ts";
+import { savedStatesWrite } from "../../consensus/raft-codec.ts";
 import type {
+  AwaitedPeers,
   LoadedRaft,
   RaftInput,
   RaftMessage,
@@ -12,7 +14,10 @@ import type {
 import { type Note, note } from "../../core/note.ts";
 import type { Instant } from "../../core/units.ts";
 import type { Cib, CibCommand, CibResult } from "../../model/cluster/cib.ts";
+import type { SavedState } from "../../model/cluster/saved-state.ts";
 import type { StoredWrite } from "../contracts/node-io.ts";
+import type { NodeMessage } from "../contracts/node-message.ts";
+import { yieldedState } from "./yielded-state.ts";
 
 export type ReplicatedCibOutput =
   | { readonly kind: "send"; readonly to: string; readonly body: RaftMessage }
@@ -33,6 +38,8 @@ export type ReplicatedCibOutput =
       readonly isLate: boolean;
     }
   | { readonly kind: "proposed"; readonly id: string; readonly result: CibResult }
+  /** This node has yielded to the epoch of that peer. */
+  | { readonly kind: "yielded"; readonly peer: string; readonly records: NodeMessage }
   | { readonly kind: "left" }
   /** A later release wrote the CIB: this node can't continue. */
   | { readonly kind: "outdated"; readonly message: string }
@@ -60,9 +67,48 @@ export class ReplicatedCib {
   readonly #results = new Map<number, CibResult>();
   readonly #awaiting = new Map<number, string>();
   #cib: Cib = emptyCib();
+  #nextSavedId: number;
+  #saved: readonly SavedState[];
+  #isSavedStored = true;
 
   constructor(options: RaftOptions, loaded: LoadedRaft) {
     this.#raft = new Raft(options, loaded);
+    this.#nextSavedId = options.incarnation;
+    this.#saved = loaded.savedStates ?? [];
+  }
+
+  /** The settings that this node had before it yielded, and that no operator has acknowledged. */
+  get savedStates(): readonly SavedState[] {
+    return this.#saved;
+  }
+
+  forgetSavedState(id: number): void {
+    this.#saved = this.#saved.filter((state) => state.id !== id);
+    this.#isSavedStored = false;
+  }
+
+  get epoch(): string {
+    return this.#raft.founding;
+  }
+
+  get isDurablyCurrent(): boolean {
+    return this.#raft.isDurablyCurrent;
+  }
+
+  get isWaitingAfterBoot(): boolean {
+    return this.#raft.isWaitingAfterBoot;
+  }
+
+  get mayBeOutdated(): boolean {
+    return this.#raft.mayBeOutdated;
+  }
+
+  awaited(): AwaitedPeers {
+    return this.#raft.awaited();
+  }
+
+  stalledPeers(now: Instant): string[] {
+    return this.#raft.stalledPeers(now);
   }
 
   /** Nodes whose votes do not count at present. */
@@ -106,7 +152,28 @@ export class ReplicatedCib {
 
   step(now: Instant, input: RaftInput): ReplicatedCibOutput[] {
     const held = input.kind === "stored" ? this.#takeHeld(input.id) : [];
-    return [...this.#perform(now, held), ...this.#perform(now, this.#raft.step(now, input))];
+    const outputs = [
+      ...this.#perform(now, held),
+      ...this.#perform(now, this.#raft.step(now, input)),
+    ];
+    return this.#isSavedStored ? outputs : outputs.map((output) => this.#withSavedStates(output));
+  }
+
+  /** A state is saved in the same write that replaces it. */
+  #withSavedStates(output: ReplicatedCibOutput): ReplicatedCibOutput {
+    if (output.kind !== "persist") return output;
+    this.#isSavedStored = true;
+    return { ...output, writes: [savedStatesWrite(this.#saved), ...output.writes] };
+  }
+
+  #yield(output: Extract<RaftOutput, { kind: "yielded" }>): ReplicatedCibOutput {
+    const { peer, takeovers } = output;
+    const { settings, ...records } = yieldedState(this.#cib, output);
+    if (settings !== undefined) {
+      this.#saved = [...this.#saved, { ...settings, id: this.#nextSavedId++ }];
+      this.#isSavedStored = false;
+    }
+    return { kind: "yielded", peer, records: { t: "former-records", takeovers, ...records } };
   }
 
   /** Returns the outputs that waited for the write with this token. */
@@ -127,6 +194,8 @@ export class ReplicatedCib {
         return [{ kind: "persist", token: output.id, writes: output.writes }];
       case "apply":
         return this.#apply(output);
+      case "yielded":
+        return [this.#yield(output)];
       case "restore":
         return this.#restore(output.data);
       case "snapshot-wanted":

@@ -25,18 +25,12 @@ function waitingNodes({ self, election }: NodeFacts, { lost }: ReplicatedCib): s
 }
 
 export function stateWarnings(node: NodeFacts, store: ReplicatedCib): StatusWarning[] {
-  const found: StatusWarning[] = [];
   const nodes = waitingNodes(node, store);
-  if (nodes.length > 0) {
-    const absent = node.definition.nodes
-      .filter(({ name, votes }) => votes > 0 && !node.members().has(name))
-      .map(({ name }) => name);
-    found.push(warning("STATE_LOST", "error", { nodes, absent }));
-  }
-  const others = [...store.lost.conflicting].sort();
-  if (others.length > 0)
-    found.push(warning("STATE_CONFLICT", "error", { node: node.self, others }));
-  return found;
+  if (nodes.length === 0) return [];
+  const absent = node.definition.nodes
+    .filter(({ name, votes }) => votes > 0 && !node.members().has(name))
+    .map(({ name }) => name);
+  return [warning("STATE_LOST", "error", { nodes, absent })];
 }
 
 /** Handles `paceline node recover` for all members of the view. */

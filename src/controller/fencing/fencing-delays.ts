@@ -76,5 +76,9 @@ function startupDelay(
   target: string,
 ): Millis {
   const isKnown = node.incarnations.has(target) || status.departure(target) !== undefined;
-  return isKnown ? 0 : Math.max(0, fencing.startedAt + START_UP_MS - node.now);
+  return isKnown ? 0 : startupLeft(node, fencing);
+}
+
+export function startupLeft(node: NodeFacts, fencing: FencingState): Millis {
+  return Math.max(0, fencing.startedAt + START_UP_MS - node.now);
 }

@@ -134,7 +134,7 @@ export function askToLeave(
     releaseHere(node, leave, activeDefinition, executor);
     return;
   }
-  if (coordinator === undefined) return;
+  if (coordinator === undefined || activeDefinition.isDisputed) return;
   node.events.add("leave", { kind: "heard" });
   node.send(coordinator, { t: "leaving" });
   if (coordinator === node.self) leaveDcRole(node, leave, executor);

@@ -9,6 +9,7 @@ import type { FencingState } from "../fencing/fencing-state.ts";
 import { withProperty } from "../settings/cluster-properties.ts";
 import { untilFenced } from "../settings/fencing-priority.ts";
 import { underArbitration } from "../settings/quorum-policy.ts";
+import { acceptsTwoOwners, hasRegister } from "../settings/voting-rules.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import type { CutOff } from "./cut-off.ts";
 import type { LinkTable } from "./link-table.ts";
@@ -33,7 +34,7 @@ export function policyNow(
 /**
  * The effective no-quorum-policy. `ignore` becomes `stop` if a newer definition may omit this node.
  * It becomes `freeze` if the node cannot send, since its peers may be alive, or has lost its state,
- * since it does not know which resources an operator stopped.
+ * since it does not know which resources an operator stopped, or waits for a peer that may have taken over.
  */
 export function noQuorumPolicyOf(
   node: NodeFacts,
@@ -47,7 +48,14 @@ export function noQuorumPolicyOf(
     return "stop";
   if (noQuorumPolicy !== "ignore" || isQuorate(node)) return noQuorumPolicy;
   if (peersWithNewerDefinition(node, membership, activeDefinition).length > 0) return "stop";
-  return links.isMute || activeDefinition.isStateLost ? "freeze" : "ignore";
+  return links.isMute || activeDefinition.isStateLost || mayBeReplaced(node) ? "freeze" : "ignore";
+}
+
+function mayBeReplaced({ view, definition }: NodeFacts): boolean {
+  const reason = view?.quorum.reason;
+  // The tie-breaker is not asked during this wait, and may have chosen the other side.
+  if (reason === "waiting-for-all") return hasRegister(definition);
+  return reason === "may-be-outdated" && !acceptsTwoOwners(definition);
 }
 
 function keepsResources(policy: NoQuorumPolicy): boolean {
@@ -83,6 +91,7 @@ export function mustWait(
   const { by } = node;
   if ((!isActing(node) && !activeDefinition.committed) || activeDefinition.leftOutBy !== undefined)
     return true;
+  if (activeDefinition.isDisputed) return true;
   // The view gained or lost quorum in this step, so the coordinator role must be updated first.
   if (by !== undefined && by.acting === view?.quorum.quorate) return true;
   return awaitsRecords(node, fencing) || awaitsLost(node, peers, status);

@@ -47,6 +47,10 @@ export interface RequestPorts {
     node: string | undefined,
   ): { resource: string; node: string }[];
   fail(request: Extract<ControlRequest, { method: "fail" }>, respond: Respond): void;
+  acknowledgeState(
+    request: Extract<ControlRequest, { method: "acknowledge-state" }>,
+    respond: Respond,
+  ): void;
   drill(request: DrillRequest, respond: Respond): void;
   fence(request: Extract<ControlRequest, { method: "fence" }>, respond: Respond): void;
   /** The transient attributes of a node; undefined unless it is a member. */

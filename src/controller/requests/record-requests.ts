@@ -1,3 +1,4 @@
+import { agentRecords, markCurrent, outdatedRecords } from "../../cib/agent-records.ts";
 import {
   RECORD_PREFIX,
   type RecordAnswer,
@@ -17,6 +18,7 @@ interface Swap {
   readonly name: string;
   readonly expected: string;
   readonly value: string;
+  readonly isChoice?: boolean;
   readonly respond: Respond;
 }
 
@@ -53,31 +55,36 @@ export class RecordRequests {
   }
 
   #read(name: string, attribute?: string): RecordAnswer {
-    const { attributes = [] } = this.#ports.cib();
-    const stored = attributes.find(
-      (each) => each.node === undefined && each.name === RECORD_PREFIX + name,
-    );
-    const value = stored?.value ?? "";
-    if (attribute === undefined) return { value, nodes: [] };
+    const cib = this.#ports.cib();
+    const value = agentRecords(cib).get(name) ?? "";
+    const record = { value, ...(outdatedRecords(cib).has(name) && { isOutdated: true as const }) };
+    if (attribute === undefined) return { ...record, nodes: [] };
     const full = this.#ports.definition().nodes.filter(({ role }) => role === "full");
     const nodes = full.map(({ name: node, addresses }) => {
       const known = this.#ports.attributesOf(node);
       const text = known !== undefined && Object.hasOwn(known, attribute) ? known[attribute]! : "";
       return { name: node, addresses, isOnline: known !== undefined, value: text };
     });
-    return { value, nodes };
+    return { ...record, nodes };
   }
 
   #runFirst(): void {
     const [swap] = this.#swaps;
     if (swap === undefined) return;
-    const { name, expected, value } = swap;
-    const succeed = (): void => this.#finish(ok({ value, nodes: [] }));
+    const { name, expected, value, isChoice = false } = swap;
+    const finish = (): void => this.#finish(ok({ value, nodes: [] }));
     this.#commit(swap, { kind: "nothing" }, () => {
-      if (this.#read(name).value !== expected) {
+      const { value: stored, isOutdated = false } = this.#read(name);
+      const succeed =
+        isOutdated && isChoice ? () => this.#commit(swap, markCurrent(name), finish) : finish;
+      if (stored !== expected) {
         this.#finish(fail("VERSION_CONFLICT", `the record ${name} has changed`));
       } else if (value === expected) succeed();
-      else {
+      else if (isOutdated && !isChoice) {
+        this.#finish(
+          fail("VERSION_CONFLICT", `after a forced takeover, the record ${name} may be outdated`),
+        );
+      } else {
         const change = { name: RECORD_PREFIX + name, ...(value === "" ? {} : { value }) };
         this.#commit(swap, { kind: "set-attribute", ...change }, succeed);
       }

@@ -124,6 +124,9 @@ export class RequestHandler {
       case "fence":
         ports.fence(request, respond);
         break;
+      case "acknowledge-state":
+        ports.acknowledgeState(request, respond);
+        break;
       case "drill":
         ports.drill(request, respond);
         break;

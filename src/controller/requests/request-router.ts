@@ -24,8 +24,8 @@ export interface RouterPorts {
   alone(request: ControlRequest): ControlReply | undefined;
   /** Answers a request for this node's log. */
   readLog(request: LogRequest, respond: Respond): void;
-  /** Answers `recover`, which is needed only where no DC can be elected. */
-  recover(author: string): ControlReply;
+  /** Answers the requests that are needed only where the nodes cannot agree on a DC. */
+  recover(request: Extract<ControlRequest, { method: "recover" | "choose-state" }>): ControlReply;
   isMember(node: string): boolean;
   send(node: string, message: NodeMessage): void;
 }
@@ -122,8 +122,8 @@ export class RequestRouter {
       this.#handleLog(now, request, respond);
       return;
     }
-    if (request.method === "recover") {
-      respond(this.#ports.recover(request.author));
+    if (request.method === "recover" || request.method === "choose-state") {
+      respond(this.#ports.recover(request));
       return;
     }
     const go = (at: Instant): void => this.#toCoordinator(at, request, respond);

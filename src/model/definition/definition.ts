@@ -62,6 +62,8 @@ export interface SafetyChoices {
   readonly fencingEnabledIsDefault: boolean;
   /** Every resource may safely run twice: it is an address, or is marked `harmless-twice`. */
   readonly harmlessTwice: boolean;
+  /** Fencing is on, and `wait-for-all: false` is explicit. */
+  readonly fencesAfterBoot?: true;
 }
 
 export interface NodeSettings {

@@ -62,6 +62,10 @@ export type ControlRequest =
   | LogRequest
   /** Stop waiting for lost state, and continue with the newest that the members have. */
   | { readonly method: "recover"; readonly author: string }
+  /** Keep that node's state, where the states of the nodes contradict each other. */
+  | { readonly method: "choose-state"; readonly node: string; readonly author: string }
+  /** End the report about the states that the node has set aside. */
+  | { readonly method: "acknowledge-state"; readonly node: string; readonly author: string }
   /** Move everything away, say goodbye and end the daemon. */
   | { readonly method: "leave" };
 
@@ -168,6 +172,8 @@ export interface ControlResults {
   /** Bounded: the oldest lines are left out first. */
   readonly log: { readonly text: string };
   readonly recover: { readonly nodes: readonly string[] };
+  readonly "choose-state": { readonly node: string };
+  readonly "acknowledge-state": { readonly node: string; readonly directories: readonly string[] };
   readonly leave: Readonly<Record<string, never>>;
 }
 

@@ -147,10 +147,9 @@ export type ResourceTrouble =
     };
 
 /** A condition that a partition must meet before it can have quorum. */
-export interface QuorumWait {
-  readonly code: "WAIT_FOR_ALL";
-  readonly nodes: readonly string[];
-}
+export type QuorumWait =
+  | { readonly code: "WAIT_FOR_ALL"; readonly nodes: readonly string[] }
+  | { readonly code: "MAY_BE_OUTDATED"; readonly nodes: readonly string[] };
 
 /** The reason why the DC delays planning. */
 export type TransitionWait =
@@ -181,7 +180,21 @@ export interface WarningValues {
   readonly NO_DC: { readonly quorum: string | null };
   /** No DC can be elected because `nodes` have lost their stored state; `absent` may still have it. */
   readonly STATE_LOST: { readonly nodes: readonly string[]; readonly absent: readonly string[] };
-  readonly STATE_CONFLICT: { readonly node: string; readonly others: readonly string[] };
+  readonly STATE_CONFLICT: {
+    readonly node: string;
+    readonly others: readonly string[];
+    readonly canChoose?: boolean;
+  };
+  /** These members have no vote and ignore the DC's log. */
+  readonly STATE_NOT_ACCEPTED: { readonly nodes: readonly string[] };
+  /** `node` yielded to a forced takeover, and saved the settings that only it had. */
+  readonly STATE_SET_ASIDE: {
+    readonly node: string;
+    readonly directory: string;
+    readonly changes: readonly string[];
+  };
+  /** `nodes` were confirmed off, and the tie-breaker may still record them as the voters. */
+  readonly TAKEOVER_UNRECORDED: { readonly nodes: readonly string[] };
   readonly STATE_NOT_WRITTEN: { readonly node: string; readonly detail: string };
   /** `nodes` cannot write, so every commit takes all of `needed`; empty if no commit is possible. */
   readonly NO_FAILOVER: { readonly nodes: readonly string[]; readonly needed: readonly string[] };

@@ -97,6 +97,10 @@ export interface QuorumReport {
   /** `waitsFor` as text. */
   readonly waitingFor: string | null;
   readonly waitsFor?: QuorumWait;
+  /** Without quorum: absent nodes may have changes that this side lacks. */
+  readonly mayBeOutdated?: true;
+  /** With `mayBeOutdated`: the nodes that are not known to run 0.4, and could not yield to a takeover. */
+  readonly olderNodes?: readonly string[];
   /** The no-quorum-policy in force. */
   readonly policy: string;
   /** The last known state of the tie-breaker; null if none is configured. */

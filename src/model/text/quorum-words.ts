@@ -5,6 +5,7 @@ export type QuorumReason =
   | "tie-break-granted"
   | "others-dismissed"
   | "waiting-for-all"
+  | "may-be-outdated"
   | "needs-dismissal"
   | "tie-break-refused"
   | "tie-break-unknown"
@@ -33,6 +34,7 @@ const WORDS: Readonly<Record<QuorumReason, (facts: QuorumFacts) => string>> = {
   minority: () => "no majority",
   "waiting-for-all": ({ waitingFor }) =>
     `waiting for ${waitingFor.join(", ")}, not seen since the start (wait-for-all)`,
+  "may-be-outdated": ({ waitingFor }) => newerStateWords(waitingFor),
   "tie-breaker": ({ breaker }) => `an even split, and ${breaker} is here (auto-tie-breaker)`,
   "even-split": ({ breaker }) =>
     breaker === undefined
@@ -50,4 +52,8 @@ const WORDS: Readonly<Record<QuorumReason, (facts: QuorumFacts) => string>> = {
 export function quorumWords(facts: QuorumFacts): string {
   const { votes, expected, needed, reason } = facts;
   return `${votes} of ${expected} votes, ${needed} needed: ${WORDS[reason](facts)}`;
+}
+
+export function newerStateWords(nodes: readonly string[]): string {
+  return `waiting for ${nodes.join(", ")}, which may have continued while this node was away`;
 }

@@ -13,6 +13,7 @@ import type {
 } from "../reports/status-codes.ts";
 import { contactWords } from "./contact-words.ts";
 import { listed, obstacleWords } from "./obstacles.ts";
+import { newerStateWords } from "./quorum-words.ts";
 
 /*
  * One sentence for each code of `status-codes.ts`. The CLI shows them; the daemon also writes them
@@ -120,6 +121,7 @@ export function blockedWords(reason: BlockedReason): string | undefined {
 }
 
 const QUORUM: Words<QuorumWait> = {
+  MAY_BE_OUTDATED: ({ nodes }) => newerStateWords(nodes),
   WAIT_FOR_ALL: ({ nodes }) =>
     `waiting for ${nodes.join(", ")}, not seen since the start (wait-for-all)`,
 };

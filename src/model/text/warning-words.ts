@@ -28,9 +28,23 @@ const WARNINGS: {
     message: `${nodes.join(", ")} lost the stored state: nothing is started until the last change is found on another node`,
     hint: `${absent.length === 0 ? "if this persists, no node has it" : `start ${absent.join(", ")}`}; to continue without it (see \`paceline help recovery\`): paceline node recover`,
   }),
-  STATE_CONFLICT: ({ node, others }) => ({
-    message: `the stored state of ${others.join(", ")} contradicts that of ${node}: they cannot replicate changes`,
-    hint: "compare `paceline config show` on both sides; on the nodes whose state is to be discarded: systemctl stop paceline; rm -r /var/lib/paceline; systemctl start paceline",
+  STATE_CONFLICT: ({ node, others, canChoose }) => ({
+    message: `the stored state of ${others.join(", ")} contradicts that of ${node}: they cannot replicate changes, and only a majority starts or moves resources`,
+    hint: canChoose
+      ? "compare `paceline config show` and `paceline status` on both sides, then name the node whose state is kept; the other state is saved: paceline node choose-state NODE"
+      : "compare `paceline config show` on both sides; on the nodes whose state is to be discarded: systemctl stop paceline; rm -r /var/lib/paceline; systemctl start paceline",
+  }),
+  STATE_NOT_ACCEPTED: ({ nodes }) => ({
+    message: `${nodes.join(", ")} does not accept the cluster's state, and has no vote: the cluster cannot fail over to it`,
+    hint: "see `journalctl -u paceline` there; if its state contradicts the cluster's, see `paceline help recovery`",
+  }),
+  STATE_SET_ASIDE: ({ node, directory, changes }) => ({
+    message: `a forced takeover undid changes that only ${node} had: ${changes.join("; ")}`,
+    hint: `they are saved on ${node} in ${directory}; repeat those that you need, then: paceline node acknowledge ${node}`,
+  }),
+  TAKEOVER_UNRECORDED: ({ nodes }) => ({
+    message: `the tie-breaker does not answer, and may still allow ${nodes.join(", ")} to start the resources alone`,
+    hint: `keep ${nodes.join(", ")} off until the tie-breaker answers`,
   }),
   STATE_NOT_WRITTEN: ({ node, detail }) => ({
     message: `${node} cannot write its state, and takes no part in decisions: ${detail}`,

@@ -19,7 +19,7 @@ export function nodeProblems(node: NodeReport, report: StatusReport): Problem[] 
             ? `node ${node.name} is ${words}`
             : `node ${node.name} is unclean${detail || ": it may still run resources"}`,
           report.fencing.enabled && !isAlive(node) && !mayBeStarting(node)
-            ? `if you know that it is off: paceline fence confirm ${node.name}`
+            ? `if you know that it is off${confirmAdvice(report, node.name)}`
             : adviceFor(node),
         ),
       ];
@@ -53,8 +53,27 @@ function mayBeStarting(node: NodeReport): boolean {
   return contact?.code === "NEVER" && contact.forMs < STARTUP_MS;
 }
 
+/** Whether the tie-breaker could let a node start alone after this side has confirmed that it is off. */
+export function mustStayOff({ quorum: { quorate, tieBreaker } }: StatusReport): boolean {
+  return !quorate && tieBreaker != null && tieBreaker.means !== "ping" && tieBreaker.state !== "ok";
+}
+
+function confirmAdvice(report: StatusReport, name: string): string {
+  const condition = mustStayOff(report) ? ", and stays off until the tie-breaker answers" : "";
+  return `${condition}: paceline fence confirm ${name}`;
+}
+
 /** The remedy for a side without quorum. */
-export function quorumAdvice({ nodes }: StatusReport): string {
+export function quorumAdvice(report: StatusReport): string {
+  const { nodes, quorum, definition, warnings } = report;
+  if (warnings.some(({ code }) => code === "STATE_CONFLICT")) return "resolve the conflict below";
+  const voters = nodes.filter(({ votes }) => votes > 0);
+  const peer = voters.find(({ state }) => state === "offline" || state === "unclean");
+  const isPair = voters.length === 2 && voters[0]!.votes === voters[1]!.votes;
+  const canConfirm = isPair && definition !== null && report.acting !== null;
+  if (canConfirm && quorum.mayBeOutdated && peer && !isAlive(peer)) {
+    return `start ${peer.name}, or repair its network; to continue without its latest changes, if you know that it is off${confirmAdvice(report, peer.name)}`;
+  }
   if (nodes.some(mayBeStarting)) {
     return "this daemon has just started: wait for the other nodes, or start paceline there";
   }

@@ -22,10 +22,17 @@ export interface NodeObservation {
   readonly cibIndex: number;
   /** The CIB as text; asked for only when the index changed. */
   cibText(): string;
+  /** Names the history. A forced takeover appends to it. */
+  readonly epoch?: string;
   /** Where the node has a real CIB. */
   readonly cib?: Cib;
   /** As the DC: nothing is left to do. */
   readonly settled: boolean;
+}
+
+/** The forced takeovers in the history of a node. Raft's invariants hold between nodes with the same ones. */
+export function takeoversOf({ epoch = "" }: NodeObservation): string {
+  return epoch.split(" ").slice(1).join(" ");
 }
 
 /** One invariant. Each method returns what is wrong, or undefined. */

@@ -1,15 +1,17 @@
 import type { SimulatedHost } from "../simulated-host.ts";
-import type { Checker, NodeObservation } from "./checker.ts";
+import { type Checker, type NodeObservation, takeoversOf } from "./checker.ts";
 
-/** A node's CIB never gets older while its daemon runs. */
+/** A node's CIB never gets older while its daemon runs, unless it yields to a takeover. */
 export class CibIndexNeverBack implements Checker {
   readonly name = "cib-index-never-back";
-  readonly #highest = new Map<string, number>();
+  readonly #highest = new Map<string, { index: number; takeovers: string }>();
 
   afterStep(host: SimulatedHost, seen: NodeObservation): string | undefined {
-    const before = this.#highest.get(host.name) ?? 0;
+    const takeovers = takeoversOf(seen);
+    const last = this.#highest.get(host.name);
+    const before = last?.takeovers === takeovers ? last.index : 0;
     if (seen.cibIndex < before) return `${host.name} went from ${before} back to ${seen.cibIndex}`;
-    this.#highest.set(host.name, seen.cibIndex);
+    this.#highest.set(host.name, { index: seen.cibIndex, takeovers });
     return undefined;
   }
 

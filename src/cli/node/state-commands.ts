@@ -1,0 +1,71 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ControlClient } from "../../io/control/control-client.ts";
+import { plain } from "../../views/format/paint.ts";
+import {
+  authorOf,
+  type CliContext,
+  confirmOrThrow,
+  printJson,
+  withClient,
+} from "../common/cli-context.ts";
+import { CliError } from "../common/cli-error.ts";
+import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import type { YesOptions } from "../common/program-options.ts";
+import { knownNode } from "../common/report-names.ts";
+
+const POLL_MS = 200;
+const POLLS = 150;
+
+/** `paceline node acknowledge NODE`. */
+export async function acknowledgeState(context: CliContext, name: string): Promise<ExitCode> {
+  const result = await withClient(context, async (client) => {
+    const node = knownNode(await client.request({ method: "status" }), name);
+    return await client.request({ method: "acknowledge-state", node, author: authorOf(context) });
+  });
+  if (context.json) printJson(context, result);
+  else
+    context.out(
+      `acknowledged; the files stay on ${plain(result.node)} in ${plain(result.directories.join(", "))}\n`,
+    );
+  return EXIT.ok;
+}
+
+/** `paceline node choose-state NODE`. */
+export async function chooseState(
+  context: CliContext,
+  name: string,
+  options: YesOptions,
+): Promise<ExitCode> {
+  const node = await withClient(context, async (client) =>
+    knownNode(await client.request({ method: "status" }), name),
+  );
+  const question = `The cluster will continue with the definition, overrides and databases of ${node}. The other side's settings are saved, but writes that only its databases have are lost. Continue?`;
+  if (!(await confirmOrThrow(context, question, options.yes === true))) {
+    context.err("nothing was done\n");
+    return EXIT.failed;
+  }
+  await withClient(context, async (client) => {
+    await client.request({ method: "choose-state", node, author: authorOf(context) });
+    await untilAgreed(client, node);
+  });
+  if (context.json) printJson(context, { node });
+  else
+    context.out(`the cluster continues with the state of ${plain(node)}; see: paceline status\n`);
+  return EXIT.ok;
+}
+
+async function untilAgreed(client: ControlClient, node: string): Promise<void> {
+  for (let poll = 0; poll < POLLS; poll++) {
+    await sleep(POLL_MS);
+    const { dc, warnings } = await client.request({ method: "status" });
+    const isOpen = warnings.some(
+      ({ code }) => code === "STATE_CONFLICT" || code === "STATE_NOT_ACCEPTED",
+    );
+    if (dc !== null && !isOpen) return;
+  }
+  throw new CliError(
+    "TIMED_OUT",
+    `the nodes have not accepted the state of ${node}`,
+    "see `paceline status`",
+  );
+}

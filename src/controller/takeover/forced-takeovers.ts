@@ -1,0 +1,84 @@
+import { openFencing } from "../../cib/away-nodes.ts";
+import type { Instant, Millis } from "../../core/units.ts";
+import type { ArbitrationReport, SplitArbitration } from "../../membership/split-arbitration.ts";
+import type { StatusWarning } from "../../model/reports/status-report.ts";
+import { warning } from "../../model/text/warning-words.ts";
+import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
+import type { NodeOptions } from "../contracts/node-start.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import type { ReplicatedCib } from "../definition/replicated-cib.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+import { type FormerRecords, restoreRecords } from "./former-records.ts";
+import { SavedStates } from "./saved-states.ts";
+
+/**
+ * How long the tie-breaker's record must stay the same. A peer that took over while the tie-breaker was
+ * down replaces the record sooner.
+ */
+const STABLE_MS: Millis = 3_000;
+
+/** The controller's side of `consensus/takeover.ts` and `consensus/boot-wait.ts`. */
+export class ForcedTakeovers {
+  /** The records of a node that has yielded, until this leader has become the DC. */
+  formerRecords: FormerRecords | undefined;
+  readonly #saved: SavedStates;
+  #hasBooted: boolean;
+  #recordedSince: Instant | undefined;
+
+  constructor({ hasBooted = false, stateDir = "/var/lib/paceline" }: NodeOptions) {
+    this.#hasBooted = hasBooted;
+    this.#saved = new SavedStates(stateDir);
+  }
+
+  /** To be called after every step. */
+  settle(
+    node: ThisNode,
+    store: ReplicatedCib,
+    arbitration: SplitArbitration,
+    status: CollectedStatus,
+  ): void {
+    if (this.#hasBooted && store.isDurablyCurrent) {
+      this.#hasBooted = false;
+      node.out.push({ kind: "boot-wait-over" });
+    } else if (this.#hasBooted && store.isWaitingAfterBoot) {
+      this.#readTieBreaker(node, arbitration.report());
+    }
+    if (this.formerRecords !== undefined && isDc(node)) {
+      restoreRecords(node, this.formerRecords);
+      this.formerRecords = undefined;
+    }
+    this.#saved.settle(node, store, status);
+  }
+
+  #readTieBreaker(node: ThisNode, report: ArbitrationReport | undefined): void {
+    if (report?.answeredAt !== undefined && recordsThisSide(node, report)) {
+      this.#recordedSince ??= report.answeredAt;
+      if (report.answeredAt >= this.#recordedSince + STABLE_MS) {
+        node.events.add("cib", { kind: "tie-break-kept" });
+      }
+      return;
+    }
+    this.#recordedSince = undefined;
+    if (report?.finding.code === "COUNTS" && !report.finding.voters.includes(node.self)) {
+      node.events.add("cib", { kind: "tie-break-refused" });
+    }
+  }
+}
+
+function recordsThisSide(node: NodeFacts, { finding }: ArbitrationReport): boolean {
+  return finding.code === "COUNTS" && finding.voters.every((name) => node.members().has(name));
+}
+
+/** The tie-breaker may still record a node that was confirmed off, and would let it start alone. */
+export function takeoverWarnings(
+  node: NodeFacts,
+  store: ReplicatedCib,
+  arbitration: SplitArbitration,
+): StatusWarning[] {
+  const report = arbitration.report();
+  if (!isDc(node) || report?.state !== "failing" || report.means === "ping") return [];
+  const nodes = store
+    .excused()
+    .filter((name) => openFencing(node.cib.fencing, name)?.outcome === "confirmed-by-operator");
+  return nodes.length === 0 ? [] : [warning("TAKEOVER_UNRECORDED", "error", { nodes })];
+}
