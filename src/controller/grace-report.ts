@@ -62,7 +62,9 @@ export function graceWait({ node, grace, planning }: NodeParts): TransitionWait 
 export function graceWarnings({ node, grace }: NodeParts): StatusWarning[] {
   const { graceMs } = quickness(node.definition);
   if (graceMs === 0 || !isDc(node)) return [];
-  const found: StatusWarning[] = [];
+  const found: StatusWarning[] = grace.flapping
+    .unresolved(node)
+    .map((excess) => warning("NODE_FLAPPING", "error", excess, { node: excess.node }));
   const nodes = grace.agreement.lagging(node);
   if (nodes.length > 0) found.push(warning("GRACE_NOT_IN_FORCE", "warn", { nodes }));
   const [longest] = node.incidents.timeline

@@ -229,6 +229,37 @@ test("a node that is silent for three grace periods within a minute is expelled,
   expect(timelineOf(cluster).map(({ fact }) => fact?.code)).toContain("NODE_EXPELLED");
 });
 
+test.each([1, 20, 45])(
+  "with a grace period of %d s, a flapping node is expelled too",
+  (seconds) => {
+    const { cluster, acts } = graceCluster({ ...FENCED, properties: `grace-period: ${seconds}s` });
+    const isExpelled = () => timelineOf(cluster).some(({ fact }) => fact?.code === "NODE_EXPELLED");
+    for (let round = 0; round < 12 && !isExpelled(); round++) {
+      interrupt(cluster, "holder", seconds * 800 - 150);
+      cluster.runFor(2_000);
+    }
+    expect(isExpelled()).toBe(true);
+    cluster.runFor(seconds * 1_000 + 2_000);
+    expect(acts).toContain("fence node1");
+  },
+);
+
+test.each([
+  ["of two nodes", 2, "holder"],
+  ["in a network that fails as a whole", 3, "all"],
+] as const)("flapping %s is an error in the status while it lasts", (_, nodes, kind) => {
+  const { cluster, acts } = graceCluster({ ...FENCED, nodes });
+  const errors = () => statusOf(cluster).warnings.filter(({ severity }) => severity === "error");
+  for (let round = 0; round < 6; round++) {
+    if (round === 3) expect(errors()).toEqual([]);
+    interrupt(cluster, kind, 3_000);
+    cluster.runFor(1_000);
+  }
+  expect(errors()).toMatchObject(Array(nodes - 1).fill({ code: "NODE_FLAPPING" }));
+  cluster.runFor(50_000);
+  expect([errors(), acts]).toEqual([[], []]);
+});
+
 test("a network that fails as a whole expels no node", () => {
   const { cluster, acts } = graceCluster(FENCED);
   for (let round = 0; round < 8; round++) {

@@ -57,9 +57,10 @@ export class Grace {
   }
 
   viewed(node: NodeFacts, before: View | undefined, view: View): void {
-    for (const name of before?.quorum.quorate ? view.joined : []) {
+    for (const name of view.joined) {
       const silence = this.silences.get(name);
-      if (silence !== undefined) this.flapping.returned(node, silence);
+      if (silence !== undefined)
+        this.flapping.returned(node, silence, before?.quorum.quorate === true);
     }
     this.own.viewed(node, view);
     this.silences.viewed(node, before, view);

@@ -51,7 +51,8 @@ export function beginCutOff(
   cutOff: CutOff,
   { key, forMs, isExpelled }: Extract<NodeOrder, { kind: "cut-off" }>,
 ): void {
-  const lasting = Math.min(Math.max(0, forMs), CUT_OFF_MAX_MS);
+  // An expulsion must outlast the grace period, however long that is.
+  const lasting = Math.max(0, isExpelled ? forMs : Math.min(forMs, CUT_OFF_MAX_MS));
   if (!cutOff.begin(key, node.now + lasting)) return;
   cutOff.isExpelled = isExpelled === true;
   const why = isExpelled ? "because this node keeps falling silent" : "for a drill";

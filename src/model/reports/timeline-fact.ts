@@ -39,7 +39,12 @@ export type TimelineFact =
       readonly ms: Millis;
       readonly graceMs: Millis;
     }
-  | { readonly code: "NODE_EXPELLED"; readonly node: string; readonly silentMs: Millis }
+  | {
+      readonly code: "NODE_EXPELLED";
+      readonly node: string;
+      readonly silentMs: Millis;
+      readonly windowMs?: Millis;
+    }
   | { readonly code: "NODE_BACK"; readonly node: string; readonly downMs: Millis }
   | ({ readonly code: "DECIDED"; readonly transition: number } & FirstChanges)
   /** A node started the resource after the loss of `lost`, on an order that the DC gave in advance. */

@@ -36,8 +36,8 @@ const WORDS: Words<TimelineFact> = {
   RELEASE_AWAITED: ({ nodes }) => `waited for ${nodes.join(", ")} to release resources`,
   INTERRUPTION: ({ node, ms, graceMs }) =>
     `${node} rode out an interruption of ${spanText(ms)} (grace period: ${spanText(graceMs)})`,
-  NODE_EXPELLED: ({ node, silentMs }) =>
-    `${node} is expelled: it was silent for ${spanText(silentMs)} within a minute`,
+  NODE_EXPELLED: ({ node, silentMs, windowMs = 60_000 }) =>
+    `${node} is expelled: it was silent for ${spanText(silentMs)} within ${spanText(windowMs)}`,
   NODE_LEFT: ({ node, active }) =>
     `${node} left ${active.length === 0 ? "cleanly" : `and still runs ${active.join(", ")}`}`,
   NODE_RESTARTS: ({ node }) => `${node} restarts its daemon, and leaves its resources running`,
