@@ -5,7 +5,7 @@ import { AGENT_CHANGED } from "../controller/retries/retry-surroundings.ts";
 import { errorText } from "../core/error-text.ts";
 import { COMMIT, VERSION } from "../core/version.ts";
 import { AgentFileWatch } from "../io/agents/agent-file-watch.ts";
-import { settleOrphans } from "../io/agents/agent-orphans.ts";
+import { settleOrphans, withUnfinishedRuns } from "../io/agents/agent-orphans.ts";
 import { traceDirectory } from "../io/agents/agent-traces.ts";
 import { HelperPipe } from "../io/agents/helper-pipe.ts";
 import { ControlSockets } from "../io/control/control-sockets.ts";
@@ -25,6 +25,7 @@ import { RecentLog } from "../io/log/recent-log.ts";
 import { helperWatch } from "../io/process/helper-watch.ts";
 import { vacateServiceCgroup } from "../io/process/resource-cgroup.ts";
 import { managedUnits } from "../model/agents/boot-services.ts";
+import type { StartedResource } from "../model/agents/operation.ts";
 import type { Definition } from "../model/definition/definition.ts";
 import type { Diagnostic } from "../model/definition/diagnostic.ts";
 import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
@@ -85,6 +86,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
     log.warn({ event: "memory" }, text),
   );
   const leftHere = previouslyStarted(memory, prepared.definition);
+  const remembered = withUnfinishedRuns(options.runDir, leftHere);
   const { timeline, kept } = openTimeline(options.stateDir, log);
   const notifier = createServiceNotifier(process.env);
   const restartDeadline = new RestartDeadline(options.runDir);
@@ -113,7 +115,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
   const machine = new NodeMachine({
     ...nodeOptions(prepared, monotonic()),
     environment: agentEnvironment(options.runDir),
-    remembered: leftHere,
+    remembered,
     timeline: kept.entries,
     ...restartDeadline.take(monotonic()),
   });
@@ -130,7 +132,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
   };
   await guardian.start();
   memory.own(guardian.token, leftHere);
-  await logLeftovers(guardian, options.runDir, log);
+  await logLeftovers(guardian, options.runDir, remembered, log);
   world.messenger = startMessaging(options, prepared, { machine, driver, log, troubles });
   const traces = traceDirectory(options.stateDir);
   const handler = localHandler(world, driver, { file: prepared.file, troubles, traces });
@@ -251,12 +253,22 @@ function startHelpers(
   }
 }
 
-/** Logs the guardian's actions since the previous daemon ended, and waits for or kills that daemon's agents. */
-async function logLeftovers(guardian: Guardian, runDir: string, log: Logger): Promise<void> {
+/** Logs the guardian's actions since the previous daemon ended, and ends the agents that are not adopted. */
+async function logLeftovers(
+  guardian: Guardian,
+  runDir: string,
+  remembered: readonly StartedResource[],
+  log: Logger,
+): Promise<void> {
   for (const message of describeGuardianReport(guardian.report)) {
     log.warn({ event: "guardian-acted" }, message);
   }
-  for (const { pid, command, killed } of await settleOrphans(runDir)) {
+  for (const { request, running } of remembered) {
+    if (running === undefined) continue;
+    const message = `the ${running.operation} of ${request.resource} that the previous daemon began continues`;
+    log.info({ event: "agent-adopted", pid: running.pid }, message);
+  }
+  for (const { pid, command, killed } of await settleOrphans(runDir, remembered)) {
     const end = killed ? "was killed" : "has ended";
     log.warn(
       { event: "agent-orphan", pid },

@@ -43,7 +43,7 @@ export class ActiveResources {
 
   /** Adopts the resources that an earlier daemon started. */
   recall(remembered: readonly StartedResource[]): void {
-    for (const started of remembered) {
+    for (const { running, ...started } of remembered) {
       this.#set(started.request.resource, started);
       this.#order = Math.max(this.#order, started.order);
       this.#changed = true;

@@ -12,6 +12,8 @@ export interface QueuedOperation {
   readonly own: boolean;
   /** See `LocalProbes`. */
   readonly isLocalProbe?: boolean;
+  /** See `adoptRuns`. */
+  readonly adoptedPid?: number;
 }
 
 /** A recurring operation between and during its runs. */
@@ -37,6 +39,7 @@ export interface NextRun {
   readonly monitor: RecurringMonitor | undefined;
   readonly own: boolean;
   readonly isLocalProbe?: boolean;
+  readonly adoptedPid?: number;
 }
 
 /** The agent run in progress. */

@@ -10,6 +10,7 @@ import type {
 import type { LeftActive } from "../model/cluster/cluster-status.ts";
 import { type ActiveAddress, ActiveResources } from "./active-resources.ts";
 import { addressesToVerify, addressRequests } from "./address-requests.ts";
+import { adoptRuns, leavesToProbe } from "./adopted-runs.ts";
 import { EmergencyStop } from "./emergency-stop.ts";
 import { FailureInjection } from "./failure-injection.ts";
 import { InstanceTable } from "./instance-table.ts";
@@ -160,6 +161,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
         break;
       case "remembered":
         this.#active.recall(input.resources);
+        adoptRuns(this.#instances, input.resources);
         for (const { request } of input.resources) this.#probeLocally(request.resource);
         break;
       case "announce":
@@ -306,7 +308,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
   }
 
   #begin(instance: LocalInstance, next: NextRun): AgentCommand[] {
-    const asked = next.request;
+    const { request: asked, adoptedPid } = next;
     const request = this.#active.asStarted(asked);
     const { agent, timeoutMs } = request;
     const runId = ++this.#lastRunId;
@@ -316,9 +318,10 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     this.#runs.set(runId, instance);
     if (next.monitor?.last === undefined && !next.isLocalProbe)
       this.#records.recordPending(request);
+    const command = agentCommand(this.#environment, runId, request);
+    if (adoptedPid !== undefined) return [{ ...command, adoptedPid }];
     this.#active.began(request);
     const question = this.#records.agents.question(agent, () => ++this.#lastRunId);
-    const command = agentCommand(this.#environment, runId, request);
     return question === undefined ? [command] : [question, command];
   }
 
@@ -332,17 +335,14 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     const instance = this.#runs.get(runId);
     const run = instance?.run;
     if (instance === undefined || run?.runId !== runId) {
-      this.#outputs.note(
-        "debug",
-        "run-unknown",
-        `ignored the result of unknown agent run ${runId}`,
-      );
+      const message = `ignored the result of unknown agent run ${runId}`;
+      this.#outputs.note("debug", "run-unknown", message);
       return;
     }
     this.#runs.delete(runId);
     instance.run = undefined;
     instance.wake();
-    if (run.overdue) return;
+    if (run.overdue || leavesToProbe(this.#records, instance, run, outcome)) return;
     const recorded = this.#active.trustedOutcome(run.request, checkedOutcome(run.request, outcome));
     this.#finish(instance, run, recorded, outcome);
   }

@@ -3,9 +3,18 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { findOrphans, settleOrphans } from "../../src/io/agents/agent-orphans.ts";
+import {
+  awaitOrphan,
+  findOrphans,
+  settleOrphans,
+  withUnfinishedRuns,
+} from "../../src/io/agents/agent-orphans.ts";
 import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
-import type { AgentOutcome } from "../../src/model/agents/operation.ts";
+import type {
+  AgentCommand,
+  AgentOutcome,
+  StartedResource,
+} from "../../src/model/agents/operation.ts";
 
 let dir: string;
 beforeEach(() => {
@@ -23,7 +32,12 @@ function begin(body: string, runDir = dir): Promise<AgentOutcome> {
       agent: { class: "ocf", provider: "paceline", type: "agent" },
       action: "start",
       resource: "r",
-      env: { PACELINE_RUN_DIR: runDir },
+      env: {
+        PACELINE_RUN_DIR: runDir,
+        OCF_RESOURCE_INSTANCE: "r",
+        OCF_RESKEY_CRM_meta_name: "start",
+        OCF_RESKEY_CRM_meta_timeout: "20000",
+      },
       params: {},
       timeoutMs: 20_000,
     });
@@ -41,7 +55,7 @@ test("nothing runs: nothing is waited for", async () => {
 test("a run that ends by itself is waited for", async () => {
   const outcome = begin(`while [ ! -e ${dir}/go ]; do sleep 0.05; done`);
   await appears();
-  const settled = settleOrphans(dir, 60_000);
+  const settled = settleOrphans(dir, [], 60_000);
   writeFileSync(join(dir, "go"), "");
   expect(await settled).toMatchObject([{ killed: false, command: `/bin/sh ${dir}/agent start` }]);
   expect((await outcome).rc).toBe(0);
@@ -50,9 +64,21 @@ test("a run that ends by itself is waited for", async () => {
 test("a run that does not end is killed, with its children", async () => {
   const outcome = begin("sleep 77.25 & wait");
   await appears();
-  expect(await settleOrphans(dir, 50)).toMatchObject([{ killed: true }]);
+  expect(await settleOrphans(dir, [], 50)).toMatchObject([{ killed: true }]);
   expect(await outcome).toMatchObject({ reason: "killed" });
   expect(findOrphans(dir)).toEqual([]);
+});
+
+test("an adopted run is spared at startup, and killed at its timeout", async () => {
+  const outcome = begin("sleep 77.5 & wait");
+  await appears();
+  const adopted = withUnfinishedRuns(dir, [{ request: { resource: "r" } } as StartedResource]);
+  const { pid, operation } = adopted[0]!.running!;
+  expect(operation).toBe("start");
+  expect(await settleOrphans(dir, adopted, 0)).toEqual([]);
+  const command: Partial<AgentCommand> = { env: { PACELINE_RUN_DIR: dir }, timeoutMs: 50 };
+  expect(await awaitOrphan(pid, command as AgentCommand)).toMatchObject({ reason: "timeout" });
+  expect(await outcome).toMatchObject({ reason: "killed" });
 });
 
 test("services that agents started, and runs of another daemon, are left alone", async () => {

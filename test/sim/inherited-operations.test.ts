@@ -124,7 +124,7 @@ messaging: { transport: unicast, advert-interval: 500ms }
 properties: { fencing-enabled: false, symmetric-cluster: false }
 defaults: { operation: { timeout: 60s } }
 resources:
-  a: { agent: dummy, params: { fake: old }, meta: { ${metaOfA} } }
+  a: { agent: dummy, meta: { ${metaOfA} } }
   b: { agent: dummy }
   other: { agent: dummy }
   ${resources}
@@ -159,6 +159,7 @@ function duringSlowOperation(setup: Case, prepare = (_: SimulatedCluster): void 
       hasBegun ||= act === setup.slow;
     };
   }
+  if (setup.slow.startsWith("monitor")) asked(cluster, { method: "cleanup", resource: "a" });
   override(cluster, kind, target);
   expect(cluster.runUntil(() => hasBegun, 3_000)).toBe(true);
   expect(dcOf(cluster).name).toBe("node3");
@@ -200,6 +201,16 @@ test.each(["a promotion", "a clone's start"])(
     expect(acts).toContain("start b node1");
   },
 );
+
+test("a new DC starts nothing before an inherited probe has ended", () => {
+  const { cluster, acts } = duringSlowOperation({ ...UP, ...CLONED, slow: "monitor a node2" });
+  const starts = () => acts.filter((act) => act.startsWith("start"));
+  dcOf(cluster).powerOff();
+  cluster.runFor(SLOW_MS - 1_000);
+  expect(starts()).toEqual([]);
+  cluster.runFor(2_000);
+  expect(starts()).toHaveLength(3);
+});
 
 test("an unrelated resource does not wait for an inherited operation", () => {
   const { cluster, acts } = duringSlowOperation(CASES["a promotion"]!);

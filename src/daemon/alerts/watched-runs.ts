@@ -21,6 +21,7 @@ export class WatchedRuns {
     const command = this.#running.get(runId);
     this.#running.delete(runId);
     if (command === undefined || outcome.reason === "cancelled") return undefined;
+    if (command.adoptedPid !== undefined && outcome.reason !== "timeout") return undefined;
     const isRepeated = outputs.some((each) => each.kind === "note" && each.event === REPEATED);
     return isRepeated ? undefined : { command, outcome };
   }

@@ -3,6 +3,7 @@ import type { AgentCommand, AgentOutcome, GuardEntry } from "../../model/agents/
 import type { AddressClaim } from "../../model/network/announcement.ts";
 import { QuickRuns } from "../addresses/quick-runs.ts";
 import { AGENT_PATHS, type AgentPaths, lookUpAgent } from "../agents/agent-lookup.ts";
+import { awaitOrphan } from "../agents/agent-orphans.ts";
 import { AgentTraces } from "../agents/agent-traces.ts";
 import { type Found, MissingAgents } from "../agents/missing-agents.ts";
 import { withParamFiles } from "../agents/param-files.ts";
@@ -92,6 +93,11 @@ export class AgentExecutor {
   }
 
   run(command: AgentCommand): void {
+    const { runId, adoptedPid } = command;
+    if (adoptedPid !== undefined) {
+      void awaitOrphan(adoptedPid, command).then((outcome) => this.#options.onDone(runId, outcome));
+      return;
+    }
     this.#missing.find(
       command,
       () => lookUpAgent(command.agent, command.action, command.params, this.#paths),

@@ -135,8 +135,10 @@ export class RunnerShell {
     ];
     const [, , to, errorsTo] = PIPES.map((name) => shellWord(`${this.#path}.${name}`));
     // Open read-write first; otherwise the shell would block if the daemon has just died (fifo(7)).
-    const output = `exec 3<>${to} 4<>${errorsTo} 5>&1 >${to} 2>${errorsTo} 3<&- 4<&-`;
-    if (this.#say(`( ${output}\n${BEGIN}\n${script} )\necho e $?\n`)) return;
+    // The shell keeps a read end of each pipe, so that SIGPIPE does not kill a program that outlives the daemon.
+    const readers = `exec 3<>${to} 4<>${errorsTo} 6<${to} 7<${errorsTo} 3<&- 4<&-`;
+    const output = `exec 5>&1 >${to} 2>${errorsTo} 6<&- 7<&-`;
+    if (this.#say(`${readers}; ( ${output}\n${BEGIN}\n${script} )\necho e $?\n`)) return;
     // The shell runs none of the script until it has read the closing parenthesis.
     this.close();
     this.#finish(run.onRefused);

@@ -68,6 +68,8 @@ export interface AgentCommand {
   readonly expectedRc?: number;
   /** Record a trace of the run. */
   readonly trace?: boolean;
+  /** The previous daemon began this run: wait for that process instead of starting one. */
+  readonly adoptedPid?: number | undefined;
 }
 
 /** Result of a requested operation, from LRM to DC. */
@@ -96,6 +98,13 @@ export interface StartedResource {
   /** Increases with every start. Resources stop in reverse order. */
   readonly order: number;
   readonly promoted: boolean;
+  /** Found when a daemon starts; never stored. */
+  readonly running?: UnfinishedRun;
+}
+
+/** An operation of the previous daemon whose agent is still running. `timeoutMs` is the time that it has left. */
+export interface UnfinishedRun extends Pick<OperationRequest, "operation" | "timeoutMs" | "meta"> {
+  readonly pid: number;
 }
 
 /** One run of an agent by the guardian. */
