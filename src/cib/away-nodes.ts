@@ -1,6 +1,7 @@
 import type { Cib, FencingRecord } from "../model/cluster/cib.ts";
 import type { LeftActive } from "../model/cluster/cluster-status.ts";
 import { resourceIdOf } from "../model/definition/instance-id.ts";
+import { keptRecord } from "./kept-record.ts";
 
 /**
  * The nodes that the next definition removes, although they are not recorded as departed or off. The cluster
@@ -45,12 +46,17 @@ export interface LeftResource {
 }
 
 /**
- * The resources that the next definition removes although a departed node still runs them. That node cannot
+ * The resources that the next definition removes although an absent node still runs them. That node cannot
  * be probed, so a renamed resource would run twice.
  */
-export function forgottenActive(cib: Cib, next: ReadonlySet<string>): LeftResource[] {
-  return (cib.departures ?? []).flatMap(({ node }) =>
-    leftActive(cib, node)
+export function forgottenActive(
+  cib: Cib,
+  next: ReadonlySet<string>,
+  absent: readonly string[],
+): LeftResource[] {
+  const nodes = new Set([...(cib.departures ?? []).map(({ node }) => node), ...absent]);
+  return [...nodes].flatMap((node) =>
+    (isAway(cib, node) ? leftActive(cib, node) : keptRecord(cib, node).entries)
       .map(({ resource }) => ({ resource: resourceIdOf(resource), node }))
       .filter(({ resource }) => !next.has(resource)),
   );

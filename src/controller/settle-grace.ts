@@ -109,14 +109,18 @@ function settleGuardian(parts: NodeParts, graceMs: Millis): void {
     "0 false",
   );
   const isNewDefinition = grace.hasChanged("definition", definition);
-  if (!isNewState && !(isNewDefinition && graceMs > 0)) return;
+  const { kept, coordinator } = parts.planning;
+  kept.record(node, coordinator);
+  // A daemon replays older records when it starts.
+  const isNewList = parts.definition.store.isCurrent && kept.follow(node);
+  if (!isNewState && !isNewList && !(isNewDefinition && graceMs > 0)) return;
   // A new daemon listens before it stops anything. A watchdog keeps its own deadline.
   const spareMs = whileStoppedMs - listeningMs(definition.messaging.advertIntervalMs);
   const afterCrashMs = watchdogWait(definition) > 0 ? 0 : Math.max(0, spareMs);
   const resources = [...quickness(definition).waiting.keys()];
   node.out.push({
     kind: "guard-hold",
-    hold: { resources, afterCrashMs, whileStoppedMs, isCutOff: isCutOff(parts) },
+    hold: { resources, afterCrashMs, whileStoppedMs, isCutOff: isCutOff(parts), kept: kept.list },
   });
 }
 

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
 import { readProc } from "../../src/io/process/proc-files.ts";
@@ -7,11 +7,11 @@ import { pidsIn, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
-/** Logs its operations. With `hang`, that operation detaches processes in three ways and never ends. */
+/** Logs its operations. With `hang`, that operation detaches processes in three ways and never ends. With `slow`, it waits for a file. */
 const AGENT = `#!/bin/sh
 state=$HA_RSCTMP/$OCF_RESOURCE_INSTANCE
 case $1 in
-monitor) exit $(cat $state || echo 7) ;;
+monitor) [ ! -e $state ] || crm_master -v 5; exit $(cat $state || echo 7) ;;
 start | demote) crm_master -v 5 || exit 1; echo 0 >$state ;;
 promote) echo 8 >$state ;;
 stop) crm_master -D && crm_mon -1 || exit 1; rm -f $state ;;
@@ -24,6 +24,7 @@ if [ $1 = "$OCF_RESKEY_hang" ]; then
   env -i setsid sleep 600 &
 fi
 echo $OCF_RESOURCE_INSTANCE $1 $OCF_RESKEY_CRM_meta_timeout $OCF_RESKEY_password $OCF_RESKEY_mode $OCF_RESKEY_CRM_meta_notify_stop_uname >>$HA_RSCTMP/log
+[ $1 != "$OCF_RESKEY_slow" ] || { until [ -e $state.go ]; do sleep 0.1; done; echo finished >&2; echo finished >>$HA_RSCTMP/log; }
 [ $1 != "$OCF_RESKEY_hang" ] || exec sleep 600
 `;
 
@@ -66,6 +67,46 @@ ${text}`;
     await logged("db start 20000 old");
     writeFileSync(join(lab.directory, "key.pass"), "new\n");
     expect(await stopsAfterKill()).toEqual(["db stop 20000 new"]);
+  });
+
+  test.each(["start", "promote"])("a restarted daemon adopts a running %s", async (slow) => {
+    start(`resources:
+  db: { agent: ocf:paceline:logger, params: { slow: ${slow} } }
+  dbs: { clone: db, meta: { promotable: true } }
+  app: { agent: ocf:paceline:logger }
+defaults: { operation: { timeout: 90s } }
+constraints: { order: [ { first: "dbs:promote", then: "app:start" } ] }`);
+    await logged(`db ${slow}`);
+    await node.restart();
+    await until("only that operation is left", async () => {
+      const running = (await node.report())?.transition.running;
+      return running?.map(({ operation }) => operation).join() === slow;
+    });
+    writeFileSync(join(node.agentRunDir, "db.go"), "");
+    await logged("app start");
+    const expected = "db start\ndb promote\napp start\n".replace(slow, `${slow}\nfinished`);
+    expect(log().replaceAll(" 90000", "")).toBe(expected);
+  });
+
+  test("the guardian leaves resources in maintenance running, until the maintenance ends", async () => {
+    start(
+      "resources: { db: { agent: ocf:paceline:logger }, ip: { agent: vip, params: { ip: 10.77.0.100/24 } } }",
+    );
+    const setMaintenance = async (isOn: boolean): Promise<void> => {
+      await until("it is idle", async () => (await node.paceline("wait", "5s")).code === 0);
+      await node.paceline("property", "set", `maintenance-mode=${isOn}`);
+      const file = join(node.runDir, "guardian.kept");
+      await until("the guardian knows", async () => existsSync(file) === isOn);
+    };
+    await logged("db start");
+    await setMaintenance(true);
+    expect(await stopsAfterKill()).toEqual([""]);
+    expect(await node.hasAddress("10.77.0.100")).toBe(true);
+    node.start();
+    await setMaintenance(false);
+    expect(log()).toBe("db start 20000\n");
+    expect(await stopsAfterKill()).toEqual(["db stop 20000"]);
+    expect(await node.hasAddress("10.77.0.100")).toBe(false);
   });
 
   test("the guardian runs the operations of a clean stop", async () => {

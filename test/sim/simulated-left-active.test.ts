@@ -238,16 +238,6 @@ test("one dies, one leaves, then the last: what that one left running waits for 
   expect(places(cluster)).toEqual([HOME]);
 });
 
-test("its node dies while it is not managed: managed again, it starts elsewhere", () => {
-  const cluster = settled(3, "  r1: { agent: dummy }\n");
-  set(cluster, "unmanage", "r1");
-  cluster.host(HOME).powerOff();
-  cluster.runFor(LONG_MS);
-  expect(places(cluster)).toEqual([]);
-  unset(cluster, "unmanage", "r1");
-  expect(cluster.runUntil(() => OTHERS.includes(places(cluster)[0] ?? ""), LONG_MS)).toBe(true);
-});
-
 test("an instance of a clone that is not managed counts as one of clone-max", () => {
   const clone = "  r1: { clone: one, meta: { clone-max: 2 } }\n  one: { agent: dummy }\n";
   const cluster = settled(3, clone);

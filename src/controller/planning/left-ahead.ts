@@ -1,5 +1,7 @@
+import { keptRecord } from "../../cib/kept-record.ts";
 import type { Cib } from "../../model/cluster/cib.ts";
 import type { LeftActive } from "../../model/cluster/cluster-status.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { Coordinator } from "./coordinator.ts";
@@ -50,8 +52,8 @@ function withoutManaged(
 }
 
 /**
- * Updates the attributes when the cluster has settled with quorum. A lost node's attribute is deleted, so that it
- * is treated like any other lost node: its resources may start elsewhere once they are managed again.
+ * Updates the attributes when the cluster has settled with quorum. A lost node's attribute is deleted, because
+ * its guardian stops everything except the resources of its own record (`kept-running.ts`).
  */
 export function noteSettled(node: ThisNode, coordinator: Coordinator): void {
   const { status } = coordinator;
@@ -67,9 +69,14 @@ export function noteSettled(node: ThisNode, coordinator: Coordinator): void {
   }
 }
 
-/** The resources recorded in advance for a node that has not been heard since. */
+/** The resources recorded in advance for a node that has not been heard since, here or for its guardian. */
 export function notedAhead(node: NodeFacts, name: string): readonly LeftActive[] {
-  return read(noted(node.cib.attributes, name));
+  const ahead = read(noted(node.cib.attributes, name));
+  const known = new Set(ahead.flatMap(({ resource }) => [resource, resourceIdOf(resource)]));
+  return [
+    ...ahead,
+    ...keptRecord(node.cib, name).entries.filter(({ resource }) => !known.has(resource)),
+  ];
 }
 
 function keep(node: ThisNode, name: string, active: readonly LeftActive[]): void {

@@ -7,6 +7,7 @@ import { Announcing } from "./announcing.ts";
 import { Coordinator } from "./coordinator.ts";
 import { DrillSchedule, nextDrillCheck } from "./drill-schedule.ts";
 import { FailbackMemory } from "./failback-memory.ts";
+import { KeptRunning } from "./kept-running.ts";
 import { WhatIfPlans } from "./what-if-plans.ts";
 
 /** The parts that plan on the DC and execute its orders on this node. */
@@ -16,6 +17,7 @@ export class Planning {
   readonly executor: OrderExecutor;
   readonly drills: DrillSchedule;
   readonly failbacks = new FailbackMemory();
+  readonly kept = new KeptRunning();
   readonly announcing = new Announcing();
 
   constructor(context: CoordinatorContext, executor: OrderExecutor, timeZone?: () => string) {

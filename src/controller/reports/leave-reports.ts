@@ -32,6 +32,8 @@ export function leftActiveWarnings(node: NodeFacts, status: CollectedStatus): St
   return node.definition.nodes.flatMap(({ name }) => {
     const resources = leftActiveOn(node, status, name).map(({ resource }) => resource);
     if (resources.length === 0 || node.members().has(name)) return [];
-    return [warning("LEFT_ACTIVE", "warn", { node: name, resources }, { node: name })];
+    const isLost = status.departure(name) === "lost";
+    const values = { node: name, resources, ...(isLost && { isLost }) };
+    return [warning("LEFT_ACTIVE", isLost ? "error" : "warn", values, { node: name })];
   });
 }

@@ -97,7 +97,8 @@ export function refuseApply(
     return fail("NODE_PRESENT", presentMessage(present), PRESENT_HINT);
   }
   const before = resourcesOf(ports.definition());
-  const forgotten = forgottenActive(ports.cib(), resourcesOf(definition))
+  const absent = next.filter((name) => ports.attributesOf(name) === undefined);
+  const forgotten = forgottenActive(ports.cib(), resourcesOf(definition), absent)
     // Resources that the active definition already omits do not block the next one.
     .filter(({ resource }) => before.has(resource));
   if (forgotten.length > 0) {

@@ -33,6 +33,8 @@ const LOOK_UP_AGAIN_MS = 200;
 /** Limits how often the list is saved: a node that starts hundreds of services changes it for each. */
 const SAVE_EVERY_MS = 100;
 
+const KEPT_FILE = "guardian.kept";
+
 /** Operations that may launch a service. */
 const LAUNCHING: ReadonlySet<string> = new Set([
   "start",
@@ -114,6 +116,9 @@ export class Guardian {
    */
   async start(): Promise<void> {
     if (this.pid !== undefined || this.#released) return;
+    // A daemon of an earlier release that ran in between did not update the file.
+    const [owner, ...kept] = this.#files.read(KEPT_FILE).trim().split(" ");
+    this.#writeKept(owner === this.#files.read("guardian.token").trim() ? kept : []);
     this.#files.write("guardian.token", `${this.#token}\n`);
     await this.#waitWhileBusy();
     this.#report = this.#files.read("guardian.report").split("\n").filter(Boolean);
@@ -163,9 +168,17 @@ export class Guardian {
   }
 
   setHold(hold: GuardianHold): void {
+    if (hold.kept !== undefined && hold.kept !== this.#hold.kept) this.#writeKept(hold.kept);
     this.#hold = hold;
     this.#sendTimes();
     this.#writePatience();
+  }
+
+  /** Unlike a line in the pipe, the file takes effect at once. If it cannot be written, the guardian stops everything. */
+  #writeKept(kept: readonly string[]): void {
+    const text = `${[this.#token, ...kept].join(" ")}\n`;
+    if (kept.length > 0) this.#files.write(KEPT_FILE, text);
+    if (this.#files.read(KEPT_FILE) !== text) removeFile(this.#files.path(KEPT_FILE));
   }
 
   #sendTimes(): void {
@@ -265,6 +278,8 @@ export function describeGuardianReport(report: readonly string[]): string[] {
       return [
         `the previous daemon was stopped (SIGSTOP) and did not continue: it was killed${when}`,
       ];
+    if (action === "kept")
+      return [`${before} left ${words.join(", ")} running because of maintenance`];
     if (action === "interrupted") return [`${before} interrupted the ${words[1]} of ${words[0]}`];
     if (action !== "stopped" && action !== "demoted") return [];
     const verb = action === "stopped" ? "stop" : "demote";

@@ -56,6 +56,8 @@ export interface GuardianHold {
   readonly whileStoppedMs: Millis;
   /** The node's grace is running out, and a new daemon would not know: stop everything at once. */
   readonly isCutOff: boolean;
+  /** The instances that the guardian never stops. If undefined, the list of the previous daemon stays. */
+  readonly kept?: readonly string[] | undefined;
 }
 
 export const NO_HOLD: GuardianHold = {

@@ -99,7 +99,7 @@ function fenceGuest(ws: WorkingSet, node: Node): void {
 }
 
 function anyManaged(resource: Resource): boolean {
-  return resource.managed || resource.children.some(anyManaged);
+  return resource.managed || resource.isManagedOnceOff || resource.children.some(anyManaged);
 }
 
 function orderStopsBeforeShutdown(ws: WorkingSet, node: Node, shutdown: Action): void {

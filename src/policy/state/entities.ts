@@ -93,6 +93,8 @@ export class Resource {
   blocked = false;
   /** The departed node that left it active. It is blocked until that node returns or is off. */
   leftOn: Node | undefined;
+  /** It is blocked only because of `leftOn`, so the fencing of that node would let it recover. */
+  isManagedOnceOff = false;
 
   readonly config = new ResourceConfig();
   readonly cloneConfig = new CloneConfig();

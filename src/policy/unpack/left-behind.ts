@@ -1,3 +1,4 @@
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { Resource } from "../state/entities.ts";
 import { ROLE, type RoleRank } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
@@ -16,12 +17,18 @@ export function unpackLeftActive(ws: WorkingSet): void {
     const node = findStatusNode(ws, status);
     if (node === undefined || node.online) continue;
     for (const { resource: id, role } of status.leftActive ?? []) {
-      const resource = findRecorded(ws, node, id, true);
+      // The history of a lost node may have placed it there already.
+      const resource =
+        ws.byBaseId
+          .get(resourceIdOf(id))
+          ?.find((each) => !each.cloneConfig.isUnique && each.found.runningOn.includes(node)) ??
+        findRecorded(ws, node, id, true);
       if (resource === undefined) continue;
       if (resource.found.runningOn.length === 0) {
         resource.found.role = role === "Promoted" ? ROLE.promoted : activeRole(resource);
       }
       resource.leftOn = node;
+      resource.isManagedOnceOff ||= resource.managed && !node.maintenance;
       block(resource);
       addRunning(ws, resource, node, false);
     }
