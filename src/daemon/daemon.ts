@@ -24,6 +24,7 @@ import { createLog } from "../io/log/log.ts";
 import { RecentLog } from "../io/log/recent-log.ts";
 import { helperWatch } from "../io/process/helper-watch.ts";
 import { vacateServiceCgroup } from "../io/process/resource-cgroup.ts";
+import { BootWaitFile } from "../io/storage/boot-wait-file.ts";
 import { managedUnits } from "../model/agents/boot-services.ts";
 import type { StartedResource } from "../model/agents/operation.ts";
 import type { Definition } from "../model/definition/definition.ts";
@@ -45,7 +46,7 @@ import { withLinkFigures } from "./link-figures.ts";
 import { LocalTroubles } from "./local-troubles.ts";
 import { localHandler } from "./local-view.ts";
 import { MonitoringLoader } from "./monitoring-loader.ts";
-import { nodeOptions } from "./node-options.ts";
+import { bootOf, nodeOptions } from "./node-options.ts";
 import {
   type DaemonArguments,
   type DaemonOptions,
@@ -82,9 +83,9 @@ export async function runDaemon(call: DaemonArguments): Promise<void> {
 async function start(options: DaemonOptions, prepared: Preparation, log: Logger): Promise<void> {
   logDamage(prepared, log);
   const guardian = makeGuardian(options, prepared.definition, log);
-  const memory = new StartedResourcesFile(options.runDir, (text) =>
-    log.warn({ event: "memory" }, text),
-  );
+  const warn = (text: string): void => log.warn({ event: "memory" }, text);
+  const memory = new StartedResourcesFile(options.runDir, warn);
+  const bootWait = new BootWaitFile(options.runDir, bootOf().boot ?? "", warn);
   const leftHere = previouslyStarted(memory, prepared.definition);
   const remembered = withUnfinishedRuns(options.runDir, leftHere);
   const { timeline, kept } = openTimeline(options.stateDir, log);
@@ -100,6 +101,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
     onFenceAgents: (facts) => driver.push({ kind: "fence-agents", facts }),
     tieBreakers: new TieBreakers(options.node, prepared.definition, prepared.keys),
     restartDeadline,
+    bootWait,
     history: () => machine.observe().cib.history,
     editedFile: new EditedFile(options, log),
     finish: (code, reason) => {
@@ -117,6 +119,8 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
     environment: agentEnvironment(options.runDir),
     remembered,
     timeline: kept.entries,
+    hasBooted: bootWait.begin(),
+    stateDir: options.stateDir,
     ...restartDeadline.take(monotonic()),
   });
   const { watched, scripts } = watchForAlerts(machine, options, prepared.definition, log, world);

@@ -24,7 +24,9 @@ import type { UnitWatch } from "../io/host/unit-watch.ts";
 import { logNote } from "../io/log/log.ts";
 import { readLog } from "../io/log/recent-log.ts";
 import { beginDrill } from "../io/process/drill-process.ts";
+import type { BootWaitFile } from "../io/storage/boot-wait-file.ts";
 import type { FileStorage } from "../io/storage/file-storage.ts";
+import { writeSavedState } from "../io/storage/saved-state-files.ts";
 import type { TimelineFile } from "../io/storage/timeline-file.ts";
 import type { MessagingWorker } from "../io/transport/messaging-worker.ts";
 import type { ProbeResult } from "../lrm/health-checks.ts";
@@ -65,6 +67,7 @@ export interface RealParts {
   readonly timeline: TimelineFile;
   readonly tieBreakers: TieBreakers;
   readonly restartDeadline: RestartDeadline;
+  readonly bootWait: BootWaitFile;
   readonly editedFile: EditedFile;
   /** The earlier versions of the definition. */
   readonly history: () => readonly { readonly text: string }[];
@@ -222,6 +225,14 @@ export class RealWorld implements World {
   }
   remember(resource: string, started: StartedResource | undefined): void {
     this.#parts.memory.remember(resource, started);
+  }
+  takeover(output: Extract<NodeOutput, { kind: "boot-wait-over" | "set-aside" }>): void {
+    if (output.kind === "boot-wait-over") {
+      this.#parts.bootWait.end();
+      return;
+    }
+    const problem = writeSavedState(output.directory, output.state);
+    if (problem !== undefined) this.#parts.log.error({ event: "state-set-aside" }, problem);
   }
   publish(event: ControlEvent): void {
     this.server?.publish(this.mask.data(event));
