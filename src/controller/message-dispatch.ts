@@ -85,7 +85,8 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
       node.events.add("coordinator", { kind: "load", node: from, part: message.part });
       break;
     case "unfence":
-      unfenceHere(node, executor, fencing, from, message);
+    case "device":
+      receiveDeviceCall(parts, from, message);
       break;
     case "ask-me":
       collectAgain(node, coordinator.status, from);
@@ -96,6 +97,17 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
     default:
       if (message.by.term === node.by?.term) receiveReport(parts, from, message);
   }
+}
+
+function receiveDeviceCall(
+  { node, fencing, planning }: NodeParts,
+  from: string,
+  message: Extract<NodeMessage, { t: "unfence" | "device" }>,
+): void {
+  if (message.t === "unfence") unfenceHere(node, planning.executor, fencing, from, message);
+  else if (message.step === "ready" || message.step === "result")
+    fencing.calls.receive(node, from, message);
+  else fencing.delegated.receive(node, from, message);
 }
 
 /** Handles messages about the replicated state and its storage. */

@@ -60,8 +60,7 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
       hostLoad(node, parts.host.load, input.perCore);
       break;
     case "device-done":
-      if (!reportUnfenceResult(node, parts.fencing, input.runId, input.outcome))
-        node.events.add("fencer", input);
+      deviceDone(parts, input);
       break;
     case "fence-agents":
       agentFacts(node, parts.definition.active, parts.fencing, input.facts);
@@ -87,6 +86,14 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
       else node.events.add("restarts", { kind: "begin", isCutOff: isCutOff(parts) });
       break;
   }
+}
+
+function deviceDone(
+  { node, fencing }: NodeParts,
+  { runId, outcome }: Extract<NodeInput, { kind: "device-done" }>,
+): void {
+  if (reportUnfenceResult(node, fencing, runId, outcome)) return;
+  if (!fencing.delegated.done(node, runId, outcome)) fencing.calls.done(node, runId, outcome);
 }
 
 function readClock(parts: NodeParts, wall: WallTime): void {

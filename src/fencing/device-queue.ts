@@ -45,7 +45,7 @@ export class DeviceQueue {
     const call = { runId: this.#count, use, action, latest, urgency, via };
     this.#waiting.push(call);
     this.#waiting.sort((a, b) => RANK[a.urgency] - RANK[b.urgency] || a.runId - b.runId);
-    if (urgency === "fence" && !this.#isFree(use)) this.#displaceCheck(now, use);
+    if (!this.#isFree(use)) this.#displaceCheck(now, call);
     this.#startNext(now);
     return call.runId;
   }
@@ -70,9 +70,9 @@ export class DeviceQueue {
     return busy.length < limit;
   }
 
-  #displaceCheck(now: Instant, use: DeviceUse): void {
+  #displaceCheck(now: Instant, call: Call): void {
     const running = [...this.#running.values()];
-    const check = running.find((each) => each.urgency === "check" && isSameDevice(each.use, use));
+    const check = running.find((each) => preempts(call, each) && isSameDevice(each.use, call.use));
     if (check === undefined) return;
     this.kill(now, check.runId);
     this.#onDisplaced(check.runId);
@@ -87,6 +87,13 @@ export class DeviceQueue {
       this.#emit({ kind: "run-device", command: commandOf(call, now), ...(via && { via }) });
     }
   }
+}
+
+/** The check of one node's access may hang while other nodes reach the device, so it yields to all other calls. */
+function preempts(call: Call, running: Call): boolean {
+  if (running.urgency !== "check") return false;
+  if (running.via === undefined) return call.urgency === "fence";
+  return call.urgency !== "check" || call.via === undefined;
 }
 
 function isSameDevice(a: DeviceUse, b: DeviceUse): boolean {

@@ -220,12 +220,12 @@ describe("routine checks", () => {
   test.each([
     ["20s", 3],
     ["0s", 0],
-  ])("check-interval %s makes %i calls in a minute", (interval, count) => {
+  ])("check-interval %s makes %i calls in a minute from each of two peers", (interval, count) => {
     const cluster = starting(`check-interval: ${interval}`);
     cluster.runFor(15_000);
     const before = calls(cluster, "status");
     cluster.runFor(60_000);
-    expect(calls(cluster, "status") - before).toBe(count);
+    expect(calls(cluster, "status") - before).toBe(2 * count);
     expect(problems(cluster)).toBe("");
   });
 

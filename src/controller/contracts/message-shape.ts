@@ -75,6 +75,7 @@ const SHAPES: Readonly<Record<string, Check>> = {
   answer: has({ id: isInteger, reply: has({ ok: isFlag }) }),
   "self-fence": has({ by: isCoordination, key: isText, reason: isText }),
   unfence: has({ by: isCoordination, key: isText, device: isText, timeoutMs: isInteger }),
+  device: isDeviceMessage,
   disk: has({ detail: optional(isText) }),
   "accept-loss": has({ author: isText }),
   "choose-state": has({ author: isText }),
@@ -98,6 +99,21 @@ export function hasMessageShape(value: unknown): boolean {
   const type = isFields(value) ? value["t"] : undefined;
   if (!isText(type) || !Object.hasOwn(SHAPES, type)) return false;
   return SHAPES[type]?.(value) === true;
+}
+
+function isDeviceMessage(value: unknown): boolean {
+  if (!isFields(value) || !has({ key: isText, step: isText })(value)) return false;
+  if (value["step"] === "result")
+    return has({ outcome: has({ ok: isFlag, detail: isText }) })(value);
+  const command = has({
+    device: isText,
+    agent: isText,
+    action: isText,
+    target: isText,
+    params: valuesOf(isText),
+    timeoutMs: isNumber,
+  });
+  return value["step"] !== "call" || has({ by: isCoordination, command })(value);
 }
 
 function valuesOf(check: Check): Check {

@@ -9,6 +9,7 @@ import type { Failback } from "../../model/definition/failback.ts";
 import type { ControlReply, ControlRequest, TimelineEntry } from "../../model/reports/control.ts";
 import type { NodeCommand } from "../../transition/transition-events.ts";
 import type { StandingCause } from "../timeline/incident-recorder.ts";
+import type { DeviceMessage } from "./device-message.ts";
 import type { KeptResource } from "./kept-resources.ts";
 import { hasMessageShape } from "./message-shape.ts";
 import type { StatusDelta } from "./status-delta.ts";
@@ -23,6 +24,7 @@ export interface Coordination {
 /** The messages between nodes, sent as JSON over the reliable channel. */
 export type NodeMessage =
   | StandingMessage
+  | DeviceMessage
   | { readonly t: "raft"; readonly body: unknown }
   /** Coordinator to member: send your full status, and report to me from now on. */
   | { readonly t: "collect"; readonly by: Coordination }

@@ -156,7 +156,11 @@ export function fromFencer(
       const answer = probes.get(output.key);
       probes.delete(output.key);
       answer?.(output);
-    } else if (!isElsewhere(node, fencing, output)) node.out.push(output);
+    } else if (!isElsewhere(node, fencing, output)) {
+      if (output.kind === "run-device") fencing.calls.run(node, output.command, output.via);
+      else if (output.kind === "kill-device") fencing.calls.kill(node, output.runId);
+      else node.out.push(output);
+    }
   }
 }
 
@@ -187,6 +191,7 @@ function fenced(
     fencing.asked.delete(key);
     return request ?? [];
   });
+  fencing.calls.fencingEnded(result.target);
   const [first] = requests;
   if (first === undefined) return;
   fencing.offTimes.fenced(node, result);

@@ -8,13 +8,14 @@ import {
   proofOf,
   switchesPower,
 } from "../../fencing/device-use.ts";
-import type { ProbeAnswer } from "../../fencing/fence-types.ts";
 import { hostCheckOf } from "../../model/definition/device-targets.ts";
 import { isDc } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { isSpared } from "../grace/silences.ts";
 import { withAgentFacts } from "../settings/fencer-settings.ts";
+import { callersFor } from "./device-callers.ts";
 import { askDevices, type DeviceAccess } from "./device-questions.ts";
+import { ROUTINE_CALLERS, type SurveyAnswer } from "./device-survey.ts";
 
 const NEVER: Instant = Number.POSITIVE_INFINITY;
 const TIMEOUT_MS: Millis = 60_000;
@@ -25,7 +26,7 @@ const POSTPONE_MS: Millis = 1_000;
 /** The pause after a failure grows with its age, because BMCs lock an account after many bad logins. */
 const RETRY_MS = { min: 5_000, max: 300_000 } as const;
 
-export interface DeviceCheck extends ProbeAnswer {
+export interface DeviceCheck extends SurveyAnswer {
   readonly at: Instant;
 }
 
@@ -34,6 +35,8 @@ interface Subject {
   readonly use: DeviceUse;
   /** Undefined while the node is not a member. */
   incarnation: number | undefined;
+  /** The nodes that a check asks first. */
+  callers?: readonly string[];
   dueAt: Instant;
   last?: DeviceCheck;
   failingSince?: Instant | undefined;
@@ -43,7 +46,7 @@ interface Subject {
 
 /**
  * The routine checks of fence devices. The DC asks each device about each of its nodes when it takes the
- * role, when the node joins, when the device changes or fails a fencing, and every `check-interval`.
+ * role, when the node or a caller joins, when the device changes or fails a fencing, and every `check-interval`.
  */
 export class DeviceChecks {
   #subjects = new Map<string, Subject>();
@@ -61,7 +64,9 @@ export class DeviceChecks {
     // A device that finds its nodes itself need not know all of them.
     const needsAll = subjects.every(({ use }) => /given|none/.test(hostCheckOf(use.device)));
     const unclear = checks.find(({ isPlugError }) => isPlugError);
-    return unclear ?? checks.find(({ ok }) => ok !== needsAll) ?? checks[0];
+    const partial = checks.find(({ ok, failsFrom }) => ok && failsFrom !== undefined);
+    const typical = checks.find(({ ok }) => ok !== needsAll) ?? checks[0];
+    return unclear ?? (typical?.ok ? (partial ?? typical) : typical);
   }
 
   /** The devices whose first answer is outstanding. */
@@ -84,7 +89,7 @@ export class DeviceChecks {
   }
 
   /** Returns the function that records the answers to a query that starts now. */
-  recorder(node: ThisNode, target: string): (answers: readonly ProbeAnswer[]) => void {
+  recorder(node: ThisNode, target: string): (answers: readonly SurveyAnswer[]) => void {
     const subjects = [...this.#subjects.values()].filter(({ use }) => use.target === target);
     const incarnation = node.members().get(target);
     return (answers) => {
@@ -130,12 +135,23 @@ export class DeviceChecks {
         use.problem,
       ]);
       const incarnation = node.members().get(use.target);
-      const subject = before.get(key) ?? { use, incarnation, dueAt: node.now, isOn: false };
+      const subject: Subject = before.get(key) ?? {
+        use,
+        incarnation,
+        dueAt: node.now,
+        isOn: false,
+      };
       if (incarnation !== subject.incarnation) {
         subject.incarnation = incarnation;
         subject.isOn = false;
         if (incarnation !== undefined) subject.dueAt = node.now;
       }
+      const callers = callersFor(node, use.target).slice(0, ROUTINE_CALLERS);
+      const hasNewCaller = callers.some((name) => !subject.callers?.includes(name));
+      // The only node that reached the device may be gone.
+      if (hasNewCaller || (subject.last?.failsFrom && callers.length !== subject.callers?.length))
+        subject.dueAt = node.now;
+      subject.callers = callers;
       this.#subjects.set(key, subject);
     }
   }
@@ -153,18 +169,26 @@ export class DeviceChecks {
     });
   }
 
-  #record(node: ThisNode, subject: Subject, answer: ProbeAnswer): void {
+  #record(node: ThisNode, subject: Subject, answer: SurveyAnswer): void {
     const { now } = node;
-    const { device, ok, power } = answer;
+    const { device, ok, power, failsFrom } = answer;
     const wasFailing = this.last(device)?.ok === false;
     // An "off" for a member that did not answer the challenge is retried like a failure.
     const isDoubtful =
       power === "off" && subject.incarnation !== undefined && switchesPower(subject.use.device);
+    if (ok && failsFrom && `${failsFrom}` !== `${subject.last?.failsFrom}`) {
+      node.out.push(
+        note("warn", "fence-device", `the fencing device ${device}: ${answer.detail}`, { device }),
+      );
+    }
     subject.last = { ...answer, at: now };
     subject.isOn = ok && power === "on";
-    subject.failingSince = ok && !isDoubtful ? undefined : (subject.failingSince ?? now);
+    subject.failingSince =
+      ok && !isDoubtful && !failsFrom ? undefined : (subject.failingSince ?? now);
     const retryMs =
-      subject.failingSince === undefined ? NEVER : retryPause(now - subject.failingSince);
+      subject.failingSince === undefined
+        ? NEVER
+        : retryPause((now - subject.failingSince) * (failsFrom?.length ?? 1));
     subject.dueAt = now + Math.min(retryMs, checkInterval(subject.use.device) ?? NEVER);
     this.revision += 1;
     node.out.push({ kind: "changed" });

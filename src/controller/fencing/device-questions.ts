@@ -1,10 +1,11 @@
 import type { Millis } from "../../core/units.ts";
 import { switchesPower } from "../../fencing/device-use.ts";
-import type { FencerInput, FencerOutput, ProbeAnswer } from "../../fencing/fence-types.ts";
+import type { FencerOutput, ProbeAnswer } from "../../fencing/fence-types.ts";
 import type { Fencer } from "../../fencing/fencer.ts";
 import type { PendingProbes } from "../contracts/machine-inputs.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { type KnownFenceAgents, withAgentFacts } from "../settings/fencer-settings.ts";
+import { type Question, type SurveyAnswer, surveyDevices } from "./device-survey.ts";
 import type { DeviceTrust } from "./device-trust.ts";
 import type { Liveness } from "./liveness.ts";
 
@@ -20,8 +21,6 @@ export interface DeviceAccess extends KnownFenceAgents {
 /** A machine may run for a moment after its device has reported "off". */
 const POWER_DOWN_MS: Millis = 2_000;
 
-type Question = Omit<Extract<FencerInput, { kind: "probe" }>, "kind">;
-
 /**
  * Asks devices for the power state of a node. If a power device says "off" and the node was heard before
  * and after the question, the device is distrusted. Only "on" under the same condition restores trust:
@@ -31,9 +30,9 @@ export function askDevices(
   node: ThisNode,
   fencing: DeviceAccess,
   question: Question,
-  done: (answers: readonly ProbeAnswer[]) => void,
+  done: (answers: readonly SurveyAnswer[]) => void,
 ): void {
-  const { key, target } = question;
+  const { target } = question;
   const { trust } = fencing;
   const incarnation = node.members().get(target);
   const { devices } = withAgentFacts(node, fencing);
@@ -47,7 +46,7 @@ export function askDevices(
     return { device: answer.device, ok: false, detail };
   };
   const probes = question.devices === undefined ? fencing.probes : fencing.routineProbes;
-  probes.set(key, ({ answers }) => {
+  surveyDevices(node, probes, question, (answers) => {
     const off = answers.filter(saysPowerOff);
     const on = answers.filter((answer) => answer.power === "on" && isDistrusted(answer));
     const finish = (isAlive: boolean): void => {
@@ -61,7 +60,6 @@ export function askDevices(
     if (off.length + on.length === 0 || !isMember || isSwitching) finish(false);
     else fencing.liveness.challenge(node, target, 0, finish);
   });
-  node.events.add("fencer", { kind: "probe", ...question });
 }
 
 /** Tells the fencer whether a member that was verified off still answers, and if so distrusts the devices. */

@@ -12,6 +12,8 @@ import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { Coordination, NodeMessage } from "../contracts/node-message.ts";
 import type { Respond } from "../contracts/replies.ts";
 import { reasonNotToFence } from "../settings/fencing-priority.ts";
+import { DelegatedCalls } from "./delegated-calls.ts";
+import { DeviceCalls } from "./device-calls.ts";
 import { DeviceChecks } from "./device-checks.ts";
 import { DeviceTrust } from "./device-trust.ts";
 import { FencingOrder } from "./fencing-order.ts";
@@ -120,6 +122,9 @@ export interface FencedIncarnation {
  */
 export class FencingState {
   readonly fencer: Fencer;
+  readonly calls = new DeviceCalls();
+  /** Negative run ids cannot collide with those of the fencer. */
+  readonly delegated: DelegatedCalls = new DelegatedCalls(() => -++this.count);
   readonly checks = new DeviceChecks();
   readonly trust = new DeviceTrust();
   readonly liveness = new Liveness();
@@ -207,6 +212,8 @@ export class FencingState {
     const routine = [this.checks.dueAt, this.reboots.dueAt, this.liveness.nextDeadline()];
     return earliest([
       this.fencer.nextDeadline(),
+      this.calls.nextDeadline(),
+      this.delegated.nextDeadline(),
       this.retryAt,
       first?.until,
       this.lateReplies[0]?.at,

@@ -7,6 +7,8 @@ import type { FencingState } from "./fencing-state.ts";
 /** Runs the background work of fencing. Called at the end of each step. */
 export function settleFencing(node: ThisNode, fencing: FencingState, plan: Plan | undefined): void {
   fencing.liveness.settle(node);
+  fencing.calls.settle(node);
+  fencing.delegated.settle(node);
   fencing.turns.settle(node);
   fencing.order.settle(node, plan);
   fencing.offTimes.settle(node);

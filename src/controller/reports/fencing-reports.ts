@@ -45,7 +45,8 @@ function lastCheck(
 ): FencingReport["devices"][number]["lastCheck"] {
   const check = fencing.checks.last(device);
   if (check === undefined) return null;
-  return { at: node.wall() - (node.now - check.at), ok: check.ok, detail: check.detail };
+  const { at, ok, detail, failsFrom } = check;
+  return { at: node.wall() - (node.now - at), ok, detail, ...(failsFrom && { failsFrom }) };
 }
 
 /** Warnings about failures and about unchecked fencing loops. Held fencings are in the report itself. */
@@ -65,6 +66,7 @@ export function fencingWarnings(node: NodeFacts, fencing: FencingState): StatusW
     ...failed,
     ...deviceWarnings(node, fencing),
     ...unguarded(node),
+    ...unreached(node, fencing),
     ...maybeOff(node),
     ...leftOff(node, fencing),
     ...slowLoops(node, held),
@@ -113,6 +115,14 @@ function unguarded(node: NodeFacts): StatusWarning[] {
     return isKnown && !isCovered ? name : [];
   });
   return nodes.length === 0 ? [] : [warning("WATCHDOG_UNPROVEN", "error", { nodes })];
+}
+
+/** Devices that only some nodes can call. Fencing still works. */
+function unreached(node: NodeFacts, { checks }: FencingState): StatusWarning[] {
+  return node.definition.fencing.devices.flatMap(({ name: device }) => {
+    const { ok, failsFrom: nodes } = checks.last(device) ?? {};
+    return ok && nodes ? warning("FENCE_DEVICE_UNREACHED", "info", { device, nodes }) : [];
+  });
 }
 
 /** Without quorum no reboot is finished: this side may not know of an operator's later `off`. */

@@ -2,7 +2,7 @@ import type { Millis } from "../../core/units.ts";
 import { levelsFor } from "../../fencing/device-use.ts";
 import type { FenceOperation } from "../../fencing/fence-types.ts";
 import type { ControlRequest, FenceReport } from "../../model/reports/control.ts";
-import { isQuorate } from "../contracts/node-facts.ts";
+import { isDc, isQuorate } from "../contracts/node-facts.ts";
 import { fail, ok, type Respond } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { confirmOff, startFencing } from "../fencing/cluster-fencing.ts";
@@ -19,6 +19,9 @@ type KeyedRequest = FenceRequest & { readonly key: string };
 
 /** A result that is not committed within this time is reported anyway. */
 const COMMIT_MS: Millis = 10_000;
+
+/** A call that hangs can use up an attempt, before other nodes have tried the device. */
+const ATTEMPTS_MAX = 4;
 
 /** Handles an operator's fencing request on the DC. The reply is sent once the result is committed. */
 export function handleFenceRequest(
@@ -56,8 +59,22 @@ function switchPower(
   respond: Respond,
 ): void {
   let isAnswered = false;
+  let attempts = 1;
+  const since = node.now;
+  const incarnation = node.incarnations.get(target);
+  const mayRetry = (): boolean =>
+    attempts < ATTEMPTS_MAX &&
+    [...fencing.asked.values()].every((each) => each.target !== target) &&
+    isDc(node) &&
+    node.incarnations.get(target) === incarnation &&
+    fencing.calls.callers.hasUntried(node, target, since);
   const answer = (said: FencingAnswer): void => {
     if (isAnswered) return;
+    if (!said.ok && !said.isInterrupted && mayRetry()) {
+      attempts += 1;
+      startFencing(node, fencing, wanted);
+      return;
+    }
     isAnswered = true;
     respond(
       said.isInterrupted ? fail(INTERRUPTED, said.detail) : ok(reportOf(target, action, said)),

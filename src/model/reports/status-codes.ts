@@ -250,6 +250,7 @@ export interface WarningValues {
   readonly FENCING_FAILED: FencingFailure & { readonly isSpared: boolean };
   readonly FENCE_DEVICE_DISTRUSTED: { readonly device: string; readonly target: string };
   readonly FENCE_DEVICE_UNSAFE: Readonly<Record<"device" | "reason" | "remedy", string>>;
+  readonly FENCE_DEVICE_UNREACHED: { readonly device: string; readonly nodes: readonly string[] };
   readonly FENCE_DEVICES_UNCHECKED: { readonly devices: readonly string[] };
   readonly WATCHDOG_UNPROVEN: { readonly nodes: readonly string[] };
   readonly MAYBE_OFF: { readonly target: string };

@@ -317,6 +317,8 @@ export interface FencingDeviceReport {
     readonly at: WallTime;
     readonly ok: boolean;
     readonly detail: string;
+    /** The nodes whose call failed. With `ok`, others reach the device. */
+    readonly failsFrom?: readonly string[];
   } | null;
 }
 

@@ -142,6 +142,10 @@ const WARNINGS: {
     message: `fencing device ${device} is unsafe and is not used: ${reason}`,
     hint: remedy,
   }),
+  FENCE_DEVICE_UNREACHED: ({ device, nodes }) => ({
+    message: `${nodes.join(", ")} cannot reach the fencing device ${device}; other nodes call it instead`,
+    hint: "paceline fence status",
+  }),
   FENCE_DEVICES_UNCHECKED: ({ devices }) => ({
     message: `fencing is not verified yet: the first check of ${devices.join(", ")} has not finished`,
     hint: "paceline fence status",
