@@ -23,6 +23,7 @@ import type { Requests } from "./requests/node-requests.ts";
 import { FailureRetries } from "./retries/failure-retries.ts";
 import { retryPorts } from "./retries/retry-ports.ts";
 import { withAgentFacts } from "./settings/fencer-settings.ts";
+import { fencingLimit } from "./settings/fencing-limit.ts";
 import { mayExcludeRunningNode } from "./settings/voting-rules.ts";
 import { StandingParts } from "./standing/standing-parts.ts";
 import { OrderExecutor } from "./state/order-executor.ts";
@@ -114,6 +115,7 @@ export class NodeParts {
           ),
         ),
       cib: () => node.cib,
+      runner: { fenceDeadlineMs: () => fencingLimit(node, fencing) },
       leftActive: (name) => leftActiveOn(node, status(), name),
       attributes: (name) => ({
         ...unfencedAttributes(node, activeDefinition, status(), fencing, name),

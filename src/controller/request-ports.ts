@@ -16,6 +16,7 @@ import { readLocally } from "./requests/local-reads.ts";
 import { Requests } from "./requests/node-requests.ts";
 import type { RouterPorts } from "./requests/request-router.ts";
 import { whatIfQuestion } from "./requests/what-if-requests.ts";
+import { fencingLimit } from "./settings/fencing-limit.ts";
 import { acknowledgeState } from "./takeover/saved-states.ts";
 
 export function makeRequests(parts: NodeParts): Requests {
@@ -33,6 +34,7 @@ function routerPorts(parts: NodeParts): RouterPorts {
     // An operator must be able to see both sides of a conflict.
     coordinator: () =>
       store.lost.conflicting.has(coordinatorOf(node) ?? "") ? undefined : coordinatorOf(node),
+    fencingLimit: () => fencingLimit(node, parts.fencing),
     isEarlyFor: (request) => isEarlyFor(parts, request),
     handle: (request, respond) => node.events.add("requests", { kind: "handle", request, respond }),
     alone: (request) => answerAlone(ports, request),

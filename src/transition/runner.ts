@@ -377,7 +377,7 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
       return true;
     }
     this.#outputs.push({ kind: "fence", key, actionId: action.id, ...order });
-    const deadline = now + this.#options.fenceDeadlineMs;
+    const deadline = now + this.#options.fenceDeadlineMs();
     this.#flights.add({ key, action, since: now, deadline, graphId: action.id });
     return false;
   }

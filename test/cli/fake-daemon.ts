@@ -29,7 +29,7 @@ class FakeDaemon {
   /** What it answers from the second time on, if that is another. */
   statusLater: StatusReport | undefined;
   /** Answers to other methods; by default an empty success. */
-  answers: Partial<Record<ControlRequest["method"], ControlReply>> = {};
+  answers: Partial<Record<ControlRequest["method"], ControlReply | Promise<ControlReply>>> = {};
   runDir = "";
   #server: ControlServer | undefined;
 
@@ -57,7 +57,7 @@ class FakeDaemon {
     );
   }
 
-  #answer(request: ControlRequest): ControlReply {
+  #answer(request: ControlRequest): ControlReply | Promise<ControlReply> {
     const first = !this.requests.some((each) => each.method === "status");
     this.requests.push(request);
     const scripted = this.answers[request.method];

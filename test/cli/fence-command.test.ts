@@ -39,6 +39,12 @@ describe("fence", () => {
     expect(questions[0]).toContain("Only 1 of 3 votes would remain, and 2 are needed.");
   });
 
+  test("waits as long as the daemon says that a fencing can take", async () => {
+    daemon.status = report({ fencing: { ...report().fencing, limitMs: 50 } });
+    daemon.answers.fence = new Promise(() => {});
+    expect((await run("fence off node2 --yes")).err).toContain("within 0.05 s");
+  });
+
   test("does it with --yes and says how it went", async () => {
     daemon.answers.fence = { ok: true, result: done };
     const { exit, out } = await run("fence reboot node2 --yes");

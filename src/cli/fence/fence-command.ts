@@ -24,8 +24,9 @@ import type { YesOptions } from "../common/program-options.ts";
 import { activeNodes, knownNode } from "../common/report-names.ts";
 import { confirmRisks } from "./confirm-risks.ts";
 
-/** A BMC may need minutes for a power cycle. */
+/** The wait for a fencing if the daemon states no limit, and the longest that a timer allows. */
 const FENCE_TIMEOUT_MS = 600_000;
+const TIMER_MAX_MS = 2 ** 31 - 1;
 
 /** `paceline fence history`, newest first. */
 export async function fenceHistory(context: CliContext): Promise<ExitCode> {
@@ -209,9 +210,11 @@ async function ask(
 ): Promise<ExitCode> {
   const author = authorOf(context);
   const report = await withClient(context, async (client) => {
-    knownNode(await client.request({ method: "status" }), target);
+    const status = await client.request({ method: "status" });
+    knownNode(status, target);
+    const timeoutMs = Math.min(status.fencing.limitMs ?? FENCE_TIMEOUT_MS, TIMER_MAX_MS);
     const request = { method: "fence", action, target, author } as const;
-    return await client.request(request, { timeoutMs: FENCE_TIMEOUT_MS });
+    return await client.request(request, { timeoutMs });
   });
   if (context.json) printJson(context, report);
   const detail = report.detail === undefined ? "" : `: ${plain(report.detail)}`;

@@ -9,6 +9,7 @@ import type { PolicyDefinition } from "../../model/definition/policy-definition.
 import type { Plan } from "../../model/reports/plan.ts";
 import type { PlanOptions } from "../../policy/make-plan.ts";
 import type { Work } from "../../policy/state/work.ts";
+import type { RunnerOptions } from "../../transition/runner-options.ts";
 import type { RunnerInput } from "../../transition/transition-events.ts";
 import type { NodeMessage } from "./node-message.ts";
 import type { StatusDelta } from "./status-delta.ts";
@@ -42,6 +43,7 @@ export interface CoordinatorContext {
   readonly self: string;
   /** Together with the node name, makes order keys unique across terms. */
   readonly incarnation: number;
+  readonly runner?: Pick<RunnerOptions, "fenceDeadlineMs">;
   readonly planner: Planner;
   /** Without it every plan is made in one go. */
   readonly slicedPlanner?: SlicedPlanner | undefined;

@@ -71,7 +71,8 @@ export class Coordinator {
   constructor(context: CoordinatorContext) {
     this.#context = context;
     const origin = `${context.self}-${context.incarnation}`;
-    this.runner = new TransitionRunner({ origin, timed: (each) => this.status.timed(each) });
+    const timed = this.status.timed.bind(this.status);
+    this.runner = new TransitionRunner({ ...context.runner, origin, timed });
   }
 
   get by(): Coordination | undefined {

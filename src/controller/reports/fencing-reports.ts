@@ -2,6 +2,7 @@ import { openFencing } from "../../cib/away-nodes.ts";
 import type { Millis } from "../../core/units.ts";
 import { levelsFor, proofOf, switchesPower } from "../../fencing/device-use.ts";
 import { fenceLoopLimits } from "../../model/definition/fence-loop.ts";
+import { plugProblems } from "../../model/definition/plug-problems.ts";
 import { flawedDevice, flawOf, flawText } from "../../model/definition/stock-fence-agents.ts";
 import type { StatusReport, StatusWarning } from "../../model/reports/status-report.ts";
 import { heldBackText } from "../../model/text/status-words.ts";
@@ -11,7 +12,13 @@ import { recentFencings } from "../fencing/fencing-records.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
 import { fencingHistory, unfinishedReboot } from "../fencing/unfinished-reboots.ts";
 import { watchdogReport } from "../fencing/watchdog-fencing.ts";
-import { recordedWatchdog, watchdogTargets, watchdogWait } from "../settings/fencer-settings.ts";
+import {
+  recordedWatchdog,
+  watchdogTargets,
+  watchdogWait,
+  withAgentFacts,
+} from "../settings/fencer-settings.ts";
+import { fencingLimit } from "../settings/fencing-limit.ts";
 import { reasonNotToFence } from "../settings/fencing-priority.ts";
 
 type FencingReport = StatusReport["fencing"];
@@ -33,6 +40,7 @@ export function fencingReport(node: NodeFacts, fencing: FencingState): FencingRe
     })),
     history: fencingHistory(node.cib).slice(0, 20),
     held: heldBackText({ holds, held: null }),
+    ...(definition.fencing.devices.length === 0 ? {} : { limitMs: fencingLimit(node, fencing) }),
     ...(holds.length === 0 ? {} : { holds }),
     ...watchdogReport(node, fencing),
   };
@@ -65,12 +73,23 @@ export function fencingWarnings(node: NodeFacts, fencing: FencingState): StatusW
   return [
     ...failed,
     ...deviceWarnings(node, fencing),
+    ...plugWarnings(node, fencing),
     ...unguarded(node),
     ...unreached(node, fencing),
     ...maybeOff(node),
     ...leftOff(node, fencing),
     ...slowLoops(node, held),
   ];
+}
+
+/** One error for each device that might switch the wrong machine. */
+function plugWarnings(node: NodeFacts, fencing: FencingState): StatusWarning[] {
+  if (!node.definition.choices.fencingEnabled) return [];
+  const problems = plugProblems(withAgentFacts(node, fencing));
+  return [...new Map(problems.map((each) => [each.device, each])).values()].map(
+    ({ device, reason, remedy }) =>
+      warning("FENCE_DEVICE_UNSAFE", "error", { device, reason, remedy }),
+  );
 }
 
 function deviceWarnings(node: NodeFacts, { trust, checks }: FencingState): StatusWarning[] {

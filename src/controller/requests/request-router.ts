@@ -16,6 +16,7 @@ export interface RouterPorts {
   readonly self: string;
   readonly facts: NodeFacts;
   now(): Instant;
+  fencingLimit(): Millis;
   /** Whether the request should wait briefly, because the DC is changing or is still collecting statuses. */
   isEarlyFor(request: ControlRequest): boolean;
   /** Handles the request on this node, which is the DC. */
@@ -172,7 +173,7 @@ export class RequestRouter {
     this.#counter += 1;
     const id = this.#counter;
     this.#forwarded.set(String(id), { request, to, respond });
-    this.#timers.set(String(id), now + timeoutFor(request));
+    this.#timers.set(String(id), now + timeoutFor(request, this.#ports));
     this.#ports.send(to, { t: "ask", id, request });
   }
 
@@ -244,7 +245,10 @@ export class RequestRouter {
       return;
     }
     const now = this.#ports.now();
-    this.#moved.push({ ...forwarded, until: now + Math.min(MOVED_MS, timeoutFor(request)) });
+    this.#moved.push({
+      ...forwarded,
+      until: now + Math.min(MOVED_MS, timeoutFor(request, this.#ports)),
+    });
     if (!this.#timers.isSet(AGAIN)) this.#timers.set(AGAIN, now + AGAIN_MS);
   }
 
@@ -260,10 +264,10 @@ export class RequestRouter {
   }
 }
 
-function timeoutFor(request: ControlRequest): Millis {
+function timeoutFor(request: ControlRequest, ports: RouterPorts): Millis {
   if (request.method === "status") return STATUS_ANSWER_MS;
   if (request.method === "wait") return request.timeoutMs + ANSWER_MS;
-  if (request.method === "fence") return 10 * 60_000;
+  if (request.method === "fence") return ports.fencingLimit();
   if (request.method === "log") return LOG_ANSWER_MS;
   return ANSWER_MS;
 }

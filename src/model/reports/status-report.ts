@@ -293,6 +293,8 @@ export interface FencingReport {
   readonly held: string | null;
   /** The nodes that reached fencing-loop-limit; absent if there are none or the DC is older. */
   readonly holds?: readonly FencingHold[];
+  /** How long to wait for the result of a fence command. Absent without devices, or if the DC is older. */
+  readonly limitMs?: number;
   /** Absent if no watchdog is configured. */
   readonly watchdog?: WatchdogReport;
 }
