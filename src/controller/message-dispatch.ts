@@ -5,12 +5,11 @@ import type { ThisNode } from "./contracts/this-node.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
 import { keepOwnState } from "./definition/state-conflict.ts";
 import { acceptLoss } from "./definition/state-recovery.ts";
+import { settleDepartures } from "./fencing/departures.ts";
 import { handleUnfenceReply, unfenceHere } from "./fencing/node-unfencing.ts";
-import {
-  handleSelfFenceOrder,
-  handleSelfFenceReply,
-  mayStart,
-} from "./fencing/watchdog-fencing.ts";
+import { handleSelfFenceOrder, mayStart } from "./fencing/own-watchdog.ts";
+import { handleStillActive, settleReturns } from "./fencing/returned-nodes.ts";
+import { handleSelfFenceReply } from "./fencing/watchdog-fencing.ts";
 import { type HostLoad, reportLoad } from "./host/node-load.ts";
 import { askToLeave } from "./leadership/clean-leave.ts";
 import { answerCollect, collectAgain } from "./leadership/coordinator-link.ts";
@@ -32,8 +31,7 @@ import type { TimelineSync } from "./timeline/timeline-sync.ts";
 export function receive(parts: NodeParts, from: string, message: NodeMessage): void {
   const { node, peers, fencing } = parts;
   const { coordinator, executor } = parts.planning;
-  const { leave } = parts.leadership;
-  const { held, begun } = parts.standing;
+  const { held } = parts.standing;
   const activeDefinition = parts.definition.active;
   switch (message.t) {
     case "raft":
@@ -48,12 +46,7 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
       receiveCollect(parts, from, message.by);
       break;
     case "order":
-      if (isTooLate(leave, message.order)) refuseLate(node, from, message);
-      else if (isStart(message.order) && !mayStart(node, fencing)) {
-        fencing.heldStarts.push({ from, message });
-      } else if (!answeredAlready(node, executor, begun, from, message)) {
-        node.events.add("member", { kind: "order", from, by: message.by, order: message.order });
-      }
+      receiveOrder(parts, from, message);
       break;
     case "standing":
     case "standing-lease":
@@ -76,7 +69,9 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
       node.events.add("restarts", restartInput(from, message));
       break;
     case "self-fence":
-      handleSelfFenceOrder(node, executor, fencing, from, message);
+    case "counted-off":
+    case "still-active":
+      receiveAboutFenced(parts, from, message);
       break;
     case "clock":
       notePeerClock(node, peers.trust, from, message.wall);
@@ -108,6 +103,40 @@ function receiveDeviceCall(
   else if (message.step === "ready" || message.step === "result")
     fencing.calls.receive(node, from, message);
   else fencing.delegated.receive(node, from, message);
+}
+
+function receiveOrder(
+  parts: NodeParts,
+  from: string,
+  message: Extract<NodeMessage, { t: "order" }>,
+): void {
+  const { node, fencing } = parts;
+  const { executor } = parts.planning;
+  const { by, order } = message;
+  if (fencing.stale.holdsOrder(node.definition, order, () => receive(parts, from, message))) return;
+  if (isTooLate(parts.leadership.leave, order)) refuseLate(node, from, message);
+  else if (isStart(order) && !mayStart(node, executor, fencing)) {
+    fencing.heldStarts.push({ from, message });
+  } else if (!answeredAlready(node, executor, parts.standing.begun, from, message)) {
+    node.events.add("member", { kind: "order", from, by, order });
+  }
+}
+
+/** Handles messages about a member that is to be off. */
+function receiveAboutFenced(
+  { node, fencing, planning: { executor, coordinator } }: NodeParts,
+  from: string,
+  message: Extract<NodeMessage, { t: "self-fence" | "counted-off" | "still-active" }>,
+): void {
+  if (message.t === "self-fence") handleSelfFenceOrder(node, executor, fencing, from, message);
+  else if (message.t === "still-active") {
+    handleStillActive(node, fencing, from, message);
+    settleDepartures(node, coordinator.status, fencing);
+  }
+  // A deposed DC may not know that the record has ended.
+  else if (message.by.term >= Math.max(executor.term, node.election.term))
+    fencing.stale.asked(node, fencing.boot, from, message);
+  node.events.later(() => settleReturns(node, executor, fencing));
 }
 
 /** Handles messages about the replicated state and its storage. */
@@ -222,7 +251,7 @@ function resendLoadAndLeave(
 export function releaseStarts(parts: NodeParts): boolean {
   const { node } = parts;
   const held = parts.fencing.heldStarts;
-  if (held.length === 0 || !mayStart(node, parts.fencing)) return false;
+  if (held.length === 0 || !mayStart(node, parts.planning.executor, parts.fencing)) return false;
   parts.fencing.heldStarts = [];
   for (const { from, message } of held) receive(parts, from, message);
   return true;

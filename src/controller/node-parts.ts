@@ -7,6 +7,7 @@ import type { NodeOptions } from "./contracts/node-start.ts";
 import { ClusterDefinition } from "./definition/cluster-definition.ts";
 import { type FencingState, makeFencingState } from "./fencing/fencing-state.ts";
 import { unfencedAttributes } from "./fencing/node-unfencing.ts";
+import { withoutStaleCopies } from "./fencing/returned-nodes.ts";
 import { Grace } from "./grace/grace.ts";
 import { Host } from "./host/node-host.ts";
 import { Leadership } from "./leadership/node-leadership.ts";
@@ -111,7 +112,7 @@ export class NodeParts {
           withoutEarlyReturns(
             node.definition,
             this.planning.coordinator,
-            withSurplusAddressesFirst(plan),
+            withSurplusAddressesFirst(fencing.overlaps.restrict(node, plan)),
           ),
         ),
       cib: () => node.cib,
@@ -121,7 +122,7 @@ export class NodeParts {
         ...unfencedAttributes(node, activeDefinition, status(), fencing, name),
         ...trustAttributes(node, peers.trust, name),
       }),
-      prepared: (statuses) => this.retries.prepared(statuses),
+      prepared: (statuses) => withoutStaleCopies(node, fencing, this.retries.prepared(statuses)),
     };
   }
 }

@@ -285,6 +285,9 @@ function warnings(parts: NodeParts, coordinatorName: string | undefined): Status
     const { times, message: detail } = planProblem;
     found.push(warning("PLAN_FAILED", "error", { times, detail }));
   }
-  found.push(...fencingWarnings(node, parts.fencing), ...graceWarnings(parts));
+  found.push(
+    ...fencingWarnings(node, parts.planning.coordinator.status, parts.fencing),
+    ...graceWarnings(parts),
+  );
   return found;
 }

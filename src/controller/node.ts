@@ -16,8 +16,10 @@ import { settleDcRole, wantedCoordination } from "./coordinator-role.ts";
 import { alternateAddresses, nextAddressSwitch, settleMoved } from "./definition/moved-nodes.ts";
 import { tickFencing } from "./fencing/cluster-fencing.ts";
 import { settleUnfencing } from "./fencing/node-unfencing.ts";
+import { settleOwnWatchdog } from "./fencing/own-watchdog.ts";
+import { settleReturns } from "./fencing/returned-nodes.ts";
 import { settleFencing } from "./fencing/settle-fencing.ts";
-import { nextWatchdogDeadline, settleWatchdog } from "./fencing/watchdog-fencing.ts";
+import { nextWatchdogDeadline, settleWatchdogs } from "./fencing/watchdog-fencing.ts";
 import { settleAddresses } from "./host/host-addresses.ts";
 import { configureChecks } from "./host/host-checks.ts";
 import { settleAttachment } from "./leadership/coordinator-link.ts";
@@ -147,6 +149,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     const { node } = parts;
     node.now = now;
     node.out = [];
+    parts.fencing.stale.paused(node, now - (this.#deadline ?? now), "main thread");
     this.#deadline = undefined;
     this.#taken = 0;
     if (!this.#started) this.#start();
@@ -198,10 +201,12 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
       coordinator.status,
     );
     parts.peers.shares.settle(node, coordinator.plan);
+    settleReturns(node, executor, parts.fencing);
     settleGrace(parts);
     settleAddressRights(parts);
     this.#takeEvents();
-    settleWatchdog(node, coordinator.status, executor, parts.fencing);
+    settleOwnWatchdog(node, executor, parts.fencing, parts.grace.own.havePeersLeft);
+    settleWatchdogs(node, coordinator.status, parts.fencing);
     this.#takeEvents();
     settleUnfencing(node, activeDefinition, executor, parts.fencing);
     this.#takeEvents();
@@ -213,8 +218,12 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     const isReleased = releaseStarts(parts);
     if (isReleased || this.#isUnsettled || node.toSelf.length > 0) this.#settle();
     this.#advertise();
-    const isEnd = node.out.some(({ kind }) => kind === "exit");
-    if (isEnd) keepTimelineAtExit(node, parts.reports.sharing);
+    const exitAt = node.out.findIndex(({ kind }) => kind === "exit");
+    if (exitAt < 0) return;
+    const rest = node.out.splice(exitAt);
+    this.#dispatch("selfFence", { kind: "exit" });
+    node.out.push(...rest);
+    keepTimelineAtExit(node, parts.reports.sharing);
   }
 
   /** Processes events until the queue is empty. */

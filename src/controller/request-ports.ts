@@ -98,8 +98,11 @@ export function requestPorts(parts: NodeParts): RequestPorts {
       }),
     settled: () => coordinator.settled,
     propose: (command, done) => node.events.propose(command, done),
-    cleanup: (resource, target) =>
-      cleanup(node, activeDefinition, coordinator.status, resource, target),
+    cleanup: (resource, target) => {
+      const wanted = resource === undefined ? undefined : activeDefinition.expand(resource);
+      parts.fencing.overlaps.acknowledge(node, wanted, target);
+      return cleanup(node, activeDefinition, coordinator.status, resource, target);
+    },
     fail: (request, respond) => handleFailRequest(node, coordinator.status, request, respond),
     acknowledgeState: (request, respond) =>
       acknowledgeState(node, coordinator.status, request, respond),

@@ -27,7 +27,8 @@ export function settleAddressRights(parts: NodeParts): void {
   }
 }
 
-function announceRight({ node, peers, planning, definition }: NodeParts): AnnounceRight {
+function announceRight({ node, peers, planning, definition, fencing }: NodeParts): AnnounceRight {
+  if (fencing.stale.isCountedOff) return "pending";
   if (isQuorate(node)) return planning.executor.servesDc ? "quorum" : "pending";
   if (!peers.listening.isOver || node.definition.choices.noQuorumPolicy !== "ignore") return "none";
   const { policy } = policyNow(node, peers, definition.active, node.wall());

@@ -7,6 +7,7 @@ import { quickness } from "../policy/quick-resources.ts";
 import { isDc, isQuorate } from "./contracts/node-facts.ts";
 import type { Silence, ThisNode } from "./contracts/this-node.ts";
 import { listeningMs } from "./definition/listening.ts";
+import { listenMs } from "./fencing/stale-copies.ts";
 import { summaryOf } from "./grace/grace.ts";
 import { isSpared } from "./grace/silences.ts";
 import type { NodeParts } from "./node-parts.ts";
@@ -102,25 +103,35 @@ function settleGuardian(parts: NodeParts, graceMs: Millis): void {
   const { node, grace } = parts;
   const { definition } = node;
   // Without a renewed grace, a part of it may be used up already.
-  const whileStoppedMs = grace.own.since === undefined ? graceMs : 0;
+  const ownMs = grace.own.since === undefined ? graceMs : 0;
+  const { fencingEnabled } = definition.choices;
+  const staleMs = parts.fencing.stale.guardianHoldMs(definition);
+  const whileStoppedMs = Math.max(ownMs, staleMs);
   const isNewState = grace.hasChanged(
     "guardian",
-    `${whileStoppedMs} ${isCutOff(parts)}`,
-    "0 false",
+    `${staleMs} ${whileStoppedMs} ${isCutOff(parts)}`,
+    "0 0 false",
   );
   const isNewDefinition = grace.hasChanged("definition", definition);
   const { kept, coordinator } = parts.planning;
   kept.record(node, coordinator);
   // A daemon replays older records when it starts.
   const isNewList = parts.definition.store.isCurrent && kept.follow(node);
-  if (!isNewState && !isNewList && !(isNewDefinition && graceMs > 0)) return;
+  if (!isNewState && !isNewList && !(isNewDefinition && (graceMs > 0 || fencingEnabled))) return;
   // A new daemon listens before it stops anything. A watchdog keeps its own deadline.
   const spareMs = whileStoppedMs - listeningMs(definition.messaging.advertIntervalMs);
-  const afterCrashMs = watchdogWait(definition) > 0 ? 0 : Math.max(0, spareMs);
+  const afterCrashMs = Math.max(staleMs, watchdogWait(definition) > 0 ? 0 : spareMs);
   const resources = [...quickness(definition).waiting.keys()];
   node.out.push({
     kind: "guard-hold",
-    hold: { resources, afterCrashMs, whileStoppedMs, isCutOff: isCutOff(parts), kept: kept.list },
+    hold: {
+      resources,
+      afterCrashMs,
+      whileStoppedMs,
+      ...(fencingEnabled && { afterPauseMs: listenMs(definition) }),
+      isCutOff: staleMs === 0 && isCutOff(parts),
+      kept: kept.list,
+    },
   });
 }
 

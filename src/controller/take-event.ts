@@ -6,6 +6,7 @@ import type { ThisNode } from "./contracts/this-node.ts";
 import { fromCoordinator } from "./coordinator-outputs.ts";
 import { fromRetries } from "./coordinator-role.ts";
 import { fromFencer } from "./fencing/cluster-fencing.ts";
+import { leaveWhenDisarmed, publishWatchdog } from "./fencing/own-watchdog.ts";
 import { asTraced } from "./host/agent-tracing.ts";
 import { fromChecks } from "./host/host-checks.ts";
 import { allStopped, leaveSteps, releaseHere } from "./leadership/clean-leave.ts";
@@ -81,13 +82,13 @@ export function takeEvent(parts: NodeParts, event: NodeEvent): void {
       fromBalancer(node, executor, parts.balancing.step(now, event.input));
       break;
     case "lrm":
-      fromMember(parts, executor.lrm(now, event.input));
+      stepLrm(parts, event.input);
       break;
     case "member":
       fromMember(parts, executor.step(now, event.input));
       break;
     case "selfFence":
-      node.out.push(...fencing.selfFence.step(now, event.input));
+      stepSelfFence(parts, event.input);
       break;
     case "fencer":
       fromFencer(node, coordinator.status, fencing, fencing.fencer.step(now, event.input));
@@ -108,6 +109,19 @@ export function takeEvent(parts: NodeParts, event: NodeEvent): void {
       event.act();
       break;
   }
+}
+
+function stepLrm(parts: NodeParts, input: MachineInputs["lrm"]): void {
+  const { node, fencing, planning } = parts;
+  if (input.kind === "stop-all" && fencing.stale.holdsStopAll(() => node.events.add("lrm", input)))
+    return;
+  fromMember(parts, planning.executor.lrm(node.now, input));
+}
+
+function stepSelfFence({ node, fencing }: NodeParts, input: MachineInputs["selfFence"]): void {
+  node.out.push(...fencing.selfFence.step(node.now, input));
+  // An idle node keeps its record when it exits, so that it can be fenced if it does not return.
+  if (!fencing.selfFence.hasExited) publishWatchdog(node, fencing);
 }
 
 function stepMembership(parts: NodeParts, input: MachineInputs["membership"]): void {
@@ -171,7 +185,15 @@ export function fromMember(parts: NodeParts, outputs: readonly MemberOutput[]): 
         node.out.push({ kind: "run", command: asTraced(node, output.command) });
         break;
       case "released":
-        releaseHere(node, parts.leadership.leave, parts.definition.active, parts.planning.executor);
+        if (!parts.leadership.leave.active) break;
+        leaveWhenDisarmed(node, parts.planning.executor, parts.fencing, () =>
+          releaseHere(
+            node,
+            parts.leadership.leave,
+            parts.definition.active,
+            parts.planning.executor,
+          ),
+        );
         break;
       case "announce":
         parts.host.addresses.announcer.request(node.now, "order");
@@ -192,7 +214,8 @@ export function fromMember(parts: NodeParts, outputs: readonly MemberOutput[]): 
 function chooseDc(parts: NodeParts): void {
   const { node } = parts;
   // Only the node that began a fencing learns its result, and the idle node may be the target.
-  if (parts.fencing.isBusy) node.events.add("calm", { kind: "settled" });
+  if (parts.fencing.isBusy || parts.fencing.returned.size > 0)
+    node.events.add("calm", { kind: "settled" });
   else if (isDc(node) && parts.planning.coordinator.settled) {
     transferToIdleNode(
       node,

@@ -5,7 +5,7 @@ import { storeFailed } from "./cib-changes.ts";
 import type { NodeInput } from "./contracts/node-io.ts";
 import { decodeMessage } from "./contracts/node-message.ts";
 import { agentFacts, reportUnfenceResult } from "./fencing/node-unfencing.ts";
-import { watchdogState } from "./fencing/watchdog-fencing.ts";
+import { withOwnWatchdog } from "./fencing/own-watchdog.ts";
 import { noteBootStarts } from "./host/boot-starts.ts";
 import { hostLoad } from "./host/node-load.ts";
 import { beginLeave } from "./leadership/clean-leave.ts";
@@ -73,7 +73,7 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
       node.incidents.returned(node.self, input.since, node.wall());
       break;
     case "watchdog-state":
-      watchdogState(node, parts.fencing, input.state);
+      node.events.add("selfFence", { kind: "device", state: input.state });
       break;
     case "tie-breaker-answer":
       node.events.add("arbitration", { kind: "answer", id: input.id, answer: input.answer });
@@ -110,7 +110,10 @@ function readPeerEvent(parts: NodeParts, event: PeerEvent): void {
   else {
     parts.grace.heard(node, event);
     parts.peers.releases.heard(event);
-    if (event.kind === "self-paused") parts.standing.held.paused();
+    if (event.kind === "self-paused") {
+      parts.standing.held.paused();
+      parts.fencing.stale.paused(node, event.ms, "node");
+    }
     peerEvent(node, parts.peers, parts.definition, parts.fencing, event);
   }
 }
@@ -124,7 +127,9 @@ function readMessage(parts: NodeParts, event: Extract<PeerEvent, { kind: "messag
 
 function readRequest(parts: NodeParts, requestId: number, request: ControlRequest): void {
   const { node } = parts;
-  const respond = (reply: ControlReply): void => {
+  const respond = (answer: ControlReply): void => {
+    const reply =
+      request.method === "status" ? withOwnWatchdog(node, parts.fencing, answer) : answer;
     node.out.push({ kind: "reply", requestId, reply });
   };
   if (request.method === "leave") {

@@ -72,6 +72,8 @@ export function fenceForQuorum(
 ): void {
   const { view, definition } = node;
   if (view === undefined || !isActing(node) || awaitsRestart(peers.restarts)) return;
+  // The other side has taken over, and this side has stale copies.
+  if (fencing.stale.isCountedOff) return;
   // The target may have the only copy of the state.
   if (activeDefinition.isStateLost) return;
   // The others may be serving under a definition without this node, or this node cannot send.

@@ -205,6 +205,14 @@ export class FenceJob {
     return this.#judge(now);
   }
 
+  skipToWatchdog(now: Instant): JobEvent[] {
+    const at = this.settings.levels.findIndex(([use]) => use?.device.agent === "watchdog");
+    if (this.#phase !== "work" || this.#byHand || at <= this.#level) return [];
+    for (const task of this.#tasks) task.cancel();
+    this.#level = at - 1;
+    return this.#judge(now);
+  }
+
   cancel(): void {
     for (const task of this.#tasks) task.cancel();
     this.#tasks = [];

@@ -106,6 +106,8 @@ export type FencerInput =
   | { readonly kind: "resume-reboot"; readonly target: string; readonly devices: readonly string[] }
   /** Ends the present delay of a fencing, because the node is known to be off. */
   | { readonly kind: "skip-delay"; readonly target: string }
+  /** The wait for the node's watchdog, its last level, is over: the levels before it are given up. */
+  | { readonly kind: "watchdog-expired"; readonly target: string }
   /** The answer to `challenge`. */
   | { readonly kind: "challenged"; readonly target: string; readonly isAlive: boolean }
   | { readonly kind: "device-done"; readonly runId: number; readonly outcome: DeviceOutcome }

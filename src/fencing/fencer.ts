@@ -98,6 +98,11 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
         if (job !== undefined) this.#fromJob(now, job, job.committed(now));
         return;
       }
+      case "watchdog-expired": {
+        const job = this.#jobs.get(input.target);
+        if (job !== undefined) this.#fromJob(now, job, job.skipToWatchdog(now));
+        return;
+      }
       case "challenged": {
         const job = this.#jobs.get(input.target);
         if (job !== undefined) this.#fromJob(now, job, job.challenged(now, input.isAlive));

@@ -5,6 +5,7 @@ import { isLocalAddress } from "../model/definition/vip-addresses.ts";
 import { ANNOUNCE_MODE, type AnnounceMode } from "../model/network/announcement.ts";
 import type { ActiveResources } from "./active-resources.ts";
 import { ownRequest } from "./as-started.ts";
+import { nextStops } from "./emergency-stop.ts";
 import type { InstanceTable } from "./instance-table.ts";
 import type { LocalInput } from "./local-events.ts";
 import type { LocalInstance } from "./local-instance.ts";
@@ -16,6 +17,11 @@ export function addressRequests(
   instances: InstanceTable,
   term: number,
 ): OperationRequest[] {
+  if (input.kind === "release" && input.isOrdered) {
+    return nextStops(active, input.resources, term).filter(
+      ({ resource }) => !instances.find(resource)?.isStopping,
+    );
+  }
   const resources =
     input.kind === "restore" ? [input.resource] : (input.resources ?? active.stopOrder());
   return resources.flatMap((resource) => {

@@ -23,13 +23,7 @@ export class EmergencyStop {
     const resources = active.stopOrder();
     this.#waiting = new Set(resources);
     this.#failed = [];
-    return resources.flatMap((resource) => {
-      const request = active.requestOf(resource)!;
-      const stop = active.stops.request(request, "stop", term);
-      return active.isPromoted(resource)
-        ? [active.stops.request(request, "demote", term), stop]
-        : [stop];
-    });
+    return resources.flatMap((resource) => stopsOf(active, resource, term));
   }
 
   /** Returns the instances in stop order during an emergency stop, and otherwise by name. */
@@ -52,4 +46,34 @@ export class EmergencyStop {
     this.#waiting = undefined;
     return this.#failed.sort();
   }
+}
+
+/** The operations that come first in an orderly stop of `wanted`, which may be those of dependent resources. */
+export function nextStops(
+  active: ActiveResources,
+  wanted: readonly string[],
+  term: number,
+): OperationRequest[] {
+  // Resources that the definition no longer has stop one by one, in reverse order of their starts.
+  const all = active.stopOrder().map((resource, at) => ({
+    resource,
+    ...(active.stops.orderOf(resource) ?? { lane: -1, step: at }),
+  }));
+  const lanes = new Set(
+    all.filter(({ resource }) => wanted.includes(resource)).map(({ lane }) => lane),
+  );
+  return all
+    .filter(
+      ({ lane, step }) =>
+        lanes.has(lane) && !all.some((other) => other.lane === lane && other.step < step),
+    )
+    .flatMap(({ resource }) => stopsOf(active, resource, term));
+}
+
+function stopsOf(active: ActiveResources, resource: string, term: number): OperationRequest[] {
+  const request = active.requestOf(resource)!;
+  const stop = active.stops.request(request, "stop", term);
+  return active.isPromoted(resource)
+    ? [active.stops.request(request, "demote", term), stop]
+    : [stop];
 }

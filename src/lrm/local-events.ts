@@ -62,8 +62,11 @@ export type LocalInput =
       readonly mode?: AnnounceMode;
       readonly resources?: readonly string[];
     }
-  /** Stops these addresses without waiting for an order. The DC receives the results. */
-  | { readonly kind: "release"; readonly resources: readonly string[] }
+  /**
+   * Stops these resources without waiting for an order. The DC receives the results. With `isOrdered`, only the
+   * next step of their stop order begins.
+   */
+  | { readonly kind: "release"; readonly resources: readonly string[]; readonly isOrdered?: true }
   /** An active resource has lost its address, which its agent must add again. */
   | { readonly kind: "restore"; readonly resource: string }
   /** The resource appears to run here although it was not started, so the DC must probe it again. */

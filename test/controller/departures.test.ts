@@ -3,6 +3,7 @@ import { emptyCib } from "../../src/cib/apply-command.ts";
 import type { ThisNode } from "../../src/controller/contracts/this-node.ts";
 import { settleDepartures } from "../../src/controller/fencing/departures.ts";
 import type { FencingState } from "../../src/controller/fencing/fencing-state.ts";
+import { Overlaps } from "../../src/controller/fencing/overlaps.ts";
 import { CollectedStatus } from "../../src/controller/state/collected-status.ts";
 import type { Cib, FencingRecord } from "../../src/model/cluster/cib.ts";
 
@@ -32,7 +33,10 @@ function bystander() {
         ["b", 1],
       ]),
   };
-  const fencing = { recordedLeaves: new Map() } as unknown as FencingState;
+  const fencing = {
+    overlaps: new Overlaps(),
+    recordedLeaves: new Map(),
+  } as unknown as FencingState;
   const read = (cib: Partial<Cib>) => {
     const node = { ...core, cib: { ...emptyCib(), ...cib } } as unknown as ThisNode;
     settleDepartures(node, status, fencing);

@@ -21,7 +21,7 @@ function orders(fence: SelfFence, now: number, input: SelfFenceInput): string[] 
 describe("who feeds the watchdog", () => {
   test("it is armed with the first quorum, and fed four times in its time", () => {
     const fence = new SelfFence();
-    expect(orders(fence, 0, facts(false, true))).toEqual([]);
+    expect(orders(fence, 0, facts(false, false))).toEqual([]);
     expect(fence.state).toBe("off");
     expect(orders(fence, 10, facts(true, true))).toEqual(["arm"]);
     expect(fence.nextDeadline()).toBe(1_010);
@@ -50,12 +50,13 @@ describe("who feeds the watchdog", () => {
     expect(fence.state).toBe("fed");
   });
 
-  test("condemned it starves though it has quorum; only a clean leave lets it off", () => {
+  test("condemned it starves though it has quorum, and a clean leave does not disarm it", () => {
     const fence = new SelfFence();
     fence.step(0, facts(true, false));
     fence.step(10, { kind: "condemned", reason: "stop failed" });
     expect(orders(fence, 20, facts(true, true))).toEqual([]);
     expect(orders(fence, 5_000, { kind: "tick" })).toEqual([]);
+    expect(orders(fence, 5_010, { kind: "left" })).toEqual(["keep-deadline"]);
     expect(fence.state).toBe("starving");
   });
 

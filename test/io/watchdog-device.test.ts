@@ -104,6 +104,12 @@ describe("the watchdog process", () => {
     expect(readFileSync(file("guardian.report"), "utf8")).toContain("watchdog not-fed-for 600ms");
   });
 
+  test("after a pause, it resets the machine before the guardian acts, even if it is fed again", async () => {
+    dog.stdin?.write("unfed 500\nfeed\n");
+    await expect.poll(() => existsSync(file("reset")), { timeout: 10_000 }).toBe(true);
+    expect(existsSync(file("guardian.fire"))).toBe(false);
+  });
+
   test("does not fire when a daemon of 0.2 releases it", async () => {
     dog.stdin?.end("release\n");
     await ended(dog);

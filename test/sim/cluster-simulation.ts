@@ -100,6 +100,7 @@ export function newDaemon(
     stored: loaded.state,
     ...plannersOf(run),
     environment: { ocfRoot: "/usr/lib/ocf", runDir: "/run/paceline" },
+    boot: String(host.boots),
     remembered: [...host.started.values()],
     ...host.awaited(),
     hasBooted: host.hasBooted,

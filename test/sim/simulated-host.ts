@@ -50,6 +50,7 @@ export class SimulatedHost {
   forwarded: ForwardingTable | undefined;
   readonly #parts: HostParts;
   readonly #process: DaemonProcess;
+  boots = 0;
   #isOn = true;
   #incarnation = 0;
   #requestId = 0;
@@ -63,9 +64,9 @@ export class SimulatedHost {
   /** Those that this host's daemons were to begin. */
   readonly drills: string[] = [];
   /** Hardware: it outlives the daemon. */
-  readonly #watchdog = new SimulatedWatchdog({
+  readonly watchdog = new SimulatedWatchdog({
     after: (ms, act) => this.#parts.queue.after(ms, act),
-    armed: (fireMs) => this.#armed(fireMs),
+    armed: (state) => this.#process.after(1, () => this.deliver({ kind: "watchdog-state", state })),
     reset: () => {
       this.#tell(() => "the watchdog resets the machine");
       this.powerOff();
@@ -225,7 +226,7 @@ export class SimulatedHost {
     this.#tell(() => "power off");
     this.#isOn = false;
     this.#guardian.entries = [];
-    this.#watchdog.off();
+    this.watchdog.off();
     this.#endDaemon();
     this.world.clear();
     this.started.clear();
@@ -238,6 +239,7 @@ export class SimulatedHost {
     if (this.#isOn) return;
     this.#tell(() => "power on");
     this.#isOn = true;
+    this.boots += 1;
     this.#process.after(bootMs, () => this.startDaemon());
   }
 
@@ -321,7 +323,7 @@ export class SimulatedHost {
         }
         break;
       case "watchdog":
-        this.#watchdog.obey(output.order);
+        this.watchdog.obey(output.order);
         break;
       case "ask-tie-breaker": {
         const { ask } = output;
@@ -380,12 +382,6 @@ export class SimulatedHost {
       const mayRetry = !reply.ok && ["NO_DC", "NOT_QUORATE"].includes(reply.code) && tries > 1;
       if (mayRetry) this.#process.after(3_000, () => this.#applyEdit(baseVersion, tries - 1));
     });
-  }
-
-  #armed(fireMs: Millis): void {
-    const finding = { code: "HARDWARE", path: "/dev/watchdog", afterMs: fireMs } as const;
-    const state = { how: "hardware", proves: true, fireMs, finding } as const;
-    this.#process.after(1, () => this.deliver({ kind: "watchdog-state", state }));
   }
 
   #callDevice(command: DeviceCommand): void {

@@ -74,6 +74,8 @@ const SHAPES: Readonly<Record<string, Check>> = {
   ask: has({ id: isInteger, request: has({ method: isText }) }),
   answer: has({ id: isInteger, reply: has({ ok: isFlag }) }),
   "self-fence": has({ by: isCoordination, key: isText, reason: isText }),
+  "counted-off": has({ by: isCoordination, id: isText, mustStop: isFlag }),
+  "still-active": has({ id: isText, resources: listOf(isText), remedy: optional(isText) }),
   unfence: has({ by: isCoordination, key: isText, device: isText, timeoutMs: isInteger }),
   device: isDeviceMessage,
   disk: has({ detail: optional(isText) }),

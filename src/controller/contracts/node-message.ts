@@ -70,6 +70,25 @@ export type NodeMessage =
       readonly key: string;
       readonly reason: string;
     }
+  /**
+   * DC to member, since 0.4: the fencing record `id` says that this incarnation or boot is off. With `mustStop`, no
+   * device will cut the member's power.
+   */
+  | {
+      readonly t: "counted-off";
+      readonly by: Coordination;
+      readonly id: string;
+      readonly incarnation?: number | undefined;
+      readonly boot?: string | undefined;
+      readonly mustStop: boolean;
+    }
+  /** The answer to `counted-off`: the stale copies and, if there are any, what will end them. */
+  | {
+      readonly t: "still-active";
+      readonly id: string;
+      readonly resources: readonly string[];
+      readonly remedy?: StaleRemedy;
+    }
   /** Coordinator to member: unfence yourself with that device (`on`). Answered by `done`. */
   | {
       readonly t: "unfence";
@@ -116,6 +135,8 @@ export type NodeMessage =
       readonly entries: readonly TimelineEntry[];
       readonly known?: Readonly<Record<string, number>>;
     };
+
+export type StaleRemedy = "watchdog" | "device" | "stop";
 
 /** An order from a coordinator: a step of a transition, or housekeeping. */
 export type NodeOrder =

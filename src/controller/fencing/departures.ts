@@ -11,9 +11,11 @@ import { withSelfReported } from "../planning/left-active.ts";
 import { noteAhead, notedAhead } from "../planning/left-ahead.ts";
 import { staysActive } from "../planning/stays-active.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
-import { countsAsFenced, fencingsOver } from "./fencing-records.ts";
+import { countsAsFenced } from "./fencing-records.ts";
 import type { FencingState } from "./fencing-state.ts";
+import { recordDisarming } from "./member-records.ts";
 import { survivalNote } from "./not-off.ts";
+import { fencingsBack, isKeptOut, mayRejoin } from "./returned-nodes.ts";
 
 /** The delay before a failed proposal is repeated. */
 const PROPOSE_AGAIN_MS: Millis = 500;
@@ -37,7 +39,7 @@ const MISSED_INTERVALS = 5;
  * 2. A record applies to a node outside the view unless a later incarnation was heard. A member with such a record
  *    is leaving. No DC starts anything on it, because the record would apply if the node were lost before it goes.
  * 3. A record ends when the node is a member again: after a leave, in a later incarnation; after a fencing, in any
- *    incarnation, because a watchdog spares a node that has stopped everything. The end is committed before
+ *    incarnation, once it runs no stale copies (`returned-nodes.ts`). The end is committed before
  *    anything is planned. Otherwise, if the node were lost again, a DC would treat the resources started there
  *    since as stopped. Nodes that have not seen it return also forget its departure, because they may become DC.
  */
@@ -67,6 +69,8 @@ function readRecords(node: NodeFacts, status: CollectedStatus, fencing: FencingS
     const how = status.departure(name);
     if (left !== undefined && (heard ?? 0) <= left.incarnation) {
       status.setDeparture(name, "left");
+    } else if (how !== "left" && fencing.overlaps.unresolved(node, name) !== undefined) {
+      status.setDeparture(name, "lost");
     } else if (how !== "left" && countsAsFenced(records, name, heard)) {
       status.setDeparture(name, "fenced");
     } else if (how === "fenced" && openFencing(records, name) === undefined) {
@@ -98,14 +102,10 @@ export function awaitsRecords(node: NodeFacts, fencing: FencingState): boolean {
   if (!isDc(node)) return false;
   // The same applies to a record that is being committed: if lost again, the node must have run nothing since.
   if (fencing.uncommitted.some(({ isBack }) => isBack)) return true;
-  return fencingsBack(node, fencing).length > 0 || departuresBack(node).length > 0;
-}
-
-function fencingsBack(node: NodeFacts, fencing: FencingState): FencingRecord[] {
-  // A node that was fenced just now is still in the view until its fencing has been reported.
-  const told = new Set(fencing.uncommitted.map(({ record }) => record.id));
-  const records = fencingsOver(node.cib.fencing, node.members().keys());
-  return records.filter(({ id }) => !told.has(id));
+  const back = fencingsBack(node, fencing);
+  return (
+    back.some(({ target }) => !isKeptOut(node, fencing, target)) || departuresBack(node).length > 0
+  );
 }
 
 /** Nodes that are members in a later incarnation than the one in which they left. */
@@ -119,6 +119,7 @@ function departuresBack(node: NodeFacts): string[] {
 
 function endRecords(node: ThisNode, fencing: FencingState): void {
   for (const record of fencingsBack(node, fencing)) {
+    if (!mayRejoin(node, fencing, record.target)) continue;
     const ended = { kind: "record-fencing", record } as const;
     proposeOnce(fencing, record.id, () =>
       node.events.propose(ended, settled(node, fencing, record.id)),
@@ -167,6 +168,7 @@ export function recordLeave(
     return;
   }
   noteAhead(node, coordinator, name);
+  recordDisarming(node, coordinator, name);
   const active = staysActive(coordinator, name);
   const departure = { node: name, incarnation, at: node.wall(), ...activeField(active) };
   node.events.propose({ kind: "record-departure", departure }, then);
@@ -250,7 +252,7 @@ export function isOfFencedIncarnation(
   return false;
 }
 
-/** Readmits fenced nodes that are still heard after `silentBy`, since they were not switched off. */
+/** Takes fenced nodes back into the view if they are still heard after `silentBy`, since they were not switched off. */
 export function readmitSurvivors(node: ThisNode, fencing: FencingState): void {
   for (const [name, { record, said, silentBy }] of fencing.fencedIncarnations) {
     if (said === undefined || node.now < silentBy) continue;

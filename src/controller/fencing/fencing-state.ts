@@ -6,12 +6,12 @@ import { Fencer } from "../../fencing/fencer.ts";
 import { SelfFence } from "../../fencing/self-fence.ts";
 import type { FencingRecord } from "../../model/cluster/cib.ts";
 import type { PeerEvent } from "../../model/cluster/peer.ts";
-import type { WatchdogState } from "../../model/cluster/watchdog.ts";
 import type { PendingProbes } from "../contracts/machine-inputs.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { Coordination, NodeMessage } from "../contracts/node-message.ts";
 import type { Respond } from "../contracts/replies.ts";
 import { reasonNotToFence } from "../settings/fencing-priority.ts";
+import { RecordWriter } from "../state/node-records.ts";
 import { DelegatedCalls } from "./delegated-calls.ts";
 import { DeviceCalls } from "./device-calls.ts";
 import { DeviceChecks } from "./device-checks.ts";
@@ -20,6 +20,8 @@ import { FencingOrder } from "./fencing-order.ts";
 import { FencingTurns } from "./fencing-turns.ts";
 import { Liveness } from "./liveness.ts";
 import { OffTimes } from "./off-times.ts";
+import { Overlaps } from "./overlaps.ts";
+import { StaleCopies } from "./stale-copies.ts";
 import { UnfinishedReboots } from "./unfinished-reboots.ts";
 
 /** The answer to a request for a fencing, once the result is committed. */
@@ -154,9 +156,22 @@ export class FencingState {
   /** Nodes that have joined since the last fencing of them began. */
   readonly joinedSince = new Set<string>();
   readonly fencedIncarnations = new Map<string, FencedIncarnation>();
-  /** The machine that feeds this node's watchdog, and the result of arming it. */
+  /** The machine that feeds this node's watchdog. */
   readonly selfFence = new SelfFence();
-  watchdog: WatchdogState | undefined;
+  /** The transient attributes that describe this node's boot and watchdog. */
+  readonly published = new Map<string, string | undefined>();
+  /** Set once this node is to leave with active resources: the rest of the leave, until it has been called. */
+  afterDisarming: (() => void)[] | undefined;
+  /** This node stops its resources, because it cannot record that its watchdog is unavailable. */
+  stopsForWatchdog = false;
+  readonly memberRecords = new RecordWriter();
+  readonly stale = new StaleCopies();
+  readonly overlaps = new Overlaps();
+  /** On the DC: the members that are recorded as off. */
+  readonly returned = new Map<string, ReturnedNode>();
+  /** For lost nodes that are being fenced: the time since which their watchdogs have not been fed. */
+  readonly unfedSince = new Map<string, Instant>();
+  waitsSettledAt: Instant = Number.NEGATIVE_INFINITY;
   /** Starts that wait until the watchdog is armed. */
   heldStarts: HeldStart[] = [];
   /** Waits for the watchdogs of others, by device run. */
@@ -217,6 +232,8 @@ export class FencingState {
       this.retryAt,
       first?.until,
       this.lateReplies[0]?.at,
+      this.stale.nextDeadline(),
+      ...[...this.returned.values()].map(({ askAt }) => askAt),
       ...echoes,
       ...routine,
     ]);
@@ -241,10 +258,26 @@ export interface ForSuccessor {
 /** The wait for one node to have been reset by its own watchdog. */
 export interface WatchdogWait {
   readonly target: string;
-  /** The incarnation to end, if the target was a member when the wait was requested. */
+  /** The incarnation to end, if one was heard. */
   readonly incarnation: number | undefined;
   /** The time since which the watchdog has certainly not been fed. */
   since: Instant | undefined;
   /** The target has confirmed that it stopped feeding its watchdog. */
   condemned: boolean;
+  /** The boot id of that incarnation. */
+  boot?: string | undefined;
+  /** The wait has not been examined yet. */
+  isNew: boolean;
+}
+
+/** A member whose fencing record is still open. */
+export interface ReturnedNode {
+  /** The id of that record. */
+  readonly id: string;
+  readonly incarnation: number;
+  readonly since: Instant;
+  askAt: Instant;
+  answer?: Extract<NodeMessage, { t: "still-active" }>;
+  /** How its stale copies are to end, once that is decided. */
+  course?: "fence" | "stop" | undefined;
 }

@@ -38,6 +38,10 @@ export class Liveness {
     return true;
   }
 
+  isOpen(target: string): boolean {
+    return [...this.#open.values()].some((each) => each.target === target);
+  }
+
   nextDeadline(): Instant | undefined {
     return earliest([...this.#open.values()].map(({ dueAt }) => dueAt));
   }

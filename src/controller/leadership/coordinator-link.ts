@@ -50,6 +50,7 @@ export function answerCollect(
   const isTogether = from === node.self || node.view?.members.includes(from) === true;
   const obeys = isTogether && !outranksCoordinator(node, from, by);
   attachment.early = obeys ? undefined : { from, by };
+  if (obeys && !by.acting && by.term >= node.election.term) fencing.stale.collectedByDc();
   if (obeys) node.events.add("member", { kind: "collect", from, by, held: heldKeys(fencing) });
   else node.events.add("member", { kind: "show", from, by });
 }

@@ -22,26 +22,28 @@ const NOTED = "#left-active";
 
 /** Updates the attributes of the remaining members if the departure of `leaver` ends the quorum. */
 export function noteAhead(node: ThisNode, coordinator: Coordinator, leaver: string): void {
-  const { view } = node;
-  if (view === undefined || node.definition.choices.fencingEnabled) return;
-  const { quorum, members } = view;
-  // Several may be on their way out at once.
-  const { status } = coordinator;
+  if (node.definition.choices.fencingEnabled || !endsQuorum(node, coordinator, leaver)) return;
+  for (const name of node.view?.members ?? []) {
+    if (name !== leaver)
+      keep(node, name, withoutManaged(coordinator, staysActive(coordinator, name)));
+  }
+}
+
+/** Whether too few votes remain without `leaver` and the other members that are leaving. */
+export function endsQuorum(node: NodeFacts, { status }: Coordinator, leaver: string): boolean {
+  if (node.view === undefined) return false;
+  const { quorum, members } = node.view;
   const leaving = members.filter(
     (name) => name === leaver || status.isLeaving(name) || status.isReleased(name),
   );
   const votes = node.definition.nodes
     .filter(({ name }) => leaving.includes(name))
     .reduce((sum, each) => sum + each.votes, 0);
-  if (quorum.votes - votes >= quorum.needed) return;
-  for (const name of members) {
-    if (name !== leaver)
-      keep(node, name, withoutManaged(coordinator, staysActive(coordinator, name)));
-  }
+  return quorum.votes - votes < quorum.needed;
 }
 
 /** A leaving node stops its managed resources, with or without quorum. */
-function withoutManaged(
+export function withoutManaged(
   coordinator: Coordinator,
   active: readonly LeftActive[],
 ): readonly LeftActive[] {

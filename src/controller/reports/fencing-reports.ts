@@ -10,8 +10,10 @@ import { warning } from "../../model/text/warning-words.ts";
 import { isDc, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import { recentFencings } from "../fencing/fencing-records.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
+import { WATCHDOG_BUSY } from "../fencing/member-records.ts";
+import { watchdogReport } from "../fencing/own-watchdog.ts";
+import { overlapWarnings } from "../fencing/returned-nodes.ts";
 import { fencingHistory, unfinishedReboot } from "../fencing/unfinished-reboots.ts";
-import { watchdogReport } from "../fencing/watchdog-fencing.ts";
 import {
   recordedWatchdog,
   watchdogTargets,
@@ -20,6 +22,7 @@ import {
 } from "../settings/fencer-settings.ts";
 import { fencingLimit } from "../settings/fencing-limit.ts";
 import { reasonNotToFence } from "../settings/fencing-priority.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 
 type FencingReport = StatusReport["fencing"];
 
@@ -58,7 +61,11 @@ function lastCheck(
 }
 
 /** Warnings about failures and about unchecked fencing loops. Held fencings are in the report itself. */
-export function fencingWarnings(node: NodeFacts, fencing: FencingState): StatusWarning[] {
+export function fencingWarnings(
+  node: NodeFacts,
+  status: CollectedStatus,
+  fencing: FencingState,
+): StatusWarning[] {
   const held = fencing.fencer.held(node.now);
   const failed = [...fencing.failures].flatMap(([key, { count, detail }]) => {
     const failure = { times: count, detail };
@@ -74,7 +81,8 @@ export function fencingWarnings(node: NodeFacts, fencing: FencingState): StatusW
     ...failed,
     ...deviceWarnings(node, fencing),
     ...plugWarnings(node, fencing),
-    ...unguarded(node),
+    ...overlapWarnings(node, fencing),
+    ...unguarded(node, status),
     ...unreached(node, fencing),
     ...maybeOff(node),
     ...leftOff(node, fencing),
@@ -123,7 +131,7 @@ function deviceWarnings(node: NodeFacts, { trust, checks }: FencingState): Statu
 }
 
 /** Members that depend on their watchdog alone, although it does not count. */
-function unguarded(node: NodeFacts): StatusWarning[] {
+function unguarded(node: NodeFacts, status: CollectedStatus): StatusWarning[] {
   const { definition } = node;
   if (watchdogWait(definition) === 0) return [];
   const counted = watchdogTargets(node);
@@ -133,7 +141,9 @@ function unguarded(node: NodeFacts): StatusWarning[] {
     const isCovered = counted.includes(name) || levelsFor(definition.fencing, name).length > 0;
     return isKnown && !isCovered ? name : [];
   });
-  return nodes.length === 0 ? [] : [warning("WATCHDOG_UNPROVEN", "error", { nodes })];
+  const busy = nodes.filter((name) => status.get(name)?.attributes[WATCHDOG_BUSY] !== undefined);
+  const values = { nodes, ...(busy.length > 0 && { busy }) };
+  return nodes.length === 0 ? [] : [warning("WATCHDOG_UNPROVEN", "error", values)];
 }
 
 /** Devices that only some nodes can call. Fencing still works. */

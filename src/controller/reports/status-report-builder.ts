@@ -1,4 +1,4 @@
-import { leftActive } from "../../cib/away-nodes.ts";
+import { leftActive, openFencing } from "../../cib/away-nodes.ts";
 import { applyOverrides } from "../../cib/override-policy.ts";
 import { isTrue } from "../../core/written-boolean.ts";
 import { tracesIn } from "../../model/cluster/agent-trace.ts";
@@ -116,6 +116,8 @@ function nodeState(
     return { state: "pending", why: { code: "RESTARTING", leftMs } };
   }
   if (!source.members.has(name)) return absentState(source, name);
+  if (source.dc !== null && openFencing(source.cib.fencing, name) !== undefined)
+    return { state: "pending", why: { code: "COUNTED_OFF" } };
   const override = source.cib.overrides.find(
     (entry) =>
       entry.target === name &&

@@ -9,6 +9,7 @@ import { confirmOff, startFencing } from "../fencing/cluster-fencing.ts";
 import { INTERRUPTED, interruptionText, leaveToSuccessor } from "../fencing/dc-handover.ts";
 import { askDevices } from "../fencing/device-questions.ts";
 import type { FencingAnswer, FencingRequest, FencingState } from "../fencing/fencing-state.ts";
+import { watchdogWait } from "../settings/fencer-settings.ts";
 import { fencingTimeout } from "../settings/fencing-priority.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 
@@ -38,10 +39,13 @@ export function handleFenceRequest(
     return;
   }
   const key = `hand-${fencing.count++}-${target}`;
+  const hasWatchdogs = watchdogWait(definition) > 0;
   if (action === "confirm") {
     confirm(node, status, fencing, { ...request, key }, respond);
-  } else if (definition.fencing.devices.length === 0) {
-    const hint = "define one under `fencing: devices:` in cluster.yaml";
+  } else if (definition.fencing.devices.length === 0 && !(hasWatchdogs && action === "reboot")) {
+    const hint = hasWatchdogs
+      ? `a watchdog can only reset its node: paceline fence reboot ${target}`
+      : "define one under `fencing: devices:` in cluster.yaml";
     respond(fail("NO_FENCING", "this cluster has no fencing device", hint));
   } else if (action === "status" || action === "test") {
     probe(node, fencing, { ...request, key }, respond);

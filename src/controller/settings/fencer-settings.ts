@@ -42,7 +42,9 @@ export function watchdogTargets(node: NodeFacts): string[] {
   const wait = watchdogWait(definition);
   const { advertIntervalMs } = definition.messaging;
   if (wait === 0 || watchdogTimes(wait, advertIntervalMs) === undefined) return [];
-  const names = definition.nodes.map((each) => each.name);
+  // Earlier releases disarm their watchdogs when they leave, without recording that.
+  const left = (node.cib.departures ?? []).flatMap((each) => (each.active ? each.node : []));
+  const names = definition.nodes.map((each) => each.name).filter((name) => !left.includes(name));
   return names.filter((name) =>
     isProven(Number(recordedWatchdog(node, name) ?? 0), wait, advertIntervalMs),
   );

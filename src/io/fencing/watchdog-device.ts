@@ -4,6 +4,7 @@ import {
   existsSync,
   openSync,
   readFileSync,
+  realpathSync,
   statSync,
   writeFileSync,
   writeSync,
@@ -26,7 +27,7 @@ export interface WatchdogOptions {
    */
   readonly use: string;
   readonly runDir: string;
-  /** The sysrq trigger that `software-reboot` writes to. */
+  /** The sysrq trigger that resets the machine. */
   readonly sysrqFile?: string;
   readonly onState: (state: WatchdogState) => void;
 }
@@ -41,6 +42,8 @@ interface Dog {
   feed(): void;
   /** Allows `ms` for a daemon restart that the other nodes wait for. */
   restart?(ms: Millis): void;
+  /** The sysrq trigger, if this watchdog may reset the machine through one. */
+  readonly trigger: string | undefined;
   /** Disarms the watchdog. */
   release(): void;
 }
@@ -49,6 +52,7 @@ interface Dog {
 export class WatchdogDevice {
   readonly #options: WatchdogOptions;
   #dog: Dog | undefined;
+  #keepsDeadline = false;
 
   constructor(options: WatchdogOptions) {
     this.#options = options;
@@ -56,9 +60,10 @@ export class WatchdogDevice {
 
   obey(order: WatchdogOrder): void {
     if (order.kind === "feed") this.#feed();
+    else if (order.kind === "keep-deadline") this.#keepsDeadline = true;
+    else if (order.kind === "reset") this.#reset();
     else {
-      this.#dog?.release();
-      this.#dog = undefined;
+      this.#release();
       if (order.kind === "arm") this.#arm(order.fireMs);
       else this.#say("none", 0, { code: "NOT_ARMED" });
     }
@@ -66,7 +71,25 @@ export class WatchdogDevice {
 
   /** Announces that a new daemon will replace this one within `ms`. Has no effect on hardware. */
   expectRestart(ms: Millis): void {
-    this.#dog?.restart?.(ms);
+    if (!this.#keepsDeadline) this.#dog?.restart?.(ms);
+  }
+
+  /** "b" reboots without syncing or unmounting anything. */
+  #reset(): void {
+    try {
+      if (this.#dog?.trigger !== undefined) writeFileSync(this.#dog.trigger, "b\n");
+    } catch {
+      // The watchdog is no longer fed, and resets the machine when it expires.
+    }
+  }
+
+  #release(): void {
+    try {
+      this.#dog?.release();
+    } catch (error) {
+      this.#say("none", 0, { code: "NOT_FED", detail: errorText(error) });
+    }
+    this.#dog = undefined;
   }
 
   #feed(): void {
@@ -86,23 +109,34 @@ export class WatchdogDevice {
         this.#armSoftware(fireMs, use === "software-reboot");
       } else this.#armHardware(path, fireMs);
     } catch (error) {
-      this.#say("none", 0, { code: "UNUSABLE", path, detail: errorText(error) });
+      if ((error as NodeJS.ErrnoException).code === "EBUSY")
+        this.#say("none", 0, { code: "BUSY", path });
+      else this.#say("none", 0, { code: "UNUSABLE", path, detail: errorText(error) });
     }
   }
 
   #armHardware(path: string, fireMs: Millis): void {
     const isDevice = statSync(path).isCharacterDevice();
+    const isOfKernel = isDevice && /^\/dev\/watchdog\d*$/.test(realpathSync(path));
     const actual = isDevice ? setTimeoutOf(path, fireMs) : fireMs;
     const handle = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK);
     this.#dog = {
+      trigger: this.#options.sysrqFile ?? (isOfKernel ? SYSRQ : undefined),
       feed: () => writeSync(handle, "\n"),
       release: () => {
         // Without this "magic close", the watchdog keeps running.
-        writeSync(handle, "V");
-        closeSync(handle);
+        try {
+          writeSync(handle, "V");
+        } finally {
+          closeSync(handle);
+        }
       },
     };
     this.#dog.feed();
+    if (actual === undefined) {
+      this.#release();
+      throw new Error("neither wdctl nor sysfs reports its timeout");
+    }
     this.#say("hardware", actual, { code: "HARDWARE", path, afterMs: actual });
   }
 
@@ -128,6 +162,7 @@ export class WatchdogDevice {
         fedAt = performance.now();
         dog.send(["feed"]);
       },
+      trigger: reboots ? sysrqFile : undefined,
       restart: (ms) => dog.send([`restart ${Math.floor(ms / 10)}`]),
       release: () => dog.release(),
     };
@@ -149,17 +184,18 @@ export class WatchdogDevice {
 }
 
 /**
- * Requests a timeout and returns the one that the hardware has set. Throws if that cannot be
+ * Requests a timeout and returns the one that the hardware has set, if that can be
  * determined. A driver outside the kernel's watchdog core has no sysfs entry (ipmi_watchdog.c
  * registers a plain misc device), but wdctl then queries the device (util-linux, wdctl.c,
  * read_watchdog_from_device).
  */
-function setTimeoutOf(path: string, fireMs: Millis): Millis {
+function setTimeoutOf(path: string, fireMs: Millis): Millis | undefined {
   wdctl("--settimeout", String(Math.floor(fireMs / 1_000)), path);
   const seconds = /^Timeout:\s+(\d+)/m.exec(wdctl(path))?.[1];
   if (seconds !== undefined) return Number(seconds) * 1_000;
   const name = basename(path) === "watchdog" ? "watchdog0" : basename(path);
-  return Number(readFileSync(`/sys/class/watchdog/${name}/timeout`, "utf8")) * 1_000;
+  const file = `/sys/class/watchdog/${name}/timeout`;
+  return existsSync(file) ? Number(readFileSync(file, "utf8")) * 1_000 : undefined;
 }
 
 /** Returns an empty string if wdctl is missing or fails. */

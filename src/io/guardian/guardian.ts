@@ -124,6 +124,7 @@ export class Guardian {
     this.#report = this.#files.read("guardian.report").split("\n").filter(Boolean);
     rmSync(this.#files.path("guardian.report"), { force: true });
     rmSync(this.#files.path("guardian.coming"), { force: true });
+    rmSync(this.#files.path("guardian.paused"), { force: true });
     this.#inherited = parseGuardList(this.#files.read("guardian.list"));
     this.#script.start();
     this.#hangWatch.start();
@@ -182,10 +183,11 @@ export class Guardian {
   }
 
   #sendTimes(): void {
-    const { resources, afterCrashMs, isCutOff } = this.#hold;
+    const { resources, afterCrashMs, afterPauseMs = 0, isCutOff } = this.#hold;
     const tenths = Math.max(0, Math.floor((afterCrashMs - this.#graceMs) / 100));
     this.#script.send([
       `grace ${seconds(isCutOff ? 0 : this.#graceMs)}`,
+      `paused ${Math.floor(afterPauseMs / 100)}`,
       ["hold", tenths, ...resources].join(" "),
     ]);
   }
@@ -280,6 +282,8 @@ export function describeGuardianReport(report: readonly string[]): string[] {
       ];
     if (action === "kept")
       return [`${before} left ${words.join(", ")} running because of maintenance`];
+    if (action === "paused")
+      return [`${before} delayed its stops, because the machine had been paused`];
     if (action === "interrupted") return [`${before} interrupted the ${words[1]} of ${words[0]}`];
     if (action !== "stopped" && action !== "demoted") return [];
     const verb = action === "stopped" ? "stop" : "demote";

@@ -52,6 +52,8 @@ export interface GuardianHold {
   readonly resources: readonly string[];
   /** How long they keep running after the daemon has died. */
   readonly afterCrashMs: Millis;
+  /** How much longer they keep running if the machine was paused, and so may count as fenced. */
+  readonly afterPauseMs?: Millis;
   /** How long the daemon may be stopped by a signal while they run. */
   readonly whileStoppedMs: Millis;
   /** The node's grace is running out, and a new daemon would not know: stop everything at once. */

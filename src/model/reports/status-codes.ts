@@ -19,6 +19,8 @@ export type NodeReason =
   | { readonly code: "LEFT"; readonly active?: readonly string[] }
   | { readonly code: "LEAVING" }
   | { readonly code: "FENCED" }
+  /** It is in the view, but its fencing record is still open. */
+  | { readonly code: "COUNTED_OFF" }
   /** It disappeared without leaving. With `mayRun`, its resources may be active until it is fenced. */
   | {
       readonly code: "LOST";
@@ -252,7 +254,18 @@ export interface WarningValues {
   readonly FENCE_DEVICE_UNSAFE: Readonly<Record<"device" | "reason" | "remedy", string>>;
   readonly FENCE_DEVICE_UNREACHED: { readonly device: string; readonly nodes: readonly string[] };
   readonly FENCE_DEVICES_UNCHECKED: { readonly devices: readonly string[] };
-  readonly WATCHDOG_UNPROVEN: { readonly nodes: readonly string[] };
+  /** On the `busy` nodes, another program holds the watchdog device. */
+  readonly WATCHDOG_UNPROVEN: {
+    readonly nodes: readonly string[];
+    readonly busy?: readonly string[];
+  };
+  /** The node ran these resources while it was recorded as off. */
+  readonly FENCING_OVERLAP: {
+    readonly target: string;
+    readonly resources: readonly string[];
+    readonly foundAt: WallTime;
+    readonly state: "fencing" | "stopping" | "over";
+  };
   readonly MAYBE_OFF: { readonly target: string };
   readonly LEFT_OFF: { readonly target: string; readonly detail: string };
   /** The node was fenced `times` times in a day. A window of `windowMs` would detect the loop. */

@@ -44,6 +44,7 @@ const NODE: Words<NodeReason> = {
   UNSEEN: ({ contact }) => contactWords(contact) ?? "not seen since this DC took over",
   NOT_JOINED: ({ contact }) =>
     `has not joined since it was started again: ${contactWords(contact) ?? "see its log"}`,
+  COUNTED_OFF: () => "recorded as off; it joins once it runs nothing that requires fencing",
   NO_STATUS: () => "its status has not arrived yet",
   OVERRIDE: ({ author, reason, expires }) => {
     const until = expires === undefined ? "" : ` until ${new Date(expires).toISOString()}`;

@@ -150,9 +150,19 @@ const WARNINGS: {
     message: `fencing is not verified yet: the first check of ${devices.join(", ")} has not finished`,
     hint: "paceline fence status",
   }),
-  WATCHDOG_UNPROVEN: ({ nodes }) => ({
+  WATCHDOG_UNPROVEN: ({ nodes, busy }) => ({
     message: `${nodes.join(", ")} cannot be fenced, so the cluster cannot fail over from there: there is no device, and no watchdog that resets the machine in time`,
-    hint: "provide /dev/watchdog (modprobe softdog) or use pacelined --watchdog software-reboot, then restart the daemon",
+    hint: busy
+      ? `another program holds the watchdog on ${busy.join(", ")}: set RuntimeWatchdogSec=0 in /etc/systemd/system.conf and run systemctl daemon-reexec, or stop sbd or the watchdog service; then restart the daemon`
+      : "provide /dev/watchdog (modprobe softdog) or use pacelined --watchdog software-reboot, then restart the daemon",
+  }),
+  FENCING_OVERLAP: ({ target, resources, state }) => ({
+    message: `${target} was recorded as off, but returned with ${resources.join(", ")} still running: its copy may have overlapped with one on another node`,
+    hint: {
+      fencing: `${target} is being fenced again; check the data afterwards`,
+      stopping: `nothing has cut its power, so ${target} stops its copy before it joins; if the stop fails, power it off and run: paceline fence confirm ${target}`,
+      over: `check the data, and find the fencing that was wrong in \`paceline fence history\`; then: paceline resource cleanup --node ${target}`,
+    }[state],
   }),
   MAYBE_OFF: ({ target }) => ({
     message: `${target} is not switched on automatically while this side has no quorum`,

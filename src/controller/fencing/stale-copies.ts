@@ -1,0 +1,193 @@
+import { note } from "../../core/note.ts";
+import { earliest } from "../../core/timers.ts";
+import type { Instant, Millis } from "../../core/units.ts";
+import type { SelfFence } from "../../fencing/self-fence.ts";
+import type { Definition } from "../../model/definition/definition.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import { operationLimits } from "../../policy/operation-limits.ts";
+import type { NodeMessage, NodeOrder, StaleRemedy } from "../contracts/node-message.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import { watchdogWait } from "../settings/fencer-settings.ts";
+import { fencingTimeout } from "../settings/fencing-priority.ts";
+import type { OrderExecutor } from "../state/order-executor.ts";
+
+type CountedOff = Extract<NodeMessage, { t: "counted-off" }>;
+
+/** A pause is suspicious if it is longer than this and than the grace period. */
+const PAUSE_MS: Millis = 2_000;
+/** How long a node listens for a DC after a suspicious pause, at least. */
+const LISTEN_MS: Millis = 10_000;
+/** The messaging thread reports a pause within this time, unless only the main thread was late. */
+const REPORT_MS: Millis = 500;
+/** The answer to the DC must be sent before the machine is reset. */
+const ANSWER_MS: Millis = 250;
+const STOP_AGAIN_MS: Millis = 10_000;
+
+/** A resource that the definition no longer has is treated as requiring fencing. */
+function requiresFencing({ choices, policy }: Definition, instance: string): boolean {
+  return (
+    choices.fencingEnabled &&
+    operationLimits(policy).get(resourceIdOf(instance))?.needsFencing !== false
+  );
+}
+
+/**
+ * Deals with the resources that require fencing and still run here although this node was recorded as off
+ * (`returned-nodes.ts` is the DC's side). A stop would write stale data, as an unmount does. They are therefore left
+ * alone until the watchdog or a device cuts the power, and are stopped only if neither does.
+ *
+ * After a long pause the node does not know yet whether it was recorded as off. It then holds its operations back
+ * until a DC collects its status, or until it has listened for one in vain.
+ */
+export class StaleCopies {
+  #question: (CountedOff & { readonly from: string }) | undefined;
+  #answer: string | undefined;
+  #remedy: StaleRemedy | undefined;
+  #listensUntil: Instant | undefined;
+  #resetAt: Instant | undefined;
+  /** When to stop the resources if this node still runs. */
+  #stopAt: Instant | undefined;
+  #activeAtLastStop = 0;
+  #orders: (() => void)[] = [];
+  #stopAll: (() => void) | undefined;
+
+  /** This node has learned that it was recorded as off during this boot, and may not join yet. */
+  get isCountedOff(): boolean {
+    return this.#question !== undefined;
+  }
+
+  /** How long the guardian must leave the resources alone if the daemon dies now; 0 for no extra time. */
+  guardianHoldMs(definition: Definition): Millis {
+    if (this.isCountedOff) return this.#remedy === "stop" ? 0 : patienceMs(definition);
+    return this.#listensUntil === undefined ? 0 : listenMs(definition);
+  }
+
+  nextDeadline(): Instant | undefined {
+    return earliest([this.#listensUntil, this.#resetAt, this.#stopAt]);
+  }
+
+  /** This node, or at least its main thread, did not run for `ms`. */
+  paused(node: ThisNode, ms: Millis, what: "node" | "main thread"): void {
+    const { definition, now } = node;
+    if (ms < PAUSE_MS || ms < node.graceMs || !definition.choices.fencingEnabled) return;
+    const until = now + (what === "node" || ms >= LISTEN_MS ? listenMs(definition) : REPORT_MS);
+    this.#listensUntil = Math.max(this.#listensUntil ?? until, until);
+  }
+
+  /** A DC plans nothing for a node that is recorded as off, so its orders are safe. Earlier ones are obsolete. */
+  collectedByDc(): void {
+    this.#listensUntil = undefined;
+    this.#orders = [];
+  }
+
+  /** Returns true if the order must wait. `retry` is then called later, unless the order becomes obsolete. */
+  holdsOrder(definition: Definition, order: NodeOrder, retry: () => void): boolean {
+    if (!this.#isHolding || order.kind !== "execute") return false;
+    const { operation, resource } = order.request;
+    if (operation === "monitor" || !requiresFencing(definition, resource)) return false;
+    this.#orders.push(retry);
+    return true;
+  }
+
+  /** Like `holdsOrder`, for the stop of all resources that the node begins by itself. */
+  holdsStopAll(retry: () => void): boolean {
+    const isHeld = this.#isHolding && this.#remedy !== "stop";
+    if (isHeld) this.#stopAll = retry;
+    return isHeld;
+  }
+
+  get #isHolding(): boolean {
+    return this.isCountedOff || this.#listensUntil !== undefined;
+  }
+
+  asked(node: ThisNode, boot: string, from: string, question: CountedOff): void {
+    const { id, incarnation } = question;
+    if (!this.isCountedOff && incarnation !== node.incarnation && question.boot !== boot) {
+      node.send(from, { t: "still-active", id, resources: [] });
+      return;
+    }
+    const hasSurvivedAgain = this.#question !== undefined && this.#question.id !== id;
+    this.#question = { ...question, from, mustStop: question.mustStop || hasSurvivedAgain };
+    this.#answer = undefined;
+  }
+
+  /** To be called after every step. */
+  settle(node: ThisNode, executor: OrderExecutor, selfFence: SelfFence): void {
+    if (isDue(node, this.#listensUntil)) this.#listensUntil = undefined;
+    if (isDue(node, this.#resetAt)) {
+      this.#resetAt = undefined;
+      node.out.push({ kind: "watchdog", order: { kind: "reset" } });
+    }
+    this.#resolve(node, executor, selfFence);
+    if (this.#isHolding && this.#remedy !== "stop") return;
+    if (!this.#isHolding) for (const retry of this.#orders.splice(0)) node.events.later(retry);
+    this.#stopAll?.();
+    this.#stopAll = undefined;
+  }
+
+  #resolve(node: ThisNode, executor: OrderExecutor, selfFence: SelfFence): void {
+    if (this.#question === undefined) return;
+    const { from, id, mustStop } = this.#question;
+    const active = executor.activeResources();
+    const resources = active.filter((each) => requiresFencing(node.definition, each));
+    if (resources.length === 0) {
+      node.send(from, { t: "still-active", id, resources });
+      this.#question = this.#remedy = this.#stopAt = undefined;
+      this.#orders = [];
+      return;
+    }
+    if (this.#remedy === undefined && isStartingUp(node, executor, selfFence, resources)) return;
+    const isArmed = (selfFence.promisedMs ?? 0) > 0;
+    const isOver = this.#remedy === "stop" || isDue(node, this.#stopAt) || (mustStop && !isArmed);
+    const remedy = isOver ? "stop" : isArmed ? "watchdog" : "device";
+    if (remedy !== this.#remedy) this.#begin(node, remedy, resources);
+    if (isOver && (isDue(node, this.#stopAt) || active.length !== this.#activeAtLastStop)) {
+      this.#stopAt = node.now + STOP_AGAIN_MS;
+      this.#activeAtLastStop = active.length;
+      node.events.add("lrm", { kind: "release", resources, isOrdered: true });
+    }
+    if (this.#answer !== remedy) node.send(from, { t: "still-active", id, resources, remedy });
+    this.#answer = remedy;
+  }
+
+  #begin(node: ThisNode, remedy: StaleRemedy, resources: readonly string[]): void {
+    this.#remedy = remedy;
+    this.#stopAt = node.now + (remedy === "stop" ? 0 : patienceMs(node.definition));
+    const reason = `it was recorded as off, but still runs ${resources.join(", ")}`;
+    node.out.push(note("error", "counted-off", `${ACTIONS[remedy]}: ${reason}`, { resources }));
+    if (remedy !== "watchdog") return;
+    node.events.add("selfFence", { kind: "condemned", reason });
+    this.#resetAt = node.now + ANSWER_MS;
+  }
+}
+
+const ACTIONS: Readonly<Record<StaleRemedy, string>> = {
+  watchdog: "this node resets itself",
+  device: "this node waits to be fenced again",
+  stop: "nothing has cut this node's power, so it stops its resources before it joins",
+};
+
+/** A new daemon first probes the resources of its predecessor, and arms the watchdog. */
+function isStartingUp(
+  node: ThisNode,
+  executor: OrderExecutor,
+  selfFence: SelfFence,
+  resources: readonly string[],
+): boolean {
+  if (watchdogWait(node.definition) > 0 && selfFence.device === undefined) return true;
+  const isAnyKnown = executor.status().history.some(({ resource }) => resources.includes(resource));
+  return !isAnyKnown && executor.nextDeadline() !== undefined;
+}
+
+function isDue({ now }: ThisNode, at: Instant | undefined): boolean {
+  return at !== undefined && now >= at;
+}
+
+/** Long enough for the watchdog to reset a node that finds no quorum. */
+export function listenMs(definition: Definition): Millis {
+  return Math.max(LISTEN_MS, watchdogWait(definition));
+}
+
+function patienceMs(definition: Definition): Millis {
+  return 2 * fencingTimeout(definition) + watchdogWait(definition);
+}
