@@ -22,6 +22,8 @@ interface Facts {
   readonly isInGrace?: boolean;
   /** Nothing is active here, and nothing is under way. */
   readonly idle: boolean;
+  /** Nothing is active here, but probes or queued operations may be under way. They end with the daemon. */
+  readonly runsNothing?: boolean;
   /** A start on this node is waiting for the watchdog to be armed. */
   readonly asked?: boolean;
   readonly servesDc?: boolean;
@@ -125,8 +127,8 @@ export class SelfFence implements Machine<SelfFenceInput, SelfFenceOutput> {
       case "left":
       case "exit": {
         this.#hasExited = true;
-        const { idle, isRecorded } = this.#facts;
-        if (!this.isCondemned && (idle || (input.kind === "left" && !isRecorded)))
+        const { runsNothing, isRecorded } = this.#facts;
+        if (!this.isCondemned && (runsNothing || (input.kind === "left" && !isRecorded)))
           return this.#disarm();
         const order = { kind: "keep-deadline" } as const;
         return this.state === "starving" ? [{ kind: "watchdog", order }] : [];

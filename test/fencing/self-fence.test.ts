@@ -60,6 +60,20 @@ describe("who feeds the watchdog", () => {
     expect(fence.state).toBe("starving");
   });
 
+  test.each([
+    [true, ["disarm"]],
+    [false, []],
+  ])(
+    "a leave during a probe disarms a recorded watchdog only if nothing runs (%s)",
+    (runsNothing, expected) => {
+      const fence = new SelfFence();
+      const probing = { ...facts(true, false), runsNothing, isRecorded: true };
+      fence.step(0, probing);
+      expect(orders(fence, 10, { kind: "left" })).toEqual(expected);
+      expect(orders(fence, 10, probing)).toEqual([]);
+    },
+  );
+
   test("not wanted any more, or left: it is disarmed; without quorum it is not", () => {
     const fence = new SelfFence();
     fence.step(0, facts(true, false));

@@ -82,6 +82,29 @@ describe("a node that was recorded as off", () => {
     expect(acts).toEqual(["off node1"]);
   });
 
+  test.each(["watchdog", "operator"] as const)(
+    "by the %s is fenced again if it was the DC",
+    (by) => {
+      const { cluster, holder, acts, until, fence, setDevice } = watchedCluster(
+        by === "watchdog" ? ALONE : {},
+      );
+      dcOf(cluster).upgradeDaemon(1_000);
+      cluster.runFor(3_000);
+      expect(dcOf(cluster).name).toBe("node1");
+      holder.watchdog.fault = "paused";
+      holder.pause(600_000);
+      setDevice("fails");
+      cluster.runFor(6_000);
+      if (by === "operator") fence("confirm");
+      until(/start r2/, 20_000);
+      setDevice("works");
+      holder.watchdog.fault = undefined;
+      holder.resume();
+      until(/off/, 5_000);
+      expect(acts.slice(2)).toEqual(["off node1"]);
+    },
+  );
+
   test("is reset without a stop if it resumes while it is cut off", () => {
     const { cluster, acts, until, resume } = pausedAndReplaced("watchdog", ALONE);
     isolate(cluster, "node1");

@@ -34,6 +34,7 @@ export function settleOwnWatchdog(
     fireMs: watchdogTimes(wait, definition.messaging.advertIntervalMs)?.fireMs,
     quorate: isQuorate(node),
     idle: !isActive && executor.load() === 0,
+    runsNothing: !isActive,
     asked: fencing.heldStarts.length > 0 || fencing.stale.isCountedOff,
     isInGrace: node.isInGrace,
     servesDc: executor.servesDc,
