@@ -51,6 +51,13 @@ test("the parts are those of the definition, and the largest is named", () => {
   });
 });
 
+test("each level of fence agents adds the time for its order and its verification", () => {
+  const agent = { agent: "fence_virsh", targets: ["node1"] };
+  const more = { ...FENCED, fencing: { devices: { first: agent, second: agent } } };
+  const { parts } = timesOf({ db: DB }, more).get("db")!.nodeLost;
+  expect(parts).toContainEqual({ part: "fencing", ms: 4 * 48_000 });
+});
+
 test("without fencing the lost node is given time to let go", () => {
   expect(timesOf({ db: { ...DB, agent: "systemd:db" } }).get("db")?.nodeLost.parts[0]).toEqual({
     part: "detection",

@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/units.ts";
-import { timeNeeded } from "../../fencing/device-use.ts";
+import { levelsFor, timeNeeded } from "../../fencing/device-use.ts";
 import { timeoutOf } from "../../lrm/advertised-timeouts.ts";
 import type { AgentTimeouts } from "../../model/agents/operation.ts";
 import type { Definition } from "../../model/definition/definition.ts";
@@ -11,7 +11,7 @@ import type {
 import { operationLimits, type PrimitiveLimits } from "../../policy/operation-limits.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import { startOrder } from "../../policy/start-order.ts";
-import { watchdogWait } from "../settings/fencer-settings.ts";
+import { watchdogWait, withAgentFacts } from "../settings/fencer-settings.ts";
 import { fencingTimeout } from "../settings/fencing-priority.ts";
 import { releaseDelayMs } from "../settings/release-delay.ts";
 
@@ -137,8 +137,23 @@ function fencingSpan(
   const { devices } = definition.fencing;
   // With fencing enabled, a definition without devices always has a watchdog.
   if (devices.length === 0) return { ms: watchdogWait(definition) };
-  const needed = devices.map((device) => timeNeeded(device, "off"));
-  return { ms: Math.max(fencingTimeout(definition), ...needed) };
+  const ms = levelTotals.get(definition) ?? longestLevels(definition);
+  levelTotals.set(definition, ms);
+  return { ms };
+}
+
+/** A cache, since every resource asks. */
+const levelTotals = new WeakMap<Definition, Millis>();
+
+/** The time for all topology levels of the slowest node. */
+function longestLevels(definition: Definition): Millis {
+  const settings = withAgentFacts({ definition }, { agentFacts: new Map() });
+  const totals = settings.nodes.map((name) =>
+    levelsFor(settings, name)
+      .map((level) => Math.max(0, ...level.map(({ device }) => timeNeeded(device, "off"))))
+      .reduce((total, each) => total + each, 0),
+  );
+  return Math.max(fencingTimeout(definition), ...totals);
 }
 
 /** Returns a function for the time of a resource plus that of the longest chain that it waits for. */
