@@ -205,6 +205,15 @@ describe("elections that end without a leader", () => {
     expect(waits.map(() => wait(bench))).toEqual(waits);
   });
 
+  test("give each further candidate more time, also among few voters", () => {
+    const bench = voterAmong("ab", "b");
+    const waits = [1, 2, 3, 4].map((term) => {
+      bench.receive("a", vote(term));
+      return bench.raft.nextDeadline()! - bench.now;
+    });
+    expect(waits).toEqual([500, 1000, 2000, 2000]);
+  });
+
   test("count for one who has only voted in them, until it has a leader", () => {
     const bench = voterAmong(MANY, "b");
     const waitAfterVote = (term: number): number => {

@@ -125,6 +125,13 @@ describe("if both sides were forced in turn", () => {
     expect(pair.cluster.power.cuts).toEqual([]);
   });
 
+  test("nothing is planned by either history", () => {
+    const { pair } = inConflict();
+    pair.ask("node1", STOP_DB);
+    pair.cluster.runFor(5_000);
+    expect(pair.holders()).toEqual(["node1"]);
+  });
+
   test("the serving node can be shut down, and hands nothing to the other", () => {
     const { pair } = inConflict();
     pair.shutDown("node1");
