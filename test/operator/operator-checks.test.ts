@@ -79,7 +79,7 @@ test("fencings are mutual if they cross, but not if one follows the other", () =
 test("advice is followed only where its condition is true", () => {
   const text =
     "paceline fence confirm NODE; paceline fence on b; paceline fence on c; paceline fence test a";
-  const facts = { off: ["b", "c"], offByFencing: ["c"], doDevicesWork: false };
+  const facts = { off: ["b", "c"], offByFencing: ["c"], doDevicesWork: false, preferred: "a" };
   expect(advisedCommands(text, ["a", "b", "c"], facts)).toEqual([
     "fence confirm b",
     "fence confirm c",

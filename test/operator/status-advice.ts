@@ -6,6 +6,8 @@ export interface Facts {
   readonly off: readonly string[];
   readonly offByFencing: readonly string[];
   readonly doDevicesWork: boolean;
+  /** The node whose state the operator wants to keep in a conflict. */
+  readonly preferred: string;
 }
 
 /** The condition under which each command is advised. */
@@ -15,7 +17,7 @@ const CONDITIONS: Readonly<Record<string, (target: string, facts: Facts) => bool
   "fence reboot": () => true,
   "fence test": (_, { doDevicesWork }) => doDevicesWork,
   "node acknowledge": () => true,
-  "node choose-state": () => true,
+  "node choose-state": (target, { preferred }) => target === preferred,
   "resource cleanup": () => true,
 };
 

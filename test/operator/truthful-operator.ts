@@ -41,10 +41,12 @@ export class TruthfulOperator {
   #refused: readonly string[] = [];
   #linksUpAt = 0;
   #revision = 0;
+  readonly #preferred: string;
 
   constructor(site: Site, random: Random) {
     this.#site = site;
     this.#random = random;
+    this.#preferred = oneOf(site.names, random);
   }
 
   *play(events: readonly OutageEvent[]): Steps {
@@ -215,7 +217,7 @@ export class TruthfulOperator {
     const off = site.names.filter((name) => !site.hasPower(name));
     const offByFencing = off.filter((name) => !this.#down.has(name));
     const doDevicesWork = this.#refused.length + this.#down.size === 0;
-    const facts = { off, offByFencing, doDevicesWork };
+    const facts = { off, offByFencing, doDevicesWork, preferred: this.#preferred };
     const due = advisedCommands(problemText(report), site.names, facts).filter((command) => {
       const last = this.#advisedAt.get(`${report.node} ${command}`);
       return last === undefined || site.now() - last > REPEAT_MS;

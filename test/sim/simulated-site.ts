@@ -150,9 +150,9 @@ export class SimulatedSite implements Site {
       case "test":
         return { method: "fence", action: verb, target, author };
       case "acknowledge":
-        return { method: "acknowledge-state", node: target, author } as unknown as ControlRequest;
+        return { method: "acknowledge-state", node: target, author };
       case "choose-state":
-        return { method: "choose-state", node: target, author } as unknown as ControlRequest;
+        return { method: "choose-state", node: target, author };
       default:
         throw new Error(`the simulator has no request for: paceline ${command}`);
     }
