@@ -120,6 +120,10 @@ export class ActiveResources {
     if (begins || renews || shows) this.#activate(request);
     // A promote that fails or is interrupted may have taken effect.
     if (operation === "promote") this.#setPromoted(resource, true);
+    const active = this.#active.get(resource);
+    if (operation !== "migrate_to" || active === undefined) return;
+    this.#set(resource, { ...active, migration: request.meta });
+    this.#unsaved.add(resource);
   }
 
   /** An agent has run; `neverRan` if it could not even be started. */

@@ -56,9 +56,14 @@ export function withUnfinishedRuns(
     runs.set(variable(environ, "OCF_RESOURCE_INSTANCE"), { pid, operation, timeoutMs, meta });
   }
   return started.map((each) => {
-    const running = runs.get(each.request.resource);
+    const running = runs.get(each.request.resource) ?? endedMigration(each);
     return running === undefined ? each : { ...each, running };
   });
+}
+
+/** A migration that has ended is adopted too, as a run without a process, so that its target is not overlooked. */
+function endedMigration({ migration: meta }: StartedResource): UnfinishedRun | undefined {
+  return meta && { pid: 0, operation: "migrate_to", timeoutMs: WAIT_MS, meta };
 }
 
 /** Waits for an adopted run, and kills its process group at the timeout. Only its parent could read its exit code. */

@@ -98,6 +98,8 @@ export interface StartedResource {
   /** Increases with every start. Resources stop in reverse order. */
   readonly order: number;
   readonly promoted: boolean;
+  /** The meta variables of a migrate_to that no stop has followed. The resource may be active on its target. */
+  readonly migration?: OperationRequest["meta"];
   /** Found when a daemon starts; never stored. */
   readonly running?: UnfinishedRun;
 }
