@@ -1,7 +1,8 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import { runDrill } from "../drills/drill.ts";
 import { showEvidence } from "../drills/drill-evidence.ts";
-import { SAFETY_KINDS } from "../drills/drill-kinds.ts";
+import { OPERATOR_KINDS, SAFETY_KINDS } from "../drills/drill-kinds.ts";
+import { OperatedCluster } from "../drills/safety/operated-cluster.ts";
 import { SafetyCluster } from "../drills/safety/safety-cluster.ts";
 import { BRIDGE_FILTER, LOOP_DEVICES, lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { GIT_HISTORY } from "../support/released-build.ts";
@@ -17,6 +18,26 @@ describe.skipIf(lacks(...NEEDS))("the safety checker", { timeout: 400_000 }, () 
       expect(counts["faults"]).toBe(3);
     },
   );
+
+  test("the operator takes two nodes through an outage that sets a change aside", async () => {
+    const cluster = new OperatedCluster(OPERATOR_KINDS[0]!, 1);
+    onTestFinished(() => cluster.close());
+    await cluster.start();
+    await cluster.play([
+      { kind: "shutdown", node: "node2", linkDownMs: 0 },
+      { kind: "edit", node: "node1", linkDownMs: 0, pauseMs: 0 },
+      { kind: "power-cut", node: "node1", linkDownMs: 0, pauseMs: 0 },
+      { kind: "boot", node: "node2", linkDownMs: 0 },
+      { kind: "boot", node: "node1", linkDownMs: 6_000, pauseMs: 0 },
+    ]);
+    expect(Object.keys(cluster.counts), showEvidence(cluster.records())).toEqual(
+      expect.arrayContaining([
+        "advised fence confirm",
+        "advised node acknowledge",
+        "operations checked for order",
+      ]),
+    );
+  });
 
   async function started(options = {}) {
     const cluster = new SafetyCluster({ ...SAFETY_KINDS[0]!, ...options });
