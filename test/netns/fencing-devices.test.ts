@@ -4,6 +4,8 @@ import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { finishedFenceHistory, IpmiLab, ipmiDevice } from "../support/ipmi-lab.ts";
 import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
+const SHORT_HEAD_START = "properties: { priority-fencing-delay: 2s }\n";
+
 describe.skipIf(lacks(NAMESPACES, IPMI))(
   "real controllers with real troubles",
   { timeout: 120_000 },
@@ -26,7 +28,7 @@ describe.skipIf(lacks(NAMESPACES, IPMI))(
         topology: `    ${name}: [[bmc${i + 1}], [cut${i + 1}]]\n`,
       }));
       const fencing = `fencing:\n  devices:\n${levels.map(({ bmc, cut }) => bmc + cut).join("")}  topology:\n${levels.map(({ topology }) => topology).join("")}`;
-      lab = new IpmiLab({ nodes: 2, fencing });
+      lab = new IpmiLab({ nodes: 2, more: SHORT_HEAD_START, fencing });
       await lab.startAll();
       const [owner, other] = await lab.ownerAndOther();
       lab.simOf(owner).stop();
@@ -38,7 +40,11 @@ describe.skipIf(lacks(NAMESPACES, IPMI))(
     });
 
     test("a dead controller and nothing else: blocked, said, and mended by its return", async () => {
-      lab = new IpmiLab({ nodes: 2, deviceOptions: "timeout: 5s, retries: 0" });
+      lab = new IpmiLab({
+        nodes: 2,
+        more: SHORT_HEAD_START,
+        deviceOptions: "timeout: 5s, retries: 0",
+      });
       await lab.startAll();
       const [owner, other] = await lab.ownerAndOther();
       lab.simOf(owner).stop();
@@ -56,7 +62,7 @@ describe.skipIf(lacks(NAMESPACES, IPMI))(
     });
 
     test("two power supplies: both are off before either is on again", async () => {
-      lab = new IpmiLab({ nodes: 2, supplies: 2, boots: true });
+      lab = new IpmiLab({ nodes: 2, more: SHORT_HEAD_START, supplies: 2, boots: true });
       const [owner, other] = await crashOwner();
       await until("the survivor has the address", () => other.hasAddress(lab.vip));
       await until("both supplies are on again", async () => lab.journal().length === 4);
@@ -69,7 +75,7 @@ describe.skipIf(lacks(NAMESPACES, IPMI))(
     });
 
     test("a controller that says on for ten seconds after off: nothing starts before it says off", async () => {
-      lab = new IpmiLab({ nodes: 2, lateSeconds: 10 });
+      lab = new IpmiLab({ nodes: 2, more: SHORT_HEAD_START, lateSeconds: 10 });
       await lab.startAll();
       const [owner, other] = await lab.ownerAndOther();
       await owner.crash();

@@ -30,6 +30,8 @@ function fencing(): string {
 const log = (): string[] =>
   existsSync(LOG) ? readFileSync(LOG, "utf8").trimEnd().split("\n") : [];
 
+const SHORT_HEAD_START = "properties: { priority-fencing-delay: 2s }\n";
+
 describe.skipIf(lacks(NAMESPACES, IPMI))(
   "a node that joins is let in by itself",
   { timeout: 180_000 },
@@ -41,7 +43,7 @@ describe.skipIf(lacks(NAMESPACES, IPMI))(
     });
 
     test("before anything starts there; again after it was fenced; not for another daemon", async () => {
-      lab = new IpmiLab({ nodes: 2, fencing: fencing(), boots: true });
+      lab = new IpmiLab({ nodes: 2, more: SHORT_HEAD_START, fencing: fencing(), boots: true });
       const [first] = await lab.startAll();
       const opened = NODES.map((name, i) => `on ${name} by 10.77.0.${i + 1}/`);
       await until("both were let in, and all is settled", async () => {

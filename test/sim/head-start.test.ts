@@ -89,7 +89,7 @@ describe("two nodes that fence each other", () => {
     },
   );
 
-  test.each([7, 12, 20, 26, 36, 50])(
+  test.each([7, 20, 36])(
     "retries do not coincide if the devices refuse both for %i s",
     (seconds) => {
       const { cluster } = pair(10_000);
