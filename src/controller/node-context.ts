@@ -84,6 +84,10 @@ export class NodeContext implements ThisNode {
     return this.#parts.grace.ownUntil(this) !== undefined;
   }
 
+  get isStateDisputed(): boolean {
+    return this.#parts.definition.active.isDisputed;
+  }
+
   get graceMs(): Millis {
     return this.#parts.grace.agreement.ownGraceMs(this);
   }

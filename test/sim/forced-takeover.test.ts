@@ -115,6 +115,7 @@ describe("if both sides were forced in turn", () => {
     const { pair, texts } = inConflict();
     for (const [name, text] of Object.entries(texts)) {
       expect(pair.problems(name)).toContain("paceline node choose-state");
+      expect(pair.problems(name)).not.toContain("paceline fence test");
       expect(pair.run(name, { method: "config-show" })).toMatchObject({ text });
     }
     expect(pair.holders()).toEqual(["node1"]);

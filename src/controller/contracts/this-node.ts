@@ -17,6 +17,8 @@ export interface ThisNode extends NodeFacts {
   readonly incidents: IncidentRecorder;
   /** This node has no quorum, and its grace period has not ended. */
   readonly isInGrace: boolean;
+  /** Some members have a contradicting history, and do not follow this node. */
+  readonly isStateDisputed: boolean;
   /** The grace period of this node; 0 if none is in force. */
   readonly graceMs: Millis;
   /** The nodes that are not known to run 0.4 or later. Rules that they would misunderstand must wait. */
