@@ -146,6 +146,8 @@ export type RaftInput =
   | { readonly kind: "peer-dismissed"; readonly node: string; readonly why: DismissReason }
   /** The tie-breaker chose the other side: this node must not lead by dismissing others. */
   | { readonly kind: "tie-break-refused" }
+  /** The others may have continued while this node was paused, with the same consequence. */
+  | { readonly kind: "may-be-dismissed" }
   /** After a boot: the tie-breaker still records this side. */
   | { readonly kind: "tie-break-kept" }
   /** An operator chose this node's log over those that contradict it. */

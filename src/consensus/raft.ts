@@ -262,7 +262,7 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
       onPeersChanged(core);
     } else if (input.kind === "priority") core.priority = input.priority;
     else if (input.kind === "peer-dismissed") this.#onDismissed(input.node, input.why);
-    else if (input.kind === "tie-break-refused") {
+    else if (input.kind === "tie-break-refused" || input.kind === "may-be-dismissed") {
       if (core.role !== "leader") core.inSync = false;
       core.boot.isOverruled = true;
       onPeersChanged(core);

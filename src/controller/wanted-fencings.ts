@@ -84,6 +84,11 @@ export function fenceForQuorum(
     return;
   if (!definition.choices.fencingEnabled || definition.fencing.devices.length === 0) return;
   const targets = view.quorum.needsDismissal;
+  if (targets.some((target) => fencing.stale.mayBeCountedOffBy(node, target))) {
+    dropAllWaiting(node, fencing);
+    node.events.add("cib", { kind: "may-be-dismissed" });
+    return;
+  }
   const isAfterBoot = view.quorum.reason === "may-be-outdated";
   if (isAfterBoot && targets.length === 0) dropAllWaiting(node, fencing);
   // Without having heard a peer, this node could not lead even after the fencing (`raft.ts`, rule 6 b).

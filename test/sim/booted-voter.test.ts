@@ -136,3 +136,17 @@ test("a node that has not regained its vote can be forced to continue", () => {
   pair.confirm("node2", "node1");
   expect(pair.holders()).toEqual(["node2"]);
 });
+
+test("a node that resumes from a long pause without its peer does not fence it", () => {
+  const pair = new OutageCluster();
+  pair.cluster.power.refusedCallers = ["node1"];
+  pair.cluster.host("node2").pause(20_000);
+  pair.split();
+  pair.cluster.runFor(10_000);
+  pair.confirm("node1", "node2");
+  pair.cluster.runFor(90_000);
+  expect(pair.cluster.power.cuts).toEqual([]);
+  expect(pair.status("node2").quorum.mayBeOutdated).toBe(true);
+  pair.heal();
+  pair.expectUnited();
+});

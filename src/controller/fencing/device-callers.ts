@@ -29,7 +29,8 @@ export function isOrder({ action }: DeviceCommand): boolean {
  */
 export function callersFor(node: ThisNode, target: string): string[] {
   const older = node.olderNodes();
-  const members = node.by === undefined || node.isStateDisputed ? [] : [...node.members().keys()].sort();
+  const members =
+    node.by === undefined || node.isStateDisputed ? [] : [...node.members().keys()].sort();
   const peers = members.filter(
     (name) => name !== node.self && name !== target && !older.includes(name),
   );

@@ -2,6 +2,7 @@ import { note } from "../../core/note.ts";
 import { earliest } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { SelfFence } from "../../fencing/self-fence.ts";
+import { lossBound } from "../../model/cluster/watchdog-times.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import { operationLimits } from "../../policy/operation-limits.ts";
@@ -44,6 +45,7 @@ export class StaleCopies {
   #answer: string | undefined;
   #remedy: StaleRemedy | undefined;
   #listensUntil: Instant | undefined;
+  #resumedAt: Instant = Number.NEGATIVE_INFINITY;
   #resetAt: Instant | undefined;
   /** When to stop the resources if this node still runs. */
   #stopAt: Instant | undefined;
@@ -70,8 +72,15 @@ export class StaleCopies {
   paused(node: ThisNode, ms: Millis, what: "node" | "main thread"): void {
     const { definition, now } = node;
     if (ms < PAUSE_MS || ms < node.graceMs || !definition.choices.fencingEnabled) return;
+    if (what === "node") this.#resumedAt = now;
     const until = now + (what === "node" || ms >= LISTEN_MS ? listenMs(definition) : REPORT_MS);
     this.#listensUntil = Math.max(this.#listensUntil ?? until, until);
+  }
+
+  /** Whether that peer has been silent since a long pause of this node, and so may have recorded it as off. */
+  mayBeCountedOffBy(node: ThisNode, peer: string): boolean {
+    const detectionMs = PAUSE_MS + lossBound(node.definition.messaging.advertIntervalMs);
+    return (node.silenceOf(peer)?.since ?? node.now) <= this.#resumedAt + detectionMs;
   }
 
   /** A DC plans nothing for a node that is recorded as off, so its orders are safe. Earlier ones are obsolete. */
