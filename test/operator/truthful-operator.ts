@@ -36,6 +36,8 @@ export class TruthfulOperator {
   readonly #random: Random;
   /** The nodes that the operator has taken down or confirmed as off, and therefore has to boot. */
   readonly #down = new Set<string>();
+  /** The cluster does not switch these on again, even if an earlier `off` takes effect after their boot. */
+  readonly #confirmed = new Set<string>();
   readonly #advisedAt = new Map<string, number>();
   #journal = new ChangeJournal({ revision: "0" });
   #refused: readonly string[] = [];
@@ -50,6 +52,7 @@ export class TruthfulOperator {
   }
 
   *play(events: readonly OutageEvent[]): Steps {
+    this.#confirmed.clear();
     for (const event of events) {
       this.#site.note(`event: ${describeEvent(event)}`);
       yield* this.#carryOut(event);
@@ -68,6 +71,7 @@ export class TruthfulOperator {
     const end = site.now() + RECOVERY_MS;
     for (;;) {
       for (const node of this.#down) this.#boot(node);
+      for (const node of this.#confirmed) if (!site.hasPower(node)) this.#boot(node);
       const settings = yield* agreedSettings(site);
       const reports = yield* this.#followAdvice();
       const trouble =
@@ -205,7 +209,10 @@ export class TruthfulOperator {
       const command = this.#chooseAdvice(report);
       if (command === undefined) continue;
       const [group, verb, target] = command.split(" ");
-      if (verb === "confirm") this.#down.add(target!);
+      if (verb === "confirm") {
+        this.#down.add(target!);
+        this.#confirmed.add(target!);
+      }
       if (yield* site.run(node, command)) site.count(`advised ${group} ${verb}`);
       this.#advisedAt.set(`${node} ${command}`, site.now());
     }
