@@ -117,6 +117,10 @@ function probePrimitive(ws: WorkingSet, resource: Resource, node: Node): void {
   const active = top.found.runningOn.length > 0;
   const blocks = !probe.is(ACT.runnable) && !active ? ORDER.unrunnableFirstBlocks : 0;
   addOrdering(ws, probe, startOf(top), ORDER.ordered | blocks);
+  // The probe may find a promoted instance. If no instance has to start, nothing else delays a promotion.
+  if (isClone(top) && top.cloneConfig.isPromotable) {
+    addOrdering(ws, probe, top.task("promote"), ORDER.ordered);
+  }
   if (top.actions.slots.has("reload-agent_0")) {
     addOrdering(ws, probe, top.task("reload-agent"), ORDER.ordered);
   }
