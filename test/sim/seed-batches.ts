@@ -9,7 +9,7 @@ import { replayCommand } from "./replay.ts";
 export const FIRST_SEEDS = [1, 2, 3];
 
 /** Few, because an outage takes about two seconds. */
-const OPERATOR_SEEDS = [1, 2, 3, 4];
+const OPERATOR_SEEDS = [1, 2, 3, 4, 5];
 
 /** One test for each profile and seed. `select` gets the profile's fixed seeds, from 1 up. */
 export function testSeeds(select: (fixed: number[]) => number[]): void {
