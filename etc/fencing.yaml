@@ -8,7 +8,7 @@ nodes:
   node2: { addresses: [10.77.0.2, 10.78.0.2] }
 
 # With fencing, two nodes need no third vote: two-node and wait-for-all are the default then. A node
-# that boots alone waits until it has seen the other one, or until that one has been fenced.
+# that boots alone waits until it has seen the other one, or until you confirm that it is off.
 quorum: { two-node: true, wait-for-all: true }
 
 properties:

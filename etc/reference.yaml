@@ -31,7 +31,7 @@ messaging:
 quorum:                               # votequorum's options, and tie-breakers
   # expected-votes: 3                 # default: the sum of the votes above
   two-node: false                     # default true for two voting nodes with fencing
-  wait-for-all: false                 # default true with two-node
+  wait-for-all: false                 # default true with two-node; written as false, a sole voter fences its peer after a boot
   auto-tie-breaker: false             # the half with this node continues:
   auto-tie-breaker-node: [lowest]     # lowest, highest, or names in order of preference
   last-man-standing: false

@@ -4,7 +4,7 @@ import type { ThisNode } from "../contracts/this-node.ts";
 
 const LONG_AGO: Instant = -Number.MAX_SAFE_INTEGER;
 
-/** What is known about one node's access to one device for one target. */
+/** One node's known access to one device for one target. */
 interface Access {
   /** The result of the last query. `slow`: it was cancelled after a long time without an answer. */
   query: keyof typeof QUERY_RANK;
