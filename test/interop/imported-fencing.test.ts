@@ -48,9 +48,7 @@ describe("a fencing device of a CIB", () => {
       pcmk_off_retries: "3",
     };
     const check = `<operations><op id="c" name="monitor" interval="60s"/></operations>`;
-    const { definition, remarks, errors } = imported(
-      stonith("bmc", "fence_virsh", params, check),
-    );
+    const { definition, remarks, errors } = imported(stonith("bmc", "fence_virsh", params, check));
     expect(errors).toEqual([]);
     expect(definition.policy.resources).toEqual([]);
     expect(remarks).toEqual([
