@@ -1,7 +1,7 @@
 import { assert } from "../core/assert.ts";
 import type { RaftCore } from "./raft-core.ts";
 import { advanceCommit, broadcast, heartbeatGap, isReplicated, progressOf } from "./replication.ts";
-import { takeOverTogether } from "./takeover.ts";
+import { recordAcceptedLoss, takeOverTogether } from "./takeover.ts";
 import { wantedVoters } from "./voter-changes.ts";
 import { ABSENT_VOTES, findVoter, isSafeStep, nextVoterStep, type VoterSet } from "./voters.ts";
 
@@ -9,6 +9,7 @@ import { ABSENT_VOTES, findVoter, isSafeStep, nextVoterStep, type VoterSet } fro
 
 export function becomeLeader(core: RaftCore): void {
   takeOverTogether(core);
+  recordAcceptedLoss(core);
   core.boot.end();
   core.role = "leader";
   core.leader = core.self;

@@ -1,6 +1,12 @@
 import { lastChangeWrite } from "./raft-codec.ts";
 import type { RaftLog } from "./raft-log.ts";
-import { FIRST_POSITION, type LogEnd, type RaftOptions, type Write } from "./raft-types.ts";
+import {
+  FIRST_POSITION,
+  type LogEnd,
+  type RaftOptions,
+  type ReportedPosition,
+  type Write,
+} from "./raft-types.ts";
 import { findVoter, isQuorum, type VoterSet, votersOf, weightOf } from "./voters.ts";
 
 /** The part of `RaftCore` that recovery uses. */
@@ -42,8 +48,8 @@ export function reaches(a: LogEnd, b: LogEnd): boolean {
  * 3. The intact voters together are a quorum if all other voters are alive and have lost their disks:
  *    the winner then has the best log that still exists. In an election, this requires that none of
  *    the others remembers a later position.
- * 4. An operator can accept the loss. That lifts rule 1, and until the peers change, rule 3 does
- *    without absent voters.
+ * 4. An operator can accept the loss. Until the peers change, that lifts rule 1, and rule 3 does
+ *    without absent voters. If the winner may lack a change, it records that (`takeover.ts`).
  */
 export class LostState {
   /** Living peers that belong to a founded cluster. */
@@ -51,7 +57,7 @@ export class LostState {
   /** Living peers whose committed log contradicts this node's, with their epochs. */
   readonly conflicting = new Map<string, string>();
   /** The positions that leaderless peers have reported since this node last heard from a leader. */
-  readonly reported = new Map<string, LogEnd>();
+  readonly reported = new Map<string, ReportedPosition>();
   readonly #core: Replica;
   #stored: LogEnd | undefined;
   #missing: LogEnd | undefined;
@@ -69,7 +75,7 @@ export class LostState {
 
   /** This node knows from its own disk that it has lost a change. */
   get isLost(): boolean {
-    return this.#missing !== undefined;
+    return this.#missing !== undefined && !this.#isAccepted;
   }
 
   /** The position of the last user change, or a later one. */
@@ -80,7 +86,7 @@ export class LostState {
   /** The position beyond this node's own log that a candidate must reach (rules 1 and 2). */
   get required(): LogEnd | undefined {
     const isNew = this.#core.log.lastIndex === 0 && this.founded.size > 0;
-    return this.#missing ?? (isNew ? FIRST_POSITION : undefined);
+    return this.isLost ? this.#missing : isNew ? FIRST_POSITION : undefined;
   }
 
   /** The voter set names this node's present disk, or none yet. */
@@ -90,11 +96,12 @@ export class LostState {
   }
 
   /** The position that this node reports to candidates. */
-  position(): LogEnd {
+  position(): ReportedPosition {
     const { log, commit } = this.#core;
     // No commit depends on the entries of a disk that has not been admitted.
     const lastIndex = this.isAdmitted ? log.lastIndex : commit;
-    return this.required ?? { lastIndex, lastTerm: log.termAt(lastIndex) ?? 0 };
+    const position = this.required ?? { lastIndex, lastTerm: log.termAt(lastIndex) ?? 0 };
+    return this.#isAccepted && this.#missing ? { ...position, givenUp: this.#missing } : position;
   }
 
   mayVoteFor(candidate: LogEnd): boolean {
@@ -138,13 +145,24 @@ export class LostState {
   accept(): void {
     const core = this.#core;
     if (core.hasLiveLeader()) return;
-    this.#missing = undefined;
     this.#isAccepted = true;
     core.becomeFollower(core.term + RECOVERY_TERMS, undefined);
   }
 
+  /** For the winner of an election: whether its log may lack a change whose loss an operator has accepted. */
+  mayLackChange(): boolean {
+    const positions = [this.position(), ...this.reported.values()];
+    if (positions.some(({ givenUp }) => givenUp && !reaches(this.#core.log, givenUp))) return true;
+    // A peer that has lost its `last-change` file too cannot tell.
+    const cannotTell = (name: string): boolean => {
+      const position = this.reported.get(name);
+      return position === undefined || reaches(FIRST_POSITION, position.givenUp ?? position);
+    };
+    return this.#isAccepted && this.peers().some(cannotTell);
+  }
+
   /** Records an answer to a pre-vote. A peer that has another leader does not consent to anything. */
-  learn(from: string, reply: LogEnd & { readonly leader: string }): void {
+  learn(from: string, reply: ReportedPosition & { readonly leader: string }): void {
     if (["", this.#core.self].includes(reply.leader)) this.reported.set(from, reply);
     else this.reported.delete(from);
   }

@@ -35,9 +35,12 @@ function sendEpoch(core: RaftCore, to: string): void {
 
 /** Replaces the whole log, committed entries included, in a single write. */
 function yieldTo(core: RaftCore, peer: string, snapshot: Snapshot): void {
-  const takeovers = takeoversSince(core.founding, snapshot.founding);
-  const fork = forkPosition(takeovers[0] ?? "");
-  const hasDiverged = fork === undefined || !reaches(fork, core.lost.lastChange ?? core.log);
+  const since = takeoversSince(core.founding, snapshot.founding);
+  const fork = forkPosition(since[0] ?? "");
+  const lastChange = core.lost.lastChange ?? core.log;
+  const hasDiverged = fork === undefined || !reaches(fork, lastChange);
+  // A log that has lost its last change cannot vouch for the agents' records since the fork.
+  const takeovers = reaches(core.log, lastChange) ? since : [];
   core.becomeFollower(Math.max(core.term, snapshot.term), undefined);
   const entries = core.log.clear();
   core.emit({ kind: "yielded", peer, takeovers, hasDiverged, entries, data: snapshot.data });

@@ -177,8 +177,12 @@ export function parseRaftMessage(value: unknown): RaftMessage | undefined {
   return hasBody(value) ? (value as unknown as RaftMessage) : undefined;
 }
 
+function isLogEnd(value: unknown): boolean {
+  return isFields(value) && isCount(value["lastIndex"]) && isCount(value["lastTerm"]);
+}
+
 function hasBody(m: Fields): boolean {
-  const logEnd = () => isCount(m["lastIndex"]) && isCount(m["lastTerm"]);
+  const logEnd = () => isLogEnd(m) && (m["givenUp"] === undefined || isLogEnd(m["givenUp"]));
   switch (m["kind"]) {
     case "pre-vote":
       return isText(m["digest"]) && logEnd();

@@ -62,6 +62,12 @@ export interface LogEnd {
   readonly lastTerm: number;
 }
 
+/** The position that a node reports to candidates. */
+export interface ReportedPosition extends LogEnd {
+  /** Since 0.4: the position of a change that this node has lost, and that an operator has given up. */
+  readonly givenUp?: LogEnd;
+}
+
 /** Every log that is not empty reaches this position. */
 export const FIRST_POSITION: LogEnd = { lastIndex: 1, lastTerm: 0 };
 
@@ -75,7 +81,7 @@ export type RaftMessage = Addressed &
         readonly disk: string;
         /** The leader that the replier still believes in. */
         readonly leader: string;
-      } & LogEnd)
+      } & ReportedPosition)
     | ({
         readonly kind: "vote";
         readonly digest: string;
@@ -289,7 +295,7 @@ export interface TakeoverPorts {
   isSupported(): boolean;
   /** Peers can continue without this node while its daemon runs and does not notice. */
   mayBeExcluded(): boolean;
-  /** The commands to commit with a takeover whose log, which ends in `entries`, may be outdated. */
+  /** The commands to commit with a takeover or recovery whose log, which ends in `entries`, may be outdated. */
   whenOutdated(takeover: string, entries: readonly Entry[]): readonly Command[];
 }
 

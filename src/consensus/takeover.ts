@@ -64,6 +64,18 @@ export function takeOverTogether(core: RaftCore): void {
   if (isConfirmed || core.boot.unheard().length > 0) takeOver(core, core.voters);
 }
 
+/** After `node recover`, a leader's log may be as outdated as after a takeover. No node is expected to yield. */
+export function recordAcceptedLoss(core: RaftCore): void {
+  if (!core.lost.mayLackChange() || core.options.takeovers?.isSupported() !== true) return;
+  recordOutdated(core, takeoverId(core.self, core.options.incarnation, core.term));
+}
+
+function recordOutdated(core: RaftCore, id: string): void {
+  for (const command of core.options.takeovers?.whenOutdated(id, core.log.entries) ?? []) {
+    core.appendOwn({ kind: "command", command });
+  }
+}
+
 function confirmedOff({ dismissed }: RaftCore): string[] {
   return [...dismissed].flatMap(([name, why]) => (why === "operator" ? name : []));
 }
@@ -87,11 +99,7 @@ function takeOver(core: RaftCore, voters: VoterSet): void {
   const id = takeoverId(self, options.incarnation, core.term, log);
   // `wait-for-all: false` asks for an unattended start, and accepts this risk in advance.
   const isUnattended = core.rules.afterBoot === "fence" && confirmedOff(core).length === 0;
-  if (mayBeOutdated(core) && !isUnattended) {
-    for (const command of options.takeovers.whenOutdated(id, log.entries)) {
-      core.appendOwn({ kind: "command", command });
-    }
-  }
+  if (mayBeOutdated(core) && !isUnattended) recordOutdated(core, id);
   commitEpoch(core, voters, epochAfter([founding], id));
 }
 

@@ -1,4 +1,5 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, truncateSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { Lab } from "../../src/tools/lab/lab.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
@@ -53,6 +54,25 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
     boot(primary);
     expect(await db.primary(pair)).toBe(replica);
     expect(await keysOn(primary)).toContain("chosen");
+  });
+
+  test("promotes nobody after `node recover` has lost a change of the record", async () => {
+    const db = new PostgresqlLab("without-replica: continue");
+    const pair = startPair(db.lab);
+    const primary = await db.verify("both", pair);
+    const [replica] = db.others(primary);
+    await replica.stop();
+    await db.write(primary, "alone");
+    await primary.crash();
+    truncateSync(join(primary.stateDir, "state"));
+    for (const node of pair) boot(node);
+    await untilStatus(replica, "paceline node recover");
+    await succeeds(replica, "node", "recover", "--yes");
+    expect(await untilStatus(replica, "forced takeover or recovery")).toContain("--accept-loss");
+    await db.until("the server runs", async () => (await keysOn(primary)).includes("alone"));
+    for (const node of pair) expect(await insert(node, "too early")).toBe(false);
+    await chooseData(primary);
+    expect(await db.verify("chosen", pair)).toBe(primary);
   });
 });
 

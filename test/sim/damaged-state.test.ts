@@ -153,6 +153,64 @@ describe("nodes with damaged state", () => {
   });
 });
 
+describe("an agent's record", () => {
+  const READ = { method: "record", name: "db" } as const;
+  const write = (expected: string, value: string) =>
+    expect(asked(cluster, { ...READ, swap: { expected, value } })?.ok).toBe(true);
+
+  function recoverOn(host: SimulatedHost) {
+    cluster.runFor(10_000);
+    cluster.foundAnew();
+    expect(ask(host, RECOVER)?.ok).toBe(true);
+    cluster.runFor(5_000);
+    return (ask(host, READ) as { result: unknown }).result;
+  }
+
+  /** The first node has missed the last change of the record, and the others are damaged. */
+  function withStaleSurvivor() {
+    const [stale, ...damaged] = start(3);
+    write("", "old");
+    stale.deliver({ kind: "shutdown", mode: "leave" });
+    cluster.runFor(5_000);
+    write("old", "new");
+    damage(damaged);
+    return { stale, damaged };
+  }
+
+  test.each([0, 1])("is outdated after a recovery on node %i that loses a change", (at) => {
+    withStaleSurvivor();
+    boot(...cluster.hosts);
+    expect(recoverOn(cluster.hosts[at]!)).toEqual({ value: "old", isOutdated: true, nodes: [] });
+  });
+
+  test("is outdated if an emptied node cannot tell what an absent one has", () => {
+    const { stale, damaged } = withStaleSurvivor();
+    damaged[0].loseDisk();
+    boot(stale, damaged[0]);
+    expect(recoverOn(stale)).toMatchObject({ value: "old", isOutdated: true });
+  });
+
+  test("is outdated if the first recovery had no quorum", () => {
+    const { stale, damaged } = withStaleSurvivor();
+    for (const host of damaged) {
+      boot(host);
+      expect(ask(host, RECOVER)?.ok).toBe(true);
+      cluster.runFor(1_000);
+      host.powerOff();
+    }
+    boot(...cluster.hosts);
+    expect(recoverOn(stale)).toMatchObject({ value: "old", isOutdated: true });
+  });
+
+  test("stays valid if the recovery provably loses nothing", () => {
+    const [intact, damaged] = start(3);
+    write("", "new");
+    stopAndDamage([damaged]);
+    boot(intact, damaged);
+    expect(recoverOn(intact)).toEqual({ value: "new", nodes: [] });
+  });
+});
+
 describe.each([
   [2, "arbiter: 10.9.9.9"],
   [2, "disk: /dev/shared"],

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { confirmRisks } from "../../src/cli/fence/confirm-risks.ts";
 import { loadRaftState } from "../../src/consensus/raft-codec.ts";
 import type { NodeInput } from "../../src/controller/contracts/node-io.ts";
+import { LAST_CHANGE_KEY } from "../../src/model/cluster/last-change.ts";
 import { OutageCluster, type OutageSetup } from "./outage-cluster.ts";
 
 const STOP_DB = {
@@ -172,6 +173,19 @@ describe("an agent's record", () => {
     expect(pair.ask("node2", swap("both", "node2"))).toMatchObject({ ok: false });
     pair.boot("node1");
     expect(pair.run("node2", READ)).toEqual({ value: "only node1", nodes: [] });
+  });
+
+  test("stays outdated if the peer returns with an older state file", () => {
+    let backup = new Map<string, Uint8Array>();
+    const pair = takenOver((each) => {
+      backup = new Map(each.cluster.host("node1").disk.contents());
+      changeAlone(each);
+    });
+    const host = pair.cluster.host("node1");
+    host.loseDisk(backup.set(LAST_CHANGE_KEY, host.disk.contents().get(LAST_CHANGE_KEY)!));
+    pair.boot("node1");
+    pair.expectUnited();
+    expect(pair.run("node2", READ)).toMatchObject({ value: "both", isOutdated: true });
   });
 
   test("keeps an operator's choice, also through a further takeover", () => {

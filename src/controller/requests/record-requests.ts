@@ -82,7 +82,10 @@ export class RecordRequests {
       } else if (value === expected) succeed();
       else if (isOutdated && !isChoice) {
         this.#finish(
-          fail("VERSION_CONFLICT", `after a forced takeover, the record ${name} may be outdated`),
+          fail(
+            "VERSION_CONFLICT",
+            `after a forced takeover or recovery, the record ${name} may be outdated`,
+          ),
         );
       } else {
         const change = { name: RECORD_PREFIX + name, ...(value === "" ? {} : { value }) };
