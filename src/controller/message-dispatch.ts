@@ -11,7 +11,7 @@ import { handleSelfFenceOrder, mayStart } from "./fencing/own-watchdog.ts";
 import { handleStillActive, settleReturns } from "./fencing/returned-nodes.ts";
 import { handleSelfFenceReply } from "./fencing/watchdog-fencing.ts";
 import { type HostLoad, reportLoad } from "./host/node-load.ts";
-import { askToLeave } from "./leadership/clean-leave.ts";
+import { askToLeave, type LeavePlanning } from "./leadership/clean-leave.ts";
 import { answerCollect, collectAgain } from "./leadership/coordinator-link.ts";
 import { releaseUnplanned } from "./leadership/leave-permission.ts";
 import type { LeaveSequence } from "./leadership/leave-sequence.ts";
@@ -24,7 +24,7 @@ import type { FailbackMemory } from "./planning/failback-memory.ts";
 import { answeredAlready, sendStandingResults } from "./standing/begun-starts.ts";
 import { handleStandingOrders, reportDueStarts } from "./standing/held-orders.ts";
 import { handleOrdersHeld } from "./standing/issued-orders.ts";
-import type { OrderExecutor } from "./state/order-executor.ts";
+import { acceptConfirmation } from "./takeover/confirmations.ts";
 import type { TimelineSync } from "./timeline/timeline-sync.ts";
 
 /** Routes a message from a peer, or from this node itself, to the responsible part. */
@@ -173,7 +173,7 @@ function receiveCollect(parts: NodeParts, from: string, by: Coordination): void 
   peers.trust.clockDue = node.now;
   node.events.later(() => {
     sendStandingResults(node, executor, begun, by);
-    resendLoadAndLeave(node, leave, parts.definition.active, executor, parts.host.load);
+    resendLoadAndLeave(node, leave, parts.definition.active, parts.planning, parts.host.load);
   });
 }
 
@@ -240,11 +240,11 @@ function resendLoadAndLeave(
   node: ThisNode,
   leave: LeaveSequence,
   activeDefinition: ActiveDefinition,
-  executor: OrderExecutor,
+  planning: LeavePlanning,
   load: HostLoad,
 ): void {
   if (load.part !== 1) reportLoad(node, load);
-  if (leave.active) askToLeave(node, leave, activeDefinition, executor);
+  if (leave.active) askToLeave(node, leave, activeDefinition, planning);
 }
 
 /** Runs the starts that waited for this node's watchdog. Returns whether there were any. */

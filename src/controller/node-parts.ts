@@ -11,6 +11,7 @@ import { withoutStaleCopies } from "./fencing/returned-nodes.ts";
 import { Grace } from "./grace/grace.ts";
 import { Host } from "./host/node-host.ts";
 import { Leadership } from "./leadership/node-leadership.ts";
+import { isWindingDown } from "./leadership/wind-down.ts";
 import { NodeContext } from "./node-context.ts";
 import { maySoonBeQuorate } from "./peers/lost-quorum.ts";
 import { trustAttributes } from "./peers/node-trust.ts";
@@ -115,6 +116,7 @@ export class NodeParts {
             withSurplusAddressesFirst(fencing.overlaps.restrict(node, plan)),
           ),
         ),
+      isWindingDown: () => isWindingDown(node, definition.store, status()),
       cib: () => node.cib,
       runner: { fenceDeadlineMs: () => fencingLimit(node, fencing) },
       leftActive: (name) => leftActiveOn(node, status(), name),

@@ -33,7 +33,7 @@ import { alertWarnings } from "./reports/alert-reports.ts";
 import { failoverTimes, worstFailoverTimes } from "./reports/failover-times.ts";
 import { fencingReport, fencingWarnings } from "./reports/fencing-reports.ts";
 import { lastDrills } from "./reports/last-drills.ts";
-import { leaveWarnings, leftActiveWarnings } from "./reports/leave-reports.ts";
+import { leaveWarnings, leftActiveWarnings, windDownWarnings } from "./reports/leave-reports.ts";
 import { measuredTimes } from "./reports/measured-times.ts";
 import { buildReport } from "./reports/status-report-builder.ts";
 import type { CollectedStatus } from "./state/collected-status.ts";
@@ -119,6 +119,7 @@ export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusRe
     warnings: [
       ...warnings(parts, coordinatorName),
       ...leaveWarnings(node, parts.planning.coordinator.status, plan),
+      ...windDownWarnings(parts.planning.coordinator),
       ...alertWarnings(node, parts.planning.coordinator.status),
       ...leftActiveWarnings(node, parts.planning.coordinator.status),
       ...bootWarnings(node, parts.planning.coordinator.status, parts.planning.executor),

@@ -38,9 +38,9 @@ import type { TimelineSync } from "./timeline/timeline-sync.ts";
  * here.
  */
 export function takeEvent(parts: NodeParts, event: NodeEvent): void {
-  const { node, peers, requests, fencing } = parts;
+  const { node, peers, requests, fencing, planning } = parts;
   const { takeovers, cutOff, arbitration } = peers;
-  const { coordinator, executor, questions } = parts.planning;
+  const { coordinator, executor, questions } = planning;
   const { leave } = parts.leadership;
   const { now } = node;
   switch (event.to) {
@@ -94,7 +94,7 @@ export function takeEvent(parts: NodeParts, event: NodeEvent): void {
       fromFencer(node, coordinator.status, fencing, fencing.fencer.step(now, event.input));
       break;
     case "leave":
-      leaveSteps(node, leave, parts.definition.active, executor, leave.step(now, event.input));
+      leaveSteps(node, leave, parts.definition.active, planning, leave.step(now, event.input));
       break;
     case "calm":
       stepCalm(parts, event.input);

@@ -134,6 +134,14 @@ describe.skipIf(lacks(NAMESPACES))(
       expect(started(2)).toBeGreaterThan(at);
     });
 
+    test("clean stops of all nodes do not reset the last, although its resource stops slowly", async () => {
+      const [owner] = await start(", delay: 7");
+      for (const node of lab.nodes) if (node !== owner) await node.stop();
+      await owner.stop();
+      expect(readFileSync(log, "utf8")).toMatch(/ stop$/m);
+      expect(lab.nodes.filter((node) => existsSync(reset(node)))).toEqual([]);
+    });
+
     test("who leaves cleanly, or has its daemon replaced in time, is not reset", async () => {
       const [owner, other] = await start();
       const from = Date.now();

@@ -12,13 +12,15 @@ export interface WatchedSetup {
   readonly quorum?: string;
   /** Lines under `fencing`; by default, a power device for each node. */
   readonly fencing?: string;
+  /** node3 is a witness. */
+  readonly hasWitness?: boolean;
 }
 
 /**
  * A settled cluster with a group of `r1` and `r2` on node1. Overlaps are not checked, so that tests can break the
  * premises of fencing. `acts` lists the starts, stops and power losses from then on.
  */
-export function watchedCluster({ nodes = 3, quorum = "", ...setup }: WatchedSetup) {
+export function watchedCluster({ nodes = 3, quorum = "", hasWitness, ...setup }: WatchedSetup) {
   const acts: string[] = [];
   const watch: Checker = {
     name: "acts",
@@ -33,7 +35,11 @@ export function watchedCluster({ nodes = 3, quorum = "", ...setup }: WatchedSetu
   const { cluster } = smallCluster(
     1,
     { ...profileOf("calm", nodes), overlapMaxMs: Number.POSITIVE_INFINITY },
-    (names) => `${smallDefinition(names, { resources, ...setup })}quorum: { ${quorum} }\n`,
+    (names) =>
+      `${smallDefinition(names, { resources, ...setup })}quorum: { ${quorum} }\n`.replace(
+        "node3: 10.77.0.3",
+        `node3: { addresses: [10.77.0.3], role: ${hasWitness ? "witness" : "full"} }`,
+      ),
     { moreCheckers: [watch] },
   );
   cluster.startAll();
@@ -76,7 +82,7 @@ export function watchedCluster({ nodes = 3, quorum = "", ...setup }: WatchedSetu
     leave(...names: string[]): void {
       const hosts = names.map((name) => cluster.host(name));
       for (const host of hosts) host.deliver({ kind: "shutdown", mode: "leave" });
-      expect(cluster.runUntil(() => hosts.every(({ daemon }) => !daemon), 10_000)).toBe(true);
+      expect(cluster.runUntil(() => hosts.every(({ daemon }) => !daemon), 60_000)).toBe(true);
     },
     warning: (code: string) => statusOf(cluster).warnings.find((each) => each.code === code),
   };

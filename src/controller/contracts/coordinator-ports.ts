@@ -51,6 +51,8 @@ export interface CoordinatorContext {
   policy(wall: WallTime): { policy: PolicyDefinition; nextExpiry?: WallTime } | undefined;
   /** The part of a plan that may be carried out now; the same object if that is all of it. */
   restrict?(plan: Plan): Plan;
+  /** The members that are leaving will end the quorum: see `leadership/wind-down.ts`. */
+  isWindingDown?(): boolean;
   cib(): Cib;
   /** Node attributes in addition to those that the node reports. */
   attributes?(node: string): Readonly<Record<string, string>>;

@@ -2,7 +2,6 @@ import { openFencing } from "../../cib/away-nodes.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
-import { endsQuorum, withoutManaged } from "../planning/left-ahead.ts";
 import { staysActive } from "../planning/stays-active.ts";
 import { recordedWatchdog, WATCHDOG_ATTRIBUTE, watchdogWait } from "../settings/fencer-settings.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
@@ -54,14 +53,13 @@ function isLeaveUnderWay(node: NodeFacts, status: CollectedStatus): boolean {
 
 /**
  * Commits the disarming of a member that leaves resources running. If its leave ends the quorum, the same is done
- * for the other members with unmanaged resources, which could not commit it later and would be reset.
+ * for the other members with active resources, which could not commit it later and would be reset.
  */
 export function recordDisarming(node: ThisNode, coordinator: Coordinator, leaver: string): void {
   if (watchdogWait(node.definition) === 0) return;
-  const names = endsQuorum(node, coordinator, leaver) ? node.members().keys() : [leaver];
+  const names = coordinator.isWindingDown ? node.members().keys() : [leaver];
   for (const name of names) {
-    const active = staysActive(coordinator, name);
-    if ((name === leaver ? active : withoutManaged(coordinator, active)).length === 0) continue;
+    if (staysActive(coordinator, name).length === 0) continue;
     const change = { node: name, name: WATCHDOG_ATTRIBUTE, value: "0" };
     node.events.propose({ kind: "set-attribute", ...change }, () => undefined);
   }

@@ -1,15 +1,22 @@
 import { note } from "../../core/note.ts";
 import type { Millis } from "../../core/units.ts";
-import { coordinatorOf, isDc } from "../contracts/node-facts.ts";
+import { coordinatorOf, isDc, isQuorate } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
 import { handOver } from "../fencing/dc-handover.ts";
+import type { Coordinator } from "../planning/coordinator.ts";
+import { watchdogWait } from "../settings/fencer-settings.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 import { isPlanned } from "./leave-permission.ts";
 import { LEAVE_TIMEOUT_MS, type LeaveSequence, type LeaveStep } from "./leave-sequence.ts";
 
 /** How long a node outside the plan waits for permission to leave. */
 const UNANSWERED_MS: Millis = 1_000;
+
+export interface LeavePlanning {
+  readonly executor: OrderExecutor;
+  readonly coordinator: Coordinator;
+}
 
 /** This node is asked to leave the cluster. */
 export function beginLeave(node: ThisNode, leave: LeaveSequence, executor: OrderExecutor): void {
@@ -28,13 +35,14 @@ export function leaveSteps(
   node: ThisNode,
   leave: LeaveSequence,
   activeDefinition: ActiveDefinition,
-  executor: OrderExecutor,
+  planning: LeavePlanning,
   steps: readonly LeaveStep[],
 ): void {
+  const { executor } = planning;
   for (const step of steps) {
     switch (step) {
       case "ask":
-        askToLeave(node, leave, activeDefinition, executor);
+        askToLeave(node, leave, activeDefinition, planning);
         break;
       case "tell-waiting":
         logLeaveWait(node, leave, executor);
@@ -126,27 +134,36 @@ export function askToLeave(
   node: ThisNode,
   leave: LeaveSequence,
   activeDefinition: ActiveDefinition,
-  executor: OrderExecutor,
+  planning: LeavePlanning,
 ): void {
   const coordinator = coordinatorOf(node);
   // A coordinator of an earlier release never allows such a node to leave.
-  if (!isPlanned(node, activeDefinition, node.self) && leave.askedFor(node.now) >= UNANSWERED_MS) {
-    releaseHere(node, leave, activeDefinition, executor);
+  const isUnanswered = leave.askedFor(node.now) >= UNANSWERED_MS && !mayBeWindingDown(node);
+  if (isUnanswered && !isPlanned(node, activeDefinition, node.self)) {
+    releaseHere(node, leave, activeDefinition, planning.executor);
     return;
   }
   if (coordinator === undefined || activeDefinition.isDisputed) return;
   node.events.add("leave", { kind: "heard" });
   node.send(coordinator, { t: "leaving" });
-  if (coordinator === node.self) leaveDcRole(node, leave, executor);
+  if (coordinator === node.self) leaveDcRole(node, leave, planning);
+}
+
+/** Whether the DC may be delaying the leave on purpose (`wind-down.ts`). */
+function mayBeWindingDown(node: ThisNode): boolean {
+  const dc = isQuorate(node) ? coordinatorOf(node) : undefined;
+  return dc !== undefined && watchdogWait(node.definition) > 0 && !node.olderNodes().includes(dc);
 }
 
 /**
  * Transfers the DC role away from an idle, leaving node. A coordinator shuts down last in its own
- * plan, after the fencing of other nodes, which may never succeed.
+ * plan, after the fencing of other nodes, which may never succeed. It completes a wind-down itself,
+ * since a successor might start resources again before it learns of the leave.
  */
-function leaveDcRole(node: ThisNode, leave: LeaveSequence, executor: OrderExecutor): void {
+function leaveDcRole(node: ThisNode, leave: LeaveSequence, planning: LeavePlanning): void {
+  const { executor, coordinator } = planning;
   const isIdle = executor.activeResources().length === 0 && executor.load() === 0;
-  if (!isIdle || !leave.isOverdue(node.now) || !isDc(node)) return;
+  if (!isIdle || !leave.isOverdue(node.now) || !isDc(node) || coordinator.isWindingDown) return;
   handOver(node);
 }
 

@@ -22,14 +22,15 @@ export function isPlanned(
   return nodes.some((each) => each.name === name && each.type === "member");
 }
 
-/** Allows a member to leave at once if no plan covers it. */
+/** Allows a member to leave at once if no plan covers it, unless the cluster has to wind down first. */
 export function releaseUnplanned(
   node: ThisNode,
   activeDefinition: ActiveDefinition,
   coordinator: Coordinator,
   name: string,
 ): void {
-  if (!isPlanned(node, activeDefinition, name)) release(node, coordinator, name);
+  if (isPlanned(node, activeDefinition, name) || coordinator.isWindingDown) return;
+  release(node, coordinator, name);
 }
 
 /**

@@ -30,7 +30,7 @@ export function noteAhead(node: ThisNode, coordinator: Coordinator, leaver: stri
 }
 
 /** Whether too few votes remain without `leaver` and the other members that are leaving. */
-export function endsQuorum(node: NodeFacts, { status }: Coordinator, leaver: string): boolean {
+function endsQuorum(node: NodeFacts, { status }: Coordinator, leaver: string): boolean {
   if (node.view === undefined) return false;
   const { quorum, members } = node.view;
   const leaving = members.filter(
@@ -43,7 +43,7 @@ export function endsQuorum(node: NodeFacts, { status }: Coordinator, leaver: str
 }
 
 /** A leaving node stops its managed resources, with or without quorum. */
-export function withoutManaged(
+function withoutManaged(
   coordinator: Coordinator,
   active: readonly LeftActive[],
 ): readonly LeftActive[] {

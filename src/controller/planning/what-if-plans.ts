@@ -79,9 +79,21 @@ export function isQuorateWithout(
   status: CollectedStatus,
   lost: string,
 ): boolean {
+  const fenced = node.definition.choices.fencingEnabled ? [lost] : [];
+  return isQuorateAfter(node, store, status, [lost], fenced);
+}
+
+/** The same for several members that are `gone`, of which the `certain` ones are known not to act. */
+export function isQuorateAfter(
+  node: NodeFacts,
+  store: ReplicatedCib,
+  status: CollectedStatus,
+  gone: readonly string[],
+  certain: readonly string[],
+): boolean {
   const { view } = node;
   if (view === undefined || !isQuorate(node)) return false;
-  const { nodes, quorum: settings, choices } = node.definition;
+  const { nodes, quorum: settings } = node.definition;
   const away = nodes.map(({ name }) => name).filter((name) => !view.members.includes(name));
   const dismissed = away.filter((name) => {
     return ["left", "fenced"].includes(status.departure(name) ?? "");
@@ -89,10 +101,10 @@ export function isQuorateWithout(
   return judgeQuorum({
     settings,
     nodes,
-    members: new Set(view.members.filter((name) => name !== lost)),
+    members: new Set(view.members.filter((name) => !gone.includes(name))),
     seenAll: true,
     excused: new Set(store.excused()),
-    dismissed: new Set(choices.fencingEnabled ? [...dismissed, lost] : dismissed),
+    dismissed: new Set([...dismissed, ...certain]),
     tieBreak: "granted",
   }).quorate;
 }

@@ -4,6 +4,7 @@ import type { StatusWarning } from "../../model/reports/status-report.ts";
 import { warning } from "../../model/text/warning-words.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import { LEAVE_TIMEOUT_MS } from "../leadership/leave-sequence.ts";
+import type { Coordinator } from "../planning/coordinator.ts";
 import { leftActiveOn } from "../planning/left-active.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 
@@ -25,6 +26,15 @@ export function leaveWarnings(
     const values = { node: name, resources, targets, patienceMs: LEAVE_TIMEOUT_MS };
     return [warning("LEAVE_WAITS", "warn", values, { node: name })];
   });
+}
+
+/** Explains why resources stop, and members wait, while the cluster still has quorum. */
+export function windDownWarnings(coordinator: Coordinator): StatusWarning[] {
+  const { status } = coordinator;
+  const nodes = status.memberNames().filter((name) => status.isLeaving(name));
+  return coordinator.isWindingDown
+    ? [warning("WINDING_DOWN", "warn", { nodes, patienceMs: LEAVE_TIMEOUT_MS })]
+    : [];
 }
 
 /** Warns of nodes that left with active resources. An operator may know that these have stopped since. */

@@ -281,8 +281,10 @@ export interface WarningValues {
     readonly targets: readonly string[];
     readonly patienceMs: Millis;
   };
-  /** The machines start that unit when they boot, though the cluster decides where it runs. */
+  /** These nodes are leaving, which ends the quorum. */
+  readonly WINDING_DOWN: { readonly nodes: readonly string[]; readonly patienceMs: Millis };
   readonly ALL_STOPPED: Readonly<Record<string, never>>;
+  /** The machines start that unit when they boot, though the cluster decides where it runs. */
   readonly STARTED_AT_BOOT: StartedAtBoot & { readonly nodes: readonly string[] };
   /** The node left and did not stop these. */
   readonly LEFT_ACTIVE: {

@@ -198,6 +198,10 @@ const WARNINGS: {
       `if you know that ${targets.join(", ")} is off: paceline fence confirm ${targets[0]}; otherwise ${node} stops its resources ` +
       `and leaves ${patienceMs / 1_000} s after the request`,
   }),
+  WINDING_DOWN: ({ nodes, patienceMs }) => ({
+    message: `the cluster has no quorum once ${nodes.join(", ")} has left: no-quorum-policy is applied first, so that no watchdog resets a node during a stop`,
+    hint: `the leave waits for that, for at most ${patienceMs / 1_000} s; to keep the resources running, start another node`,
+  }),
 };
 
 const FAULT_HINTS: Readonly<Record<InterfaceFault["code"], string>> = {
