@@ -1,5 +1,6 @@
 import { parseRaftMessage } from "../consensus/raft-codec.ts";
 import type { RestartInput } from "./contracts/machine-inputs.ts";
+import { isQuorate } from "./contracts/node-facts.ts";
 import type { Coordination, NodeMessage, NodeOrder } from "./contracts/node-message.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
@@ -68,6 +69,7 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
     case "awaited":
       node.events.add("restarts", restartInput(from, message));
       break;
+    case "confirmed":
     case "self-fence":
     case "counted-off":
     case "still-active":
@@ -122,12 +124,18 @@ function receiveOrder(
   }
 }
 
-/** Handles messages about a member that is to be off. */
+/** Handles messages about a node that is off, or is to be. */
 function receiveAboutFenced(
   { node, fencing, planning: { executor, coordinator } }: NodeParts,
   from: string,
-  message: Extract<NodeMessage, { t: "self-fence" | "counted-off" | "still-active" }>,
+  message: Extract<NodeMessage, { t: "confirmed" | "self-fence" | "counted-off" | "still-active" }>,
 ): void {
+  if (message.t === "confirmed") {
+    const { target } = message;
+    const isAway = !node.members().has(target) && !isQuorate(node);
+    if (isAway) acceptConfirmation(node, coordinator.status, fencing, message);
+    return;
+  }
   if (message.t === "self-fence") handleSelfFenceOrder(node, executor, fencing, from, message);
   else if (message.t === "still-active") {
     handleStillActive(node, fencing, from, message);

@@ -64,7 +64,7 @@ export class NodeParts {
       mayBeExcluded: () =>
         mayExcludeRunningNode(node.definition, withAgentFacts(node, this.fencing)),
     });
-    this.takeover = new ForcedTakeovers(options);
+    this.takeover = new ForcedTakeovers(options, this.peers.arbitration);
     this.fencing = makeFencingState(node, boot);
     const executor = new OrderExecutor(
       new LocalManager({

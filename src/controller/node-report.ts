@@ -38,7 +38,6 @@ import { measuredTimes } from "./reports/measured-times.ts";
 import { buildReport } from "./reports/status-report-builder.ts";
 import type { CollectedStatus } from "./state/collected-status.ts";
 import { placementsByPrimitive } from "./state/unfinished-work.ts";
-import { takeoverWarnings } from "./takeover/forced-takeovers.ts";
 import { savedStateWarnings } from "./takeover/saved-states.ts";
 import { TIMELINE_KEPT } from "./timeline/timeline.ts";
 
@@ -256,7 +255,7 @@ function warnings(parts: NodeParts, coordinatorName: string | undefined): Status
     ...stateWarnings(node, store),
     ...conflictWarnings(node, store),
     ...savedStateWarnings(node, parts.planning.coordinator.status),
-    ...takeoverWarnings(node, store, parts.peers.arbitration),
+    ...parts.takeover.record.warnings(node, store.excused()),
   ];
   const here = { node: node.self };
   if (coordinatorName === undefined) {

@@ -132,6 +132,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
       parts.definition.nextDeadline(parts.peers.listening),
       parts.planning.nextDeadline(node),
       parts.fencing.nextDeadline(),
+      parts.takeover.confirmations.nextDeadline(),
       parts.grace.nextDeadline(node),
       parts.standing.nextDeadline(node, parts.planning.coordinator),
       nextWatchdogDeadline(node, parts.fencing),
@@ -194,12 +195,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     settleFencing(node, parts.fencing, coordinator.plan);
     this.#takeEvents();
     parts.peers.releases.record(node);
-    parts.takeover.settle(
-      node,
-      parts.definition.store,
-      parts.peers.arbitration,
-      coordinator.status,
-    );
+    parts.takeover.settle(node, parts.definition.store, coordinator.status, parts.fencing);
     parts.peers.shares.settle(node, coordinator.plan);
     settleReturns(node, executor, parts.fencing);
     settleGrace(parts);

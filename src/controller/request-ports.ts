@@ -63,6 +63,10 @@ function isEarlyFor({ node, definition, planning }: NodeParts, request: ControlR
 export function requestPorts(parts: NodeParts): RequestPorts {
   const { node } = parts;
   const { coordinator } = parts.planning;
+  const {
+    fencing,
+    takeover: { confirmations },
+  } = parts;
   const activeDefinition = parts.definition.active;
   return {
     get quorate() {
@@ -100,7 +104,7 @@ export function requestPorts(parts: NodeParts): RequestPorts {
     propose: (command, done) => node.events.propose(command, done),
     cleanup: (resource, target) => {
       const wanted = resource === undefined ? undefined : activeDefinition.expand(resource);
-      parts.fencing.overlaps.acknowledge(node, wanted, target);
+      fencing.overlaps.acknowledge(node, wanted, target);
       return cleanup(node, activeDefinition, coordinator.status, resource, target);
     },
     fail: (request, respond) => handleFailRequest(node, coordinator.status, request, respond),
@@ -108,7 +112,12 @@ export function requestPorts(parts: NodeParts): RequestPorts {
       acknowledgeState(node, coordinator.status, request, respond),
     drill: (request, respond) => handleDrillRequest(node, coordinator.status, request, respond),
     fence: (request, respond) =>
-      handleFenceRequest(node, coordinator.status, parts.fencing, request, respond),
+      handleFenceRequest(
+        node,
+        { status: coordinator.status, fencing, confirmations },
+        request,
+        respond,
+      ),
     attributesOf: (name) =>
       coordinator.status.isMember(name)
         ? (coordinator.status.get(name)?.attributes ?? {})

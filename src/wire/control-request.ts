@@ -99,6 +99,7 @@ const SHAPES: Readonly<Record<ControlMethod, Shape>> = {
     action: { oneOf: ["off", "on", "reboot", "status", "test", "confirm"] },
     target: "string",
     author: "string",
+    "staysOff?": "boolean",
   },
   ticket: {
     action: { oneOf: ["grant", "revoke", "standby", "activate"] },

@@ -105,6 +105,22 @@ describe("fence", () => {
     expect(out).toMatch(/^node2 counts as off now: \S+ confirmed it, and its resources start/);
   });
 
+  test.each([
+    ["--yes", [], undefined],
+    ["--yes --stays-off", [], true],
+    ["", ["y"], true],
+  ])("confirm %s without the tie-breaker", async (flags, typed, staysOff) => {
+    const tieBreaker = { means: "arbiter", place: "10.0.0.9", state: "failing" } as const;
+    const quorum = { ...report().quorum, quorate: false };
+    daemon.status = report({
+      quorum: { ...quorum, tieBreaker: { ...tieBreaker, ageMs: null, detail: "", seenOnDisk: [] } },
+    });
+    daemon.answers.fence = { ok: true, result: done };
+    const { questions } = await run(`fence confirm node2 ${flags}`.trim(), { typed });
+    expect(questions).toEqual(typed.map(() => expect.stringContaining("does it stay off until")));
+    expect(daemon.changes.map((each) => "staysOff" in each || undefined)).toEqual([staysOff]);
+  });
+
   test("status: every device, whether it answered its last check, and how long ago", async () => {
     const devices = [
       ["bmc1", { at: NOW - 12 * 60_000, ok: true, detail: "power is on" }],

@@ -5,6 +5,8 @@ import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { isFormed } from "../support/formed-cluster.ts";
 import { startArbiter } from "../support/lab-arbiter.ts";
+import { boot, succeeds, untilStatus } from "../support/lab-outage.ts";
+import { blockPort } from "../support/lab-switch.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const VIP = "10.77.0.100";
@@ -109,6 +111,27 @@ describe.skipIf(lacks(NAMESPACES))("two nodes that lose each other", { timeout: 
     lab.setCable(winner, true);
     await whole();
     await expect.poll(async () => (await first.paceline("status")).stdout).toContain("arbiter ok");
+  });
+
+  test("a confirmation without the arbiter needs the promise to keep the node off", async () => {
+    const [node1, node2] = start(`{ arbiter: ${OUTSIDE} }`) as [LabNode, LabNode];
+    startArbiter(lab, `${OUTSIDE}:7799`);
+    await whole();
+    await node2.stop();
+    await untilStatus(node1, "1 of 1 vote");
+    await node1.crash();
+    blockPort(lab, "7799", [node2]);
+    boot(node2);
+    await untilStatus(node2, "paceline fence confirm node1 --stays-off");
+    const confirm = ["fence", "confirm", "node1", "--yes"];
+    const refused = await node2.paceline(...confirm);
+    expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining("--stays-off") });
+    await succeeds(node2, ...confirm, "--stays-off");
+    await untilStatus(node2, "keep node1 off until the tie-breaker answers");
+    blockPort(lab, "7799", []);
+    await untilStatus(node2, "arbiter ok");
+    boot(node1);
+    expect(await whole()).toBe(node2);
   });
 
   test("without the arbiter neither goes on; when it is back one does", async () => {

@@ -12,12 +12,18 @@ export interface OutageEvent {
   readonly node: string;
   /** For a boot or a split: how long the node's link stays down. */
   readonly linkDownMs: Millis;
+  /** For a boot or a split: how long the node cannot reach the tie-breaker. */
+  readonly tieBreakerDownMs?: Millis;
   /** The time until the next event. Without one, the operator attends to the cluster until it settles. */
   readonly pauseMs?: Millis;
 }
 
 /** Draws one outage: some or all nodes go down and return in any order, with other work in between. */
-export function drawOutage(names: readonly string[], random: Random): OutageEvent[] {
+export function drawOutage(
+  names: readonly string[],
+  random: Random,
+  hasTieBreaker = false,
+): OutageEvent[] {
   const events: OutageEvent[] = [];
   const down = new Set<string>();
   const up = (): string[] => names.filter((name) => !down.has(name));
@@ -25,7 +31,10 @@ export function drawOutage(names: readonly string[], random: Random): OutageEven
     const isCut = kind === "split" || (kind === "boot" && random.below(3) === 0);
     const linkDownMs = isCut ? 1_000 + random.below(24_000) : 0;
     const haste = random.below(3) === 0 ? { pauseMs: Math.round(8_000 * random.next() ** 2) } : {};
-    events.push({ kind, node, linkDownMs, ...haste });
+    const losesTieBreaker =
+      hasTieBreaker && ["split", "boot"].includes(kind) && random.below(2) === 0;
+    const loss = losesTieBreaker ? { tieBreakerDownMs: 1_000 + random.below(44_000) } : {};
+    events.push({ kind, node, linkDownMs, ...haste, ...loss });
   };
   const step = (direction: "down" | "up"): void => {
     while (up().length > 0 && random.next() < 0.45) {
@@ -41,8 +50,10 @@ export function drawOutage(names: readonly string[], random: Random): OutageEven
   return events;
 }
 
-export function describeEvent({ kind, node, linkDownMs }: OutageEvent): string {
-  return `${kind} ${node}${linkDownMs > 0 ? ` (no link for ${linkDownMs} ms)` : ""}`;
+export function describeEvent({ kind, node, linkDownMs, tieBreakerDownMs }: OutageEvent): string {
+  const link = linkDownMs > 0 ? ` (no link for ${linkDownMs} ms)` : "";
+  const tieBreaker = tieBreakerDownMs ? ` (no tie-breaker for ${tieBreakerDownMs} ms)` : "";
+  return `${kind} ${node}${link}${tieBreaker}`;
 }
 
 /** The time that a cluster's fence devices take to cut the power. */

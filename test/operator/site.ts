@@ -25,6 +25,8 @@ export interface Site {
   boot(node: string): void;
   /** Drops the frames between a node and its peers. Devices and tie-breakers remain reachable. */
   isolate(node: string, ms: Millis): void;
+  /** Makes the arbiter or disk, if there is one, unreachable for that node. */
+  cutTieBreaker(node: string, ms: Millis): void;
   /** From now on, the fence devices refuse exactly these callers. */
   refuse(callers: readonly string[]): void;
   status(node: string): Steps<StatusReport | undefined>;

@@ -30,12 +30,20 @@ export function problemText(report: StatusReport): string {
 
 /** The commands in a text whose conditions are true. `NODE` stands for each of the nodes. */
 export function advisedCommands(text: string, nodes: readonly string[], facts: Facts): string[] {
-  const commands = [...text.matchAll(/paceline (\w+ [\w-]+) (\w+)/g)].flatMap(([, verb, word]) =>
-    (word === "NODE" ? nodes : [word!])
-      .filter((target) => CONDITIONS[verb!]?.(target, facts))
-      .map((target) => `${verb} ${target}`),
+  const commands = [...text.matchAll(/paceline (\w+ [\w-]+) (\w+)( --stays-off)?/g)].flatMap(
+    ([, verb, word, flag = ""]) =>
+      (word === "NODE" ? nodes : [word!])
+        .filter((target) => CONDITIONS[verb!]?.(target, facts))
+        .map((target) => `${verb} ${target}${flag}`),
   );
   return [...new Set(commands)];
+}
+
+/** Whether the reporting side may have taken over without a record at its tie-breaker. */
+export function mayStartAlone({ quorum }: StatusReport, node: string): boolean {
+  const { tieBreaker } = quorum;
+  if (tieBreaker == null || !quorum.quorate) return false;
+  return tieBreaker.finding?.code !== "COUNTS" || tieBreaker.finding.voters.includes(node);
 }
 
 /** The nodes whose state the report declares as set aside. */

@@ -5,7 +5,7 @@ import { ChangeJournal, type ObservedSettings } from "./change-journal.ts";
 import { agreedSettings, findServiceTrouble, hasSettled } from "./cluster-agreement.ts";
 import { describeEvent, type OutageEvent, oneOf } from "./outage-events.ts";
 import { type Site, type Steps, waitFor } from "./site.ts";
-import { advisedCommands, nodesSetAside, problemText } from "./status-advice.ts";
+import { advisedCommands, mayStartAlone, nodesSetAside, problemText } from "./status-advice.ts";
 
 const STATUS_INTERVAL_MS: Millis = 1_000;
 
@@ -36,8 +36,8 @@ export class TruthfulOperator {
   readonly #random: Random;
   /** The nodes that the operator has taken down or confirmed as off, and therefore has to boot. */
   readonly #down = new Set<string>();
-  /** The cluster does not switch these on again, even if an earlier `off` takes effect after their boot. */
-  readonly #confirmed = new Set<string>();
+  /** The nodes that the operator has promised to keep off, each with the node that took the promise. */
+  readonly #promised = new Map<string, string>();
   readonly #advisedAt = new Map<string, number>();
   #journal = new ChangeJournal({ revision: "0" });
   #refused: readonly string[] = [];
@@ -52,7 +52,6 @@ export class TruthfulOperator {
   }
 
   *play(events: readonly OutageEvent[]): Steps {
-    this.#confirmed.clear();
     for (const event of events) {
       this.#site.note(`event: ${describeEvent(event)}`);
       yield* this.#carryOut(event);
@@ -70,8 +69,7 @@ export class TruthfulOperator {
     yield Math.max(0, this.#linksUpAt - site.now());
     const end = site.now() + RECOVERY_MS;
     for (;;) {
-      for (const node of this.#down) this.#boot(node);
-      for (const node of this.#confirmed) if (!site.hasPower(node)) this.#boot(node);
+      for (const node of this.#down) yield* this.#boot(node);
       const settings = yield* agreedSettings(site);
       const reports = yield* this.#followAdvice();
       const trouble =
@@ -105,10 +103,15 @@ export class TruthfulOperator {
     return trouble && `no recovery: ${trouble}`;
   }
 
-  *#carryOut({ kind, node, linkDownMs }: OutageEvent): Steps {
+  *#carryOut({ kind, node, linkDownMs, tieBreakerDownMs = 0 }: OutageEvent): Steps {
     const site = this.#site;
+    if (kind === "boot") yield* this.#keepPromise(node);
     if (linkDownMs > 0) site.isolate(node, linkDownMs);
-    this.#linksUpAt = Math.max(this.#linksUpAt, site.now() + linkDownMs);
+    if (tieBreakerDownMs > 0) site.cutTieBreaker(node, tieBreakerDownMs);
+    this.#linksUpAt = Math.max(
+      this.#linksUpAt,
+      site.now() + Math.max(linkDownMs, tieBreakerDownMs),
+    );
     switch (kind) {
       case "stop":
       case "shutdown":
@@ -116,7 +119,7 @@ export class TruthfulOperator {
       case "power-cut":
         return yield* this.#takeDown(node, kind);
       case "boot":
-        this.#boot(node);
+        yield* this.#boot(node);
         return yield* waitFor(site, REPEAT_MS, () => site.hasDaemon(node));
       case "split":
         return;
@@ -158,9 +161,27 @@ export class TruthfulOperator {
     if (how === "shutdown" || site.hasDaemon(node)) site.switchOff(node);
   }
 
-  #boot(node: string): void {
+  *#boot(node: string): Steps {
+    yield* this.#keepPromise(node);
     this.#down.delete(node);
     this.#site.boot(node);
+  }
+
+  /** Waits until the tie-breaker no longer records a node that was confirmed off, or its peer is off. */
+  *#keepPromise(node: string): Steps {
+    const site = this.#site;
+    const peer = this.#promised.get(node);
+    if (peer === undefined) return;
+    this.#promised.delete(node);
+    // A stopped daemon may have left resources running.
+    if (this.#down.has(peer)) site.switchOff(peer);
+    const end = site.now() + PATIENCE_MS;
+    while (site.hasPower(peer)) {
+      const report = yield* site.status(peer);
+      if (report !== undefined && !mayStartAlone(report, node)) return;
+      if (site.now() > end) throw new Error(`the tie-breaker does not record ${peer}'s takeover`);
+      yield STATUS_INTERVAL_MS;
+    }
   }
 
   #refuse(callers: readonly string[]): void {
@@ -208,12 +229,14 @@ export class TruthfulOperator {
       for (const name of nodesSetAside(report)) this.#journal.notice(name);
       const command = this.#chooseAdvice(report);
       if (command === undefined) continue;
-      const [group, verb, target] = command.split(" ");
-      if (verb === "confirm") {
-        this.#down.add(target!);
-        this.#confirmed.add(target!);
-      }
-      if (yield* site.run(node, command)) site.count(`advised ${group} ${verb}`);
+      const [group, verb, target, flag] = command.split(" ");
+      if (verb === "confirm") this.#down.add(target!);
+      const hasSucceeded = yield* site.run(node, command);
+      if (hasSucceeded)
+        site.count(`advised ${group} ${verb}${flag === undefined ? "" : ` ${flag}`}`);
+      // A confirmation that fails may have taken effect, and then says that the node must stay off.
+      if (verb === "confirm" && (flag !== undefined || !hasSucceeded))
+        this.#promised.set(target!, node);
       this.#advisedAt.set(`${node} ${command}`, site.now());
     }
     return reports;

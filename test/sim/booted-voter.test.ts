@@ -57,9 +57,7 @@ describe("a sole voter that has booted", () => {
     pair.cluster.tieBreakers.cutOff("node2");
     pair.split();
     pair.boot("node2");
-    expect(pair.problems("node2")).toContain("stays off until the tie-breaker answers");
-    pair.confirm("node2", "node1");
-    expect(pair.problems("node2")).toContain("keep node1 off until the tie-breaker answers");
+    pair.confirm("node2", "node1", true);
     pair.cluster.host("node1").powerOn(0);
     pair.cluster.runFor(2_500);
     pair.cluster.tieBreakers.mendAll();
@@ -133,7 +131,7 @@ test("a node that has not regained its vote can be forced to continue", () => {
   pair.powerOff("node1");
   pair.cluster.runFor(10_000);
   expect(pair.status("node2").quorum.votes).toBe(0);
-  pair.confirm("node2", "node1");
+  pair.confirm("node2", "node1", true);
   expect(pair.holders()).toEqual(["node2"]);
 });
 

@@ -19,6 +19,7 @@ export const OPERATOR_PROFILES: readonly OperatorProfile[] = [
   { ...PAIR, name: "operator-disk", quorum: "disk: /dev/shared" },
   { ...PAIR, name: "operator-disk-watchdog", quorum: "disk: /dev/shared", fencedBy: ["watchdog"] },
   { name: "operator-three", nodes: 3, fencedBy: ["device"] },
+  { name: "operator-four", nodes: 4, fencedBy: ["device"] },
   { name: "operator-watchdog", nodes: 3, fencedBy: ["device", "watchdog"] },
 ];
 

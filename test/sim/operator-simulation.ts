@@ -45,7 +45,7 @@ export function simulateOperator(run: OperatorRun): OperatorResult {
   perform(operator.restore());
   let recoveryMs = 0;
   for (let outage = 0; outage < (run.isShort ? 1 : 3); outage++) {
-    const events = drawOutage(names, random);
+    const events = drawOutage(names, random, /arbiter|disk/.test(profile.quorum ?? ""));
     orders.beginOutage(events);
     perform(operator.play(events));
     const begun = site.now();

@@ -20,6 +20,8 @@ export interface OutageSetup extends SmallDefinition, Pick<ClusterRun, "wrap"> {
   readonly quorum?: string;
 }
 
+export const CONFIRM = { method: "fence", action: "confirm", author: "alice" } as const;
+
 /** A running cluster with the exclusive resource `db`. Each action returns once its effects are over. */
 export class OutageCluster {
   readonly cluster: SimulatedCluster;
@@ -83,7 +85,7 @@ export class OutageCluster {
     this.cluster.host(name).request(request, (answer) => {
       reply = answer;
     });
-    this.cluster.runUntil(() => reply !== undefined, 10_000, 1);
+    this.cluster.runUntil(() => reply !== undefined, 30_000, 1);
     return reply;
   }
 
@@ -94,8 +96,8 @@ export class OutageCluster {
     return reply?.ok && reply.result;
   }
 
-  confirm(name: string, target: string): void {
-    const report = this.run(name, { method: "fence", action: "confirm", target, author: "alice" });
+  confirm(name: string, target: string, staysOff = false): void {
+    const report = this.run(name, { ...CONFIRM, target, staysOff });
     expect(report).toMatchObject({ outcome: "confirmed-by-operator" });
     this.cluster.runFor(3_000);
   }

@@ -88,6 +88,15 @@ export class SimulatedSite implements Site {
     });
   }
 
+  cutTieBreaker(node: string, ms: Millis): void {
+    const { tieBreakers, queue } = this.#cluster;
+    tieBreakers.cutOff(node);
+    queue.after(ms, () => {
+      this.note(`${node} reaches the tie-breaker again`);
+      tieBreakers.reach(node);
+    });
+  }
+
   refuse(callers: readonly string[]): void {
     this.#cluster.power.refusedCallers = callers;
   }
@@ -123,7 +132,7 @@ export class SimulatedSite implements Site {
 
   /** The request that the CLI sends for a command. */
   #requestFor(command: string): ControlRequest {
-    const [, verb, target = ""] = command.split(" ");
+    const [, verb, target = "", flag] = command.split(" ");
     const author = "operator";
     switch (verb) {
       case "apply":
@@ -148,7 +157,7 @@ export class SimulatedSite implements Site {
       case "on":
       case "reboot":
       case "test":
-        return { method: "fence", action: verb, target, author };
+        return { method: "fence", action: verb, target, author, staysOff: flag === "--stays-off" };
       case "acknowledge":
         return { method: "acknowledge-state", node: target, author };
       case "choose-state":

@@ -33,6 +33,15 @@ export function setCuts(lab: Lab, cuts: readonly Cut[]): void {
   });
 }
 
+/** Drops the UDP datagrams of exactly these nodes to a port, whatever else is cut. */
+export function blockPort(lab: Lab, port: string, nodes: readonly LabNode[]): void {
+  const rules = nodes.map(({ index }) => `iifname "p${index}l0" udp dport ${port} drop`);
+  execFileSync("ip", ["netns", "exec", lab.switchNamespace, "nft", "-f", "-"], {
+    input: ruleset(rules, `port${port}`),
+    stdio: ["pipe", "ignore", "pipe"],
+  });
+}
+
 /** Cuts both directions between all groups. */
 export function apart(groups: readonly (readonly LabNode[])[]): Cut[] {
   return groups.flatMap((group, i) =>
@@ -66,11 +75,11 @@ function luck(percent: number): string {
   return percent >= 100 ? "" : `numgen random mod 100 < ${percent} `;
 }
 
-function ruleset(rules: readonly string[]): string {
+function ruleset(rules: readonly string[], table = "drill"): string {
   const lines = rules.map((rule) => `    ${rule}\n`).join("");
-  return `table bridge drill
-delete table bridge drill
-table bridge drill {
+  return `table bridge ${table}
+delete table bridge ${table}
+table bridge ${table} {
   chain forward {
     type filter hook forward priority 0; policy accept;
 ${lines}  }

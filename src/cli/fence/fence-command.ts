@@ -10,6 +10,7 @@ import { heldBackText } from "../../model/text/status-words.ts";
 import { columns } from "../../views/format/columns.ts";
 import { plain, type Style } from "../../views/format/paint.ts";
 import { agoText, clockText } from "../../views/format/time-text.ts";
+import { mustStayOff } from "../../views/status/node-problems.ts";
 import {
   authorOf,
   type CliContext,
@@ -132,6 +133,7 @@ export async function fenceTest(context: CliContext, node: string): Promise<Exit
 
 export interface FenceOptions extends YesOptions {
   readonly unlessOff?: boolean;
+  readonly staysOff?: boolean;
 }
 
 /**
@@ -145,6 +147,7 @@ export async function fenceNode(
   options: FenceOptions,
 ): Promise<ExitCode> {
   let isDone = false;
+  let staysOff = options.staysOff === true;
   const question = await withClient(context, async (client) => {
     const report = await client.request({ method: "status" });
     const node = knownNode(report, name);
@@ -160,7 +163,10 @@ export async function fenceNode(
       running.length === 0 ? "" : ` Active there: ${running.map((each) => each.id).join(", ")}.`;
     if (action === "confirm") {
       for (const risk of confirmRisks(report, node)) context.err(`warning: ${plain(risk)}\n`);
-      return `Is ${node} really off? If it still runs, its resources will run twice and data may be lost.`;
+      // An answer to the question is a promise too, but `--yes` is not.
+      staysOff ||= mustStayOff(report) && options.yes !== true;
+      const promise = staysOff ? ", and does it stay off until the tie-breaker answers" : "";
+      return `Is ${node} really off${promise}? If it still runs, its resources will run twice and data may be lost.`;
     }
     return `This cuts the power of ${node} at once.${what}${quorumCost(report, node)} Continue?`;
   });
@@ -179,7 +185,7 @@ export async function fenceNode(
     context.err("nothing was done\n");
     return EXIT.failed;
   }
-  return await ask(context, action, name);
+  return await ask(context, action, name, staysOff);
 }
 
 /** Whether the node was fenced after it was lost, or left after stopping all its resources. */
@@ -207,13 +213,20 @@ async function ask(
   context: CliContext,
   action: "off" | "on" | "reboot" | "confirm" | "status" | "test",
   target: string,
+  staysOff = false,
 ): Promise<ExitCode> {
   const author = authorOf(context);
   const report = await withClient(context, async (client) => {
     const status = await client.request({ method: "status" });
     knownNode(status, target);
     const timeoutMs = Math.min(status.fencing.limitMs ?? FENCE_TIMEOUT_MS, TIMER_MAX_MS);
-    const request = { method: "fence", action, target, author } as const;
+    const request = {
+      method: "fence",
+      action,
+      target,
+      author,
+      ...(staysOff && { staysOff }),
+    } as const;
     return await client.request(request, { timeoutMs });
   });
   if (context.json) printJson(context, report);

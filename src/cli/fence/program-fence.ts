@@ -10,6 +10,11 @@ const UNLESS_OFF: OptionSpec = [
   "do nothing if the node was already fenced after it was lost, or left cleanly (for DRBD's fence-peer)",
 ];
 
+const STAYS_OFF: OptionSpec = [
+  "--stays-off",
+  "also confirm that the node stays off until the arbiter or disk answers again",
+];
+
 /** `paceline fence …`. */
 export function addFenceCommands(program: Command, maker: CommandMaker): void {
   const fence = commandGroup(
@@ -36,22 +41,23 @@ export function addFenceCommands(program: Command, maker: CommandMaker): void {
     async (context, [node]) => (await load()).fenceTest(context, node ?? ""),
   );
   const switching = [
-    ["off", "cut a node's power"],
-    ["on", "power a node on"],
-    ["reboot", "cut a node's power and start it again"],
+    ["off", "cut a node's power", [UNLESS_OFF]],
+    ["on", "power a node on", []],
+    ["reboot", "cut a node's power and start it again", [UNLESS_OFF]],
     [
       "confirm",
       "confirm that a lost node is off, after you have checked; its resources then start elsewhere",
+      [STAYS_OFF],
     ],
   ] as const;
-  for (const [action, description] of switching) {
+  for (const [action, description, more] of switching) {
     maker.add<FenceOptions>(
       fence,
       `${action} <node>`,
       description,
       async (context, [node], options) =>
         (await load()).fenceNode(context, action, node ?? "", options),
-      action === "off" || action === "reboot" ? [YES, UNLESS_OFF] : [YES],
+      [YES, ...more],
     );
   }
   maker.add<YesOptions>(

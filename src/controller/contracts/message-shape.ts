@@ -80,6 +80,7 @@ const SHAPES: Readonly<Record<string, Check>> = {
   device: isDeviceMessage,
   disk: has({ detail: optional(isText) }),
   "accept-loss": has({ author: isText }),
+  confirmed: has({ target: isText, author: isText }),
   "choose-state": has({ author: isText }),
   "former-records": has({ takeovers: listOf(isText), changed: optional(valuesOf(isText)) }),
   clock: has({ wall: isNumber }),

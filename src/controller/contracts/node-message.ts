@@ -101,6 +101,8 @@ export type NodeMessage =
   | { readonly t: "disk"; readonly detail?: string }
   /** To all members, since 0.3: an operator has run `paceline node recover`. */
   | { readonly t: "accept-loss"; readonly author: string }
+  /** To all members of a side without quorum, since 0.4: an operator has run `paceline fence confirm`. */
+  | { readonly t: "confirmed"; readonly target: string; readonly author: string }
   /** Since 0.4: an operator has run `paceline node choose-state` for the receiver. */
   | { readonly t: "choose-state"; readonly author: string }
   /** Since 0.4: the sender has yielded to these takeovers. `changed` has its agents' records, if they may be newer. */

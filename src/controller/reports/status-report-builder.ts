@@ -1,6 +1,7 @@
 import { leftActive, openFencing } from "../../cib/away-nodes.ts";
 import { applyOverrides } from "../../cib/override-policy.ts";
 import { isTrue } from "../../core/written-boolean.ts";
+import { powerLevels } from "../../fencing/device-use.ts";
 import { tracesIn } from "../../model/cluster/agent-trace.ts";
 import { checkFaultName } from "../../model/cluster/check-fault.ts";
 import { isServerOverride, type Override } from "../../model/cluster/cib.ts";
@@ -170,8 +171,13 @@ function absentState(source: ReportSource, name: string): { state: NodeState; wh
       const active = leftActive(cib, name).map(({ resource }) => resource);
       return { state: "offline", why: { code: "LEFT", ...(active.length > 0 && { active }) } };
     }
-    case "fenced":
-      return { state: "offline", why: { code: "FENCED" } };
+    case "fenced": {
+      const hasPowerDevice = powerLevels(definition.fencing, name).length > 0;
+      return {
+        state: "offline",
+        why: { code: "FENCED", ...(hasPowerDevice && { hasPowerDevice }) },
+      };
+    }
     case "lost": {
       const mayRun = definition.choices.fencingEnabled;
       return { state: mayRun ? "unclean" : "offline", why: { code: "LOST", mayRun, contact } };

@@ -2,21 +2,28 @@ import type { Millis } from "../../core/units.ts";
 import { levelsFor } from "../../fencing/device-use.ts";
 import type { FenceOperation } from "../../fencing/fence-types.ts";
 import type { ControlRequest, FenceReport } from "../../model/reports/control.ts";
-import { isDc, isQuorate } from "../contracts/node-facts.ts";
+import { isDc } from "../contracts/node-facts.ts";
 import { fail, ok, type Respond } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import { confirmOff, startFencing } from "../fencing/cluster-fencing.ts";
+import { startFencing } from "../fencing/cluster-fencing.ts";
 import { INTERRUPTED, interruptionText, leaveToSuccessor } from "../fencing/dc-handover.ts";
 import { askDevices } from "../fencing/device-questions.ts";
 import type { FencingAnswer, FencingRequest, FencingState } from "../fencing/fencing-state.ts";
 import { watchdogWait } from "../settings/fencer-settings.ts";
 import { fencingTimeout } from "../settings/fencing-priority.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
+import type { Confirmations } from "../takeover/confirmations.ts";
 
 type FenceRequest = Extract<ControlRequest, { method: "fence" }>;
 
 /** A request with the key of the resulting fencing. */
 type KeyedRequest = FenceRequest & { readonly key: string };
+
+interface FenceParts {
+  readonly status: CollectedStatus;
+  readonly fencing: FencingState;
+  readonly confirmations: Confirmations;
+}
 
 /** A result that is not committed within this time is reported anyway. */
 const COMMIT_MS: Millis = 10_000;
@@ -27,11 +34,11 @@ const ATTEMPTS_MAX = 4;
 /** Handles an operator's fencing request on the DC. The reply is sent once the result is committed. */
 export function handleFenceRequest(
   node: ThisNode,
-  status: CollectedStatus,
-  fencing: FencingState,
+  parts: FenceParts,
   request: FenceRequest,
   respond: Respond,
 ): void {
+  const { status, fencing, confirmations } = parts;
   const { target, action } = request;
   const { definition } = node;
   if (!definition.nodes.some((each) => each.name === target)) {
@@ -41,7 +48,7 @@ export function handleFenceRequest(
   const key = `hand-${fencing.count++}-${target}`;
   const hasWatchdogs = watchdogWait(definition) > 0;
   if (action === "confirm") {
-    confirm(node, status, fencing, { ...request, key }, respond);
+    confirmations.handle(node, status, fencing, request, respond);
   } else if (definition.fencing.devices.length === 0 && !(hasWatchdogs && action === "reboot")) {
     const hint = hasWatchdogs
       ? `a watchdog can only reset its node: paceline fence reboot ${target}`
@@ -103,49 +110,6 @@ function switchPower(
   };
   startFencing(node, fencing, wanted);
 }
-
-function confirm(
-  node: ThisNode,
-  status: CollectedStatus,
-  fencing: FencingState,
-  request: KeyedRequest,
-  respond: Respond,
-): void {
-  const { key, target, author } = request;
-  if (target === node.self || node.view?.members.includes(target) === true) {
-    const hint = `to cut its power: paceline fence off ${target}`;
-    respond(
-      fail("NODE_ALIVE", `${target} is a member of the cluster right now, so it is running`, hint),
-    );
-    return;
-  }
-  let isAnswered = false;
-  const answerOnce: Respond = (reply) => {
-    if (!isAnswered) respond(reply);
-    isAnswered = true;
-  };
-  confirmOff(node, status, fencing, {
-    key,
-    target,
-    operation: "off",
-    reason: `${author} confirmed it`,
-    requestedBy: author,
-    timeoutMs: 0,
-    byHand: true,
-    answer: (answer) => answerOnce(ok(reportOf(target, "confirm", answer))),
-  });
-  node.events.atLast(() => {
-    const { view } = node;
-    if (view === undefined || isQuorate(node)) return;
-    // The confirmation is committed only with quorum, which may never return.
-    const { votes, needed } = view.quorum;
-    const message = `${target} counts as off for ${node.self}, but this side still has no quorum: ${votes} votes, ${needed} needed`;
-    answerOnce(fail("NOT_QUORATE", message, STILL_NOT_QUORATE));
-  });
-}
-
-const STILL_NOT_QUORATE =
-  "bring other nodes back, or confirm that they are off too; if more than half of the votes are permanently lost, recreate the cluster: on each remaining node, remove the lost nodes from cluster.yaml and run: systemctl stop paceline; rm -r /var/lib/paceline; systemctl start paceline";
 
 function reportOf(target: string, action: string, answer: FencingAnswer): FenceReport {
   const { device, detail, durationMs } = answer;

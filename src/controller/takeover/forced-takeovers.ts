@@ -1,15 +1,15 @@
-import { openFencing } from "../../cib/away-nodes.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { ArbitrationReport, SplitArbitration } from "../../membership/split-arbitration.ts";
-import type { StatusWarning } from "../../model/reports/status-report.ts";
-import { warning } from "../../model/text/warning-words.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { NodeOptions } from "../contracts/node-start.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ReplicatedCib } from "../definition/replicated-cib.ts";
+import type { FencingState } from "../fencing/fencing-state.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
+import { Confirmations } from "./confirmations.ts";
 import { type FormerRecords, restoreRecords } from "./former-records.ts";
 import { SavedStates } from "./saved-states.ts";
+import { TakeoverRecord } from "./takeover-record.ts";
 
 /**
  * How long the tie-breaker's record must stay the same. A peer that took over while the tie-breaker was
@@ -21,11 +21,20 @@ const STABLE_MS: Millis = 3_000;
 export class ForcedTakeovers {
   /** The records of a node that has yielded, until this leader has become the DC. */
   formerRecords: FormerRecords | undefined;
+  readonly record: TakeoverRecord;
+  readonly confirmations: Confirmations;
+  readonly #arbitration: SplitArbitration;
   readonly #saved: SavedStates;
   #hasBooted: boolean;
   #recordedSince: Instant | undefined;
 
-  constructor({ hasBooted = false, stateDir = "/var/lib/paceline" }: NodeOptions) {
+  constructor(
+    { hasBooted = false, stateDir = "/var/lib/paceline" }: NodeOptions,
+    arbitration: SplitArbitration,
+  ) {
+    this.record = new TakeoverRecord(arbitration);
+    this.confirmations = new Confirmations(this.record);
+    this.#arbitration = arbitration;
     this.#hasBooted = hasBooted;
     this.#saved = new SavedStates(stateDir);
   }
@@ -34,20 +43,22 @@ export class ForcedTakeovers {
   settle(
     node: ThisNode,
     store: ReplicatedCib,
-    arbitration: SplitArbitration,
     status: CollectedStatus,
+    fencing: FencingState,
   ): void {
     if (this.#hasBooted && store.isDurablyCurrent) {
       this.#hasBooted = false;
       node.out.push({ kind: "boot-wait-over" });
     } else if (this.#hasBooted && store.isWaitingAfterBoot) {
-      this.#readTieBreaker(node, arbitration.report());
+      this.#readTieBreaker(node, this.#arbitration.report());
     }
     if (this.formerRecords !== undefined && isDc(node)) {
       restoreRecords(node, this.formerRecords);
       this.formerRecords = undefined;
     }
     this.#saved.settle(node, store, status);
+    this.record.settle(node);
+    this.confirmations.settle(node, fencing);
   }
 
   #readTieBreaker(node: ThisNode, report: ArbitrationReport | undefined): void {
@@ -67,18 +78,4 @@ export class ForcedTakeovers {
 
 function recordsThisSide(node: NodeFacts, { finding }: ArbitrationReport): boolean {
   return finding.code === "COUNTS" && finding.voters.every((name) => node.members().has(name));
-}
-
-/** The tie-breaker may still record a node that was confirmed off, and would let it start alone. */
-export function takeoverWarnings(
-  node: NodeFacts,
-  store: ReplicatedCib,
-  arbitration: SplitArbitration,
-): StatusWarning[] {
-  const report = arbitration.report();
-  if (!isDc(node) || report?.state !== "failing" || report.means === "ping") return [];
-  const nodes = store
-    .excused()
-    .filter((name) => openFencing(node.cib.fencing, name)?.outcome === "confirmed-by-operator");
-  return nodes.length === 0 ? [] : [warning("TAKEOVER_UNRECORDED", "error", { nodes })];
 }

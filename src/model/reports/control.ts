@@ -54,6 +54,8 @@ export type ControlRequest =
       readonly action: "off" | "on" | "reboot" | "status" | "test" | "confirm";
       readonly target: string;
       readonly author: string;
+      /** With `confirm`: the operator keeps the node off until the tie-breaker answers. */
+      readonly staysOff?: boolean;
     }
   | TicketRequest
   | AttributeRequest

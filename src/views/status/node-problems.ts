@@ -26,7 +26,7 @@ export function nodeProblems(node: NodeReport, report: StatusReport): Problem[] 
     case "offline": {
       const text = `node ${node.name} is offline${detail}`;
       if (node.why !== undefined && ON_PURPOSE.has(node.why.code)) return [problem("info", text)];
-      return [problem("warn", text, adviceFor(node))];
+      return [problem("warn", text, powerAdvice(node) ?? adviceFor(node))];
     }
     case "pending":
       return [problem("warn", `node ${node.name} is joining${detail}`)];
@@ -59,8 +59,9 @@ export function mustStayOff({ quorum: { quorate, tieBreaker } }: StatusReport): 
 }
 
 function confirmAdvice(report: StatusReport, name: string): string {
-  const condition = mustStayOff(report) ? ", and stays off until the tie-breaker answers" : "";
-  return `${condition}: paceline fence confirm ${name}`;
+  return mustStayOff(report)
+    ? `, and stays off until the tie-breaker answers: paceline fence confirm ${name} --stays-off`
+    : `: paceline fence confirm ${name}`;
 }
 
 /** The remedy for a side without quorum. */
@@ -80,7 +81,13 @@ export function quorumAdvice(report: StatusReport): string {
   const absent = nodes.filter(({ state }) => state === "offline" || state === "unclean");
   const restore = "bring back the nodes that are missing below, or their network";
   if (absent.every(isAlive)) return restore;
-  return `${restore}; if one is off for good: paceline fence confirm NODE`;
+  return `${restore}; if one is off for good${confirmAdvice(report, "NODE")}`;
+}
+
+/** A fenced node may be booting. It may also be off, even after a boot if its device carried out an `off` late. */
+function powerAdvice({ name, why }: NodeReport): string | undefined {
+  if (why?.code !== "FENCED" || !why.hasPowerDevice) return undefined;
+  return `if it has no power and should run: paceline fence on ${name}; otherwise, on ${name}: systemctl status paceline`;
 }
 
 function adviceFor(node: NodeReport): string | undefined {

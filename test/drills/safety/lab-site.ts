@@ -1,8 +1,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { StatusReport } from "../../../src/model/reports/status-report.ts";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 import { type Site, type Steps, waitFor } from "../../operator/site.ts";
-import { apart } from "../../support/lab-switch.ts";
+import { apart, blockPort } from "../../support/lab-switch.ts";
+import { ARBITER } from "../drill-kinds.ts";
 import type { Machine } from "./lab-machine.ts";
 import type { MachineRoom } from "./machine-room.ts";
 
@@ -17,6 +19,7 @@ export class LabSite implements Site {
   readonly #room: MachineRoom;
   readonly #define: (revision: string) => string;
   readonly #timers: NodeJS.Timeout[] = [];
+  readonly #withoutArbiter = new Set<LabNode>();
 
   constructor(room: MachineRoom, define: (revision: string) => string) {
     this.names = room.machines.map(({ name }) => name);
@@ -85,6 +88,21 @@ export class LabSite implements Site {
     const mend = (): void => {
       this.note(`the isolation of ${name} ends`);
       this.#room.cut(cuts, []);
+    };
+    this.#timers.push(setTimeout(mend, ms));
+  }
+
+  /** Only for an arbiter: the nodes of the lab share one file as their disk. */
+  cutTieBreaker(name: string, ms: number): void {
+    const { node } = this.#machine(name);
+    const block = () =>
+      blockPort(this.#room.lab, ARBITER.split(":")[1]!, [...this.#withoutArbiter]);
+    this.#withoutArbiter.add(node);
+    block();
+    const mend = (): void => {
+      this.note(`${name} reaches the tie-breaker again`);
+      this.#withoutArbiter.delete(node);
+      block();
     };
     this.#timers.push(setTimeout(mend, ms));
   }

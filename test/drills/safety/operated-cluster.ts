@@ -71,7 +71,7 @@ export class OperatedCluster implements DrilledCluster {
 
   rounds(count: number, random: Random): DrilledRound[] {
     return Array.from({ length: count }, () => {
-      const events = drawOutage(this.#site.names, random);
+      const events = drawOutage(this.#site.names, random, this.#kind.arbiter);
       return { name: events.map(describeEvent).join(", "), play: () => this.play(events) };
     });
   }

@@ -1,0 +1,165 @@
+import { openFencing } from "../../cib/away-nodes.ts";
+import type { Instant, Millis } from "../../core/units.ts";
+import type { ControlFailure, ControlRequest, FenceReport } from "../../model/reports/control.ts";
+import { coordinatorOf, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
+import { fail, ok, type Respond } from "../contracts/replies.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import { confirmOff } from "../fencing/cluster-fencing.ts";
+import type { FencingAnswer, FencingState } from "../fencing/fencing-state.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+import type { TakeoverRecord } from "./takeover-record.ts";
+
+type Confirmation = Pick<
+  Extract<ControlRequest, { method: "fence" }>,
+  "target" | "author" | "staysOff"
+>;
+
+/** The time for the election, the commit and the tie-breaker's record. */
+const TIMEOUT_MS: Millis = 20_000;
+
+const STILL_NOT_QUORATE =
+  "bring other nodes back, or confirm that they are off too, and keep them off until that has succeeded; if more than half of the votes are permanently lost, recreate the cluster: on each remaining node, remove the lost nodes from cluster.yaml and run: systemctl stop paceline; rm -r /var/lib/paceline; systemctl start paceline";
+
+/** A confirmation whose reply is outstanding. */
+interface Pending {
+  readonly target: string;
+  readonly respond: Respond;
+  readonly since: Instant;
+  readonly awaitsTieBreaker: boolean;
+  /** The record that said before that the target is off. */
+  readonly earlier: string | undefined;
+}
+
+/**
+ * Handles `paceline fence confirm`. A successful reply means that the operator may boot the node again.
+ *
+ * On a side without quorum, a confirmation can force a takeover (`consensus/takeover.ts`):
+ * 1. All members learn of it, because only the one with the newest log can be elected.
+ * 2. It is refused while the arbiter or disk does not answer, unless the operator promises to keep the node off.
+ * 3. Without that promise, the reply waits until the tie-breaker has recorded the takeover.
+ */
+export class Confirmations {
+  readonly #record: TakeoverRecord;
+  readonly #pending = new Set<Pending>();
+
+  constructor(record: TakeoverRecord) {
+    this.#record = record;
+  }
+
+  nextDeadline(): Instant | undefined {
+    const [first] = this.#pending;
+    return first && first.since + TIMEOUT_MS;
+  }
+
+  handle(
+    node: ThisNode,
+    status: CollectedStatus,
+    fencing: FencingState,
+    request: Confirmation,
+    respond: Respond,
+  ): void {
+    const { target, author } = request;
+    const refusal = this.#refusal(node, request);
+    if (refusal !== undefined) {
+      respond(refusal);
+      return;
+    }
+    const earlier = openFencing(node.cib.fencing, target)?.id;
+    const awaitsTieBreaker = !isQuorate(node) && request.staysOff !== true;
+    const pending = { target, respond, since: node.now, awaitsTieBreaker, earlier };
+    this.#pending.add(pending);
+    for (const { name } of isQuorate(node) ? [] : (node.view?.peers ?? [])) {
+      node.send(name, { t: "confirmed", target, author });
+    }
+    acceptConfirmation(node, status, fencing, request, (said) => {
+      if (!said.ok && this.#pending.delete(pending)) respond(ok(reportOf(target, said)));
+    });
+    node.events.atLast(() => {
+      const { view } = node;
+      if (view === undefined || isQuorate(node) || !this.#pending.delete(pending)) return;
+      // The confirmation is committed only with quorum, which may never return.
+      const { votes, needed } = view.quorum;
+      const message = `${target} counts as off for ${node.self}, but this side still has no quorum: ${votes} votes, ${needed} needed`;
+      respond(fail("NOT_QUORATE", message, STILL_NOT_QUORATE));
+    });
+  }
+
+  /** To be called after every step. */
+  settle(node: NodeFacts, fencing: FencingState): void {
+    leaveToDc(node, fencing);
+    for (const pending of this.#pending) {
+      const { target, respond, since, awaitsTieBreaker, earlier } = pending;
+      const record = openFencing(node.cib.fencing, target);
+      const isCommitted = record !== undefined && record.id !== earlier;
+      const isDone = isCommitted && !(awaitsTieBreaker && this.#record.isPending(node, target));
+      if (!isDone && node.now < since + TIMEOUT_MS) continue;
+      this.#pending.delete(pending);
+      const said = { ok: true, detail: record?.detail ?? "", durationMs: node.now - since };
+      respond(isDone ? ok(reportOf(target, said)) : unfinished(target, isCommitted));
+    }
+  }
+
+  #refusal(node: NodeFacts, { target, staysOff }: Confirmation): ControlFailure | undefined {
+    if (node.members().has(target)) {
+      const message = `${target} is a member of the cluster right now, so it is running`;
+      return fail("NODE_ALIVE", message, `to cut its power: paceline fence off ${target}`);
+    }
+    if (staysOff || !this.#record.isOutOfReach(node)) return undefined;
+    return fail(
+      "TIE_BREAKER_UNREACHABLE",
+      `the tie-breaker does not answer, and may let ${target} start the resources too when it boots: nothing was changed`,
+      `repair the tie-breaker; or, if ${target} stays off until it answers: paceline fence confirm ${target} --stays-off`,
+    );
+  }
+}
+
+/** Counts a node as off on this member. The member that is or becomes the DC commits that. */
+export function acceptConfirmation(
+  node: ThisNode,
+  status: CollectedStatus,
+  fencing: FencingState,
+  { target, author }: Confirmation,
+  answer: (said: FencingAnswer) => void = () => undefined,
+): void {
+  confirmOff(node, status, fencing, {
+    key: `hand-${fencing.count++}-${target}`,
+    target,
+    operation: "off",
+    reason: `${author} confirmed it`,
+    requestedBy: author,
+    timeoutMs: 0,
+    byHand: true,
+    answer,
+  });
+}
+
+/** Forgets confirmations once another node is the DC. They could be outdated by the time that this node is. */
+function leaveToDc(node: NodeFacts, { uncommitted }: FencingState): void {
+  if (node.by !== undefined || !isQuorate(node) || coordinatorOf(node) === undefined) return;
+  for (const entry of [...uncommitted]) {
+    if (entry.record.outcome === "confirmed-by-operator" && !entry.proposed)
+      uncommitted.splice(uncommitted.indexOf(entry), 1);
+  }
+}
+
+function reportOf(
+  target: string,
+  { ok, detail, durationMs }: Omit<FencingAnswer, "confirmed">,
+): FenceReport {
+  const outcome = ok ? "confirmed-by-operator" : "failed";
+  return { target, action: "confirm", outcome, detail, durationMs };
+}
+
+function unfinished(target: string, isCommitted: boolean): ControlFailure {
+  return isCommitted
+    ? fail(
+        "TIMED_OUT",
+        `${target} counts as off, but the tie-breaker has not recorded that`,
+        `keep ${target} off until the tie-breaker answers, or it may start the resources too`,
+      )
+    : fail(
+        "TIMED_OUT",
+        `${target} counts as off, but no DC has committed that yet`,
+        `keep ${target} off, and see \`paceline status\``,
+      );
+}
