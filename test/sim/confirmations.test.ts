@@ -80,8 +80,11 @@ test.each(["node3", "node4"])("half of four nodes takes over if %s has the newer
   expect(four.ask("node3", CONFIRM_NODE1)).toMatchObject({ code: "NOT_QUORATE" });
   four.confirm("node3", "node2");
   expect(four.holders()).toHaveLength(1);
+  // The next DC does not commit its copy of the confirmations again.
+  four.shutDown(newer);
+  expect(four.run(older, { method: "fence-history" })).toHaveLength(2);
   for (const name of ["node1", "node2"]) four.cluster.power.restoreMains(name);
-  four.boot("node1", "node2");
+  four.boot("node1", "node2", newer);
   four.expectUnited(text);
 });
 

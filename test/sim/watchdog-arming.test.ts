@@ -35,6 +35,16 @@ describe("the record of a watchdog", () => {
     expect(acts).toEqual([]);
   });
 
+  test("a node that cannot commit its disarming stops its resources before it leaves", () => {
+    const { cluster, acts, leave, setMaintenance } = watchedCluster(ALONE);
+    setMaintenance(true);
+    isolate(cluster, "node1");
+    cluster.runFor(2_000);
+    leave("node1");
+    cluster.runFor(20_000);
+    expect(acts.toSorted()).toEqual(["stop r1 node1", "stop r2 node1"]);
+  });
+
   test("a start waits until the arming is committed", () => {
     const { cluster, holder, until, setMaintenance } = watchedCluster(ALONE);
     setMaintenance(true);
