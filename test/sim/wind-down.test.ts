@@ -43,13 +43,16 @@ describe("a clean stop that ends the quorum of a cluster with watchdogs", () => 
     expect(acts).toEqual(STOPS);
   });
 
-  test("lets the first nodes to return recover without the last one", () => {
-    const { cluster, holder, leave, until } = withSlowStops();
-    for (const name of ["node2", "node3", "node1"]) leave(name);
-    holder.powerOff();
-    for (const name of ["node2", "node3"]) cluster.host(name).startDaemon();
-    until(/start r1 node[23]/, 60_000);
-  });
+  test.each([false, true])(
+    "lets the others recover without the last node (witness: %s)",
+    (hasWitness) => {
+      const { cluster, holder, leave, until } = withSlowStops({ hasWitness });
+      for (const name of ["node2", "node3", "node1"]) leave(name);
+      holder.powerOff();
+      for (const name of ["node2", "node3"]) cluster.host(name).startDaemon();
+      until(/start r1 node[23]/, 60_000);
+    },
+  );
 
   test("keeps frozen resources running, and nobody relies on their node's watchdog", () => {
     const { cluster, acts, leave } = withSlowStops({
