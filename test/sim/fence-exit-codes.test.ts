@@ -101,6 +101,22 @@ test("a DC that is cut off gives no further order", () => {
   expect(acts.filter((act) => act === `fence ${target}`)).toHaveLength(1);
 });
 
+test("a DC that was in a minority leaves its reboot to its successor", () => {
+  const { cluster, timeUntil, names } = fenced(5);
+  const [dc, acting, ...majority] = names;
+  const target = majority.at(-1)!;
+  cluster.power.setMood(bmcOf(target), "ignores");
+  const result = typeFence(cluster, dc, "reboot", target);
+  timeUntil(/fence/);
+  cluster.network.partition([[dc, acting], majority], cluster.links);
+  cluster.runFor(1_500);
+  cluster.network.healAll();
+  cluster.power.setMood(bmcOf(target), "works");
+  expect(result().outcome).toBe("succeeded");
+  cluster.runFor(25_000);
+  expect(cutsOf(cluster)).toHaveLength(1);
+});
+
 test("a fencing that costs the quorum succeeds, and says that it is not recorded", () => {
   const {
     cluster,

@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/units.ts";
 import type { ControlReply, ControlRequest } from "../../model/reports/control.ts";
-import { isDc, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
+import { coordinatorOf, isDc, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import { fail, type Respond } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { FencingState } from "./fencing-state.ts";
@@ -74,6 +74,17 @@ export function endFencingAsCoordinator(node: ThisNode, fencing: FencingState): 
   ];
   node.events.add("fencer", { kind: "reset", keep });
   node.events.later(() => dropRequests(node, fencing, keep));
+}
+
+/**
+ * Abandons an operator's fencing that outlasted this node's DC role, once another node is the DC. That node repeats
+ * the command, and may restart the target. If this node then regained the role, it would cut the power again.
+ */
+export function yieldToSuccessor(node: ThisNode, fencing: FencingState): void {
+  if (![...fencing.asked.values()].some(({ byHand, isCarried }) => byHand && isCarried)) return;
+  if (node.by !== undefined || !isQuorate(node) || coordinatorOf(node) === undefined) return;
+  node.events.add("fencer", { kind: "reset" });
+  node.events.later(() => dropRequests(node, fencing, []));
 }
 
 /** Drops the requests that the fencer has not kept. */

@@ -1,11 +1,13 @@
 import type { Plan } from "../../model/reports/plan.ts";
 import { isDc } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
+import { yieldToSuccessor } from "./dc-handover.ts";
 import { failureKey } from "./fencing-log.ts";
 import type { FencingState } from "./fencing-state.ts";
 
 /** Runs the background work of fencing. Called at the end of each step. */
 export function settleFencing(node: ThisNode, fencing: FencingState, plan: Plan | undefined): void {
+  yieldToSuccessor(node, fencing);
   fencing.liveness.settle(node);
   fencing.calls.settle(node);
   fencing.delegated.settle(node);
