@@ -71,6 +71,8 @@ describe("a plug in the definition", () => {
   const BOTH = "would be switched for both node1 and node2";
   const fixed = (node: string, ip: string): string =>
     `targets: [${node}], params: { ip: ${ip}, port: 3 }`;
+  const bmc = (name: string, node: string, params: string): string =>
+    `${name}: { agent: fence_ipmilan, targets: [${node}], params: { ${params} } }`;
 
   test.each([
     [pdu("targets: { node1: 3, node2: 3 }"), BOTH],
@@ -91,6 +93,14 @@ describe("a plug in the definition", () => {
     ["d: { agent: fence_openstack, targets: [node1, node2], params: { uuid: u } }", BOTH],
     ["d: { agent: fence_xvm, targets: [node1, node2], params: { domain: vm } }", BOTH],
     ["d: { agent: fence_xvm, targets: { node1: db 1 } }", "contains a space"],
+    [
+      `${bmc("d", "node1", "ip: a, username: x")}, ${bmc("e", "node2", "ipaddr: a, login: y")}`,
+      BOTH,
+    ],
+    [
+      `${bmc("d", "node1", "ip: a, lanplus: 1")}, ${bmc("e", "node2", "ip: a, privlvl: user")}`,
+      BOTH,
+    ],
     [pdu("targets: { node1: 1 }, params: { port: 2 }"), 'but the parameter port is "2"'],
     [pdu("targets: [node1], params: { port: 1, plug: 2 }"), 'but the parameter plug is "2"'],
     [pdu("targets: [node1], options: { host-map: 'node2:2,node1:1' }"), "without a plug"],
@@ -115,6 +125,32 @@ describe("a plug in the definition", () => {
       fenced(storedDevices(`${pdu(fixed("node1", "a"))}, ${pdu(fixed("node2", "b"), "e")}`)),
       "3",
     );
+  });
+
+  test("a comma in the plug of an exec device separates nothing", () => {
+    const device =
+      "d: { agent: exec, targets: { node1: 'a,1', node2: 'a,2' }, params: { command: x } }";
+    expectPlug(fenced(storedDevices(device)), "a,1");
+  });
+
+  test("a fixed port is shared if the agent does not read the host-argument", () => {
+    const stored = storedDevices(
+      pdu("targets: [node1, node2], params: { port: 3 }, options: { host-argument: nodename }"),
+    );
+    const declared = { synonyms: [["plug", "port"]], hasOtherPort: false };
+    const devices = stored.devices.map((device) => ({ ...device, declared }));
+    expectRefusal(fenced({ ...stored, devices }), BOTH);
+  });
+
+  test.each([
+    pdu("options: { host-map: 'node2:2;node1.example.com:1' }"),
+    "d: { agent: fence_ipmilan, params: { ip: a }, options: { host-map: 'node2:2' } }",
+  ])("a topology cannot give %s a node outside its host-map", (device) => {
+    const reason = "its host-map does not name node1";
+    expect(withDevices(device, false, "node1: [[d]]").diagnostics).toContainEqual(
+      expect.objectContaining({ severity: "error", message: expect.stringContaining(reason) }),
+    );
+    expectRefusal(fenced(storedDevices(device, "node1: [[d]]")), reason);
   });
 
   test("a stored device with a fixed plug serves only the node whose topology names it", () => {

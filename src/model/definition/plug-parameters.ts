@@ -98,7 +98,7 @@ function overridingNames(device: Device): readonly string[] {
   }
   const argument = plugArgument(device);
   const takesPlug = argument !== undefined && (!declared || isDeclared(device, argument));
-  return OVERRIDES[agent] ?? (takesPlug ? [] : ["nodename"]);
+  return OVERRIDES[agent] ?? (takesPlug ? [] : [...synonymsOf(device, "plug"), "nodename"]);
 }
 
 /** Whether a plug from `targets` or host-map reaches the agent and selects the machine. */
@@ -112,10 +112,9 @@ export function usesPlugs(device: Device): boolean {
  * The outlets that a plug such as `1,2` stands for, only for comparisons. Spellings that some
  * devices treat as equal, such as `01` and `1`, give the same result.
  */
-export function outletsOf(device: Pick<Device, "params">, plug: string): string[] {
-  return plug
-    .replace(/^"(.*)"$/, "$1")
-    .split(paramOf(device, "plug_separator") || ",")
+export function outletsOf(device: Pick<Device, "agent" | "params">, plug: string): string[] {
+  const separator = paramOf(device, "plug_separator") || ",";
+  return (device.agent === "exec" ? [plug] : plug.replace(/^"(.*)"$/, "$1").split(separator))
     .map((each) => each.trim().toLowerCase())
     .map((each) => each.replace(/^0+(?=\d+$)/, ""));
 }

@@ -36,7 +36,8 @@ interface Assignment {
 const ONE_EACH = 'give each node its own plug, in one place: targets: { NODE: "PLUG" }';
 
 /** These differ between two definitions of the same equipment without making it another. */
-const INCIDENTAL = /^(delay$|verbose|power.wait$|pass|cipher)|timeout$/;
+const INCIDENTAL =
+  /^(delay|power.wait|login|username|identity.file|privilege|privlvl|lanplus|interface|method)$|^(verbose|pass|cipher|ssl)|timeout$/;
 
 const known = new WeakMap<FencingSettings, readonly NodePlugProblem[]>();
 
@@ -74,7 +75,8 @@ function findProblems(assignments: readonly Assignment[]): NodePlugProblem[] {
     const rival = outletKeys(own)
       .flatMap((key) => byOutlet.get(key) ?? [])
       .find((other) => other.node !== node && (other.isExplicit || !own.isExplicit));
-    const problem = writtenProblem(device, node) ?? (rival && sharingProblem(own, rival));
+    const problem =
+      writtenProblem(device, node) ?? unmappedProblem(own) ?? (rival && sharingProblem(own, rival));
     return problem === undefined ? [] : { device: device.name, node, ...problem };
   });
 }
@@ -83,6 +85,7 @@ function findProblems(assignments: readonly Assignment[]): NodePlugProblem[] {
 function outletKeys({ device, node }: Assignment): string[] {
   const equipment = [...device.params]
     .filter(([name]) => !namesPlug(device, name) && !INCIDENTAL.test(name))
+    .map(([name, value]) => [name === "ipaddr" ? "ip" : name, value])
     .sort();
   const keyOf = (outlet: string): string => JSON.stringify([device.agent, equipment, outlet]);
   if (overridingSelector(device) !== undefined) return [keyOf("")];
@@ -107,6 +110,14 @@ function sharingProblem({ device, node }: Assignment, rival: Assignment): PlugPr
 
 function otherPortHint(name: string): string {
   return name === "port" ? "; if port is a network port, set the option host-argument: plug" : "";
+}
+
+/** Only a topology leads here. The node's name would be passed, and may be another machine's. */
+function unmappedProblem({ device, node }: Assignment): PlugProblem | undefined {
+  const isOnlyMapped = device.targets.length === 0 && Boolean(device.options.get("host-map"));
+  if (!isOnlyMapped || canFence(device, node)) return undefined;
+  const remedy = `add ${node} to it, or remove the device from the topology of ${node}`;
+  return { reason: `its host-map does not name ${node}`, remedy };
 }
 
 function writtenProblem(device: FencingDevice, node: string): PlugProblem | undefined {
