@@ -131,6 +131,11 @@ function durationOf(device: FencingDevice, name: string): Millis | undefined {
   return text === undefined ? undefined : parseDuration(text);
 }
 
+/** A timeout of 0 counts as unset, since it would end every call at once. */
+function timeoutOf(device: FencingDevice, name: string): Millis | undefined {
+  return durationOf(device, name) || undefined;
+}
+
 /** The configured names of the action and of the parameter that carries the node's name. */
 export function namesOf(
   { options }: FencingDevice,
@@ -160,9 +165,9 @@ export function runTimeout(device: FencingDevice, action: DeviceAction): Millis 
 
 /** A reboot consists of `off` and `on`, so the reboot timeout applies to each. */
 function configuredTimeout(device: FencingDevice, action: DeviceAction): Millis | undefined {
-  const own = durationOf(device, `${action}-timeout`);
+  const own = timeoutOf(device, `${action}-timeout`);
   const isPartOfReboot = action === "off" || action === "on";
-  return own ?? (isPartOfReboot ? durationOf(device, "reboot-timeout") : undefined);
+  return own ?? (isPartOfReboot ? timeoutOf(device, "reboot-timeout") : undefined);
 }
 
 /** As in Pacemaker, each call of a fence agent has the whole fencing-timeout. */
@@ -217,7 +222,7 @@ export function queryTime(device: FencingDevice): Millis {
 
 /** The time limit for all calls of a device; by default, that of its level. */
 export function deviceBudget(device: FencingDevice): Millis | undefined {
-  return durationOf(device, "timeout");
+  return timeoutOf(device, "timeout");
 }
 
 /** How long a device may report the old state after accepting an order; by default, until the deadline. */

@@ -62,3 +62,11 @@ test.each([
   );
   expect(lab.calls.find(({ call }) => call === "spare off")?.at).toBe(delay);
 });
+
+test.each(["timeout", "off-timeout", "reboot-timeout", "status-timeout", "list-timeout"])(
+  "%s: 0 leaves the default in force",
+  (option) => {
+    const lab = fenced(`agent: fence_apc, options: { ${option}: 0 }`, taking(59_000));
+    expect(lab.results()).toMatchObject([{ ok: true, device: "d" }]);
+  },
+);

@@ -148,6 +148,15 @@ exit 1`;
     expect(readFileSync(join(directory, "stdin"), "utf8")).toMatch(/^action=diag$/m);
   });
 
+  test.each(["monitor", "metadata"])(
+    "the status-action %s reports no state",
+    async (actionName) => {
+      script("fence_test", "exit 0");
+      const outcome = await runner.run(command("fence_test", "status", {}, { actionName }));
+      expect(outcome).toEqual({ ok: true, unsupported: true, detail: expect.any(String) });
+    },
+  );
+
   test("what an agent says is told without the noise of its log", async () => {
     script("fence_test", agent);
     const outcome = await runner.run(command("fence_test", "off", {}));

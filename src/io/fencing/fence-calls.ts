@@ -156,7 +156,7 @@ async function agentCall(command: DeviceCommand, ask: AskAgent): Promise<FenceCa
   );
   const input = agentInput({ ...command, params }, named, known);
   if ("problem" in input) throw new CallProblem(input.problem);
-  const isBlind = action === "status" && named === "monitor";
+  const isBlind = action === "status" && (named === "monitor" || named === "metadata");
   const read = (exit: CallExit): DeviceOutcome => {
     const outcome = readByCode(command, exit, params);
     return told(isBlind ? withoutState(outcome) : outcome, command.params["password-file"]);
