@@ -103,7 +103,7 @@ export function closePending(node: ThisNode, fencing: FencingState): void {
   const own = openIds(fencing);
   for (const record of node.cib.fencing) {
     if (record.outcome !== "pending" || own.includes(record.id)) continue;
-    const detail = `${record.requestedBy} stopped being DC meanwhile`;
+    const detail = "the DC changed before the result was recorded";
     const closed = { ...record, outcome: "failed", finishedAt: node.wall(), detail } as const;
     node.events.propose({ kind: "record-fencing", record: closed }, () => undefined);
   }
