@@ -149,3 +149,29 @@ test.each(["none", "devices"] as const)(
     expect(instances.flatMap(({ nodes }) => nodes)).toEqual(["node1"]);
   },
 );
+
+test.each([
+  ["maintenance", "node1"],
+  ["unmanage", "set"],
+] as const)("after %s %s, no second instance of a cloned group is promoted", (kind, target) => {
+  const resources = `  a: { agent: dummy }
+  b: { agent: dummy }
+  both: { group: [a, b] }
+  set: { clone: both, meta: { promotable: true } }\n`;
+  const { cluster, acts } = graceCluster({ nodes: 3, fencing: "none", resources });
+  for (const [at, { name: node }] of cluster.hosts.entries()) {
+    const score = { name: "master-a", node, value: `${9 - at}` };
+    asked(cluster, { method: "attribute", action: "set", scope: "permanent", ...score });
+  }
+  cluster.runFor(1_000);
+  const override = { id: `${kind}:${target}`, kind, target, author: "jo" };
+  asked(cluster, { method: "override-set", override });
+  cluster.runFor(500);
+  crash(cluster);
+  asked(cluster, { method: "override-remove", ids: [override.id] });
+  cluster.runFor(1_000);
+  expect(acts.filter((act) => act.includes("mote"))).toEqual([
+    "promote a node1",
+    "promote b node1",
+  ]);
+});

@@ -176,6 +176,7 @@ export class ActiveDefinition {
       ...policy,
       resourceDefaults: [...policy.resourceDefaults, LIVE_DEFAULTS],
       keepsMonitoredCopy: true,
+      keepsPromotedGroup: true,
       ...(this.#hasUnfencing ? { providesUnfencing: true } : {}),
     };
   }

@@ -25,6 +25,8 @@ export interface PolicyDefinition {
   readonly providesUnfencing?: boolean;
   /** The original keeps its stickiness when a second copy is found. Pacemaker drops it. */
   readonly keepsMonitoredCopy?: boolean;
+  /** A cloned group stays promoted while a promoted member is unmanaged. Pacemaker promotes a second instance. */
+  readonly keepsPromotedGroup?: boolean;
   /** The node attributes that the checks set when all of them pass. */
   readonly passedChecks?: ReadonlyMap<string, string>;
 }

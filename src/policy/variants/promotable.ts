@@ -209,13 +209,25 @@ function promotionNode(ws: WorkingSet, clone: Resource, resource: Resource): Nod
   return full && resource.managed ? undefined : node;
 }
 
+/** A group counts as managed even if it cannot be demoted, because its node is in maintenance or has left. */
+function isFixedGroup(ws: WorkingSet, instance: Resource): boolean {
+  return (
+    ws.definition.keepsPromotedGroup === true &&
+    instance.managed &&
+    instance.children.some(({ managed, found }) => !managed && found.role === ROLE.promoted)
+  );
+}
+
 /** Chooses the instances to be promoted, the best first, up to `promoted-max`. */
 export function setInstanceRoles(ws: WorkingSet, clone: Resource): void {
   clone.assignment.counts = new Int32Array(ws.nodes.length);
   for (const instance of clone.children) setPriority(ws, clone, instance);
   sortPromotable(ws, clone);
-  let promoted = 0;
+  const fixed = clone.children.filter((instance) => isFixedGroup(ws, instance));
+  for (const instance of fixed) setNextPromoted(instance);
+  let promoted = fixed.length;
   for (const instance of clone.children) {
+    if (fixed.includes(instance)) continue;
     let node: Node | undefined;
     if (
       instance.assignment.sortIndex >= 0 &&
