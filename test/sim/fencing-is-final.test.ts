@@ -136,6 +136,14 @@ describe("a node that was recorded as off", () => {
     },
   );
 
+  test("is fenced again although no resource is managed", () => {
+    const { acts, until, resume, setMaintenance } = pausedAndReplaced("operator", {});
+    setMaintenance(true);
+    resume();
+    until(/off/, 5_000);
+    expect(acts).toEqual(["off node1"]);
+  });
+
   test("no longer counts as off if it disappears again", () => {
     const { cluster, holder, acts, resume, setDevice, fence, until } = pausedAndReplaced(
       "operator",

@@ -168,7 +168,8 @@ export function withoutStaleCopies(
       };
     }
     const reason = "it was recorded as off, but has returned with resources running";
-    return { ...each, attributes: new Map([["#untrusted", reason]]), history: [] };
+    const attributes = new Map(Object.entries({ "#untrusted": reason, "#stale-copies": "true" }));
+    return { ...each, attributes, history: [] };
   });
   return { ...status, nodes };
 }

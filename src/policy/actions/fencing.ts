@@ -147,7 +147,8 @@ export function scheduleFencingAndShutdowns(ws: WorkingSet): void {
       if (node.remoteRequiresReset && managed && canFence(ws, node)) fenceGuest(ws, node);
       continue;
     }
-    if (managed && node.unclean && canFence(ws, node)) {
+    // A node that was recorded as off and still runs resources is fenced again even in maintenance mode.
+    if ((managed || node.attributes.has("#stale-copies")) && node.unclean && canFence(ws, node)) {
       const reason = node.fenceReason ?? "node is unclean";
       const fencing = fenceAction(ws, node, undefined, false, reason);
       orderAgainstFencing(ws, fencing);
