@@ -41,6 +41,7 @@ export function fromCib(parts: NodeParts, outputs: readonly ReplicatedCibOutput[
         break;
       case "yielded":
         node.send(output.peer, output.records);
+        parts.fencing.stale.yielded(node);
         break;
       case "role":
         roleChanged(node, parts.leadership, parts.definition.store, parts.definition.news, output);

@@ -144,6 +144,18 @@ describe("a node that was recorded as off", () => {
     expect(acts).toEqual(["off node1"]);
   });
 
+  test("stops nothing when it yields to a forced takeover", () => {
+    const setup = { nodes: 2, quorum: "two-node: true" };
+    const { cluster, acts, until, resume } = pausedAndReplaced("operator", setup);
+    const successor = cluster.host("node2");
+    successor.powerOff();
+    resume();
+    cluster.runFor(12_000);
+    successor.powerOn(1_000);
+    until(/off node1/, 10_000);
+    expect(acts).toEqual(["off node2", "off node1"]);
+  });
+
   test("no longer counts as off if it disappears again", () => {
     const { cluster, holder, acts, resume, setDevice, fence, until } = pausedAndReplaced(
       "operator",

@@ -37,8 +37,8 @@ function requiresFencing({ choices, policy }: Definition, instance: string): boo
  * (`returned-nodes.ts` is the DC's side). A stop would write stale data, as an unmount does. They are therefore left
  * alone until the watchdog or a device cuts the power, and are stopped only if neither does.
  *
- * After a long pause the node does not know yet whether it was recorded as off. It then holds its operations back
- * until a DC collects its status, or until it has listened for one in vain.
+ * After a long pause, or after it has yielded to a forced takeover, the node may be recorded as off before a DC says
+ * so. It then holds its operations back until a DC collects its status, or until it has listened for one in vain.
  */
 export class StaleCopies {
   #question: (CountedOff & { readonly from: string }) | undefined;
@@ -75,6 +75,11 @@ export class StaleCopies {
     if (what === "node") this.#resumedAt = now;
     const until = now + (what === "node" || ms >= LISTEN_MS ? listenMs(definition) : REPORT_MS);
     this.#listensUntil = Math.max(this.#listensUntil ?? until, until);
+  }
+
+  /** The other side has taken over, because an operator confirmed that this node was off. */
+  yielded({ definition, now }: ThisNode): void {
+    if (definition.choices.fencingEnabled) this.#listensUntil = now + listenMs(definition);
   }
 
   /** Whether that peer has been silent since a long pause of this node, and so may have recorded it as off. */
