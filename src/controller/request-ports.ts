@@ -15,6 +15,7 @@ import type { RequestPorts } from "./requests/handler-ports.ts";
 import { readLocally } from "./requests/local-reads.ts";
 import { Requests } from "./requests/node-requests.ts";
 import type { RouterPorts } from "./requests/request-router.ts";
+import { staleSenderRefusal } from "./requests/stale-senders.ts";
 import { whatIfQuestion } from "./requests/what-if-requests.ts";
 import { fencingLimit } from "./settings/fencing-limit.ts";
 import { acknowledgeState } from "./takeover/saved-states.ts";
@@ -36,6 +37,7 @@ function routerPorts(parts: NodeParts): RouterPorts {
       store.lost.conflicting.has(coordinatorOf(node) ?? "") ? undefined : coordinatorOf(node),
     fencingLimit: () => fencingLimit(node, parts.fencing),
     isEarlyFor: (request) => isEarlyFor(parts, request),
+    refusal: (from, request) => staleSenderRefusal(node, parts.fencing, from, request),
     handle: (request, respond) => node.events.add("requests", { kind: "handle", request, respond }),
     alone: (request) => answerAlone(ports, request),
     readLog: (request, respond) => node.events.add("logs", { kind: "ask", request, respond }),

@@ -156,6 +156,20 @@ describe("a node that was recorded as off", () => {
     expect(acts).toEqual(["off node2", "off node1"]);
   });
 
+  test("can neither demote nor fence its successor", () => {
+    const { cluster, ask, fence, resume, hasJoined } = pausedAndReplaced("operator", {});
+    const score = { name: "master-r1", node: "node2", value: "-INFINITY" };
+    const demote = () =>
+      ask("node1", { method: "attribute", action: "set", scope: "transient", ...score });
+    cluster.power.switchingMs = 3_000;
+    resume();
+    cluster.runFor(1_000);
+    expect(demote()).toMatchObject({ code: "RECORDED_AS_OFF" });
+    expect(fence("reboot", "node2", "node1")).toMatchObject({ code: "RECORDED_AS_OFF" });
+    expect(hasJoined()).toBe(true);
+    expect(demote()).toMatchObject(score);
+  });
+
   test("no longer counts as off if it disappears again", () => {
     const { cluster, holder, acts, resume, setDevice, fence, until } = pausedAndReplaced(
       "operator",

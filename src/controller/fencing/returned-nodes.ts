@@ -50,6 +50,15 @@ export function isKeptOut(node: NodeFacts, fencing: FencingState, name: string):
   return returnOf(node, fencing, name)?.answer?.remedy !== undefined;
 }
 
+/** Whether the DC has a record that the node is off, and no answer from it that ends the record. */
+export function mayRunStaleCopies(node: ThisNode, fencing: FencingState, name: string): boolean {
+  return (
+    isDc(node) &&
+    openFencing(node.cib.fencing, name) !== undefined &&
+    !mayRejoin(node, fencing, name)
+  );
+}
+
 function returnOf(node: NodeFacts, fencing: FencingState, name: string): ReturnedNode | undefined {
   const known = fencing.returned.get(name);
   if (known === undefined || known.incarnation !== node.members().get(name)) return undefined;

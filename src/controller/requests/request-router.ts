@@ -8,6 +8,7 @@ import type { NodeMessage } from "../contracts/node-message.ts";
 import { fail, type Respond } from "../contracts/replies.ts";
 import { isMoved, moved } from "../fencing/dc-handover.ts";
 import { FenceRepeats } from "./fence-repeats.ts";
+import type { Refusal } from "./stale-senders.ts";
 
 /** The destinations of requests. */
 export interface RouterPorts {
@@ -19,6 +20,8 @@ export interface RouterPorts {
   fencingLimit(): Millis;
   /** Whether the request should wait briefly, because the DC is changing or is still collecting statuses. */
   isEarlyFor(request: ControlRequest): boolean;
+  /** Why this node, as the DC, does not accept the request from that node. */
+  refusal(from: string, request: ControlRequest): Refusal | undefined;
   /** Handles the request on this node, which is the DC. */
   handle(request: ControlRequest, respond: Respond): void;
   /** Answers without the DC, or returns undefined if that is impossible. */
@@ -64,6 +67,7 @@ interface Forwarded {
 
 /** A delayed request that no node has begun to handle. */
 interface Early {
+  readonly from: string;
   readonly request: ControlRequest;
   readonly until: Instant;
   readonly go: (now: Instant) => void;
@@ -128,12 +132,16 @@ export class RequestRouter {
       return;
     }
     const go = (at: Instant): void => this.#toCoordinator(at, request, respond);
-    this.#whenReady(now, { request, until: now + EARLY_MS, go });
+    this.#whenReady(now, { from: this.#ports.self, request, until: now + EARLY_MS, go });
   }
 
   #whenReady(now: Instant, early: Early): void {
     const mayWait = now < early.until && this.#early.length < FORWARDED_MAX;
-    if (!mayWait || !this.#ports.isEarlyFor(early.request)) {
+    const { from, request } = early;
+    if (
+      !mayWait ||
+      !(this.#ports.isEarlyFor(request) || this.#ports.refusal(from, request)?.mayEnd)
+    ) {
       early.go(now);
       return;
     }
@@ -146,7 +154,7 @@ export class RequestRouter {
     const coordinator = ports.coordinator();
     if (coordinator === ports.self) {
       const to = ports.self;
-      ports.handle(request, (reply) => this.#answered({ request, to, respond }, reply));
+      this.#handle(to, request, (reply) => this.#answered({ request, to, respond }, reply));
       return;
     }
     if (coordinator === undefined) {
@@ -154,6 +162,12 @@ export class RequestRouter {
       return;
     }
     this.#forward(now, coordinator, request, respond);
+  }
+
+  #handle(from: string, request: ControlRequest, respond: Respond): void {
+    const refusal = this.#ports.refusal(from, request);
+    if (refusal === undefined) this.#ports.handle(request, respond);
+    else respond(refusal.failure);
   }
 
   /** Log requests bypass the DC, because logs are needed most when there is none. */
@@ -186,10 +200,10 @@ export class RequestRouter {
     }
     const go = (): void => {
       const coordinator = ports.coordinator();
-      if (coordinator === ports.self) ports.handle(request, respond);
+      if (coordinator === ports.self) this.#handle(from, request, respond);
       else respond(coordinator === undefined ? noCoordinator() : moved(ports.self));
     };
-    this.#whenReady(now, { request, until: now + EARLY_MS, go });
+    this.#whenReady(now, { from, request, until: now + EARLY_MS, go });
   }
 
   #answer(from: string, id: number, reply: ControlReply): void {
