@@ -114,12 +114,24 @@ describe("a node that was recorded as off", () => {
   });
 
   test("stops nothing while its link comes up late, but stops in the end", () => {
-    const { cluster, acts, until, resume } = pausedAndReplaced("operator", {});
+    const { cluster, acts, until, resume, hasJoined, warning } = pausedAndReplaced("operator", {});
     isolate(cluster, "node1");
     resume();
     cluster.runFor(9_000);
     expect(acts).toEqual([]);
     until(/stop r1 node1/, 3_000);
+    cluster.network.healAll();
+    expect(hasJoined()).toBe(true);
+    expect(warning("FENCING_OVERLAP")?.message).toContain("returned with r1, r2");
+  });
+
+  test("after it had stopped its resources caused no overlap", () => {
+    const { cluster, until, warning } = watchedCluster(ALONE);
+    isolate(cluster, "node1");
+    until(/start r2/, 20_000);
+    cluster.network.healAll();
+    until(/start r2 node1/, 10_000);
+    expect(warning("FENCING_OVERLAP")).toBeUndefined();
   });
 
   test.each(["crashes", "is stopped"])(

@@ -81,6 +81,8 @@ export type NodeMessage =
       readonly incarnation?: number | undefined;
       readonly boot?: string | undefined;
       readonly mustStop: boolean;
+      /** The age of the record. */
+      readonly ageMs?: number;
     }
   /** The answer to `counted-off`: the stale copies and, if there are any, what will end them. */
   | {
@@ -88,6 +90,8 @@ export type NodeMessage =
       readonly id: string;
       readonly resources: readonly string[];
       readonly remedy?: StaleRemedy;
+      /** The stale copies that the member has stopped since the record was made. */
+      readonly stopped?: readonly string[];
     }
   /** Coordinator to member: unfence yourself with that device (`on`). Answered by `done`. */
   | {

@@ -20,7 +20,7 @@ import { fencedBoot } from "./member-records.ts";
  * Fencing is final. A member that is recorded as off is asked which resources that require fencing it still runs from
  * the fenced boot (`stale-copies.ts` answers). Nothing is planned until it has answered.
  *
- * - None: the record ends, and the node joins.
+ * - None: the record ends, and the node joins. Copies that it stopped only after the record count as an overlap.
  * - Some: the record stays open, so that a later DC asks again, and the overlap is committed. The planner never sees
  *   these copies, so `multiple-active` cannot choose one. It sees an unclean node if something can cut its power, and
  *   otherwise an offline one, which is told to stop them.
@@ -96,7 +96,8 @@ function askReturnedNodes(node: ThisNode, fencing: FencingState): void {
     known.askAt = now + ASK_AGAIN_MS;
     if (mayRejoin(node, fencing, target)) continue;
     const fenced = { id, incarnation: record.incarnation, boot: fencedBoot(node, record) };
-    node.send(target, { t: "counted-off", by: by!, ...fenced, mustStop: course === "stop" });
+    const ageMs = node.wall() - (record.finishedAt ?? record.startedAt);
+    node.send(target, { t: "counted-off", by: by!, ...fenced, ageMs, mustStop: course === "stop" });
   }
 }
 
@@ -141,9 +142,11 @@ export function handleStillActive(
   if (known?.id !== id || known.incarnation !== sender) return;
   if (remedy !== known.answer?.remedy) replan(node, from);
   known.answer = answer;
-  if (remedy === undefined || fencing.overlaps.of(node, from)?.id === id) return;
-  const resources = [...new Set(answer.resources.map(resourceIdOf))];
   const isIsolated = isIsolation(node, fencing, openFencing(node.cib.fencing, from)!);
+  // A node that was only cut off from its storage is expected to stop its resources afterwards.
+  const copies = [...answer.resources, ...(isIsolated ? [] : (answer.stopped ?? []))];
+  if (copies.length === 0 || fencing.overlaps.of(node, from)?.id === id) return;
+  const resources = [...new Set(copies.map(resourceIdOf))];
   fencing.overlaps.add(from, { id, foundAt: node.wall(), isIsolated, resources });
   const message = `${from} was recorded as off, but has returned with ${resources.join(", ")} still running`;
   node.out.push(note("error", "fencing-overlap", message, { node: from, resources }));

@@ -141,11 +141,12 @@ export class StaleCopies {
 
   #resolve(node: ThisNode, executor: OrderExecutor, selfFence: SelfFence): void {
     if (this.#question === undefined) return;
-    const { from, id, mustStop } = this.#question;
+    const { from, id, mustStop, ageMs = 0 } = this.#question;
     const active = executor.activeResources();
     const resources = active.filter((each) => requiresFencing(node.definition, each));
     if (resources.length === 0) {
-      node.send(from, { t: "still-active", id, resources });
+      const stopped = stoppedWithin(node, executor, ageMs);
+      node.send(from, { t: "still-active", id, resources, stopped });
       this.#question = this.#remedy = this.#stopAt = undefined;
       this.#orders = [];
       return;
@@ -191,6 +192,20 @@ function isStartingUp(
   if (watchdogWait(node.definition) > 0 && selfFence.device === undefined) return true;
   const isAnyKnown = executor.status().history.some(({ resource }) => resources.includes(resource));
   return !isAnyKnown && executor.nextDeadline() !== undefined;
+}
+
+/** The resources that require fencing and whose stop ended here within that time. */
+function stoppedWithin(node: ThisNode, executor: OrderExecutor, ms: Millis): string[] {
+  const since = node.wall() - ms;
+  return executor
+    .status()
+    .history.filter(({ operations }) =>
+      operations.some(
+        ({ operation, lastRcChange = 0 }) => operation === "stop" && lastRcChange * 1_000 > since,
+      ),
+    )
+    .map(({ resource }) => resource)
+    .filter((resource) => requiresFencing(node.definition, resource));
 }
 
 function isDue({ now }: ThisNode, at: Instant | undefined): boolean {
