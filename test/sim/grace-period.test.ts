@@ -246,6 +246,7 @@ test.each([1, 20, 45])(
 
 test.each([
   ["of two nodes", 2, "holder"],
+  ["of a DC that freezes beside one peer", 2, "frozen"],
   ["in a network that fails as a whole", 3, "all"],
 ] as const)("flapping %s is an error in the status while it lasts", (_, nodes, kind) => {
   const { cluster, acts } = graceCluster({ ...FENCED, nodes });
@@ -258,6 +259,24 @@ test.each([
   expect(errors()).toMatchObject(Array(nodes - 1).fill({ code: "NODE_FLAPPING" }));
   cluster.runFor(50_000);
   expect([errors(), acts]).toEqual([[], []]);
+});
+
+test("a node whose frames keep getting lost in one direction is expelled", () => {
+  const { cluster, acts } = graceCluster(FENCED);
+  for (let round = 0; round < 10 && acts.length === 0; round++) {
+    interrupt(cluster, "outbound", 3_000);
+    cluster.runFor(1_000);
+  }
+  cluster.runFor(2_000);
+  expect(acts.filter((act) => act.startsWith("fence"))).toEqual(["fence node1"]);
+});
+
+test("one long outage in one direction is not flapping", () => {
+  const { cluster } = graceCluster({ nodes: 3, fencing: "none" });
+  interrupt(cluster, "outbound", 15_000);
+  cluster.runFor(1_000);
+  expect(timelineOf(cluster).map(({ fact }) => fact?.code)).not.toContain("NODE_EXPELLED");
+  expect(statusOf(cluster).warnings.map(({ code }) => code)).not.toContain("NODE_FLAPPING");
 });
 
 test("a network that fails as a whole expels no node", () => {

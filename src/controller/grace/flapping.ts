@@ -1,7 +1,8 @@
 import type { Instant, Millis } from "../../core/units.ts";
+import type { View } from "../../membership/view.ts";
 import { lossBound } from "../../model/cluster/watchdog-times.ts";
 import { loggedFact } from "../../model/text/timeline-words.ts";
-import type { NodeFacts } from "../contracts/node-facts.ts";
+import { coordinatorOf, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import type { Silence, ThisNode } from "../contracts/this-node.ts";
 import { watchdogWait } from "../settings/fencer-settings.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
@@ -17,9 +18,9 @@ const RECOVERY_MS: Millis = 10_000;
 
 interface SilentSpan {
   readonly from: Instant;
-  /** Since when this side had quorum without the peer. Before that, the fault may have been on this side. */
-  readonly quorateFrom: Instant;
   readonly to: Instant;
+  /** How long this side had quorum without the peer. Otherwise the fault may have been on this side. */
+  readonly quorateMs: Millis;
 }
 
 /** A peer's silent time within the window, where that exceeds the limit. */
@@ -37,36 +38,68 @@ export class Flapping {
   readonly #spans = new Map<string, readonly SilentSpan[]>();
   readonly #due = new Map<string, Excess>();
   readonly #expelled = new Set<string>();
+  /** The `quorateMs` of the silences that go on, up to the last view. */
+  readonly #quorateMs = new Map<string, Millis>();
+  #viewedAt: Instant = 0;
 
-  /** A peer has rejoined the view. `wasQuorate`: this side had quorum without it. */
-  returned(node: NodeFacts, silence: Silence, wasQuorate: boolean): void {
-    const { name, incarnation, since, countsFrom } = silence;
-    const { now } = node;
-    const isInTime = node.members().get(name) === incarnation && now < lostAt(node, silence);
-    const recent = (this.#spans.get(name) ?? []).filter(
-      ({ to }) => to > now - windowOf(node, name),
-    );
-    const span = { from: since, quorateFrom: wasQuorate ? countsFrom : now, to: now };
-    this.#spans.set(name, isInTime ? [...recent, span] : []);
-    this.#expelled.delete(name);
-    const excess = this.#excess(node, name, "quorateFrom");
-    if (wasQuorate && excess !== undefined) this.#due.set(name, excess);
+  /** `silences` are those of the view `before`. */
+  viewed(node: NodeFacts, before: View | undefined, view: View, silences: Silence[]): void {
+    const addedMs = before?.quorum.quorate ? node.now - this.#viewedAt : 0;
+    this.#viewedAt = node.now;
+    for (const silence of silences) {
+      const { name } = silence;
+      const quorateMs = (this.#quorateMs.get(name) ?? 0) + addedMs;
+      const isBack = view.joined.includes(name);
+      this.#quorateMs.set(name, isBack ? 0 : quorateMs);
+      if (isBack) this.#returned(node, silence, quorateMs);
+    }
   }
 
-  /** The peers that exceed the limit and were neither expelled nor lost. */
+  /** This node did not run for `ms` until `to`. One of two nodes stays the DC, and no view shows it its own silence. */
+  paused(node: NodeFacts, to: Instant, ms: Millis): void {
+    if (ms > lossBound(node.definition.messaging.advertIntervalMs))
+      this.#add(
+        node,
+        node.self,
+        { from: to - ms, to, quorateMs: 0 },
+        ms < peerGraceMs(node, node.self),
+      );
+  }
+
+  #returned(node: NodeFacts, silence: Silence, quorateMs: Millis): void {
+    const { name, incarnation, since } = silence;
+    const { now } = node;
+    // A short loss of quorum restarts the count for a peer that was lost long ago.
+    const wasLost = now >= lostAt(node, silence) || quorateMs >= peerGraceMs(node, name);
+    const isInTime = node.members().get(name) === incarnation && !wasLost;
+    this.#add(node, name, { from: since, to: now, quorateMs }, isInTime);
+    this.#expelled.delete(name);
+    const excess = this.#excess(node, name, "with quorum");
+    if (quorateMs > 0 && excess !== undefined) this.#due.set(name, excess);
+  }
+
+  /** A node that was lost begins anew. */
+  #add(node: NodeFacts, name: string, span: SilentSpan, isInTime: boolean): void {
+    const recent = (this.#spans.get(name) ?? []).filter(
+      ({ to }) => to > node.now - windowOf(node, name),
+    );
+    this.#spans.set(name, isInTime ? [...recent, span] : []);
+  }
+
+  /** The nodes that exceed the limit and were neither expelled nor lost. */
   unresolved(node: ThisNode): Excess[] {
     return [...this.#spans.keys()]
       .filter((name) => node.members().has(name) || isSpared(node, node.silenceOf(name)))
       .filter((name) => !this.#expelled.has(name))
-      .flatMap((name) => this.#excess(node, name, "from") ?? []);
+      .flatMap((name) => this.#excess(node, name, "all") ?? []);
   }
 
-  #excess(node: NodeFacts, name: string, start: "from" | "quorateFrom"): Excess | undefined {
+  #excess(node: NodeFacts, name: string, counts: "all" | "with quorum"): Excess | undefined {
     const windowMs = windowOf(node, name);
-    const silentMs = (this.#spans.get(name) ?? []).reduce(
-      (sum, span) => sum + Math.max(0, span.to - Math.max(span[start], node.now - windowMs)),
-      0,
-    );
+    const silentMs = (this.#spans.get(name) ?? []).reduce((sum, { from, to, quorateMs }) => {
+      const ms = Math.max(0, to - Math.max(from, node.now - windowMs));
+      return sum + (counts === "all" ? ms : Math.min(ms, quorateMs));
+    }, 0);
     const limitMs = TOLERATED_GRACE_PERIODS * peerGraceMs(node, name);
     if (limitMs === 0 || silentMs <= limitMs) return undefined;
     return { node: name, silentMs: Math.round(silentMs), windowMs };
@@ -76,6 +109,10 @@ export class Flapping {
   expel(node: ThisNode, status: CollectedStatus, canSpare: (name: string) => boolean): void {
     const { by, definition } = node;
     for (const [name, excess] of this.#due) {
+      // The return of a node that was cut off in one direction can cause an election.
+      const isElecting =
+        !isQuorate(node) || by?.acting === true || coordinatorOf(node) === undefined;
+      if (isElecting && this.#excess(node, name, "with quorum") !== undefined) continue;
       const isWanted = by?.acting === false && node.members().has(name) && canSpare(name);
       // A member names its features once it accepts orders.
       if (isWanted && status.get(name)?.features === undefined) continue;

@@ -51,17 +51,16 @@ export class Grace {
   readonly #passedOn = new Map<string, unknown>();
 
   heard(node: NodeFacts, event: PeerEvent): void {
-    if (event.kind === "self-paused") this.own.paused(node, event.at, event.ms);
+    if (event.kind === "self-paused") {
+      this.own.paused(node, event.at, event.ms);
+      this.flapping.paused(node, event.at, event.ms);
+    }
     if (event.kind === "peer-up")
       this.agreement.support.set(event.node, event.advert.supportsGrace === true);
   }
 
   viewed(node: NodeFacts, before: View | undefined, view: View): void {
-    for (const name of view.joined) {
-      const silence = this.silences.get(name);
-      if (silence !== undefined)
-        this.flapping.returned(node, silence, before?.quorum.quorate === true);
-    }
+    this.flapping.viewed(node, before, view, this.silences.all());
     this.own.viewed(node, view);
     this.silences.viewed(node, before, view);
   }
