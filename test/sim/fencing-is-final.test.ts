@@ -182,6 +182,28 @@ describe("a node that was recorded as off", () => {
     expect(demote()).toMatchObject(score);
   });
 
+  test.each([2, 3])("cannot fence its successor while it is cut off, with %i nodes", (nodes) => {
+    const { cluster, acts, fence, resume } = pausedAndReplaced("operator", { nodes });
+    isolate(cluster, "node1");
+    resume();
+    expect(fence("reboot", "node2", "node1")).toMatchObject({ code: expect.any(String) });
+    cluster.runFor(3_000);
+    expect(fence("reboot", "node2", "node1")).toMatchObject({ code: "NOT_QUORATE" });
+    expect(acts).not.toContain("off node2");
+  });
+
+  test("is fenced again even if that costs the quorum", () => {
+    const { cluster, acts, until, resume, leave, hasJoined } = pausedAndReplaced("operator", {
+      properties: "no-quorum-policy: freeze",
+    });
+    leave(cluster.host("node2").world.active().size > 0 ? "node3" : "node2");
+    resume();
+    until(/off|stop/, 10_000);
+    expect(acts).toEqual(["off node1"]);
+    cluster.runFor(60_000);
+    expect(hasJoined()).toBe(true);
+  });
+
   test("no longer counts as off if it disappears again", () => {
     const { cluster, holder, acts, resume, setDevice, fence, until } = pausedAndReplaced(
       "operator",

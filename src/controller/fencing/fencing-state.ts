@@ -195,11 +195,17 @@ export class FencingState {
     this.boot = boot;
     this.fencer = new Fencer({
       random: new SeededRandom(seed),
-      guard: (target) => reasonNotToFence(node.definition, node.view, target, this.fencer.busy()),
+      guard: (target) => this.#guard(node, target),
       nextTurn: (target) => this.#nextTurn(node, target),
       isMember: (target) => node.members().has(target),
       isDistrusted: ({ device, target }) => this.trust.isDistrusted(node, device.name, target),
     });
+  }
+
+  /** A node with stale copies is fenced even if that costs the quorum. Otherwise it would stop them, which writes. */
+  #guard(node: NodeFacts, target: string): string | undefined {
+    if (this.returned.get(target)?.course === "fence") return undefined;
+    return reasonNotToFence(node.definition, node.view, target, this.fencer.busy());
   }
 
   /** A former DC gives no further orders, unless it needs them for quorum. An operator waits for no turn. */

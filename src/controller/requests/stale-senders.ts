@@ -1,4 +1,5 @@
 import type { ControlFailure, ControlRequest } from "../../model/reports/control.ts";
+import { isQuorate } from "../contracts/node-facts.ts";
 import { fail } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
@@ -20,6 +21,14 @@ export function staleSenderRefusal(
   from: string,
   request: ControlRequest,
 ): Refusal | undefined {
+  if (request.method === "fence" && isFencingSuccessor(node, fencing, request)) {
+    const failure = fail(
+      "NOT_QUORATE",
+      `${node.self} was paused, and ${request.target} may have taken over meanwhile: nothing was changed`,
+      "repair the network between them, or run the command on the other side",
+    );
+    return { failure, mayEnd: false };
+  }
   if (!isChange(request) || !mayRunStaleCopies(node, fencing, from)) return undefined;
   const failure = fail(
     "RECORDED_AS_OFF",
@@ -27,6 +36,16 @@ export function staleSenderRefusal(
     "run the command on another node",
   );
   return { failure, mayEnd: !isKeptOut(node, fencing, from) };
+}
+
+/** A node that resumes while it is cut off finds no DC that could refuse the request. */
+function isFencingSuccessor(
+  node: ThisNode,
+  { stale }: FencingState,
+  { action, target }: Extract<ControlRequest, { method: "fence" }>,
+): boolean {
+  if (isQuorate(node) || (action !== "off" && action !== "reboot")) return false;
+  return !node.members().has(target) && stale.mayBeCountedOffBy(node, target);
 }
 
 /** The changes that agents and their handlers can request. */
