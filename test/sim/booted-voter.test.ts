@@ -77,6 +77,18 @@ describe("a sole voter that has booted", () => {
     pair.expectUnited();
   });
 
+  test("starts no fencing loop with a peer that was forced meanwhile", () => {
+    const pair = afterOutage(NO_WAIT);
+    pair.split();
+    pair.boot("node2");
+    pair.confirm("node2", "node1");
+    pair.boot("node1");
+    pair.cluster.runFor(600_000);
+    expect(pair.cluster.power.cuts.map(({ target }) => target)).toEqual(["node2", "node1"]);
+    expect(pair.holders()).toEqual(["node2"]);
+    expect(pair.problems("node2")).toContain("paceline fence on node1");
+  });
+
   test("does not fence a peer that the tie-breaker records", () => {
     const pair = afterOutage({ quorum: `${ARBITER.quorum}, wait-for-all: false` });
     pair.split();
