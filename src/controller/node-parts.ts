@@ -11,7 +11,7 @@ import { withoutStaleCopies } from "./fencing/returned-nodes.ts";
 import { Grace } from "./grace/grace.ts";
 import { Host } from "./host/node-host.ts";
 import { Leadership } from "./leadership/node-leadership.ts";
-import { isWindingDown } from "./leadership/wind-down.ts";
+import { isWindingDown, withShutdownsLast } from "./leadership/wind-down.ts";
 import { NodeContext } from "./node-context.ts";
 import { maySoonBeQuorate } from "./peers/lost-quorum.ts";
 import { trustAttributes } from "./peers/node-trust.ts";
@@ -106,16 +106,12 @@ export class NodeParts {
         standing.delaysPlans(node, this.planning.coordinator)
           ? undefined
           : policyNow(node, peers, activeDefinition, wall),
-      restrict: (plan) =>
-        this.grace.restrict(
-          node,
-          status(),
-          withoutEarlyReturns(
-            node.definition,
-            this.planning.coordinator,
-            withSurplusAddressesFirst(fencing.overlaps.restrict(node, plan)),
-          ),
-        ),
+      restrict: (plan) => {
+        const { coordinator } = this.planning;
+        const ordered = withSurplusAddressesFirst(fencing.overlaps.restrict(node, plan));
+        const due = withoutEarlyReturns(node.definition, coordinator, ordered);
+        return withShutdownsLast(coordinator, this.grace.restrict(node, status(), due));
+      },
       isWindingDown: () => isWindingDown(node, definition.store, status()),
       cib: () => node.cib,
       runner: { fenceDeadlineMs: () => fencingLimit(node, fencing) },

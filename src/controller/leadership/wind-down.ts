@@ -1,5 +1,8 @@
+import type { Plan } from "../../model/reports/plan.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ReplicatedCib } from "../definition/replicated-cib.ts";
+import { withoutHeld } from "../grace/held-actions.ts";
+import type { Coordinator } from "../planning/coordinator.ts";
 import { isQuorateAfter } from "../planning/what-if-plans.ts";
 import { watchdogWait } from "../settings/fencer-settings.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
@@ -23,4 +26,13 @@ export function isWindingDown(
   if (definition.choices.noQuorumPolicy === "suicide") return false;
   const leaving = status.memberNames().filter((name) => status.isLeaving(name));
   return leaving.length > 0 && !isQuorateAfter(node, store, status, leaving, leaving);
+}
+
+/** While the cluster winds down, no member may leave before the work on all nodes has ended. */
+export function withShutdownsLast(coordinator: Coordinator, plan: Plan): Plan {
+  if (!coordinator.isWindingDown) return plan;
+  const { runner, inherited } = coordinator;
+  const work = [...plan.actions, ...runner.inFlight().map(({ action }) => action)];
+  const isBusy = inherited.running.length > 0 || work.some(({ kind }) => kind === "resource");
+  return isBusy ? withoutHeld(plan, ({ operation }) => operation === "do_shutdown") : plan;
 }

@@ -18,7 +18,6 @@ import {
 } from "../contracts/coordinator-ports.ts";
 import { type Coordination, STANDING_KEY } from "../contracts/node-message.ts";
 import { concernsPlan, type StatusDelta } from "../contracts/status-delta.ts";
-import { withoutHeld } from "../grace/held-actions.ts";
 import { propertyOf } from "../settings/cluster-properties.ts";
 import { WorkLimits } from "../settings/work-limits.ts";
 import { CollectedStatus, isEffective } from "../state/collected-status.ts";
@@ -311,7 +310,7 @@ export class Coordinator {
     inForce: { readonly policy: PolicyDefinition; readonly nextExpiry?: WallTime },
   ): CoordinatorOutput[] {
     this.#plan = whole;
-    const plan = this.#withShutdownsLast(this.#context.restrict?.(whole) ?? whole);
+    const plan = this.#context.restrict?.(whole) ?? whole;
     this.#context.failbacks?.follow(whole);
     const unwanted = unwantedFencings(this.runner.inFlight(), whole);
     const { nextExpiry } = inForce;
@@ -337,15 +336,6 @@ export class Coordinator {
       ...unwanted,
       ...this.#proceed(now),
     ];
-  }
-
-  /** While the cluster winds down, no member may leave before the work on all nodes has ended. */
-  #withShutdownsLast(plan: Plan): Plan {
-    if (!this.isWindingDown) return plan;
-    const work = [...plan.actions, ...this.runner.inFlight().map(({ action }) => action)];
-    const isBusy =
-      this.inherited.running.length > 0 || work.some(({ kind }) => kind === "resource");
-    return isBusy ? withoutHeld(plan, ({ operation }) => operation === "do_shutdown") : plan;
   }
 
   #settle(): CoordinatorOutput[] {
