@@ -86,19 +86,18 @@ export function settleDcRole(
     if (current !== undefined) resignDcRole(node, fencing);
     return;
   }
-  const quorate = view.quorum.quorate;
   if (current?.term !== wanted.term || current.acting !== wanted.acting) {
     // Fencing that began with quorum does not continue without it, and vice versa.
     if (current !== undefined) endFencingAsCoordinator(node, fencing);
     node.events.add("retries", { kind: "role-ended" });
-    node.events.add("dcRole", { kind: "take", by: wanted, members: node.members(), quorate });
+    node.events.add("dcRole", { kind: "take", by: wanted, members: node.members() });
     node.events.later(() =>
       beginAsCoordinator(node, activeDefinition, coordinator, fencing, { by: wanted, view }),
     );
   } else if (lost !== undefined) {
     const { joined } = view;
     const members = node.members();
-    node.events.add("dcRole", { kind: "view", by: wanted, members, quorate, lost, joined });
+    node.events.add("dcRole", { kind: "view", by: wanted, members, lost, joined });
   }
 }
 

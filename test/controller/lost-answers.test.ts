@@ -37,7 +37,7 @@ function orderedOne() {
     ["node1", 1],
     ["node2", 1],
   ]);
-  coordinator.activate(0, { term: 1, acting: false }, members, true);
+  coordinator.activate(0, { term: 1, acting: false }, members);
   coordinator.acceptStatus(1, statusOf(LINES, "node1"));
   const [key] = ordered(coordinator.acceptStatus(1, statusOf(LINES, "node2")), "node2");
   const isOpen = () => coordinator.runner.inFlight().some((each) => each.key === key);

@@ -51,7 +51,7 @@ class PlanningBench {
       cib: () => ({ tickets: [] }) as unknown as Cib,
     });
     const members = new Map([["n1", 1]]);
-    this.coordinator.activate(0, { term: 1, acting: false }, members, true);
+    this.coordinator.activate(0, { term: 1, acting: false }, members);
   }
 
   report(revision: number): CoordinatorOutput[] {

@@ -26,7 +26,7 @@ function newCoordinator(): Coordinator {
     ["node1", 1],
     ["node2", 1],
   ]);
-  coordinator.activate(0, { term: 1, acting: false }, members, true);
+  coordinator.activate(0, { term: 1, acting: false }, members);
   coordinator.acceptStatus(1, statusOf(LINES, "node1", 1));
   return coordinator;
 }

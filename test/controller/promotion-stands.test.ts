@@ -32,7 +32,7 @@ function newCoordinator(): Coordinator {
     ["node2", 1],
     ["node3", 1],
   ]);
-  coordinator.activate(0, { term: 1, acting: false }, members, true);
+  coordinator.activate(0, { term: 1, acting: false }, members);
   return coordinator;
 }
 

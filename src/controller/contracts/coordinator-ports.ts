@@ -107,7 +107,6 @@ export type CoordinatorInput =
 /** The members of a new view with their incarnations, and the difference from the previous view. */
 export interface MemberChange {
   readonly members: ReadonlyMap<string, number>;
-  readonly quorate: boolean;
   readonly lost: readonly string[];
   readonly joined: readonly string[];
 }

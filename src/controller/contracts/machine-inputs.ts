@@ -83,7 +83,6 @@ interface Partition {
   readonly by: Coordination;
   /** Name to incarnation, this node included. */
   readonly members: ReadonlyMap<string, number>;
-  readonly quorate: boolean;
 }
 
 /** This node takes the DC role, keeps it in a new view, or gives it up. */

@@ -10,7 +10,7 @@ export function stepCoordinator(
 ): CoordinatorOutput[] {
   switch (input.kind) {
     case "take":
-      return coordinator.activate(now, input.by, input.members, input.quorate);
+      return coordinator.activate(now, input.by, input.members);
     case "view":
       return coordinator.setView(now, input.by, input);
     case "give-up":

@@ -61,7 +61,6 @@ export class Coordinator {
   readonly #log = new PlanLog();
   readonly limits = new WorkLimits();
   #by: Coordination | undefined;
-  #quorate = false;
   #stale = false;
   #staleReason = "";
   #transitionId = 0;
@@ -108,10 +107,8 @@ export class Coordinator {
     now: Instant,
     by: Coordination,
     members: ReadonlyMap<string, number>,
-    quorate: boolean,
   ): CoordinatorOutput[] {
     this.#by = by;
-    this.#quorate = quorate;
     this.#settled = false;
     this.#plan = undefined;
     this.#making.drop();
@@ -140,14 +137,13 @@ export class Coordinator {
   setView(
     now: Instant,
     by: Coordination,
-    { members, quorate, lost, joined }: MemberChange,
+    { members, lost, joined }: MemberChange,
   ): CoordinatorOutput[] {
     this.#by = by;
-    this.#quorate = quorate;
     this.status.setMembers(members);
     if (lost.length > 0) this.#pacer.forget();
     const outputs = lost.flatMap((node) => this.#run(now, { kind: "node-lost", node }));
-    const next = quorate ? this.foreseen.without(lost, joined, this.status) : undefined;
+    const next = by.acting ? undefined : this.foreseen.without(lost, joined, this.status);
     this.#want(viewReason(lost, joined));
     this.foreseen.next = next;
     return [...outputs, ...this.#collect(now), ...this.#proceed(now)];
@@ -231,7 +227,7 @@ export class Coordinator {
       status: this.status,
       inFlight: this.runner.inFlight(),
       wall: this.#wall,
-      quorate: this.#quorate && !this.isWindingDown,
+      quorate: !this.#by.acting && !this.isWindingDown,
       isActing: this.#by.acting,
       last: this.#plan,
     });
