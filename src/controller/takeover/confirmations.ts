@@ -1,5 +1,5 @@
-import { openFencing } from "../../cib/away-nodes.ts";
 import type { Instant, Millis } from "../../core/units.ts";
+import type { FencingRecord } from "../../model/cluster/cib.ts";
 import type { ControlFailure, ControlRequest, FenceReport } from "../../model/reports/control.ts";
 import { coordinatorOf, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import { fail, ok, type Respond } from "../contracts/replies.ts";
@@ -26,8 +26,8 @@ interface Pending {
   readonly respond: Respond;
   readonly since: Instant;
   readonly awaitsTieBreaker: boolean;
-  /** The record that said before that the target is off. */
-  readonly earlier: string | undefined;
+  /** The ids of earlier confirmations for the target. */
+  readonly earlier: readonly string[];
 }
 
 /**
@@ -64,7 +64,7 @@ export class Confirmations {
       respond(refusal);
       return;
     }
-    const earlier = openFencing(node.cib.fencing, target)?.id;
+    const earlier = confirmationsOf(node, target).map(({ id }) => id);
     const awaitsTieBreaker = !isQuorate(node) && request.staysOff !== true;
     const pending = { target, respond, since: node.now, awaitsTieBreaker, earlier };
     this.#pending.add(pending);
@@ -89,8 +89,8 @@ export class Confirmations {
     leaveToDc(node, fencing);
     for (const pending of this.#pending) {
       const { target, respond, since, awaitsTieBreaker, earlier } = pending;
-      const record = openFencing(node.cib.fencing, target);
-      const isCommitted = record !== undefined && record.id !== earlier;
+      const record = confirmationsOf(node, target).find(({ id }) => !earlier.includes(id));
+      const isCommitted = record !== undefined;
       const isDone = isCommitted && !(awaitsTieBreaker && this.#record.isPending(node, target));
       if (!isDone && node.now < since + TIMEOUT_MS) continue;
       this.#pending.delete(pending);
@@ -131,6 +131,12 @@ export function acceptConfirmation(
     byHand: true,
     answer,
   });
+}
+
+function confirmationsOf({ cib }: NodeFacts, name: string): FencingRecord[] {
+  return cib.fencing.filter(
+    ({ target, outcome }) => target === name && outcome === "confirmed-by-operator",
+  );
 }
 
 /** Forgets confirmations once another node is the DC. They could be outdated by the time that this node is. */
