@@ -19,6 +19,7 @@ import { DeviceTrust } from "./device-trust.ts";
 import { FencingOrder } from "./fencing-order.ts";
 import { FencingTurns } from "./fencing-turns.ts";
 import { Liveness } from "./liveness.ts";
+import { ManualTurns } from "./manual-turns.ts";
 import { OffTimes } from "./off-times.ts";
 import { Overlaps } from "./overlaps.ts";
 import { StaleCopies } from "./stale-copies.ts";
@@ -133,6 +134,7 @@ export class FencingState {
   readonly reboots = new UnfinishedReboots();
   readonly order = new FencingOrder();
   readonly turns = new FencingTurns();
+  readonly manualTurns = new ManualTurns(this.turns);
   readonly offTimes = new OffTimes();
   readonly asked = new Map<string, PendingFencing>();
   readonly probes: PendingProbes = new Map();
@@ -208,7 +210,7 @@ export class FencingState {
     return reasonNotToFence(node.definition, node.view, target, this.fencer.busy());
   }
 
-  /** A former DC gives no further orders, unless it needs them for quorum. An operator waits for no turn. */
+  /** A former DC gives no further orders, unless it needs them for quorum. */
   #nextTurn(node: NodeFacts, target: string): Instant {
     const byHand = [...this.asked.values()].filter((each) => each.target === target && each.byHand);
     if (byHand.length === 0) return this.turns.next(node, target);
@@ -216,7 +218,7 @@ export class FencingState {
       isDc(node) ||
       node.view?.quorum.needsDismissal.includes(target) ||
       byHand.some(({ isCarried }) => !isCarried);
-    return mayOrder ? node.now : Number.POSITIVE_INFINITY;
+    return mayOrder ? this.turns.next(node, target) : Number.POSITIVE_INFINITY;
   }
 
   /** Some request waits for its result, a result for its commit, or a node for its power. */
@@ -235,6 +237,7 @@ export class FencingState {
       this.fencer.nextDeadline(),
       this.calls.nextDeadline(),
       this.delegated.nextDeadline(),
+      this.manualTurns.nextDeadline(),
       this.retryAt,
       first?.until,
       this.lateReplies[0]?.at,

@@ -12,6 +12,7 @@ export function settleFencing(node: ThisNode, fencing: FencingState, plan: Plan 
   fencing.calls.settle(node);
   fencing.delegated.settle(node);
   fencing.turns.settle(node);
+  fencing.manualTurns.settle(node);
   fencing.order.settle(node, plan);
   fencing.offTimes.settle(node);
   fencing.trust.settle(node);

@@ -57,8 +57,10 @@ export function handleFenceRequest(
   } else if (action === "status" || action === "test") {
     probe(node, fencing, { ...request, key }, respond);
   } else {
+    const run = (): void => switchPower(node, fencing, { ...request, action, key }, respond);
+    const interrupt = (): void => respond(fail(INTERRUPTED, interruptionText(node)));
     leaveToSuccessor(node, fencing, request, respond, () =>
-      switchPower(node, fencing, { ...request, action, key }, respond),
+      action === "on" ? run() : fencing.manualTurns.submit(node, { target, run, interrupt }),
     );
   }
 }

@@ -1,0 +1,61 @@
+import type { Instant, Millis } from "../../core/units.ts";
+import { isActing } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import { isSpared } from "../grace/silences.ts";
+import { priorityDelay } from "../settings/fencing-priority.ts";
+import { committedTurn } from "./fencing-order.ts";
+import type { FencingTurns } from "./fencing-turns.ts";
+
+const POLL_MS: Millis = 100;
+
+interface Command {
+  readonly target: string;
+  readonly run: () => void;
+  /** Called instead of `run` if the split ends first. */
+  readonly interrupt: () => void;
+}
+
+/**
+ * Delays `fence off` and `fence reboot` in a split of two nodes until this node's turn (`fencing-turns.ts`), because
+ * the peer may be fencing this node. The node that goes first need not wait for the grace period.
+ */
+export class ManualTurns {
+  readonly #turns: FencingTurns;
+  readonly #waiting = new Set<Command>();
+  #polledAt: Instant = 0;
+
+  constructor(turns: FencingTurns) {
+    this.#turns = turns;
+  }
+
+  nextDeadline(): Instant | undefined {
+    return this.#waiting.size === 0 ? undefined : this.#polledAt + POLL_MS;
+  }
+
+  submit(node: ThisNode, command: Command): void {
+    this.#polledAt = node.now;
+    if (this.#isPeersTurn(node, command.target)) this.#waiting.add(command);
+    else command.run();
+  }
+
+  /** To be called after every step. */
+  settle(node: ThisNode): void {
+    this.#polledAt = node.now;
+    for (const command of this.#waiting) {
+      if (this.#isPeersTurn(node, command.target)) continue;
+      this.#waiting.delete(command);
+      if (isInSplit(node, command.target)) command.run();
+      else command.interrupt();
+    }
+  }
+
+  #isPeersTurn(node: ThisNode, target: string): boolean {
+    if (!isInSplit(node, target) || priorityDelay(node.definition) === 0) return false;
+    if (this.#turns.next(node, target) > node.now) return true;
+    return isSpared(node, node.silenceOf(target)) && (committedTurn(node)?.position ?? 0) > 0;
+  }
+}
+
+function isInSplit(node: ThisNode, target: string): boolean {
+  return isActing(node) && node.view?.quorum.needsDismissal.includes(target) === true;
+}

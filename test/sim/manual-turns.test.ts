@@ -1,0 +1,41 @@
+import { expect, test } from "vitest";
+import { typeFence } from "./fence-commands.ts";
+import { OutageCluster } from "./outage-cluster.ts";
+
+/** node1 serves and goes first. A device cuts the power 6 s after an order. */
+function splitPair(forMs: number) {
+  const pair = new OutageCluster();
+  expect(pair.holders()).toEqual(["node1"]);
+  pair.cluster.power.switchingMs = 6_000;
+  pair.split();
+  pair.cluster.runFor(forMs);
+  return { pair, cluster: pair.cluster };
+}
+
+test.each([100, 2_000, 6_000])(
+  "`fence reboot` on the idle node waits, %i ms into a split",
+  (ms) => {
+    const { cluster } = splitPair(ms);
+    typeFence(cluster, "node2", "reboot", "node1");
+    cluster.runFor(40_000);
+    expect(cluster.power.cuts).toMatchObject([{ target: "node2" }]);
+  },
+);
+
+test("`fence reboot` on the serving node does not wait for the grace period", () => {
+  const { cluster } = splitPair(1_000);
+  const typedAt = cluster.queue.now;
+  expect(typeFence(cluster, "node1", "reboot", "node2")().outcome).toBe("succeeded");
+  expect(cluster.power.cuts[0]!.orderedAt - typedAt).toBeLessThan(1_500);
+});
+
+test.each(["lasts", "ends"])("a waiting command is carried out once, if the split %s", (how) => {
+  const { pair, cluster } = splitPair(1_000);
+  cluster.power.refusedCallers = ["node1"];
+  const result = typeFence(cluster, "node2", "reboot", "node1");
+  cluster.runFor(500);
+  if (how === "ends") pair.heal();
+  expect(result().outcome).toBe("succeeded");
+  cluster.runFor(20_000);
+  expect(cluster.power.cuts).toMatchObject([{ target: "node1" }]);
+});
