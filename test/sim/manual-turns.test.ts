@@ -22,6 +22,23 @@ test.each([100, 2_000, 6_000])(
   },
 );
 
+test("without a committed order, `fence reboot` on both nodes cuts the power of one", () => {
+  const pair = new OutageCluster();
+  const { cluster } = pair;
+  const restarted = cluster.host("node2");
+  // Slow disks keep the order for the new incarnation from being committed before the split.
+  for (const { disk } of cluster.hosts) disk.latencyMin = 1_500;
+  restarted.upgradeDaemon(100);
+  cluster.runFor(2_500);
+  cluster.power.switchingMs = 6_000;
+  pair.split();
+  cluster.runFor(1_500);
+  typeFence(cluster, "node1", "reboot", "node2");
+  typeFence(cluster, "node2", "reboot", "node1");
+  cluster.runFor(40_000);
+  expect(cluster.power.cuts).toMatchObject([{ target: "node2" }]);
+});
+
 test("`fence reboot` on the serving node does not wait for the grace period", () => {
   const { cluster } = splitPair(1_000);
   const typedAt = cluster.queue.now;

@@ -44,6 +44,11 @@ export function isQuorate({ view }: NodeFacts): boolean {
   return view?.quorum.quorate === true;
 }
 
+/** Whether another node is the DC of this node's partition. */
+export function followsDc(node: NodeFacts): boolean {
+  return node.by === undefined && isQuorate(node) && coordinatorOf(node) !== undefined;
+}
+
 /** The coordinator that this node follows, if any. It may be this node. */
 export function coordinatorOf(node: NodeFacts): string | undefined {
   if (node.by !== undefined) return node.self;

@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/units.ts";
 import type { ControlReply, ControlRequest } from "../../model/reports/control.ts";
-import { coordinatorOf, isDc, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
+import { followsDc, isDc, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import { fail, type Respond } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { FencingState } from "./fencing-state.ts";
@@ -82,7 +82,7 @@ export function endFencingAsCoordinator(node: ThisNode, fencing: FencingState): 
  */
 export function yieldToSuccessor(node: ThisNode, fencing: FencingState): void {
   if (![...fencing.asked.values()].some(({ byHand, isCarried }) => byHand && isCarried)) return;
-  if (node.by !== undefined || !isQuorate(node) || coordinatorOf(node) === undefined) return;
+  if (!followsDc(node)) return;
   node.events.add("fencer", { kind: "reset" });
   node.events.later(() => dropRequests(node, fencing, []));
 }

@@ -17,7 +17,7 @@ interface Command {
 
 /**
  * Delays `fence off` and `fence reboot` in a split of two nodes until this node's turn (`fencing-turns.ts`), because
- * the peer may be fencing this node. The node that goes first need not wait for the grace period.
+ * the peer may be fencing this node. The node that is committed to go first need not wait for the grace period.
  */
 export class ManualTurns {
   readonly #turns: FencingTurns;
@@ -52,7 +52,7 @@ export class ManualTurns {
   #isPeersTurn(node: ThisNode, target: string): boolean {
     if (!isInSplit(node, target) || priorityDelay(node.definition) === 0) return false;
     if (this.#turns.next(node, target) > node.now) return true;
-    return isSpared(node, node.silenceOf(target)) && (committedTurn(node)?.position ?? 0) > 0;
+    return isSpared(node, node.silenceOf(target)) && committedTurn(node)?.position !== 0;
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Instant, Millis } from "../../core/units.ts";
 import type { FencingRecord } from "../../model/cluster/cib.ts";
 import type { ControlFailure, ControlRequest, FenceReport } from "../../model/reports/control.ts";
-import { coordinatorOf, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
+import { followsDc, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import { fail, ok, type Respond } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { confirmOff } from "../fencing/cluster-fencing.ts";
@@ -141,7 +141,7 @@ function confirmationsOf({ cib }: NodeFacts, name: string): FencingRecord[] {
 
 /** Forgets confirmations once another node is the DC. They could be outdated by the time that this node is. */
 function leaveToDc(node: NodeFacts, { uncommitted }: FencingState): void {
-  if (node.by !== undefined || !isQuorate(node) || coordinatorOf(node) === undefined) return;
+  if (!followsDc(node)) return;
   for (const entry of [...uncommitted]) {
     if (entry.record.outcome === "confirmed-by-operator" && !entry.proposed)
       uncommitted.splice(uncommitted.indexOf(entry), 1);
