@@ -1,6 +1,7 @@
 import type { Millis, WallTime } from "../../core/units.ts";
 import type { AgentMessage } from "../agents/agent-report.ts";
 import type { StartedAtBoot } from "../agents/boot-services.ts";
+import type { WatchState } from "../cluster/change-watch.ts";
 import type { InterfaceFault } from "../network/interface-fault.ts";
 import type { ScorePart } from "./plan.ts";
 
@@ -197,6 +198,12 @@ export interface WarningValues {
   };
   /** `nodes` were confirmed off, and the tie-breaker may still record them as the voters. */
   readonly TAKEOVER_UNRECORDED: { readonly nodes: readonly string[] };
+  readonly CHANGE_WATCHED: { readonly version: number };
+  readonly CHANGE_FAILED: {
+    readonly version: number;
+    readonly state: WatchState;
+    readonly reason: string;
+  };
   readonly STATE_NOT_WRITTEN: { readonly node: string; readonly detail: string };
   /** `nodes` cannot write, so every commit takes all of `needed`; empty if no commit is possible. */
   readonly NO_FAILOVER: { readonly nodes: readonly string[]; readonly needed: readonly string[] };

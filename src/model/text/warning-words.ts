@@ -1,6 +1,7 @@
 import { spanText } from "../../core/span-text.ts";
 import { formatDuration } from "../../core/written-duration.ts";
 import { disableCommand } from "../agents/boot-services.ts";
+import { watchWords } from "../cluster/change-watch.ts";
 import { FENCING_LOOP_WINDOW } from "../definition/fence-loop.ts";
 import { type InterfaceFault, interfaceFaultWords } from "../network/interface-fault.ts";
 import type { WarningValues } from "../reports/status-codes.ts";
@@ -45,6 +46,14 @@ const WARNINGS: {
   TAKEOVER_UNRECORDED: ({ nodes }) => ({
     message: `the tie-breaker does not answer, and may still allow ${nodes.join(", ")} to start the resources alone`,
     hint: `keep ${nodes.join(", ")} off until the tie-breaker answers`,
+  }),
+  CHANGE_WATCHED: ({ version }) => ({
+    message: `definition ${version} will be rolled back if an affected resource does not return`,
+    hint: "for the outcome, see: paceline config history",
+  }),
+  CHANGE_FAILED: (values) => ({
+    message: `definition ${values.version} ${watchWords(values)}`,
+    hint: `correct its text and apply it again: paceline config show ${values.version}`,
   }),
   STATE_NOT_WRITTEN: ({ node, detail }) => ({
     message: `${node} cannot write its state, and takes no part in decisions: ${detail}`,

@@ -1,5 +1,6 @@
 import { spanText } from "../../core/span-text.ts";
 import { INFINITY_SCORE } from "../../model/definition/score.ts";
+import { isServing } from "../../model/reports/serving-instances.ts";
 import type {
   FailcountReport,
   ResourceReport,
@@ -18,7 +19,6 @@ import {
   problem,
   TRANSIENT_MAX_MS,
 } from "./problem.ts";
-import { isServing } from "./resource-view.ts";
 import { banCauses, mergeByReason, missingTicket, stoppedText } from "./stopped-problems.ts";
 import { troubleProblem } from "./trouble-view.ts";
 
@@ -170,7 +170,7 @@ function orphanProblem(resource: ResourceReport, report: StatusReport): Problem 
 }
 
 /** Promotable clones that run without a promoted instance. */
-function unpromotedProblems(report: StatusReport): Problem[] {
+export function unpromotedProblems(report: StatusReport): Problem[] {
   if (!canManageResources(report) || !report.quorum.quorate) return [];
   const clones = new Map<string, ResourceReport[]>();
   for (const row of report.resources) {

@@ -101,12 +101,6 @@ function isStarting({ role, pending }: ResourceReport): boolean {
   return role !== "Stopped" && pending?.operation === "start";
 }
 
-/** Whether an instance can serve clients now. */
-export function isServing({ role, failed, pending, mayRunOn }: ResourceReport): boolean {
-  if (role === "Stopped" || failed || mayRunOn !== undefined) return false;
-  return !["start", "stop"].includes(pending?.operation ?? "");
-}
-
 /** Whether the reported role is a guess, because a node has not reported or cannot be reached. */
 export function isUnconfirmed(resource: ResourceReport): boolean {
   return isUnknown(resource) || resource.mayRunOn !== undefined;

@@ -1,5 +1,6 @@
 import { countText } from "../../core/count-text.ts";
 import { spanText } from "../../core/span-text.ts";
+import { isServing } from "../../model/reports/serving-instances.ts";
 import type { NodeReport, NodeState, StatusReport } from "../../model/reports/status-report.ts";
 import { columns } from "../format/columns.ts";
 import { type Paint, plain, type Style } from "../format/paint.ts";
@@ -8,7 +9,7 @@ import { failureRows, overrideRows, traceRows } from "./failures-and-overrides.t
 import { nodeDetail } from "./node-problems.ts";
 import { isGone, type Problem } from "./problem.ts";
 import { findProblems } from "./problems.ts";
-import { isServing, isStoppedOnPurpose, isUnconfirmed, resourceLines } from "./resource-view.ts";
+import { isStoppedOnPurpose, isUnconfirmed, resourceLines } from "./resource-view.ts";
 import { serviceRows } from "./service-view.ts";
 import { ticketRows } from "./ticket-rows.ts";
 
