@@ -68,12 +68,15 @@ export class ComposedDaemon implements Machine<DaemonInput, DaemonOutput> {
   nodeSteps = 0;
   /** Those that its sockets are bound to, one for each link; undefined: whatever the host has. */
   #bound: readonly string[] | undefined;
+  /** The UDP port of its sockets. */
+  port: number | undefined;
   /** Told of every event that the main thread is handed, and every command it gives. */
   onPeerEvent: (event: PeerEvent) => void = () => {};
   onCommand: (command: MessagingCommand) => void = () => {};
 
   constructor(messaging: MessagingLayer, node: NodeLayer, config?: MessagingConfig) {
     this.#bound = config && ownAddresses(config);
+    this.port = config?.port;
     this.messaging = messaging;
     this.#cut = new CutMessaging(messaging);
     this.node = node;
@@ -148,7 +151,10 @@ export class ComposedDaemon implements Machine<DaemonInput, DaemonOutput> {
         continue;
       }
       const { command } = output;
-      if (command.kind === "configure") this.#bound = ownAddresses(command.config);
+      if (command.kind === "configure") {
+        this.#bound = ownAddresses(command.config);
+        this.port = command.config.port;
+      }
       this.onCommand(command);
       queue.push({ layer: "messaging", input: command });
     }

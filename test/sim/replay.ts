@@ -19,6 +19,7 @@ export function readArguments(args: readonly string[]) {
     args: [...args],
     options: {
       seeds: { type: "string" },
+      edits: { type: "string" },
       nodes: { type: "string" },
       interval: { type: "string", default: "100" },
       from: { type: "string", default: "1" },

@@ -6,6 +6,7 @@ import {
   simulateCluster,
 } from "./cluster-simulation.ts";
 import { describeDecisions } from "./decision-time.ts";
+import { runEditCampaign } from "./edit-campaign.ts";
 import { OPERATOR_PROFILES, type OperatorProfile } from "./operator-profiles.ts";
 import { simulateOperator } from "./operator-simulation.ts";
 import { PROFILES } from "./profiles.ts";
@@ -18,6 +19,7 @@ const ALL_PROFILES: readonly AnyProfile[] = [...PROFILES, ...OPERATOR_PROFILES];
 
 const USAGE = `usage: npm run simulate -- [--seeds N] [--from S] [--profile NAME] [--short] [--for SECONDS]
        npm run simulate -- --nodes N [--interval MS] [--seeds N]
+       npm run simulate -- --edits N [--from S | --seed S]
        npm run simulate -- --seed S [--profile NAME] [--short] [--lines N] [--node NAME]
 
 Runs whole clusters on virtual time under faults, and checks invariants after every step.
@@ -25,6 +27,7 @@ Runs whole clusters on virtual time under faults, and checks invariants after ev
 --for S     stops after so many seconds for each profile, whatever the number of seeds
 --short     faults for a shorter time, as the tests do; seeds mean something else then
 --nodes N   loses one node of N, and the DC of N: how long until it is missed, and until the others act
+--edits N   at least so many random edits of the definition, a third of them during a fault
 --seed S    one seed of every profile, with a readable trace of those that fail; of one profile
             the trace is always printed
 --profile   "operator" selects all profiles with the truthful operator
@@ -148,6 +151,14 @@ function main(): number {
   if (values.help || (values.profile !== undefined && named.length === 0)) {
     print(USAGE);
     return values.help ? 0 : 2;
+  }
+  if (values.edits !== undefined) {
+    const edits = Number(values.edits);
+    const firstSeed = Number(values.seed ?? values.from);
+    const traceLimit = values.seed === undefined ? 0 : Number(values.lines);
+    if (edits > 0) return Math.min(1, runEditCampaign({ edits, firstSeed, traceLimit }, print));
+    print(USAGE);
+    return 2;
   }
   if (values.nodes !== undefined) {
     const size = { nodes: Number(values.nodes), intervalMs: Number(values.interval) };

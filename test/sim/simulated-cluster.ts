@@ -45,7 +45,7 @@ interface Origin {
   readonly port: number;
 }
 
-/** UDP port of all hosts. */
+/** The default UDP port. */
 const PORT = 7700;
 
 const BETWEEN_CLUSTERS_MS: Millis = 0.5;
@@ -70,6 +70,8 @@ export class SimulatedCluster {
   readonly #addresses = new Map<string, string>();
   /** Where a datagram of a host on a link comes from. */
   readonly #origins = new Map<string, readonly Origin[]>();
+  /** The port from and to which each host sent last. */
+  readonly #ports = new Map<string, number | undefined>();
   /** Others on the same network. */
   readonly #neighbours: SimulatedCluster[] = [];
   readonly #byName: ReadonlyMap<string, SimulatedHost>;
@@ -94,8 +96,11 @@ export class SimulatedCluster {
       this.queue,
       this.#fork(),
       names,
-      (to, link, sender, ...datagram) =>
-        this.#receive(to, link, this.#origins.get(sender)![link]!, ...datagram),
+      (to, link, sender, ...datagram) => {
+        const { address } = this.#origins.get(sender)![link]!;
+        const port = this.#ports.get(sender) ?? PORT;
+        this.#receive(to, link, { address, port }, ...datagram);
+      },
     );
     if (options.weather !== undefined) this.network.weather = options.weather;
     this.network.hasCarrier = (name, link) => this.host(name).network.hasCarrier(`eth${link}`);
@@ -217,6 +222,7 @@ export class SimulatedCluster {
   #transmit(from: string, { link, to, bytes }: Transmit): void {
     const origin = this.#origins.get(from)![link]!;
     if (this.host(from).daemon?.isBoundTo(origin.address, link) !== true) return;
+    this.#ports.set(from, this.host(from).daemon?.port);
     const target = to === "group" ? to : this.#addresses.get(to.address);
     if (target !== undefined) this.network.send(from, link, target, bytes);
     if (to !== "group" && target !== undefined) return;
@@ -254,6 +260,7 @@ export class SimulatedCluster {
     const host = this.host(name);
     const { address } = this.#origins.get(name)![link]!;
     if (host.daemon?.isBoundTo(address, link) !== true) return;
+    if ((host.daemon.port ?? PORT) !== from.port) return;
     host.deliver({ kind: "datagram", link, from, bytes, isByGroup });
   }
 

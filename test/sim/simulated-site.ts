@@ -102,18 +102,18 @@ export class SimulatedSite implements Site {
   }
 
   *status(node: string): Steps<StatusReport | undefined> {
-    const reply = yield* this.#ask(node, { method: "status" });
+    const reply = yield* this.ask(node, { method: "status" });
     return reply?.ok ? (reply.result as StatusReport) : undefined;
   }
 
   *definition(node: string): Steps<string | undefined> {
-    const reply = yield* this.#ask(node, { method: "config-show" });
+    const reply = yield* this.ask(node, { method: "config-show" });
     return reply?.ok ? (reply.result as ControlResults["config-show"]).text : undefined;
   }
 
   *run(node: string, command: string): Steps<boolean> {
     this.note(`${node}: paceline ${command}`);
-    const reply = yield* this.#ask(node, this.#requestFor(command));
+    const reply = yield* this.ask(node, this.#requestFor(command));
     const outcome = reply?.ok
       ? ((reply.result as { outcome?: string }).outcome ?? "done")
       : reply?.message;
@@ -121,7 +121,7 @@ export class SimulatedSite implements Site {
     return reply?.ok === true && outcome !== "failed";
   }
 
-  *#ask(node: string, request: ControlRequest): Steps<ControlReply | undefined> {
+  *ask(node: string, request: ControlRequest): Steps<ControlReply | undefined> {
     let reply: ControlReply | undefined;
     this.#cluster.host(node).request(request, (answer) => {
       reply = answer;

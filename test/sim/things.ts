@@ -25,6 +25,10 @@ export function thingOf({ agent, resource, params }: Call): string | undefined {
   }
   if (name === "paceline:service" && params["unit"] !== undefined) return `unit ${params["unit"]}`;
   if (name === "paceline:dummy" && params["state"] !== undefined) return `state ${params["state"]}`;
+  if (name === "paceline:writer") {
+    const key = params["found_by"] === "name" ? resource : resource.replace(/^[^:]*/, "");
+    return `${params["volume"] ?? ""}@${key}`;
+  }
   return resource;
 }
 
