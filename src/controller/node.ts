@@ -206,6 +206,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     this.#takeEvents();
     settleUnfencing(node, activeDefinition, executor, parts.fencing);
     this.#takeEvents();
+    parts.definition.offline.reconcile(node, coordinator.status, parts.definition.active.moved);
     settleTrust(node, trust, coordinator.status);
     this.#takeEvents();
     askForLease(node, executor, parts.standing.held);

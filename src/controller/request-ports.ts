@@ -15,6 +15,7 @@ import type { RequestPorts } from "./requests/handler-ports.ts";
 import { readLocally } from "./requests/local-reads.ts";
 import { Requests } from "./requests/node-requests.ts";
 import type { RouterPorts } from "./requests/request-router.ts";
+import { type RunningCluster, refuseSettings } from "./requests/setting-refusals.ts";
 import { staleSenderRefusal } from "./requests/stale-senders.ts";
 import { whatIfQuestion } from "./requests/what-if-requests.ts";
 import { fencingLimit } from "./settings/fencing-limit.ts";
@@ -96,6 +97,7 @@ export function requestPorts(parts: NodeParts): RequestPorts {
     withDefinition: (next) => activeDefinition.withDefinition(node.cib, next, node.wall()),
     whatIfQuestion: (request) =>
       whatIfQuestion(node, activeDefinition, parts.definition.store, coordinator, request),
+    refuseSettings: (next) => refuseSettings(runningCluster(parts), next),
     lastRuns: (instances) => lastRuns(coordinator.status, instances),
     nodesWithout: (feature) =>
       coordinator.status.memberNames().filter((name) => {
@@ -127,6 +129,11 @@ export function requestPorts(parts: NodeParts): RequestPorts {
     attribute: (request, respond) =>
       coordinatorAttribute(node, coordinator.status, parts.planning.executor, request, respond),
   };
+}
+
+function runningCluster({ node, planning, peers, definition }: NodeParts): RunningCluster {
+  const { status } = planning.coordinator;
+  return { node, status, links: peers.links, excused: definition.store.excused() };
 }
 
 /** Answers a request from local state while there is no coordinator, if possible. */

@@ -128,7 +128,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
   world.executor = makeExecutor(options, prepared.definition, world, driver);
   world.load = new HostLoad((perCore) => driver.push({ kind: "host-load", perCore }));
   world.watchdogDevice = makeWatchdog(options, driver);
-  const troubles = new LocalTroubles(options.node, prepared.definition.messaging.keyFile);
+  const troubles = new LocalTroubles(options.node, prepared.keyFile);
   world.forwarder = kernelForwarder(options, prepared.definition, driver, troubles, log);
   helperWatch.onNote = (note) => {
     troubles.handleNote(note, Date.now());

@@ -1,5 +1,4 @@
 import type { Logger } from "pino";
-import type { Definition } from "../model/definition/definition.ts";
 import type { ClusterKey } from "../wire/cluster-key.ts";
 import { KeyWatch } from "./common/key-watch.ts";
 import { applyDefinition } from "./definition/reload.ts";
@@ -9,7 +8,7 @@ import type { RealWorld } from "./real-world.ts";
 export interface FileChangesOptions {
   readonly config: string;
   readonly runDir: string;
-  readonly definition: Definition;
+  readonly keyFile: string;
   readonly keys: readonly ClusterKey[];
   readonly world: RealWorld;
   readonly troubles: LocalTroubles;
@@ -18,9 +17,9 @@ export interface FileChangesOptions {
 
 /** The key file is read again when it changes; the definition only on request. */
 export function watchFiles(options: FileChangesOptions): void {
-  const { config, definition, keys, world, troubles, log } = options;
+  const { config, keyFile, keys, world, troubles, log } = options;
   const watch = new KeyWatch({
-    path: definition.messaging.keyFile,
+    path: keyFile,
     keys,
     onKeys: (all) => {
       const ids = all.map(({ id }) => id);

@@ -7,7 +7,7 @@ import type { Preparation } from "./preparation.ts";
 
 /** The options of the node's machine that come from this host and its stored state. */
 export function nodeOptions(
-  { node, incarnation, definition, raft }: Preparation,
+  { node, incarnation, definition, offline, raft }: Preparation,
   now: Instant,
 ): Omit<NodeOptions, "environment"> {
   // Fills the cache now, because any node may have to plan during its first takeover.
@@ -16,6 +16,7 @@ export function nodeOptions(
     self: node,
     incarnation,
     definition,
+    offline,
     stored: raft,
     ...localPlanners(),
     timeZone: localTimeZone,

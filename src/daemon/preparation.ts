@@ -14,6 +14,7 @@ import type { Diagnostic } from "../model/definition/diagnostic.ts";
 import type { ClusterKey } from "../wire/cluster-key.ts";
 import { DAEMON_EXIT } from "./common/exit-codes.ts";
 import { DefinitionFile } from "./definition/definition-file.ts";
+import { type StartSettings, startSettings } from "./definition/start-settings.ts";
 import { OutputMask } from "./output-mask.ts";
 
 export interface DaemonOptions {
@@ -41,7 +42,7 @@ export class StartFailure extends Error {
 }
 
 /** Everything that was read from the disk before the node begins to act. */
-export interface Preparation {
+export interface Preparation extends StartSettings {
   /** This node's name in the definition. */
   readonly node: string;
   readonly file: DefinitionFile;
@@ -60,8 +61,13 @@ export async function prepare(options: DaemonArguments): Promise<Preparation> {
   const file = new DefinitionFile(options.config, join(options.stateDir, "cluster.yaml"));
   const host = options.node === undefined ? thisHost() : { name: options.node, addresses: [] };
   const { definition, node, mistake } = loadLocal(file, host);
-  file.noticeEdit();
-  const keys = readKeyFile(definition.messaging.keyFile);
+  const isEdited = file.noticeEdit();
+  const settings = startSettings(
+    options.stateDir,
+    definition,
+    isEdited ? file.loadCopy() : undefined,
+  );
+  const keys = readKeyFile(settings.keyFile);
   if ("problem" in keys) {
     throw stayDown(`${keys.problem.message}\n  hint: ${keys.problem.hint}`);
   }
@@ -94,6 +100,7 @@ export async function prepare(options: DaemonArguments): Promise<Preparation> {
   return {
     node,
     file,
+    ...settings,
     definition,
     mask: new OutputMask(definition.text),
     storage,

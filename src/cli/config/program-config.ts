@@ -48,6 +48,7 @@ export function addConfigCommands(program: Command, maker: CommandMaker): void {
       WAIT,
     ],
   );
+  addSetOffline(config, maker);
   maker.add(
     config,
     "schema",
@@ -74,5 +75,15 @@ export function addConfigCommands(program: Command, maker: CommandMaker): void {
     async (context, _args, options) =>
       (await import("./config-edit.ts")).editConfig(context, options),
     [["--comment <text>", "a description of the change, kept in the history"], YES, WAIT],
+  );
+}
+
+function addSetOffline(config: Command, maker: CommandMaker): void {
+  maker.add<{ stateDir?: string }>(
+    config,
+    "set-offline <name=value...>",
+    "change the port or the key's path on this node, while all daemons are stopped",
+    async (...call) => (await import("./set-offline-command.ts")).setOffline(...call),
+    [["--state-dir <dir>", "the daemon's state directory (default: /var/lib/paceline)"]],
   );
 }

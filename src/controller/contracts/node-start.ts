@@ -4,6 +4,7 @@ import type { LocalManagerOptions } from "../../lrm/local-events.ts";
 import type { StartedResource } from "../../model/agents/operation.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import type { TimelineEntry } from "../../model/reports/control.ts";
+import type { StoppedValues } from "../../model/settings/stopped-settings.ts";
 import type { Planner, SlicedPlanner } from "./coordinator-ports.ts";
 
 export interface NodeOptions {
@@ -12,6 +13,8 @@ export interface NodeOptions {
   readonly incarnation: number;
   /** The definition from the local file, in force until the cluster has committed one. */
   readonly definition: Definition;
+  /** Settings that were changed while the daemon was stopped. They override the definition. */
+  readonly offline?: StoppedValues;
   readonly stored: LoadedRaft;
   readonly planner: Planner;
   readonly slicedPlanner?: SlicedPlanner;

@@ -9,6 +9,7 @@ import type { Definition, NodeSettings } from "../../model/definition/definition
 import { isGraceAttribute } from "../../model/definition/grace-period.ts";
 import { type PolicyDefinition, primitivesIn } from "../../model/definition/policy-definition.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
+import type { StoppedValues } from "../../model/settings/stopped-settings.ts";
 import { wantsUnfencing } from "../../policy/unpack/unfencing-wanted.ts";
 import { hostPatience } from "../settings/host-patience.ts";
 import { chainTo } from "../state/failure-reports.ts";
@@ -36,6 +37,7 @@ const STUCK_AFTER_MS = 10_000;
  */
 export class ActiveDefinition {
   readonly #self: string;
+  readonly #offline: StoppedValues;
   /** The definition in this node's file. */
   readonly local: Definition;
   #definition: Definition;
@@ -64,7 +66,8 @@ export class ActiveDefinition {
   #loaded: { readonly text: string; readonly result: LoadResult } | undefined;
   #heard = 0;
 
-  constructor(self: string, local: Definition) {
+  constructor(self: string, local: Definition, offline: StoppedValues = {}) {
+    this.#offline = offline;
     this.#self = self;
     this.local = local;
     this.#definition = local;
@@ -249,7 +252,7 @@ export class ActiveDefinition {
       self,
       transport: messaging.transport,
       group: messaging.group,
-      port: messaging.port,
+      port: Number(this.#offline["messaging.port"] ?? messaging.port),
       advertIntervalMs: messaging.advertIntervalMs,
       maxDatagram: messaging.maxDatagram,
       stuckAfterMs: STUCK_AFTER_MS,

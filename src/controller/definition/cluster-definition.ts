@@ -8,6 +8,7 @@ import { ActiveDefinition } from "./active-definition.ts";
 import { DefinitionNews } from "./definition-gossip.ts";
 import type { Listening } from "./listening.ts";
 import { nextAddressSwitch } from "./moved-nodes.ts";
+import { OfflineSettings } from "./offline-settings.ts";
 import { ReplicatedCib } from "./replicated-cib.ts";
 import { isUserChange } from "./state-recovery.ts";
 import { withEntries } from "./yielded-state.ts";
@@ -16,10 +17,11 @@ import { withEntries } from "./yielded-state.ts";
 export class ClusterDefinition {
   readonly store: ReplicatedCib;
   readonly active: ActiveDefinition;
+  readonly offline: OfflineSettings;
   readonly news = new DefinitionNews();
 
   constructor(
-    { self, incarnation, definition, stored, hasBooted = false }: NodeOptions,
+    { self, incarnation, definition, stored, hasBooted = false, offline = {} }: NodeOptions,
     ports: Omit<TakeoverPorts, "whenOutdated">,
   ) {
     const rules = votingRules(definition);
@@ -31,7 +33,8 @@ export class ClusterDefinition {
       { ...RAFT_DEFAULTS, self, incarnation, rules, isUserChange, hasBooted, takeovers },
       stored,
     );
-    this.active = new ActiveDefinition(self, definition);
+    this.active = new ActiveDefinition(self, definition, offline);
+    this.offline = new OfflineSettings(offline);
   }
 
   nextDeadline(listening: Listening): Instant | undefined {

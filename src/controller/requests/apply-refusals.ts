@@ -113,7 +113,7 @@ export function refuseApply(
       "the name of a cluster cannot be changed",
     );
   }
-  return undefined;
+  return ports.refuseSettings(definition);
 }
 
 function resourcesOf({ policy }: Definition): ReadonlySet<string> {

@@ -36,6 +36,8 @@ export interface RequestPorts {
   whatIfQuestion(request: WhatIfRequest): WhatIfQuestion | ControlFailure;
   withOverride(override: Override): PolicyDefinition;
   withDefinition(definition: Definition): PolicyDefinition;
+  /** The reason why the running cluster cannot change to these settings, if any. */
+  refuseSettings(definition: Definition): ControlFailure | undefined;
   /** The members that lack a feature. */
   nodesWithout(feature: Feature): readonly string[];
   settled(): boolean;

@@ -60,11 +60,12 @@ export class DefinitionFile {
    * Called at startup to detect an edit made since the previous daemon ended. An edit of the text that is still
    * active is left in place, so that it can be applied.
    */
-  noticeEdit(): void {
+  noticeEdit(): boolean {
     const copy = this.#readCopy();
     if (copy !== undefined && existsSync(this.path) && this.#text() !== copy) {
       this.#editedFrom = copy;
     }
+    return this.#editedFrom !== undefined;
   }
 
   #restrict(from: number, to: number): void {

@@ -1,0 +1,58 @@
+/** The value type of an option. */
+export type OptionKind =
+  | "boolean"
+  | "integer"
+  | "count"
+  | "duration"
+  /** One duration for all nodes, or `node1:0s;node2:10s`. */
+  | "node-durations"
+  | "score"
+  | "threshold"
+  | "percent"
+  /** always, never, or `after 5min`. */
+  | "failback"
+  | "text"
+  | readonly string[];
+
+/**
+ * How a setting changes in an existing cluster.
+ *
+ * - `live`: each node uses the new value as soon as it learns of it.
+ * - `staged`: the nodes must not disagree freely. The cluster takes safe steps, or refuses an unsafe one.
+ * - `stopped`: only while all daemons are stopped.
+ */
+export type Change = "live" | "staged" | "stopped" | "never";
+
+export interface Setting {
+  readonly kind: OptionKind | "list" | "map";
+  readonly min?: number;
+  readonly max?: number;
+  /** Durations are in milliseconds. */
+  readonly default?: string | number | boolean;
+  /** Describes a default that depends on other settings. */
+  readonly automatic?: string;
+  readonly meaning: string;
+  /** Only the planner evaluates rules, so they cannot apply to a value that another part needs. */
+  readonly rules: boolean;
+  readonly change: Change;
+}
+
+export type Settings = Readonly<Record<string, Setting>>;
+
+type ValueOfKind<Kind> = Kind extends readonly (infer Choice)[]
+  ? Choice
+  : Kind extends "boolean"
+    ? boolean
+    : Kind extends "text"
+      ? string
+      : number;
+
+/** The parsed value of a scalar setting. It can be undefined only if there is no default. */
+export type SettingValue<Declared extends Setting> =
+  | ValueOfKind<Declared["kind"]>
+  | (Declared extends { readonly default: unknown } ? never : undefined);
+
+export const LIVE = { rules: false, change: "live" } as const;
+export const BY_RULE = { rules: true, change: "live" } as const;
+export const STAGED = { rules: false, change: "staged" } as const;
+export const STOPPED = { rules: false, change: "stopped" } as const;
