@@ -1,5 +1,6 @@
 import { RECORD_PREFIX } from "../model/agents/agent-record.ts";
 import type { Cib, CibCommand } from "../model/cluster/cib.ts";
+import { storedName } from "./carried-state.ts";
 
 /** A cluster attribute per record that may be outdated. Its value is the id of the first such takeover. */
 const OUTDATED_PREFIX = "#fencing-outdated-";
@@ -30,4 +31,14 @@ export function markOutdated(cib: Cib, takeover: string): CibCommand[] {
 
 export function markCurrent(name: string): CibCommand {
   return { kind: "set-attribute", name: OUTDATED_PREFIX + name };
+}
+
+/** The attribute that marks a record's attribute as outdated. */
+export function outdatedMarkOf(attribute: string): string {
+  return attribute.replace(RECORD_PREFIX, OUTDATED_PREFIX);
+}
+
+/** A record's present name, which differs after a rename of its resource. */
+export function presentRecordName(cib: Cib, name: string): string {
+  return storedName(cib, RECORD_PREFIX + name).slice(RECORD_PREFIX.length);
 }

@@ -10,6 +10,7 @@ import type {
   TicketRecord,
 } from "../model/cluster/cib.ts";
 import { newNodes, presentMessage, presentNodes } from "./away-nodes.ts";
+import { byNodeAndName, carriedOver, storedName } from "./carried-state.ts";
 import { keptHistory } from "./kept-history.ts";
 
 /**
@@ -105,7 +106,7 @@ type ApplyDefinition = Extract<CibCommand, { kind: "apply-definition" }>;
 
 function applyDefinition(cib: Cib, index: number, command: ApplyDefinition): Change {
   const inForce = cib.definition?.version ?? 0;
-  const { baseVersion, text, author, at, comment, nodes } = command;
+  const { baseVersion, text, author, at, comment, nodes, carry } = command;
   if (baseVersion !== undefined && baseVersion !== inForce) {
     const message = `the definition changed in the meantime: version ${inForce} is in force, not ${baseVersion}`;
     return refused("VERSION_CONFLICT", message);
@@ -122,10 +123,11 @@ function applyDefinition(cib: Cib, index: number, command: ApplyDefinition): Cha
     ...{ version, text, author, at },
     ...(comment === undefined ? {} : { comment }),
     ...(nodes === undefined ? {} : { nodes }),
+    ...(carry === undefined ? {} : { renames: carry.renames }),
   };
   const history = cib.definition === undefined ? [] : [...cib.history, cib.definition];
   const changes = { definition, history: keptHistory(history), ...newcomers(cib, command) };
-  return done(index, changes, version);
+  return done(index, { ...carriedOver(cib, carry), ...changes }, version);
 }
 
 /** A new node has run nothing before it joins: it is not suspected of hanging, and not fenced. */
@@ -196,7 +198,8 @@ function withDeparture(departures: Departures, departure: DepartureRecord): Depa
 type SetAttribute = Extract<CibCommand, { kind: "set-attribute" }>;
 
 function setAttribute(cib: Cib, index: number, command: SetAttribute): Change {
-  const { node, name, value } = command;
+  const { node, value } = command;
+  const name = storedName(cib, command.name);
   const all = cib.attributes ?? [];
   const others = all.filter((other) => other.node !== node || other.name !== name);
   if (value === undefined) {
@@ -207,11 +210,4 @@ function setAttribute(cib: Cib, index: number, command: SetAttribute): Change {
   }
   const record: AttributeRecord = node === undefined ? { name, value } : { node, name, value };
   return done(index, { attributes: [...others, record].sort(byNodeAndName) });
-}
-
-function byNodeAndName(a: AttributeRecord, b: AttributeRecord): number {
-  const left = a.node ?? "";
-  const right = b.node ?? "";
-  if (left !== right) return left < right ? -1 : 1;
-  return a.name < b.name ? -1 : a.name > b.name ? 1 : 0;
 }

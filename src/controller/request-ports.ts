@@ -1,3 +1,4 @@
+import { carriedOver } from "../cib/carried-state.ts";
 import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
 import { coordinatorOf, isDc, isQuorate } from "./contracts/node-facts.ts";
 import { ok } from "./contracts/replies.ts";
@@ -94,7 +95,9 @@ export function requestPorts(parts: NodeParts): RequestPorts {
     },
     dropQuestions: () => node.events.add("questions", { kind: "drop" }),
     withOverride: (override) => activeDefinition.withOverride(node.cib, override, node.wall()),
-    withDefinition: (next) => activeDefinition.withDefinition(node.cib, next, node.wall()),
+    withDefinition: (next, carry) =>
+      activeDefinition.withDefinition(carriedOver(node.cib, carry), next, node.wall()),
+    olderNodes: () => node.olderNodes(),
     whatIfQuestion: (request) =>
       whatIfQuestion(node, activeDefinition, parts.definition.store, coordinator, request),
     refuseSettings: (next) => refuseSettings(runningCluster(parts), next),

@@ -1,9 +1,9 @@
 import { statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { keepAddressNames } from "../../config/address-names.ts";
-import { diffDefinitions } from "../../config/diff/diff-definitions.ts";
 import { withRecordedHosts } from "../../config/host-names.ts";
 import { decodeDefinition, loadDefinition } from "../../config/load-definition.ts";
+import { diffWithRenames } from "../../config/rename/rename-diff.ts";
 import { expandedDefinition } from "../../config/write/expanded-definition.ts";
 import { maskDefinition } from "../../config/yaml/definition-secrets.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
@@ -50,6 +50,8 @@ export interface ApplySteps {
   ) => Promise<ApplyReport & { readonly next?: readonly string[] }>;
   /** Replaces the check of `--wait`. */
   readonly verify?: Verify;
+  /** The generated address of a service follows the service's name. */
+  readonly mayRenameAddresses?: true;
 }
 
 type DryRun = { readonly dryRun?: true };
@@ -103,7 +105,7 @@ export async function diffConfig(context: CliContext, file: string | undefined):
   const inForce = await withClient(context, (client) => client.request({ method: "config-show" }));
   const before = loadDefinition(inForce.text, { inForce: true });
   const words =
-    source.definition === undefined ? [] : diffDefinitions(before.definition, source.definition);
+    source.definition === undefined ? [] : diffWithRenames(before.definition, source.definition);
   const lines = textDiff(inForce.text, source.text, maskDefinition);
   if (context.json) {
     printJson(context, { version: inForce.version, same: lines.length === 0, words, lines });
@@ -165,7 +167,7 @@ export async function applySource(
   const comment = options.comment === undefined ? {} : { comment: options.comment };
   const request = {
     method: "config-apply",
-    text: (await withAddressNames(context, source)).text,
+    text: (steps.mayRenameAddresses ? source : await withAddressNames(context, source)).text,
     author: authorOf(context),
     ...comment,
     ...base,

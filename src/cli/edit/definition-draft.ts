@@ -5,9 +5,11 @@ import { isPlainMap, type Plain, type PlainMap } from "../../config/write/flow-t
 import type { Definition } from "../../model/definition/definition.ts";
 import { CliError } from "../common/cli-error.ts";
 
+const LAYOUT = "this command cannot edit the definition's YAML layout";
+
 /** A definition that a command edits. The command changes `values`, and `save` changes the text to match. */
 export class DefinitionDraft {
-  readonly values: PlainMap;
+  values: PlainMap;
   readonly original: Definition;
   #text: string;
 
@@ -21,11 +23,18 @@ export class DefinitionDraft {
     this.#text = text;
   }
 
+  /** Continues with a text that was edited directly; undefined means that such an edit failed. */
+  replace(text: string | undefined): void {
+    const values = readPlain(text ?? "");
+    if (text === undefined || values === undefined) throw notEditable(LAYOUT);
+    this.#text = text;
+    this.values = values;
+  }
+
   /** Call this between changing items of a list and removing others, so that comments stay with their items. */
   save(): string {
     const text = patchDefinition(this.#text, this.values);
-    if (text === undefined)
-      throw notEditable("this command cannot edit the definition's YAML layout");
+    if (text === undefined) throw notEditable(LAYOUT);
     this.#text = text;
     return text;
   }

@@ -131,6 +131,11 @@ function addResourceEdits(add: Add): void {
       edit("update")(context, [id, "meta", ...rest], options),
   );
   add(
+    "rename <old> <new>",
+    "rename a resource or service with its references, overrides and records; a running primitive restarts",
+    async (...call) => (await import("./rename-command.ts")).renameCommand(...call),
+  ).allowUnknownOption(false);
+  add(
     "delete <resource...>",
     "stop and remove resources, with their members and constraints",
     async (...call) => (await import("./resource-deletion.ts")).deleteCommand(...call),

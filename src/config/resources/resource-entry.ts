@@ -18,7 +18,7 @@ import type { ResourceSource } from "./resource-source.ts";
 
 const KINDS = ["agent", "template", "group", "clone", "bundle"] as const;
 /** Excludes colons, which mark instances (`NAME:0`). CIBs use these ids as XML names. */
-const RESOURCE_ID = /^(?!__proto__$)[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$/;
+export const RESOURCE_ID = /^(?!__proto__$)[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$/;
 
 /** Reads one entry of `resources` or (with `template`) of `templates`. */
 export function readResource(

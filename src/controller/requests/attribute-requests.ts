@@ -1,3 +1,4 @@
+import { storedName } from "../../cib/carried-state.ts";
 import { RECORD_PREFIX } from "../../model/agents/agent-record.ts";
 import type { AttributeRecord, CibCommand } from "../../model/cluster/cib.ts";
 import type {
@@ -121,7 +122,7 @@ function permanentValue(
   request: AttributeRequest,
   target: string | undefined,
 ): string | undefined {
-  const { name } = request;
+  const name = storedName(node.cib, request.name);
   const set = node.cib.attributes?.find((each) => each.node === target && each.name === name);
   if (set !== undefined || target === undefined) return set?.value;
   const written = node.definition.policy.nodes.find((each) => each.name === target);
@@ -138,7 +139,7 @@ function change(
     respond(fail("NOT_QUORATE", "this partition has no quorum: nothing was changed"));
     return;
   }
-  const { name } = request;
+  const name = storedName(node.cib, request.name);
   const record: Omit<AttributeRecord, "value"> =
     target === undefined ? { name } : { node: target, name };
   const value = request.action === "set" ? request.value : undefined;

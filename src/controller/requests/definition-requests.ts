@@ -1,5 +1,5 @@
-import { diffDefinitions } from "../../config/diff/diff-definitions.ts";
 import { loadDefinition } from "../../config/load-definition.ts";
+import type { CarryOver } from "../../model/cluster/carry-over.ts";
 import type { CibCommand } from "../../model/cluster/cib.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import type { ApplyReport, ControlRequest } from "../../model/reports/control.ts";
@@ -7,6 +7,7 @@ import { ok, type Respond } from "../contracts/replies.ts";
 import { refuseApply, withHint } from "./apply-refusals.ts";
 import type { PlannedChanges } from "./handler-ports.ts";
 import { unknownVersion, versionOf } from "./local-reads.ts";
+import { withRenames } from "./rename-requests.ts";
 
 /** Checks and commits new definitions. */
 export class DefinitionRequests {
@@ -39,21 +40,35 @@ export class DefinitionRequests {
       respond(refusal);
       return;
     }
-    const report: Omit<ApplyReport, "changes"> = {
-      version: current?.version ?? 0,
-      unchanged: current?.text === request.text,
-      warnings: diagnostics,
-      differences: diffDefinitions(ports.definition(), definition),
+    // The checks and the renames hold only for this version, so they are repeated after a concurrent change.
+    const based = { baseVersion: current?.version ?? 0, ...request };
+    const respondOrRepeat: Respond = (reply) => {
+      if (reply.ok || reply.code !== "CONFLICT" || request.baseVersion !== undefined)
+        respond(reply);
+      else this.apply(request, respond, wasInForce);
     };
-    this.#requests.whatIf({ policy: ports.withDefinition(definition) }, respond, (plan) => {
-      const whole = { ...report, changes: plan?.summary ?? [] };
-      if (request.dryRun === true) respond(ok(whole));
-      else this.#commitDefinition(definition, request, whole, respond);
+    withRenames(this.#requests, definition, respond, ({ carry, differences, warnings }) => {
+      const report: Omit<ApplyReport, "changes"> = {
+        version: current?.version ?? 0,
+        unchanged: current?.text === request.text,
+        warnings: [...diagnostics, ...warnings],
+        differences,
+      };
+      this.#requests.whatIf(
+        { policy: ports.withDefinition(definition, carry) },
+        respond,
+        (plan) => {
+          const whole = { ...report, changes: plan?.summary ?? [] };
+          if (request.dryRun === true) respond(ok(whole));
+          else this.#commitDefinition(definition, carry, based, whole, respondOrRepeat);
+        },
+      );
     });
   }
 
   #commitDefinition(
     definition: Definition,
+    carry: CarryOver | undefined,
     request: Extract<ControlRequest, { method: "config-apply" }>,
     report: ApplyReport,
     respond: Respond,
@@ -64,6 +79,7 @@ export class DefinitionRequests {
       author: request.author,
       at: this.#requests.ports.wall(),
       nodes: definition.nodes.map(({ name }) => name),
+      ...(carry === undefined ? {} : { carry }),
       ...(request.comment === undefined ? {} : { comment: request.comment }),
       ...(request.baseVersion === undefined ? {} : { baseVersion: request.baseVersion }),
     };

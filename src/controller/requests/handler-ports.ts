@@ -1,4 +1,5 @@
 import type { WallTime } from "../../core/units.ts";
+import type { CarryOver } from "../../model/cluster/carry-over.ts";
 import type { Cib, CibCommand, CibResult, Override } from "../../model/cluster/cib.ts";
 import type { Feature } from "../../model/cluster/feature.ts";
 import type { Definition } from "../../model/definition/definition.ts";
@@ -35,7 +36,9 @@ export interface RequestPorts {
   /** Translates a what-if request into a planner query, or refuses it. */
   whatIfQuestion(request: WhatIfRequest): WhatIfQuestion | ControlFailure;
   withOverride(override: Override): PolicyDefinition;
-  withDefinition(definition: Definition): PolicyDefinition;
+  withDefinition(definition: Definition, carry?: CarryOver): PolicyDefinition;
+  /** The nodes, present or not, that are not known to run this release. */
+  olderNodes(): readonly string[];
   /** The reason why the running cluster cannot change to these settings, if any. */
   refuseSettings(definition: Definition): ControlFailure | undefined;
   /** The members that lack a feature. */

@@ -1,4 +1,9 @@
-import { agentRecords, markCurrent, outdatedRecords } from "../../cib/agent-records.ts";
+import {
+  agentRecords,
+  markCurrent,
+  outdatedRecords,
+  presentRecordName,
+} from "../../cib/agent-records.ts";
 import {
   RECORD_PREFIX,
   type RecordAnswer,
@@ -54,8 +59,9 @@ export class RecordRequests {
     }
   }
 
-  #read(name: string, attribute?: string): RecordAnswer {
+  #read(asked: string, attribute?: string): RecordAnswer {
     const cib = this.#ports.cib();
+    const name = presentRecordName(cib, asked);
     const value = agentRecords(cib).get(name) ?? "";
     const record = { value, ...(outdatedRecords(cib).has(name) && { isOutdated: true as const }) };
     if (attribute === undefined) return { ...record, nodes: [] };

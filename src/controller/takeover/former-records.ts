@@ -1,4 +1,4 @@
-import { agentRecords, outdatedRecords } from "../../cib/agent-records.ts";
+import { agentRecords, outdatedRecords, presentRecordName } from "../../cib/agent-records.ts";
 import { note } from "../../core/note.ts";
 import type { NodeMessage } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
@@ -14,12 +14,20 @@ export type FormerRecords = Extract<NodeMessage, { t: "former-records" }>;
 export function restoreRecords(node: ThisNode, { takeovers, changed }: FormerRecords): void {
   if (node.definition.nodes.filter(({ votes }) => votes > 0).length !== 2) return;
   const own = agentRecords(node.cib);
-  const theirs = new Map(Object.entries(changed ?? {}));
+  const theirs = new Map(
+    Object.entries(changed ?? {}).map(([name, value]) => [
+      presentRecordName(node.cib, name),
+      value,
+    ]),
+  );
   const marks = outdatedRecords(node.cib);
   for (const [name, takeover] of marks) {
     if (!takeovers.includes(takeover)) continue;
     const expected = own.get(name) ?? "";
     const isTheirs = changed !== undefined && takeover === takeovers[0];
+    // The peer may have renamed the resource, and changed the record under that name.
+    if (isTheirs && !theirs.has(name) && [...theirs.keys()].some((each) => !own.has(each)))
+      continue;
     const swap = {
       expected,
       value: isTheirs ? (theirs.get(name) ?? "") : expected,

@@ -1,4 +1,6 @@
 import type { WallTime } from "../../core/units.ts";
+import type { Rename } from "../definition/rename.ts";
+import type { CarryOver, Forward } from "./carry-over.ts";
 import type { LeftActive } from "./cluster-status.ts";
 
 /** The replicated cluster information base. Changed only by commands committed through the DC. */
@@ -16,6 +18,8 @@ export interface Cib {
   readonly attributes?: readonly AttributeRecord[];
   /** Nodes that left cleanly and have not joined again; absent until the first one does. By node. */
   readonly departures?: readonly DepartureRecord[];
+  /** The former names of attributes; absent until the first rename. */
+  readonly forwards?: readonly Forward[];
 }
 
 /**
@@ -47,6 +51,8 @@ export interface DefinitionVersion {
   readonly comment?: string;
   /** The nodes of the definition; absent if an older release committed it. */
   readonly nodes?: readonly string[];
+  /** The renames since the previous version, if all nodes supported them. */
+  readonly renames?: readonly Rename[];
 }
 
 export type OverrideKind =
@@ -127,6 +133,7 @@ export type CibCommand =
       readonly nodes?: readonly string[];
       /** Compare-and-swap: refused unless this is the version in force. */
       readonly baseVersion?: number;
+      readonly carry?: CarryOver;
     }
   | { readonly kind: "set-override"; readonly override: Override }
   | { readonly kind: "remove-overrides"; readonly ids: readonly string[] }

@@ -18,6 +18,7 @@
  * - `provider-address`: read and run a resource with that agent.
  * - `check-credentials`: read a server check with `credentials`.
  * - `postgresql`: read that short form, and run its agent.
+ * - `rename`: carry overrides and records over to a new name.
  * - `redis`: run that agent, and store its record as the DC.
  * - `virtual-mac`: give an address the MAC address in its parameter `virtual_mac`.
  * - `capacity-checks`: read disk, memory and load checks.
@@ -46,6 +47,7 @@ export const FEATURES = [
   "virtual-mac",
   "capacity-checks",
   "local-servers",
+  "rename",
 ] as const;
 
 /** The part of a status report that lists features. */
