@@ -39,13 +39,11 @@ function pairPrimitives(pairing: Pairing<ResourceTraits>): void {
   const areAlike: Match<ResourceTraits> = (a, b) =>
     arePrimitives(a, b) && a.agent === b.agent && likeness(a, b) === "same";
   pairing.keepNames(areEqual);
-  // Without parameters, only its name tells an OCF resource from another one.
-  pairing.pair((a, b) => areEqual(a, b) && (a.params.size > 0 || !a.agent.startsWith("ocf:")));
+  // A name that remains passes to another resource only if that matches better than the entry with that name.
+  pairing.pair((a, b) => areEqual(a, b) && a.params.size > 0);
   pairing.keepNames(areAlike);
-  pairing.pair(
-    (a, b) => areAlike(a, b) && a.params.size > 0 && b.params.size > 0 && pairing.reusesName(a, b),
-  );
-  pairing.pair((a, b) => areEqual(a, b) && pairing.isTaken(a.id));
+  pairing.pair(areEqual);
+  pairing.pair((a, b) => pairing.reusesName(a, b) && areAlike(a, b));
   pairing.keepNames(arePrimitives);
   for (const matches of [areEqual, areAlike]) {
     pairing.pair((a, b) => a.parent === b.parent && a.position === b.position && matches(a, b));
@@ -96,11 +94,6 @@ class Pairing<Item extends { readonly id: string }> {
 
   reusesName(a: Item, b: Item): boolean {
     return this.#inBoth.has(a.id) || this.#inBoth.has(b.id);
-  }
-
-  /** Whether another item has been renamed to this old id. */
-  isTaken(id: string): boolean {
-    return this.#inBoth.has(id) && !this.#next.has(id);
   }
 
   assume(pairs: Iterable<readonly [string, string]>): void {
