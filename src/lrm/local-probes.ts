@@ -40,6 +40,7 @@ export class LocalProbes {
   ) {
     const request = this.#active.probeRequest(instance.resource, term);
     if (request === undefined || instance.hasLocalProbe) return;
+    if (!this.#records.knows(instance.resource)) this.#records.recordUnprobed(request);
     instance.queue.push({ ...when, request, own: true, isLocalProbe: true });
   }
 
@@ -78,6 +79,7 @@ export class LocalProbes {
     if (isCleanupPending || !isThere) this.#monitors.endAll(instance);
     if (isCleanupPending) this.#records.forget(resource);
     instance.isCleanupPending = false;
+    this.#records.markProbed(resource);
     if (!isThere) this.#records.forgetHistory(resource);
     else if (!this.#records.knows(resource) || !isActiveCode(outcome.rc)) {
       this.#records.recordEnd(run, outcome, false);

@@ -7,7 +7,7 @@ import type {
   OperationRequest,
   OperationResult,
 } from "../model/agents/operation.ts";
-import type { OperationRecord } from "../model/cluster/cluster-status.ts";
+import type { OperationRecord, StartedAs } from "../model/cluster/cluster-status.ts";
 import { resourceIdOf } from "../model/definition/instance-id.ts";
 import type { ServiceStatus } from "../model/network/service-health.ts";
 import { AgentKnowledge } from "./agent-knowledge.ts";
@@ -22,7 +22,7 @@ import type { LocalInput } from "./local-events.ts";
 import type { AgentRun } from "./local-instance.ts";
 import type { AgentEnvironment } from "./ocf-environment.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
-import { hasFailed, OperationHistory } from "./operation-history.ts";
+import { hasFailed, isUnrecorded, OperationHistory } from "./operation-history.ts";
 
 export interface LocalRecordsOptions {
   readonly node: string;
@@ -45,6 +45,7 @@ export class LocalRecords {
   readonly #options: LocalRecordsOptions;
   readonly #history = new OperationHistory();
   readonly #attributes = new Map<string, string>();
+  readonly #unprobed = new Map<string, StartedAs>();
   #sorted: LocalStatus["attributes"] | undefined;
   #services: readonly ServiceStatus[] = [];
   #revision = 0;
@@ -65,6 +66,7 @@ export class LocalRecords {
       attributes: this.#sortedAttributes(),
       history: this.#history.snapshot(),
       inFlight,
+      ...(this.#unprobed.size > 0 && { unprobed: [...this.#unprobed.values()] }),
       ...(timeouts === undefined ? {} : { timeouts }),
       ...(this.#services.length === 0 ? {} : { services: this.#services }),
     };
@@ -120,6 +122,12 @@ export class LocalRecords {
     return Math.floor(this.#options.wallClock() / 1000);
   }
 
+  /** Reports a resource of an earlier daemon until an operation shows its state. */
+  recordUnprobed({ resource, agent, digest }: OperationRequest): void {
+    this.#unprobed.set(resource, { resource, agent, digest });
+    this.#changed = true;
+  }
+
   recordPending(request: OperationRequest): void {
     this.#history.recordPending(request, this.wallSeconds());
     this.#changed ||= request.operation !== "announce";
@@ -132,6 +140,7 @@ export class LocalRecords {
     if (count && hasFailed(request, outcome)) this.#countFailure(request);
     // A new revision would invalidate this node's standing orders at every periodic announcement.
     this.#changed ||= request.operation !== "announce";
+    if (!isUnrecorded(request.operation)) this.#unprobed.delete(request.resource);
     return this.#history.recordResult(request, callId, outcome, startedAt, this.wallSeconds());
   }
 
@@ -155,6 +164,11 @@ export class LocalRecords {
   /** Removes the history, but keeps the failcounts. */
   forgetHistory(resource: string): void {
     if (this.#history.forget(resource)) this.#changed = true;
+  }
+
+  /** A local probe has ended. */
+  markProbed(resource: string): void {
+    if (this.#unprobed.delete(resource)) this.#changed = true;
   }
 
   clearFailures(resource: string, operation?: string, intervalMs?: number): void {

@@ -270,7 +270,7 @@ function asRecorded(request: OperationRequest, failed: boolean): OperationReques
 }
 
 /** These say nothing about the state of the instance. */
-function isUnrecorded(operation: string): boolean {
+export function isUnrecorded(operation: string): boolean {
   return ["notify", "announce", "restore"].includes(operation);
 }
 

@@ -11,6 +11,8 @@ import { checkHistories, checkLate, noteRecurring } from "./actions/history-chec
 import { scheduleProbes } from "./actions/probes.ts";
 import { orderRemoteConnections } from "./actions/remote.ts";
 import { applyShutdownLocks } from "./actions/shutdown-lock.ts";
+import { Changeover } from "./change/changeover.ts";
+import { unpackRemoved } from "./change/removed-resources.ts";
 import { noteBlocked } from "./explain/notices.ts";
 import { createPlacements } from "./explain/placement.ts";
 import { createSummary } from "./explain/summary.ts";
@@ -163,7 +165,7 @@ function* assignAll(ws: WorkingSet): Work {
   }
 }
 
-function* act(ws: WorkingSet): Work {
+function* act(ws: WorkingSet, changeover: Changeover): Work {
   checkLate(ws);
   if (ws.options.enableStartupProbes) yield* scheduleProbes(ws);
   if (ws.options.stopOrphanResources) {
@@ -172,7 +174,7 @@ function* act(ws: WorkingSet): Work {
   yield* forEach(ws.resources, 5, (resource) => createActions(ws, resource));
   orderRemoteConnections(ws);
   scheduleFencingAndShutdowns(ws);
-  yield* applyOrderings(ws);
+  yield* applyOrderings(ws, () => changeover.order());
 }
 
 /** Runs the stages up to assignment. `waiting` lists the resources whose failback is not yet due. */
@@ -191,7 +193,7 @@ function* assigned(
   ws.promoting = options.promoting ?? ws.promoting;
   ws.unnotified = options.unnotified ?? [];
   ws.wary = options.wary ?? false;
-  yield* unpack(ws);
+  yield* unpack(ws, unpackRemoved);
   for (const resource of ws.resources) propagateRunning(resource);
   const inside = ws.nodes.filter((node) => node.connection && isBundled(node.connection));
   if (inside.length > 0) for (const resource of ws.resources) hideBundleNodes(ws, resource, inside);
@@ -215,13 +217,16 @@ export function* scheduling(
   if (waiting.size > 0) ws = yield* assigned(definition, status, now, options, waiting);
   ws.failbacks = failbacks;
   for (const { at } of failbacks.values()) ws.recheckBy(Math.ceil(at / 1000));
-  yield* act(ws);
-  noteBlocked(ws);
+  const changeover = new Changeover(ws);
+  yield* act(ws, changeover);
   const actions = afterRunning(ws, yield* createGraph(ws), options.running ?? []);
+  const summary = createSummary(ws);
+  changeover.markBlocked();
+  noteBlocked(ws);
   const plan: Plan = {
     actions,
     placements: createPlacements(ws),
-    summary: createSummary(ws),
+    summary,
     notices: ws.notices,
     ...(ws.recheckAt === undefined ? {} : { recheckAt: ws.recheckAt }),
   };

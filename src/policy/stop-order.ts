@@ -6,7 +6,7 @@ import { type Direction, readOrder } from "./start-order.ts";
 
 /** The order in which a node stops all its primitives: one lane for those that groups and orders connect. */
 export function stopOrders(policy: PolicyDefinition): Map<string, StopOrder> {
-  const { before, after } = readOrder(policy, directionOf);
+  const { before, after } = readOrder(policy, stopDirection);
   const steps = new Map<string, number>();
   const stepOf = (id: string): number => {
     if (!steps.has(id)) {
@@ -31,7 +31,7 @@ export function stopOrders(policy: PolicyDefinition): Map<string, StopOrder> {
 }
 
 /** Optional orders count too, because both sides stop. */
-function directionOf(constraint: OrderConstraint): Direction {
+export function stopDirection(constraint: OrderConstraint): Direction {
   const { sets = [], symmetrical } = constraint;
   const first = constraint.firstAction ?? sets[0]?.action;
   const then = constraint.thenAction ?? sets.at(-1)?.action ?? first;

@@ -32,6 +32,7 @@ const STATUS = {
   revision: isInteger,
   history: listOf(isHistory),
   inFlight: listOf(isText),
+  unprobed: optional(listOf(has({ resource: isText }))),
 };
 
 const isStandingOrders = has({

@@ -1,5 +1,5 @@
 import type { AgentTimeouts, LocalStatus } from "../../model/agents/operation.ts";
-import type { ResourceHistory } from "../../model/cluster/cluster-status.ts";
+import type { ResourceHistory, StartedAs } from "../../model/cluster/cluster-status.ts";
 import type { ServiceStatus } from "../../model/network/service-health.ts";
 
 /** The difference between two revisions of a node's status. */
@@ -14,6 +14,8 @@ export interface StatusDelta {
   readonly history: readonly ResourceHistory[];
   readonly forgotten: readonly string[];
   readonly inFlight: readonly string[];
+  /** The complete list, unless it is empty. */
+  readonly unprobed?: readonly StartedAs[];
   /** The complete agent timeouts, if they changed. */
   readonly timeouts?: AgentTimeouts;
   /** The services in which the state of a server changed. */
@@ -59,6 +61,7 @@ export function statusDelta(from: LocalStatus, to: LocalStatus): StatusDelta {
     history,
     forgotten,
     inFlight: to.inFlight,
+    ...(to.unprobed && { unprobed: to.unprobed }),
     ...(to.timeouts === undefined || to.timeouts === from.timeouts
       ? {}
       : { timeouts: to.timeouts }),
@@ -124,6 +127,7 @@ export function applyDelta(from: LocalStatus, delta: StatusDelta): LocalStatus |
     attributes: changedAttributes(from.attributes, delta.attributes),
     history: changedHistory(from.history, delta),
     inFlight: delta.inFlight,
+    ...(delta.unprobed && { unprobed: delta.unprobed }),
     ...(timeouts === undefined ? {} : { timeouts }),
     ...(services.length === 0 ? {} : { services }),
     ...(from.features === undefined ? {} : { features: from.features }),

@@ -1,4 +1,5 @@
 import { withPermanentAttributes } from "../../cib/attribute-policy.ts";
+import { drainingWitnesses } from "../../cib/draining-witnesses.ts";
 import { applyOverrides } from "../../cib/override-policy.ts";
 import { type LoadResult, loadDefinition } from "../../config/load-definition.ts";
 import { type Note, note } from "../../core/note.ts";
@@ -14,6 +15,7 @@ import { wantsUnfencing } from "../../policy/unpack/unfencing-wanted.ts";
 import { hostPatience } from "../settings/host-patience.ts";
 import { chainTo } from "../state/failure-reports.ts";
 import { withUnsupportedBlocked } from "./blocked-parts.ts";
+import { earlierPolicies } from "./earlier-definitions.ts";
 
 function leftOut(version: number): Note {
   const message = `definition ${version} of the cluster does not name this node: it runs nothing until one does`;
@@ -180,6 +182,8 @@ export class ActiveDefinition {
       resourceDefaults: [...policy.resourceDefaults, LIVE_DEFAULTS],
       keepsMonitoredCopy: true,
       keepsPromotedGroup: true,
+      earlier: earlierPolicies(cib, definition.text),
+      draining: drainingWitnesses(cib, definition),
       ...(this.#hasUnfencing ? { providesUnfencing: true } : {}),
     };
   }

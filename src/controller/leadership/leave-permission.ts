@@ -1,3 +1,4 @@
+import { drainingWitnesses } from "../../cib/draining-witnesses.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
@@ -18,6 +19,7 @@ export function isPlanned(
   name: string,
 ): boolean {
   if (name === node.self && activeDefinition.leftOutBy !== undefined) return false;
+  if (drainingWitnesses(node.cib, node.definition).includes(name)) return true;
   const { nodes } = node.definition.policy;
   return nodes.some((each) => each.name === name && each.type === "member");
 }

@@ -1,3 +1,4 @@
+import { isIdleWitness } from "../../cib/draining-witnesses.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
 import { isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
@@ -160,7 +161,9 @@ export function noteTakeovers(node: NodeFacts, takeovers: Takeovers, view: View)
   for (const name of view.members) takeovers.over(name);
   const { nodes } = node.definition;
   const noticesWithinMs = noticeMs(node.definition);
-  const witnesses = nodes.filter(({ role }) => role === "witness").map(({ name }) => name);
+  const witnesses = nodes
+    .map(({ name }) => name)
+    .filter((name) => isIdleWitness(node.cib, node.definition, name));
   const plansWithinMs = planningMs(node.definition);
   for (const { node: name, reason } of view.lost) {
     if (reason === "left" || witnesses.includes(name)) takeovers.over(name);
@@ -180,7 +183,9 @@ export function noteTakeovers(node: NodeFacts, takeovers: Takeovers, view: View)
 function unheardOwners(node: NodeFacts, takeovers: Takeovers, view: View): string[] {
   if (!takeovers.hasServed) return [];
   return node.definition.nodes
-    .filter(({ name, role }) => role !== "witness" && !view.members.includes(name))
+    .filter(
+      ({ name }) => !isIdleWitness(node.cib, node.definition, name) && !view.members.includes(name),
+    )
     .map(({ name }) => name);
 }
 

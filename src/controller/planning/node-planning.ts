@@ -9,6 +9,7 @@ import { DrillSchedule, nextDrillCheck } from "./drill-schedule.ts";
 import { FailbackMemory } from "./failback-memory.ts";
 import { KeptRunning } from "./kept-running.ts";
 import { WhatIfPlans } from "./what-if-plans.ts";
+import { WitnessDrain } from "./witness-drain.ts";
 
 /** The parts that plan on the DC and execute its orders on this node. */
 export class Planning {
@@ -18,6 +19,7 @@ export class Planning {
   readonly drills: DrillSchedule;
   readonly failbacks = new FailbackMemory();
   readonly kept = new KeptRunning();
+  readonly witnesses = new WitnessDrain();
   readonly announcing = new Announcing();
 
   constructor(context: CoordinatorContext, executor: OrderExecutor, timeZone?: () => string) {

@@ -260,6 +260,7 @@ function blockedReport(plan: Plan | undefined, id: string, base: string): Blocke
 }
 
 function commandAgainst(why: BlockedReason | undefined, resource: string): string {
+  if (why?.code === "AWAITS_STOP") return `paceline explain ${why.resource}`;
   return why?.code === "LEFT_ACTIVE"
     ? `paceline fence confirm ${why.node}`
     : `paceline resource cleanup ${resource}`;

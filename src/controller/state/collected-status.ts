@@ -257,6 +257,7 @@ export class CollectedStatus {
     const facts = {
       attributes: this.held.forPlanner(name, { ...status?.attributes, ...more }),
       history: status?.history ?? [],
+      ...(status?.unprobed && { unprobed: status.unprobed }),
     };
     if (this.#members.has(name)) {
       const joined = status !== undefined;

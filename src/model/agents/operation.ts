@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/units.ts";
-import type { OperationRecord, ResourceHistory } from "../cluster/cluster-status.ts";
+import type { OperationRecord, ResourceHistory, StartedAs } from "../cluster/cluster-status.ts";
 import type { Feature } from "../cluster/feature.ts";
 import type { AgentName } from "../definition/policy-definition.ts";
 import type { ServiceStatus } from "../network/service-health.ts";
@@ -141,6 +141,8 @@ export interface LocalStatus {
   readonly revision: number;
   readonly attributes: Readonly<Record<string, string>>;
   readonly history: readonly ResourceHistory[];
+  /** Since 0.4: the resources that an earlier daemon started, until they are probed. */
+  readonly unprobed?: readonly StartedAs[];
   /** Keys of running and queued requests. A full status also includes deferred ones. */
   readonly inFlight: readonly string[];
   /** The timeouts that local agents advertise; absent until one has been read. */

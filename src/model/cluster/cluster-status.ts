@@ -1,3 +1,5 @@
+import type { AgentName } from "../definition/policy-definition.ts";
+
 /**
  * The cluster's state as the policy engine gets it. Live, the DC collects it from the nodes;
  * from a CIB it is the status section. Histories are facts as recorded: the engine interprets them.
@@ -25,6 +27,13 @@ export interface LeftActive {
   readonly role: "Started" | "Unpromoted" | "Promoted";
 }
 
+/** An instance with the agent and the digest of the parameters that it was started with, if these are known. */
+export interface StartedAs {
+  readonly resource: string;
+  readonly agent?: AgentName;
+  readonly digest?: string | undefined;
+}
+
 export interface NodeStatus {
   readonly name: string;
   /** The id under which the status was recorded, if it differs from the name. */
@@ -47,6 +56,8 @@ export interface NodeStatus {
   readonly fencedRemotely?: boolean;
   /** The resources that kept running when the node left. */
   readonly leftActive?: readonly LeftActive[];
+  /** The resources that an earlier daemon started there, until they are probed. */
+  readonly unprobed?: readonly StartedAs[];
   /** Transient attributes: failcounts, promotion scores, probe results, health. */
   readonly attributes: ReadonlyMap<string, string>;
   readonly utilization?: ReadonlyMap<string, string>;

@@ -1,3 +1,4 @@
+import type { WallTime } from "../../core/units.ts";
 import type { AttributeSet, Rule } from "./rule.ts";
 import type { Score } from "./score.ts";
 
@@ -27,8 +28,17 @@ export interface PolicyDefinition {
   readonly keepsMonitoredCopy?: boolean;
   /** A cloned group stays promoted while a promoted member is unmanaged. Pacemaker promotes a second instance. */
   readonly keepsPromotedGroup?: boolean;
+  /** On a running cluster: the earlier definitions, newest first. Pacemaker plans without them. */
+  readonly earlier?: () => Iterable<EarlierPolicy>;
+  /** On a running cluster: the witnesses that may still run resources, whatever their status shows. */
+  readonly draining?: readonly string[];
   /** The node attributes that the checks set when all of them pass. */
   readonly passedChecks?: ReadonlyMap<string, string>;
+}
+
+export interface EarlierPolicy {
+  readonly policy: PolicyDefinition;
+  readonly replacedAt: WallTime;
 }
 
 export interface PolicyNode {

@@ -138,4 +138,6 @@ export type BlockedReason =
   | { readonly code: "TICKET_FROZEN"; readonly ticket: string }
   /** The node left and did not stop it: it counts as running there until that node is back or off. */
   | { readonly code: "LEFT_ACTIVE"; readonly node: string }
+  /** After an edit, that resource has to stop first, but it is blocked or unmanaged. */
+  | { readonly code: "AWAITS_STOP"; readonly resource: string; readonly node: string }
   | { readonly code: "WAITS_FOR_OPERATOR" };

@@ -114,6 +114,8 @@ const BLOCKED: Words<BlockedReason> = {
   TICKET_FROZEN: ({ ticket }) => `ticket ${ticket} is lost, and its loss-policy is freeze`,
   LEFT_ACTIVE: ({ node }) =>
     `${node} left and still runs it; it starts nowhere else until ${node} is back or confirmed off`,
+  AWAITS_STOP: ({ resource, node }) =>
+    `the definition has changed, and ${resource} must stop on ${node} first, but it is blocked or unmanaged`,
   WAITS_FOR_OPERATOR: () => "it is waiting for an operator",
 };
 

@@ -19,6 +19,7 @@ export function noteBlocked(ws: WorkingSet): void {
 
 function whyBlocked(resource: Resource): BlockedReason {
   if (resource.leftOn !== undefined) return { code: "LEFT_ACTIVE", node: resource.leftOn.name };
+  if (resource.awaitsStop !== undefined) return { code: "AWAITS_STOP", ...resource.awaitsStop };
   const nodes = resource.found.runningOn.map((node) => node.name);
   if (resource.found.failed) return { code: "FAILED", nodes };
   if (nodes.length > 1) return { code: "ACTIVE_TWICE", nodes };

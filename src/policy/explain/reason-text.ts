@@ -1,4 +1,5 @@
 import type { Action, Colocation, Node, Resource } from "../state/entities.ts";
+import { topOf } from "../state/resource-state.ts";
 import { ROLE } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
@@ -9,6 +10,7 @@ export function nodeProblem(node: Node): string | undefined {
   if (node.unclean) return `${node.name} is unclean`;
   if (node.standbyOnFail) return `${node.name} is in standby after a failure`;
   if (node.pending) return `${node.name} is still joining`;
+  if (node.isWitness) return `${node.name} is a witness`;
   if (node.standby) return `${node.name} is in standby`;
   if (node.shutdown) return `${node.name} is shutting down`;
   if (!node.online) return `${node.name} is offline`;
@@ -20,7 +22,7 @@ export function whyStopped(ws: WorkingSet, resource: Resource, node: Node): stri
   if (ws.options.stopAllResources) return "stop-all-resources is set";
   if (resource.config.targetRole === ROLE.stopped) return "target-role is Stopped";
   if (resource.found.orphan) {
-    return resource.parent === undefined
+    return resource.parent === undefined || topOf(resource).found.orphan
       ? "it is no longer defined"
       : `${resource.parent.id} has too many instances`;
   }

@@ -12,10 +12,11 @@ import { breakInvalidOrderings } from "./graph-inputs.ts";
 import { updateAllActions } from "./ordering-update.ts";
 import { orderProbes } from "./probe-ordering.ts";
 
-/** Turns the recorded orderings into links and propagates their effects. */
-export function* applyOrderings(ws: WorkingSet): Work {
+/** Turns the recorded orderings into links and propagates their effects. `addLinks` sees the former. */
+export function* applyOrderings(ws: WorkingSet, addLinks?: () => void): Work {
   orderAcrossReleasedAddresses(ws);
   yield* linkOrderings(ws);
+  addLinks?.();
   for (let i = ws.actions.length - 1; i >= 0; i--) blockColocationDependents(ws, ws.actions[i]!);
   yield ws.actions.length / 100;
   yield* orderProbes(ws);

@@ -111,7 +111,7 @@ function* orderRestarts(ws: WorkingSet, primitive: Resource, leading: ReadonlySe
     // Links that this loop adds are not visited.
     for (let link = probe.firstAfter; link; link = link === last ? undefined : link.newerAfter) {
       orderInstanceStarts(probe, link);
-      if (!leading.has(link.next)) continue;
+      if (probe.is(ACT.deferred) || !leading.has(link.next)) continue;
       let stops = cache.get(link.next);
       if (!stops) {
         const finder = new RestartFinder(ws, primitive, leading);
@@ -126,6 +126,7 @@ function* orderRestarts(ws: WorkingSet, primitive: Resource, leading: ReadonlySe
 }
 
 function isNeededBefore(probe: Action, next: Action): boolean {
+  if (probe.is(ACT.deferred)) return false;
   const sameNode = probe.node === next.node;
   if (next.task === "stonith" && sameNode && next.fenceOperation === "on") return false;
   return !(next.task === "do_shutdown" && probe.node && next.node && !sameNode);

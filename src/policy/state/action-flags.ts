@@ -65,6 +65,8 @@ export const ACT = {
   reschedule: 1 << 8,
   migrationAbort: 1 << 9,
   inGraph: 1 << 10,
+  /** A probe that waits for stops, so that no stop can wait for it. */
+  deferred: 1 << 11,
 } as const;
 
 /** The subject of a clone notification: `stop` before the operation, `stopped` after it. */

@@ -20,6 +20,7 @@ export class Node {
   kind: "member" | "remote" | "guest" | "ping" = "member";
   online = false;
   standby = false;
+  isWitness = false;
   /** Standby because an operation with on-fail=standby failed there. */
   standbyOnFail = false;
   unclean = false;
@@ -93,6 +94,8 @@ export class Resource {
   blocked = false;
   /** The departed node that left it active. It is blocked until that node returns or is off. */
   leftOn: Node | undefined;
+  /** It is blocked because that instance has to stop first, and cannot. */
+  awaitsStop: { readonly resource: string; readonly node: string } | undefined;
   /** It is blocked only because of `leftOn`, so the fencing of that node would let it recover. */
   isManagedOnceOff = false;
 

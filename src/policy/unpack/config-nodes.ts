@@ -1,3 +1,4 @@
+import { possiblyActive } from "../../model/cluster/possibly-active.ts";
 import type { PolicyNode } from "../../model/definition/policy-definition.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
 import { Node } from "../state/entities.ts";
@@ -23,6 +24,7 @@ export function unpackNodes(ws: WorkingSet): void {
   for (const [index, seed] of nodeSeeds(ws).entries()) {
     const node = new Node(index, seed.id, seed.name);
     node.kind = seed.kind;
+    node.isWitness = node.standby = seed.config?.type === "witness";
     if (seed.later) ws.hiddenNodes.add(node);
     ws.nodes.push(node);
     ws.nodeByName.set(node.name, node);
@@ -49,11 +51,20 @@ export function suspectUnseen(ws: WorkingSet): boolean {
   return ws.options.fencingEnabled && ws.options.startupFencing;
 }
 
+/** A witness that may still run resources counts as a member in standby. */
+function isDraining({ definition: { draining }, status }: WorkingSet, name: string): boolean {
+  if (draining === undefined) return false;
+  return (
+    draining.includes(name) ||
+    status.nodes.some((node) => node.name === name && possiblyActive(node).length > 0)
+  );
+}
+
 function nodeSeeds(ws: WorkingSet): NodeSeed[] {
   const seeds = new Map<string, NodeSeed>();
   const connections = connectionNodes(ws.definition);
   for (const config of ws.definition.nodes) {
-    if (config.type === "witness") continue;
+    if (config.type === "witness" && !isDraining(ws, config.name)) continue;
     if (config.type === "ping") {
       ws.notice("warn", "ping-node", `node ${config.name} is a ping node: it is left out`);
       continue;

@@ -19,7 +19,7 @@ export function unpackNodeStatus(ws: WorkingSet): void {
       continue;
     }
     transientAttributes(ws, node, status);
-    node.standby = isTrue(node.attributes.get("standby"));
+    node.standby ||= isTrue(node.attributes.get("standby"));
     node.maintenance = isTrue(node.attributes.get("maintenance"));
     // The cluster has seen this node.
     node.unclean = false;

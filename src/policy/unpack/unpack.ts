@@ -15,13 +15,14 @@ import { unpackStatus } from "./status.ts";
  * Fills a working set with options, nodes, resources and their status. Invalid input is skipped
  * with a notice and never causes an exception.
  */
-export function* unpack(ws: WorkingSet): Work {
+export function* unpack(ws: WorkingSet, addResources?: (ws: WorkingSet) => void): Work {
   ws.quorate = ws.status.quorate;
   unpackOptions(ws);
   unpackNodes(ws);
   unpackTickets(ws);
   const tools = makeTools(ws);
   yield* unpackResources(ws);
+  addResources?.(ws);
   yield* unpackStatus(tools);
 }
 

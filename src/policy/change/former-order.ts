@@ -1,0 +1,106 @@
+import { parseBoolean } from "../../core/written-boolean.ts";
+import { plainValue } from "../../model/definition/plain-value.ts";
+import type {
+  EarlierPolicy,
+  OrderConstraint,
+  PolicyDefinition,
+} from "../../model/definition/policy-definition.ts";
+import { type Direction, isMandatory, readOrder, type StartOrder } from "../start-order.ts";
+import { stopDirection } from "../stop-order.ts";
+import type { Copy } from "./active-copies.ts";
+
+type Links = StartOrder["after"];
+
+/** The order of an earlier definition, applied to the instances that are active now. */
+export class FormerOrder {
+  readonly #origin: EarlierPolicy;
+  readonly #copies: ReadonlyMap<string, readonly Copy[]>;
+  readonly #any: StartOrder;
+  readonly #mandatory: Links;
+  readonly #mandatoryNow: Links;
+
+  constructor(
+    origin: EarlierPolicy,
+    current: PolicyDefinition,
+    copies: ReadonlyMap<string, readonly Copy[]>,
+  ) {
+    this.#origin = origin;
+    this.#copies = copies;
+    this.#any = readOrder(origin.policy, stopDirection);
+    this.#mandatory = mandatoryLinks(origin.policy);
+    this.#mandatoryNow = mandatoryLinks(current);
+  }
+
+  /** The primitives that could not run without `leaver`, except those that the current order still covers. */
+  dependentIds(leaver: Copy): string[] {
+    const covered = leaver.fate === "removed" ? undefined : reached(this.#mandatoryNow, leaver.id);
+    return [...reached(this.#mandatory, leaver.id)].filter((id) => !covered?.has(id));
+  }
+
+  /** The instances that have to stop before `leaver` can. */
+  dependents(leaver: Copy): Copy[] {
+    return this.#copiesOf(this.dependentIds(leaver)).filter((each) => this.#mayUse(each, leaver));
+  }
+
+  /** The pairs of `copy` and its nearest active neighbours, each in the order of their stops. */
+  pairs(copy: Copy): (readonly [Copy, Copy])[] {
+    const isElsewhere = (id: string): boolean =>
+      !this.#copies.get(id)?.some(({ node }) => node === copy.node);
+    const nearest = (links: Links): Copy[] => this.#copiesOf(reached(links, copy.id, isElsewhere));
+    return [
+      ...nearest(this.#any.after).map((each) => [each, copy] as const),
+      ...nearest(this.#any.before).map((each) => [copy, each] as const),
+    ];
+  }
+
+  #copiesOf(ids: Iterable<string>): Copy[] {
+    return [...ids].flatMap((id) => this.#copies.get(id) ?? []);
+  }
+
+  /**
+   * An instance that was started after the edit does not depend on a copy that turns up elsewhere, or whose stop is
+   * retried. Clocks never decide about the first stop on the same node.
+   */
+  #mayUse({ node, last, fate }: Copy, leaver: Copy): boolean {
+    if (fate !== "kept") return true;
+    const isOlder = last !== undefined && (last.lastRun ?? 0) * 1000 <= this.#origin.replacedAt;
+    if (isOlder || node !== leaver.node) return isOlder;
+    return !isStart(last) || isStart(leaver.last);
+  }
+}
+
+function isStart(record: Copy["last"]): boolean {
+  return ["start", "promote", "migrate_from"].includes(record?.operation ?? "");
+}
+
+/** Follows the links from `from`, through the primitives that `isPassed` accepts. */
+function reached(links: Links, from: string, isPassed = (_: string): boolean => true): Set<string> {
+  const found = new Set(links.get(from));
+  for (const id of found) {
+    if (isPassed(id)) for (const next of links.get(id) ?? []) found.add(next);
+  }
+  found.delete(from);
+  return found;
+}
+
+/** Maps each primitive to those that its stop forces to stop. An unordered group acts like a tag. */
+function mandatoryLinks(policy: PolicyDefinition): Links {
+  const tags = new Map(policy.tags);
+  const resources = policy.resources.flatMap((top): PolicyDefinition["resources"] => {
+    const group = top.kind === "clone" ? top.child : top;
+    if (group.kind !== "group" || parseBoolean(plainValue(group.meta, "ordered")) !== false)
+      return [top];
+    const ids = group.members.map(({ id }) => id);
+    tags.set(top.id, ids).set(group.id, ids);
+    return group.members;
+  });
+  return readOrder({ ...policy, resources, tags }, forcingDirection).after;
+}
+
+function forcingDirection(order: OrderConstraint): Direction {
+  const { sets = [], thenAction = sets.at(-1)?.action ?? order.firstAction ?? "start" } = order;
+  const needsAll = [order, ...sets].every(({ requireAll }) => parseBoolean(requireAll) !== false);
+  return isMandatory(order) && needsAll && thenAction === "start"
+    ? stopDirection(order)
+    : "ignored";
+}
