@@ -12,6 +12,7 @@ import type {
 import { newNodes, presentMessage, presentNodes } from "./away-nodes.ts";
 import { byNodeAndName, carriedOver, storedName } from "./carried-state.ts";
 import { keptHistory } from "./kept-history.ts";
+import { historyBefore, withVerdict } from "./watched-versions.ts";
 
 /**
  * The replicated state machine. `applyCommand` is a pure function, so nodes that apply the same log have the
@@ -67,6 +68,8 @@ function change(cib: Cib, index: number, command: CibCommand): Change {
   switch (command.kind) {
     case "apply-definition":
       return applyDefinition(cib, index, command);
+    case "judge-definition":
+      return done(index, withVerdict(cib, command));
     case "set-override":
       return setOverride(cib, index, command.override);
     case "remove-overrides":
@@ -123,9 +126,10 @@ function applyDefinition(cib: Cib, index: number, command: ApplyDefinition): Cha
     ...{ version, text, author, at },
     ...(comment === undefined ? {} : { comment }),
     ...(nodes === undefined ? {} : { nodes }),
+    ...(command.watch === undefined ? {} : { watch: command.watch }),
     ...(carry === undefined ? {} : { renames: carry.renames }),
   };
-  const history = cib.definition === undefined ? [] : [...cib.history, cib.definition];
+  const history = historyBefore(cib, text);
   const changes = { definition, history: keptHistory(history), ...newcomers(cib, command) };
   return done(index, { ...carriedOver(cib, carry), ...changes }, version);
 }

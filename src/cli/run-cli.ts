@@ -1,6 +1,7 @@
 import { CommanderError } from "commander";
 import type { Diagnostic } from "../model/definition/diagnostic.ts";
 import { createPaint, plain } from "../views/format/paint.ts";
+import { purposeOf } from "./command-purpose.ts";
 import { type CliContext, type CliProcess, printJson } from "./common/cli-context.ts";
 import { type ShownError, shownError } from "./common/cli-error.ts";
 import { EXIT } from "./common/cli-exit-codes.ts";
@@ -22,6 +23,7 @@ export async function runCli(args: readonly string[], host: CliProcess): Promise
       exit = code;
     },
   });
+  program.hook("preAction", (_program, command) => host.begin?.(purposeOf(command)));
   try {
     await program.parseAsync(withWholeWaits(args), { from: "user" });
     return exit;

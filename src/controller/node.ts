@@ -195,6 +195,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     settleFencing(node, parts.fencing, coordinator.plan);
     this.#takeEvents();
     parts.peers.releases.record(node);
+    parts.requests.watcher.reconcile(node);
     parts.takeover.settle(node, parts.definition.store, coordinator.status, parts.fencing);
     parts.peers.shares.settle(node, coordinator.plan);
     settleReturns(node, executor, parts.fencing);

@@ -53,7 +53,8 @@ class FakeDaemon {
   /** The requests that change something, without those that only look. */
   get changes(): ControlRequest[] {
     return this.requests.filter(
-      (each) => each.method !== "status" && each.method !== "wait" && !isBarrier(each),
+      (each) =>
+        !["status", "wait", "timeline", "fence-history"].includes(each.method) && !isBarrier(each),
     );
   }
 
@@ -71,6 +72,8 @@ class FakeDaemon {
     if (request.method === "override-remove") {
       return { ok: true, result: { removed: request.ids } };
     }
+    if (request.method === "timeline" || request.method === "fence-history")
+      return { ok: true, result: [] };
     return { ok: true, result: { settled: true } };
   }
 }

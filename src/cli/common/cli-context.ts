@@ -4,6 +4,9 @@ import type { Paint } from "../../views/format/paint.ts";
 import { usageError } from "./cli-error.ts";
 import { retryingClient } from "./retrying-client.ts";
 
+/** `watch` prints until it is interrupted. */
+export type CommandPurpose = "change" | "print" | "watch";
+
 /** The process interface of the CLI, which lets tests run it in-process. */
 export interface CliProcess {
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -11,6 +14,8 @@ export interface CliProcess {
   readonly interactive: boolean;
   out(text: string): void;
   err(text: string): void;
+  /** Called once the command line is parsed. */
+  begin?(purpose: CommandPurpose): void;
   now(): number;
   ask(question: string): Promise<string>;
 }

@@ -25,6 +25,8 @@ export interface ShownError {
   readonly message: string;
   readonly hint?: string;
   readonly details?: unknown;
+  /** After `--wait`: the actions that the plan did not show. */
+  readonly unplanned?: unknown;
   readonly exit: ExitCode;
 }
 
@@ -34,6 +36,7 @@ export function shownError(error: unknown): ShownError {
     readonly code?: unknown;
     readonly hint?: unknown;
     readonly details?: unknown;
+    readonly unplanned?: unknown;
     readonly path?: unknown;
   };
   const message = errorText(error);
@@ -46,6 +49,7 @@ export function shownError(error: unknown): ShownError {
         : `${SYSTEM_MESSAGES[code]}: ${typeof fields.path === "string" ? fields.path : message}`,
     ...(typeof fields.hint === "string" ? { hint: fields.hint } : {}),
     ...(fields.details === undefined ? {} : { details: fields.details }),
+    ...(fields.unplanned === undefined ? {} : { unplanned: fields.unplanned }),
     exit: exitCodeOf(code),
   };
 }

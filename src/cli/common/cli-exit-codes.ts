@@ -15,6 +15,8 @@ export const EXIT = {
   conflict: 6,
   /** The change began but did not finish in time. */
   timedOut: 7,
+  /** The change failed and was rolled back, and the resources serve again. */
+  reverted: 8,
   /** Interrupted by the operator (128 + SIGINT, as in shells). */
   interrupted: 130,
 } as const;
@@ -36,6 +38,7 @@ const BY_CODE: Readonly<Record<string, ExitCode>> = {
   CONFLICT: EXIT.conflict,
   VERSION_CONFLICT: EXIT.conflict,
   TIMED_OUT: EXIT.timedOut,
+  REVERTED: EXIT.reverted,
   INTERRUPTED: EXIT.interrupted,
 };
 
@@ -53,4 +56,5 @@ export const EXIT_CODE_HELP = `Exit codes:
   4  no quorum, or no DC: nothing can be changed now
   5  the definition has errors
   6  conflict: somebody else changed it in the meantime
-  7  timed out waiting`;
+  7  timed out waiting
+  8  the change failed and was rolled back (--revert-on-failure)`;

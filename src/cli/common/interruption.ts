@@ -1,6 +1,6 @@
 import { CliError } from "./cli-error.ts";
 
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+const SIGNALS = ["SIGINT", "SIGTERM"] as const;
 
 /**
  * Lets a command undo its work when it is interrupted. Until `end` is called, a signal rejects the

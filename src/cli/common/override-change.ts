@@ -8,6 +8,7 @@ import { overrideRemoval, overrideText } from "../../views/status/failures-and-o
 import { authorOf, type CliContext, printJson } from "./cli-context.ts";
 import type { CliError } from "./cli-error.ts";
 import { EXIT, type ExitCode } from "./cli-exit-codes.ts";
+import { PlannedWait } from "./planned-wait.ts";
 import { type OverrideOptions, waitMs } from "./program-options.ts";
 import { settleAndVerify } from "./settle.ts";
 
@@ -54,6 +55,7 @@ export async function setOverride(
 ): Promise<ExitCode> {
   const { kind } = spec;
   const override = overrideFor(context, spec, options);
+  const wait = await PlannedWait.begin(context, client, waitMs(options));
   const result = await client.request({ method: "override-set", override });
   if (!context.json) {
     const until =
@@ -64,12 +66,12 @@ export async function setOverride(
     const removal = overrideRemoval(result.override, report);
     context.out(`${context.paint("cyan", `→ to undo it: ${removal}`)}\n`);
   }
-  const timeoutMs = waitMs(options);
-  if (timeoutMs !== undefined) await settleAndVerify(context, client, timeoutMs, verify);
+  if (wait !== undefined) await wait.finish({ changes: result.changes, verify });
   else if (MOVES.has(kind) && !context.json && result.changes.length === 0) {
     await sayWhyNothing(context, client, verify);
   }
-  if (context.json) printJson(context, { ...result, settled: timeoutMs !== undefined });
+  if (context.json)
+    printJson(context, { ...result, settled: wait !== undefined, unplanned: wait?.unplanned });
   return EXIT.ok;
 }
 

@@ -18,6 +18,11 @@ export const WAIT: OptionSpec = [
   readSpan,
 ];
 
+export const REVERT: OptionSpec = [
+  "--revert-on-failure",
+  "wait, and have the DC roll back if an affected resource was serving and does not return",
+];
+
 export interface OverrideOptions extends WaitOptions {
   readonly reason?: string;
   /** Milliseconds from now. */

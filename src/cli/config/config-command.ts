@@ -7,6 +7,7 @@ import { diffWithRenames } from "../../config/rename/rename-diff.ts";
 import { expandedDefinition } from "../../config/write/expanded-definition.ts";
 import { maskDefinition } from "../../config/yaml/definition-secrets.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
+import { watchWords } from "../../model/cluster/change-watch.ts";
 import type { ApplyReport } from "../../model/reports/control.ts";
 import { changesView } from "../../views/explain/changes-view.ts";
 import { columns } from "../../views/format/columns.ts";
@@ -24,16 +25,16 @@ import {
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { type CheckedSource, readDefinition } from "../common/definition-source.ts";
-import { verifyHealthy } from "../common/health-verdict.ts";
 import type { Verify } from "../common/override-change.ts";
-import { type WaitOptions, waitMs, type YesOptions } from "../common/program-options.ts";
-import { settleAndVerify } from "../common/settle.ts";
+import type { YesOptions } from "../common/program-options.ts";
 import { checkWithAgents } from "./agent-checks.ts";
+import { type ApplyWaitOptions, beginApplyWait } from "./apply-wait.ts";
 import { countDiagnostics, showDiagnostics } from "./config-check.ts";
 import { checkFailovers } from "./failover-checks.ts";
 import { explainOlderDc } from "./older-dc.ts";
+import { requireWatch } from "./watched-apply.ts";
 
-export interface ApplyOptions extends WaitOptions, YesOptions {
+export interface ApplyOptions extends ApplyWaitOptions, YesOptions {
   readonly comment?: string;
   readonly base?: number;
   readonly dryRun?: boolean;
@@ -91,7 +92,7 @@ export async function configHistory(context: CliContext): Promise<ExitCode> {
     String(each.version),
     clockText(each.at, context.now()),
     plain(each.author),
-    plain(each.comment ?? ""),
+    plain([each.comment ?? [], each.watch ? `(${watchWords(each.watch)})` : []].flat().join(" ")),
     i === 0 ? context.paint("green", "in force") : "",
   ]);
   for (const line of columns(rows)) context.out(`${line}\n`);
@@ -171,6 +172,7 @@ export async function applySource(
     author: authorOf(context),
     ...comment,
     ...base,
+    ...(options.revertOnFailure === true && { revertOnFailure: true }),
   } as const;
   return await carryOut(context, options, steps, async (client, dryRun) => {
     await refuseIfReplaced(source);
@@ -250,6 +252,7 @@ async function carryOut(
   carry: Carry,
 ): Promise<ExitCode> {
   return await withClient(context, async (client) => {
+    if (options.revertOnFailure === true) requireWatch(await carry(client, { dryRun: true }));
     if (options.dryRun === true) {
       const report = await carry(client, { dryRun: true });
       showReport(context, report, "would change");
@@ -266,15 +269,12 @@ async function carryOut(
         }
       }
     }
+    const wait = await beginApplyWait(context, client, options, verify);
     const report = await commit(client, (dryRun) => carry(client, dryRun));
-    showReport(context, report, "changes");
+    if (wait === undefined || !context.json) showReport(context, report, "changes");
     if (report.next !== undefined && !context.json)
       context.out(`\nNext:\n${stepList(report.next)}`);
-    const timeoutMs = waitMs(options);
-    if (timeoutMs !== undefined) {
-      const words = "everything that should run is running, and what was removed is gone";
-      await settleAndVerify(context, client, timeoutMs, verify ?? verifyHealthy(words));
-    }
+    await wait?.(report);
     return EXIT.ok;
   });
 }

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { type CommandMaker, commandGroup } from "../common/command-maker.ts";
-import { readCount, WAIT, YES } from "../common/program-options.ts";
+import { REVERT, readCount, WAIT, YES } from "../common/program-options.ts";
 import type { ApplyOptions } from "./config-command.ts";
 
 const load = () => import("./config-command.ts");
@@ -46,6 +46,7 @@ export function addConfigCommands(program: Command, maker: CommandMaker): void {
       ["--dry-run", "only show what would change"],
       YES,
       WAIT,
+      REVERT,
     ],
   );
   addSetOffline(config, maker);
@@ -74,7 +75,7 @@ export function addConfigCommands(program: Command, maker: CommandMaker): void {
     "edit the definition in force with $EDITOR, check it, apply it",
     async (context, _args, options) =>
       (await import("./config-edit.ts")).editConfig(context, options),
-    [["--comment <text>", "a description of the change, kept in the history"], YES, WAIT],
+    [["--comment <text>", "a description of the change, kept in the history"], YES, WAIT, REVERT],
   );
 }
 

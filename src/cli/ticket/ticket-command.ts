@@ -11,8 +11,8 @@ import {
   withClient,
 } from "../common/cli-context.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { PlannedWait } from "../common/planned-wait.ts";
 import { type WaitOptions, waitMs, type YesOptions } from "../common/program-options.ts";
-import { settleAndVerify } from "../common/settle.ts";
 
 export type TicketOptions = YesOptions & WaitOptions;
 
@@ -46,15 +46,14 @@ export async function changeTicket(
       context.err("nothing was changed\n");
       return EXIT.failed;
     }
+    const wait = await PlannedWait.begin(context, client, waitMs(options));
     // Send the request even if nothing would change, because only its reply is confirmed by a
     // quorum.
     const report = await client.request(request);
     if (!context.json) say(context, report);
-    const timeoutMs = waitMs(options);
-    if (timeoutMs !== undefined) {
-      await settleAndVerify(context, client, timeoutMs, () => "nothing is left to do");
-    }
-    if (context.json) printJson(context, { ...report, settled: timeoutMs !== undefined });
+    await wait?.finish({ changes: report.changes, verify: () => "nothing is left to do" });
+    if (context.json)
+      printJson(context, { ...report, settled: wait !== undefined, unplanned: wait?.unplanned });
     return EXIT.ok;
   });
 }

@@ -28,6 +28,8 @@ export function changeReason(command: CibCommand | undefined): string {
   switch (command?.kind) {
     case "apply-definition":
       return `a definition by ${command.author}`;
+    case "judge-definition":
+      return `the verdict on definition ${command.version}`;
     case "set-override":
       return overrideWords(command.override);
     case "remove-overrides":

@@ -25,6 +25,7 @@ import { interfaceWarnings } from "./interface-warnings.ts";
 import type { ReportSource } from "./report-source.ts";
 import { resourceReports } from "./resource-reports.ts";
 import { serviceReports } from "./service-reports.ts";
+import { watchWarnings } from "./watch-warnings.ts";
 
 /** Builds the DC's full report or, without a DC, a node's report of itself. */
 export function buildReport(source: ReportSource): StatusReport {
@@ -236,6 +237,7 @@ function warningsOf(source: ReportSource, ofAgents: readonly StatusWarning[]): S
     ...stop,
     ...source.warnings,
     ...interfaceWarnings(source),
+    ...watchWarnings(source.cib, source.wall),
     ...ofAgents,
     ...advice,
     ...notices,

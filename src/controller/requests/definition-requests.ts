@@ -8,6 +8,7 @@ import { refuseApply, withHint } from "./apply-refusals.ts";
 import type { PlannedChanges } from "./handler-ports.ts";
 import { unknownVersion, versionOf } from "./local-reads.ts";
 import { withRenames } from "./rename-requests.ts";
+import { withWatch } from "./watch-requests.ts";
 
 /** Checks and commits new definitions. */
 export class DefinitionRequests {
@@ -59,8 +60,12 @@ export class DefinitionRequests {
         respond,
         (plan) => {
           const whole = { ...report, changes: plan?.summary ?? [] };
-          if (request.dryRun === true) respond(ok(whole));
-          else this.#commitDefinition(definition, carry, based, whole, respondOrRepeat);
+          const finish = (final: ApplyReport): void => {
+            if (request.dryRun === true) respond(ok(final));
+            else this.#commitDefinition(definition, carry, based, final, respondOrRepeat);
+          };
+          if (request.revertOnFailure !== true || whole.unchanged) finish(whole);
+          else withWatch(this.#requests, definition, whole, respond, finish);
         },
       );
     });
@@ -82,6 +87,7 @@ export class DefinitionRequests {
       ...(carry === undefined ? {} : { carry }),
       ...(request.comment === undefined ? {} : { comment: request.comment }),
       ...(request.baseVersion === undefined ? {} : { baseVersion: request.baseVersion }),
+      ...(report.watch === undefined ? {} : { watch: report.watch }),
     };
     const answer: Respond = (reply) => respond(reply.ok ? reply : withHint(reply));
     this.#requests.commit(command, answer, (result) => ({
@@ -104,7 +110,8 @@ export class DefinitionRequests {
         method: "config-apply",
         text: found.text,
         author: request.author,
-        comment: `rollback to version ${request.version}`,
+        comment: request.comment ?? `rollback to version ${request.version}`,
+        ...(request.baseVersion === undefined ? {} : { baseVersion: request.baseVersion }),
         ...(request.dryRun === undefined ? {} : { dryRun: request.dryRun }),
       },
       respond,

@@ -1,5 +1,6 @@
 import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
+import { ChangeWatcher } from "../revert/change-watcher.ts";
 import { FailureRequests } from "./fail-requests.ts";
 import type { RequestPorts } from "./handler-ports.ts";
 import { LogRequests } from "./log-requests.ts";
@@ -10,18 +11,21 @@ import { RequestRouter, type RouterPorts } from "./request-router.ts";
 export class Requests {
   readonly router: RequestRouter;
   readonly handler: RequestHandler;
+  readonly watcher: ChangeWatcher;
   readonly failing = new FailureRequests();
   readonly logs = new LogRequests();
 
   constructor(router: RouterPorts, handler: RequestPorts) {
     this.router = new RequestRouter(router);
     this.handler = new RequestHandler(handler);
+    this.watcher = new ChangeWatcher(() => handler.settled());
   }
 
   nextDeadline(): Instant | undefined {
     return earliest([
       this.router.nextDeadline(),
       this.handler.nextDeadline(),
+      this.watcher.nextDeadline(),
       this.failing.nextDeadline(),
     ]);
   }

@@ -1,6 +1,7 @@
 import type { WallTime } from "../../core/units.ts";
 import type { Rename } from "../definition/rename.ts";
 import type { CarryOver, Forward } from "./carry-over.ts";
+import type { ChangeWatch } from "./change-watch.ts";
 import type { LeftActive } from "./cluster-status.ts";
 
 /** The replicated cluster information base. Changed only by commands committed through the DC. */
@@ -51,6 +52,8 @@ export interface DefinitionVersion {
   readonly comment?: string;
   /** The nodes of the definition; absent if an older release committed it. */
   readonly nodes?: readonly string[];
+  /** Present if it was applied with `--revert-on-failure`. */
+  readonly watch?: ChangeWatch;
   /** The renames since the previous version, if all nodes supported them. */
   readonly renames?: readonly Rename[];
 }
@@ -133,8 +136,13 @@ export type CibCommand =
       readonly nodes?: readonly string[];
       /** Compare-and-swap: refused unless this is the version in force. */
       readonly baseVersion?: number;
+      readonly watch?: ChangeWatch;
       readonly carry?: CarryOver;
     }
+  | ({ readonly kind: "judge-definition"; readonly version: number } & Pick<
+      ChangeWatch,
+      "state" | "reason"
+    >)
   | { readonly kind: "set-override"; readonly override: Override }
   | { readonly kind: "remove-overrides"; readonly ids: readonly string[] }
   | { readonly kind: "record-fencing"; readonly record: FencingRecord }

@@ -1,5 +1,6 @@
 import type { Millis, WallTime } from "../../core/units.ts";
 import type { RecordAnswer, RecordRequest } from "../agents/agent-record.ts";
+import type { ChangeWatch } from "../cluster/change-watch.ts";
 import type { DefinitionVersion, FencingRecord, Override, TicketRecord } from "../cluster/cib.ts";
 import type { Diagnostic } from "../definition/diagnostic.ts";
 import type { DrillRequest, DrillResult } from "../definition/drill-result.ts";
@@ -20,12 +21,17 @@ export type ControlRequest =
       readonly comment?: string;
       /** Refused with CONFLICT unless this is the version in force. */
       readonly baseVersion?: number;
+      /** An older DC ignores this, and reports no `watch`. */
+      readonly revertOnFailure?: boolean;
       /** Only validate and plan, change nothing. */
       readonly dryRun?: boolean;
     }
   | {
       readonly method: "config-rollback";
       readonly version: number;
+      /** The DC sets these two for its own rollback. */
+      readonly baseVersion?: number;
+      readonly comment?: string;
       readonly author: string;
       readonly dryRun?: boolean;
     }
@@ -187,6 +193,8 @@ export interface ApplyReport {
   readonly warnings: readonly Diagnostic[];
   /** One sentence per difference from the definition in force; absent from an older DC. */
   readonly differences?: readonly string[];
+  /** Present with `revertOnFailure`, unless the text is unchanged. */
+  readonly watch?: ChangeWatch;
   /** The resulting moves, starts and stops. */
   readonly changes: readonly SummaryRow[];
 }

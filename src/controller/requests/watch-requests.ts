@@ -1,0 +1,30 @@
+import type { Definition } from "../../model/definition/definition.ts";
+import type { ApplyReport } from "../../model/reports/control.ts";
+import { fail, type Respond } from "../contracts/replies.ts";
+import { newWatch } from "../revert/new-watch.ts";
+import { refuseWatch } from "../revert/revert-refusals.ts";
+import type { PlannedChanges } from "./handler-ports.ts";
+
+/** For `--revert-on-failure`: calls `then` with the report and its watch, or `respond` with a refusal. */
+export function withWatch(
+  requests: PlannedChanges,
+  next: Definition,
+  report: ApplyReport,
+  respond: Respond,
+  then: (report: ApplyReport) => void,
+): void {
+  const { ports } = requests;
+  const old = ports.definition();
+  const refusal = refuseWatch(old, next, ports.olderNodes());
+  if (refusal !== undefined) {
+    respond(refusal);
+    return;
+  }
+  requests.whatIf({ explain: true }, respond, (plan) => {
+    if (plan === undefined || report.version === 0) {
+      respond(
+        fail("NOT_READY", "the DC does not know yet which resources serve", "try again soon"),
+      );
+    } else then({ ...report, watch: newWatch(old, next, ports.report(plan), report.changes) });
+  });
+}
