@@ -198,6 +198,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     parts.requests.watcher.reconcile(node);
     parts.takeover.settle(node, parts.definition.store, coordinator.status, parts.fencing);
     parts.peers.shares.settle(node, coordinator.plan);
+    parts.planning.witnesses.reconcile(node, coordinator);
     settleReturns(node, executor, parts.fencing);
     settleGrace(parts);
     settleAddressRights(parts);

@@ -1,3 +1,4 @@
+import { drainingMarks } from "../../cib/draining-witnesses.ts";
 import { loadDefinition } from "../../config/load-definition.ts";
 import type { CarryOver } from "../../model/cluster/carry-over.ts";
 import type { CibCommand } from "../../model/cluster/cib.ts";
@@ -90,6 +91,8 @@ export class DefinitionRequests {
       ...(report.watch === undefined ? {} : { watch: report.watch }),
     };
     const answer: Respond = (reply) => respond(reply.ok ? reply : withHint(reply));
+    for (const mark of drainingMarks(this.#requests.ports.definition(), definition))
+      this.#requests.ports.propose(mark, () => undefined);
     this.#requests.commit(command, answer, (result) => ({
       ...report,
       version: result.version ?? report.version,
