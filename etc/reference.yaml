@@ -6,6 +6,7 @@
 # Values are taken as they are written: 0644 stays 0644. Unknown keys are errors.
 # Any block of `name: value` may also be a list of sets, each of which applies where its rule matches:
 #   params: [ { rule: "#uname eq node1", score: 2, values: { nic: eth1 } }, { values: { nic: eth0 } } ]
+# `paceline help settings` shows which properties may have rules, and how each setting changes in a running cluster.
 
 format: 1                             # optional; omit it during a rolling upgrade
 cluster: reference
@@ -47,7 +48,7 @@ properties:
   no-quorum-policy: stop              # stop, freeze, ignore, demote, suicide
   fencing-enabled: true
   fencing-action: reboot              # or off
-  fencing-timeout: 60s
+  fencing-timeout: 1min
   fencing-loop-limit: 5               # maximum automatic fencings of one node per window; 0: no limit
   fencing-loop-window: 15min
   # fencing-watchdog-timeout: 10s     # time after the grace period by which a lost node has reset itself

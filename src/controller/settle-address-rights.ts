@@ -1,11 +1,11 @@
 import { resourceIdOf } from "../model/definition/instance-id.ts";
+import { propertyOf } from "../model/settings/property-values.ts";
 import { resourcesNeedingQuorum } from "../policy/address-resources.ts";
 import { quickness } from "../policy/quick-resources.ts";
 import { isQuorate } from "./contracts/node-facts.ts";
 import type { AnnounceRight } from "./host/address-announcer.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { mustWait, policyNow } from "./peers/planning-gate.ts";
-import { propertyOf } from "./settings/cluster-properties.ts";
 
 /** Releases and announces the addresses of this node according to its right to them. Called at the end of each step. */
 export function settleAddressRights(parts: NodeParts): void {
@@ -32,7 +32,7 @@ function announceRight({ node, peers, planning, definition, fencing }: NodeParts
   if (isQuorate(node)) return planning.executor.servesDc ? "quorum" : "pending";
   if (!peers.listening.isOver || node.definition.choices.noQuorumPolicy !== "ignore") return "none";
   const { policy } = policyNow(node, peers, definition.active, node.wall());
-  return propertyOf(policy, "no-quorum-policy")?.toLowerCase() === "ignore" ? "alone" : "none";
+  return propertyOf(policy, "no-quorum-policy") === "ignore" ? "alone" : "none";
 }
 
 /**

@@ -228,6 +228,7 @@ export function* scheduling(
     placements: createPlacements(ws),
     summary,
     notices: ws.notices,
+    ...(ws.options.stopAllResources && { stopsAll: true }),
     ...(ws.recheckAt === undefined ? {} : { recheckAt: ws.recheckAt }),
   };
   return { plan, workingSet: ws };

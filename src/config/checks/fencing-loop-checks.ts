@@ -6,7 +6,7 @@ import {
   FENCING_LOOP_WINDOW,
   fenceLoopLimits,
 } from "../../model/definition/fence-loop.ts";
-import { plainValue } from "../../model/definition/plain-value.ts";
+import { propertyOf } from "../../model/settings/property-values.ts";
 import type { SafetyFacts, SafetyFinding } from "./safety-facts.ts";
 
 /** A practical minimum for one cycle of fencing, verification, boot and new failure. */
@@ -18,7 +18,7 @@ const ROUND_MS: Millis = 30_000;
  */
 export function fencingLoopFindings(facts: SafetyFacts): SafetyFinding[] {
   if (facts.simulation) return [];
-  const given = Number(plainValue(facts.properties, FENCING_LOOP_LIMIT) ?? "0");
+  const given = propertyOf(facts, FENCING_LOOP_LIMIT);
   if (given > FENCING_LOOP_LIMIT_MAX) {
     return [
       {

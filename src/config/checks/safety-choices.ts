@@ -10,6 +10,7 @@ import type {
   ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
 import { primitivesIn } from "../../model/definition/policy-definition.ts";
+import { propertyOf } from "../../model/settings/property-values.ts";
 import type { NodeSource } from "../sections/nodes-section.ts";
 import type { Span } from "../yaml/source-text.ts";
 import { fencingLoopFindings } from "./fencing-loop-checks.ts";
@@ -83,11 +84,11 @@ export function decideSafety(facts: SafetyFacts): SafetyDecision {
 }
 
 function givenChoices(facts: SafetyFacts): { noQuorum?: NoQuorumPolicy; fencing?: boolean } {
-  const noQuorum = plainValue(facts.properties, "no-quorum-policy");
-  const fencing = plainValue(facts.properties, "fencing-enabled");
+  const noQuorum = propertyOf(facts, "no-quorum-policy");
+  const fencing = propertyOf(facts, "fencing-enabled");
   return {
-    ...(noQuorum === undefined ? {} : { noQuorum: noQuorum as NoQuorumPolicy }),
-    ...(fencing === undefined ? {} : { fencing: fencing === "true" }),
+    ...(noQuorum === undefined ? {} : { noQuorum }),
+    ...(fencing === undefined ? {} : { fencing }),
   };
 }
 
@@ -278,7 +279,7 @@ function enabledFindings(
   hasDevices: boolean,
   span: Span | undefined,
 ): SafetyFinding[] {
-  const watchdog = plainValue(facts.properties, "fencing-watchdog-timeout") ?? "0";
+  const watchdog = propertyOf(facts, "fencing-watchdog-timeout");
   if (/[1-9]/.test(watchdog)) return [];
   if (!hasDevices) {
     return [

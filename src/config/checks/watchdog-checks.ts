@@ -1,8 +1,8 @@
 import type { Millis } from "../../core/units.ts";
 import { parseDuration } from "../../core/written-duration.ts";
 import { leastWatchdogWait } from "../../model/cluster/watchdog-times.ts";
-import { plainValue } from "../../model/definition/plain-value.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
+import { propertyOf } from "../../model/settings/property-values.ts";
 import type { SafetyFacts, SafetyFinding } from "./safety-facts.ts";
 
 const NAME = "fencing-watchdog-timeout";
@@ -12,7 +12,7 @@ const NAME = "fencing-watchdog-timeout";
  * Pacemaker.
  */
 export function watchdogWaitIn(properties: readonly AttributeSet[]): Millis {
-  const text = plainValue(properties, NAME) ?? "0";
+  const text = propertyOf({ properties }, NAME);
   return parseDuration(text) ?? Number(text) * 1_000;
 }
 
@@ -44,7 +44,7 @@ export function watchdogFindings(facts: SafetyFacts, fencingEnabled: boolean): S
     return found("error", "WATCHDOG_TWO_NODES", message, hint);
   }
   // An isolated node would start the other nodes' resources before its watchdog resets it.
-  if (plainValue(facts.properties, "no-quorum-policy") === "ignore") {
+  if (propertyOf(facts, "no-quorum-policy") === "ignore") {
     const message =
       "resets a node that has no quorum, but no-quorum-policy: ignore lets it continue";
     const hint = "no-quorum-policy: stop, demote, freeze or suicide";

@@ -6,6 +6,7 @@ import type { OptionTable } from "../values/option-table.ts";
 import { DefinitionReport } from "../yaml/definition-report.ts";
 import { SourceText, type Span } from "../yaml/source-text.ts";
 import { readYamlTree, type YamlMap, type YamlValue } from "../yaml/yaml-tree.ts";
+import { withDeclarations } from "./declared-settings.ts";
 import { SPECIMEN } from "./schema-specimen.ts";
 import { type Schema, valueSchema } from "./value-schemas.ts";
 
@@ -17,7 +18,7 @@ import { type Schema, valueSchema } from "./value-schemas.ts";
 
 type Keys = Map<string, FieldType | undefined>;
 
-/** `reference` is the text of etc/reference.yaml. Its comments become descriptions. */
+/** `reference` is the text of etc/reference.yaml. Its comments describe the keys of named entries. */
 export function definitionSchema(reference: string): Schema {
   const recorder = new SchemaRecorder();
   return {
@@ -25,7 +26,7 @@ export function definitionSchema(reference: string): Schema {
     title: "paceline cluster definition",
     type: "object",
     required: ["cluster", "nodes"],
-    ...recorder.schemaOf([recorder.read(reference), recorder.read(SPECIMEN)]),
+    ...withDeclarations(recorder.schemaOf([recorder.read(reference), recorder.read(SPECIMEN)])),
   };
 }
 

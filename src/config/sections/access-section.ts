@@ -1,4 +1,5 @@
 import type { AccessSettings } from "../../model/definition/definition.ts";
+import { SETTINGS } from "../../model/settings/setting-table.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { MapFields } from "../values/map-fields.ts";
 import { quote, readMap } from "../values/value-readers.ts";
@@ -15,8 +16,8 @@ export function readAccess(
   const map = entry && readMap(context, entry.value, "access", "access: { admin-group: ops }");
   if (entry === undefined || map === undefined) return undefined;
   const fields = new MapFields(context, map, "access", entry.keySpan);
-  const groupOf = (key: string): string | undefined => {
-    const name = fields.text(key);
+  const groupOf = (key: keyof typeof SETTINGS.access): string | undefined => {
+    const name = fields.setting(SETTINGS.access, key);
     if (name === undefined || GROUP.test(name)) return name;
     const message = `${quote(name)} is not the name of a group (access: ${key})`;
     context.report.error("BAD_GROUP_NAME", fields.value(key)?.span, message, `${key}: ops`);

@@ -1,6 +1,7 @@
 import type { SafetyChoices } from "../../model/definition/definition.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
+import { MAIN_PROPERTIES } from "../../model/definition/set-order.ts";
 import { readAttributeSets } from "../values/attribute-sets.ts";
 import { CLUSTER_OPTIONS } from "../values/cluster-options.ts";
 import type { LoadContext } from "../values/load-context.ts";
@@ -9,9 +10,7 @@ import { OPERATION_OPTIONS, RESOURCE_DEFAULTS } from "../values/resource-options
 import { readMap } from "../values/value-readers.ts";
 import type { Span } from "../yaml/source-text.ts";
 import type { YamlEntry } from "../yaml/yaml-tree.ts";
-
-/** Pacemaker's name for the set of cluster options with the highest precedence. */
-const MAIN_PROPERTIES = "cib-bootstrap-options";
+import { effectiveProperties } from "./effective-properties.ts";
 
 const DEFAULTS_EXAMPLE = "defaults: { resource: { resource-stickiness: 100 } }";
 
@@ -28,15 +27,19 @@ export function readProperties(
 ): PropertiesSource {
   const spans = new Map<string, Span>();
   if (entry === undefined) return { sets: [], spans };
+  const places = new Map<string, Span[]>();
   const sets = readAttributeSets(context, entry.value, {
     id: MAIN_PROPERTIES,
     label: "properties",
     example: "properties: { no-quorum-policy: stop }",
     span: entry.keySpan,
     table: CLUSTER_OPTIONS,
-    visit: (name, _value, at) => spans.set(name, at.keySpan),
+    visit: (name, _value, { keySpan }) => {
+      spans.set(name, keySpan);
+      places.set(name, [...(places.get(name) ?? []), keySpan]);
+    },
   });
-  return { sets, spans };
+  return { sets: context.simulation ? sets : effectiveProperties(context, sets, places), spans };
 }
 
 /** Reads `defaults` for resources and operations. */

@@ -1,6 +1,7 @@
 import { MAX_FRAME_BYTES } from "../../model/cluster/peer.ts";
 import type { MessagingSettings } from "../../model/definition/definition.ts";
 import { isMulticast, isReservedMulticast, parseIp } from "../../model/network/ip-literal.ts";
+import { SETTINGS } from "../../model/settings/setting-table.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { MapFields } from "../values/map-fields.ts";
 import { quote, readMap } from "../values/value-readers.ts";
@@ -8,32 +9,13 @@ import type { Span } from "../yaml/source-text.ts";
 import type { YamlEntry } from "../yaml/yaml-tree.ts";
 import type { NodeSource } from "./nodes-section.ts";
 
-/**
- * With advertisements every 100 ms, three missed ones plus the skew take well under half a second,
- * at a cost of ten small frames a second. The group is in the administratively scoped block (RFC
- * 2365), which routers do not forward. A UDP payload of 1400 bytes fits Ethernet, even in a tunnel.
- */
-const DEFAULTS: MessagingSettings = {
-  transport: "multicast",
-  group: "239.255.77.1",
-  port: 7700,
-  advertIntervalMs: 100,
-  keyFile: "/etc/paceline/key",
-  maxDatagram: 1400,
-};
+const { messaging: MESSAGING } = SETTINGS;
 
 /** By default a node reads at most 80 advertisements a second per link. */
 const INTERVAL_PER_PEER_MS = 12.5;
 
 /** The default group for IPv6 clusters: transient (T flag) and site-local (RFC 4291). */
 const GROUP_IPV6 = "ff15::77:1";
-
-/**
- * Timers on a busy machine are no more precise than this; shorter intervals only cause false
- * alarms.
- */
-const ADVERT_INTERVAL_MIN_MS = 10;
-const ADVERT_INTERVAL_MAX_MS = 60_000;
 
 export interface MessagingSource {
   readonly settings: MessagingSettings;
@@ -49,22 +31,16 @@ export function readMessaging(
   const defaultGroup = groupFor(nodes);
   const defaultIntervalMs = defaultInterval(nodes.length, hasWatchdogs);
   const links = nodes.reduce((most, node) => Math.max(most, node.addresses.length), 1);
-  const map = entry && readMap(context, entry.value, "messaging", "messaging: { port: 7700 }");
-  if (entry === undefined || map === undefined) {
-    const groupFamily = defaultGroup === GROUP_IPV6 ? 6 : 4;
-    return {
-      settings: { ...DEFAULTS, group: defaultGroup, advertIntervalMs: defaultIntervalMs },
-      groupFamily,
-    };
-  }
-  const fields = new MapFields(context, map, "messaging", entry.keySpan);
-  const transport = fields.choice("transport", ["multicast", "unicast"]) ?? DEFAULTS.transport;
-  const group = fields.text("group") ?? defaultGroup;
-  const groupSpan = fields.entry("group")?.value.span ?? entry.keySpan;
-  const port = fields.integer("port", { min: 1, max: 65_535 }) ?? DEFAULTS.port;
-  const limits = { min: ADVERT_INTERVAL_MIN_MS, max: ADVERT_INTERVAL_MAX_MS };
-  const advertIntervalMs = fields.duration("advert-interval", limits) ?? defaultIntervalMs;
-  const keyFile = fields.text("key-file") ?? DEFAULTS.keyFile;
+  const empty = { kind: "map", entries: [], span: { start: 0, end: 0 }, weight: 1 } as const;
+  const map =
+    (entry && readMap(context, entry.value, "messaging", "messaging: { port: 7700 }")) ?? empty;
+  const fields = new MapFields(context, map, "messaging", entry?.keySpan ?? map.span);
+  const transport = fields.setting(MESSAGING, "transport");
+  const group = fields.setting(MESSAGING, "group", defaultGroup);
+  const groupSpan = fields.entry("group")?.value.span ?? fields.span;
+  const port = fields.setting(MESSAGING, "port");
+  const advertIntervalMs = fields.setting(MESSAGING, "advert-interval", defaultIntervalMs);
+  const keyFile = fields.setting(MESSAGING, "key-file");
   checkKeyFile(context, fields, keyFile);
   const maxDatagram = readMaxDatagram(context, fields);
   fields.finish();
@@ -90,7 +66,7 @@ export function readMessaging(
  */
 function defaultInterval(nodes: number, hasWatchdogs: boolean): number {
   const scaledMs = hasWatchdogs ? 0 : INTERVAL_PER_PEER_MS * (nodes - 1);
-  return Math.max(DEFAULTS.advertIntervalMs, scaledMs);
+  return Math.max(MESSAGING["advert-interval"].default, scaledMs);
 }
 
 /**
@@ -98,8 +74,8 @@ function defaultInterval(nodes: number, hasWatchdogs: boolean): number {
  * them.
  */
 function readMaxDatagram({ report }: LoadContext, fields: MapFields): number {
-  const written = fields.integer("max-datagram", { min: 548, max: 65_507 });
-  if (written === undefined || written <= MAX_FRAME_BYTES) return written ?? DEFAULTS.maxDatagram;
+  const written = fields.setting(MESSAGING, "max-datagram");
+  if (written <= MAX_FRAME_BYTES) return written;
   const message = `max-datagram is larger than a node can receive: ${MAX_FRAME_BYTES} is used`;
   const hint = "a little less than the MTU of the network: 1400, or 8900 with jumbo frames";
   report.warning("BAD_NUMBER", fields.entry("max-datagram")?.keySpan, message, hint);
@@ -109,7 +85,7 @@ function readMaxDatagram({ report }: LoadContext, fields: MapFields): number {
 function groupFor(nodes: readonly NodeSource[]): string {
   const addresses = nodes.flatMap((node) => node.addresses);
   const onlyIpv6 = addresses.length > 0 && addresses.every((each) => each.ip.family === 6);
-  return onlyIpv6 ? GROUP_IPV6 : DEFAULTS.group;
+  return onlyIpv6 ? GROUP_IPV6 : MESSAGING.group.default;
 }
 
 function checkGroup(context: LoadContext, group: string, span: Span): 4 | 6 {
@@ -136,5 +112,10 @@ function checkKeyFile(context: LoadContext, fields: MapFields, keyFile: string):
   if (keyFile.startsWith("/")) return;
   const span = fields.entry("key-file")?.value.span;
   const message = `${quote(keyFile)} is not an absolute path (messaging: key-file)`;
-  context.report.error("BAD_PATH", span, message, `write the whole path: ${DEFAULTS.keyFile}`);
+  context.report.error(
+    "BAD_PATH",
+    span,
+    message,
+    `write the whole path: ${MESSAGING["key-file"].default}`,
+  );
 }

@@ -1,6 +1,7 @@
 import { fitsSocket, SOCKET_PATH_MAX } from "../../core/socket-path.ts";
 import type { MonitoringSettings } from "../../model/definition/definition.ts";
 import { isLoopback, parseIp } from "../../model/network/ip-literal.ts";
+import { SETTINGS } from "../../model/settings/setting-table.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { MapFields } from "../values/map-fields.ts";
 import { quote, readMap } from "../values/value-readers.ts";
@@ -24,7 +25,7 @@ export function readMonitoring(
   const map = entry && readMap(context, entry.value, "monitoring", EXAMPLE);
   if (entry === undefined || map === undefined) return undefined;
   const fields = new MapFields(context, map, "monitoring", entry.keySpan);
-  const open = fields.boolean("open") ?? false;
+  const open = fields.setting(SETTINGS.monitoring, "open");
   const listen = readListen(context, fields, open);
   const hosts = fields.words("hosts")?.map(({ text, span }) => {
     if (!HOST_NAME.test(text)) {
@@ -45,7 +46,7 @@ function readControl(
   fields: MapFields,
   listen: string | undefined,
 ): Pick<MonitoringSettings, "control" | "tokenFile"> {
-  const control = fields.boolean("control") ?? false;
+  const control = fields.setting(SETTINGS.monitoring, "control");
   const tokenFile = fields.text("token-file", TOKEN_EXAMPLE);
   const span = fields.entry("token-file")?.value.span;
   if (!control) {

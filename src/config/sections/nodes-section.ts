@@ -8,6 +8,7 @@ import {
   isUnspecified,
   parseIp,
 } from "../../model/network/ip-literal.ts";
+import { SETTINGS } from "../../model/settings/setting-table.ts";
 import { readAttributeSets } from "../values/attribute-sets.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { MapFields } from "../values/map-fields.ts";
@@ -66,10 +67,10 @@ function readNode(context: LoadContext, entry: YamlEntry): NodeSource | undefine
     ? undefined
     : readMap(context, entry.value, `node ${name}`, `${name}: 10.0.0.1`);
   const fields = new MapFields(context, map ?? EMPTY, `node ${name}`, entry.keySpan);
-  const role = fields.choice("role", ["full", "witness", "remote"]) ?? "full";
+  const role = fields.setting(SETTINGS.nodes, "role");
   const addresses = readAddresses(context, name, short ? entry.value : fields.value("addresses"));
-  const votes = fields.integer("votes", { min: 0, max: 1000 });
-  const id = fields.text("id") ?? name;
+  const votes = fields.setting(SETTINGS.nodes, "votes");
+  const id = fields.setting(SETTINGS.nodes, "id") ?? name;
   const attributes = readAttributeSets(context, fields.value("attributes"), {
     label: `attributes of ${name}`,
     example: "attributes: { rack: a }",
@@ -96,7 +97,7 @@ function readNode(context: LoadContext, entry: YamlEntry): NodeSource | undefine
     settings:
       role === "remote"
         ? undefined
-        : { name, addresses: addresses.map(({ text }) => text), votes: votes ?? 1, role },
+        : { name, addresses: addresses.map(({ text }) => text), votes, role },
     policy: { id, name, type: POLICY_TYPES[role], attributes, utilization },
   };
 }

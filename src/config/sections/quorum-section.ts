@@ -1,5 +1,6 @@
 import type { QuorumSettings } from "../../model/definition/definition.ts";
 import { isIp, parseIp } from "../../model/network/ip-literal.ts";
+import { SETTINGS } from "../../model/settings/setting-table.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { MapFields } from "../values/map-fields.ts";
 import { listHint } from "../values/value-hints.ts";
@@ -7,8 +8,6 @@ import { quote, readMap, type Word } from "../values/value-readers.ts";
 import type { YamlEntry } from "../yaml/yaml-tree.ts";
 import type { NodeSource } from "./nodes-section.ts";
 
-/** votequorum(5): last_man_standing_window is 10 seconds. */
-const LAST_MAN_STANDING_WINDOW_MS = 10_000;
 /** Port of `pacelined --arbiter`. */
 const ARBITER_PORT = 7799;
 
@@ -30,9 +29,9 @@ export function readQuorum(
     (entry && readMap(context, entry.value, "quorum", "quorum: { auto-tie-breaker: true }")) ??
     empty;
   const fields = new MapFields(context, map, "quorum", entry?.keySpan ?? map.span);
-  const expectedVotes = fields.integer("expected-votes", { min: 1 });
-  const twoNode = fields.boolean("two-node");
-  const waitForAll = fields.boolean("wait-for-all");
+  const expectedVotes = fields.setting(SETTINGS.quorum, "expected-votes");
+  const twoNode = fields.setting(SETTINGS.quorum, "two-node");
+  const waitForAll = fields.setting(SETTINGS.quorum, "wait-for-all");
   const tieBreakerNodes = readTieBreakerNodes(context, fields);
   const pingTargets = readPingTargets(context, fields);
   const disk = readPath(context, fields, "disk");
@@ -43,11 +42,14 @@ export function readQuorum(
     twoNode: twoNode ?? false,
     // votequorum(5): two_node implies wait_for_all unless that is switched off.
     waitForAll: waitForAll ?? twoNode ?? false,
-    autoTieBreaker: fields.boolean("auto-tie-breaker") ?? fields.has("auto-tie-breaker-node"),
-    autoTieBreakerNode: tieBreakerNodes.length === 0 ? ["lowest"] : tieBreakerNodes,
-    lastManStanding: fields.boolean("last-man-standing") ?? false,
-    lastManStandingWindowMs:
-      fields.duration("last-man-standing-window") ?? LAST_MAN_STANDING_WINDOW_MS,
+    autoTieBreaker:
+      fields.setting(SETTINGS.quorum, "auto-tie-breaker") ?? fields.has("auto-tie-breaker-node"),
+    autoTieBreakerNode:
+      tieBreakerNodes.length === 0
+        ? [SETTINGS.quorum["auto-tie-breaker-node"].default]
+        : tieBreakerNodes,
+    lastManStanding: fields.setting(SETTINGS.quorum, "last-man-standing"),
+    lastManStandingWindowMs: fields.setting(SETTINGS.quorum, "last-man-standing-window"),
     pingTargets,
     ...(disk === undefined ? {} : { disk }),
     ...(arbiter === undefined ? {} : { arbiter }),
@@ -91,7 +93,7 @@ function readPath(
   fields: MapFields,
   key: "disk" | "arbiter-key-file",
 ): string | undefined {
-  const path = fields.text(key);
+  const path = fields.setting(SETTINGS.quorum, key);
   if (path === undefined || path.startsWith("/")) return path;
   const message = `${quote(path)} is not an absolute path (quorum: ${key})`;
   const example = { disk: "/dev/disk/by-id/…", "arbiter-key-file": "/etc/paceline/arbiter.key" };
@@ -106,7 +108,7 @@ function readPath(
 
 /** Reads `ADDRESS`, `ADDRESS:PORT` or `[IPV6]:PORT`. The result always includes the port. */
 function readArbiter(context: LoadContext, fields: MapFields): string | undefined {
-  const text = fields.text("arbiter");
+  const text = fields.setting(SETTINGS.quorum, "arbiter");
   if (text === undefined) return undefined;
   const parts = /^(?:\[([^\]]+)\]|([^:]+)|(.*:.*:.*?))(?::(\d{1,5}))?$/.exec(text);
   const address = parts?.[1] ?? parts?.[2] ?? parts?.[3];

@@ -67,15 +67,30 @@ function readSet(
   const label = `values of ${block.label}`;
   const values = valuesEntry && readMap(context, valuesEntry.value, label, SET_EXAMPLE);
   if (values === undefined) return undefined;
-  const pairs = readPairs(context, values, block);
+  const pairs = readPairs(context, values, block, rule !== undefined);
   return { id, score, ...(rule === undefined ? {} : { rule }), values: pairs };
 }
 
-function readPairs(context: LoadContext, map: YamlMap, block: AttributeBlock): Map<string, string> {
+function readPairs(
+  context: LoadContext,
+  map: YamlMap,
+  block: AttributeBlock,
+  hasRule = false,
+): Map<string, string> {
   const pairs = new Map<string, string>();
   for (const entry of map.entries) {
     const pair = readPair(context, entry, block);
     if (pair === undefined) continue;
+    if (hasRule && !context.simulation && block.table?.withoutRules?.includes(pair.name)) {
+      const message = `${block.table.noun} ${pair.name} cannot depend on a rule: this value has no effect`;
+      context.report.warning(
+        "IGNORED_RULE",
+        entry.keySpan,
+        message,
+        "move it to a set without a rule",
+      );
+      continue;
+    }
     pairs.set(pair.name, pair.value);
     block.visit?.(pair.name, pair.value, entry);
   }

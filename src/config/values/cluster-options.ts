@@ -1,6 +1,9 @@
 import { FORMER_OPTIONS } from "../../model/definition/former-options.ts";
+import { PROPERTIES } from "../../model/settings/property-table.ts";
 import { IGNORED_PROPERTIES } from "./ignored-options.ts";
 import type { OptionTable } from "./option-table.ts";
+
+const DECLARED = Object.entries(PROPERTIES);
 
 /** Pacemaker Explained, "Cluster-Wide Configuration", in the spelling of Pacemaker 3. */
 export const CLUSTER_OPTIONS: OptionTable = {
@@ -9,47 +12,19 @@ export const CLUSTER_OPTIONS: OptionTable = {
   unknownWarnsInSimulation: true,
   formerValues: { poweroff: "off", fence: "suicide" },
   ignored: IGNORED_PROPERTIES,
+  withoutRules: DECLARED.flatMap(([name, { rules }]) => (rules ? [] : name)),
   kinds: {
-    "cluster-name": "text",
+    ...Object.fromEntries(DECLARED.map(([name, { kind }]) => [name, kind])),
+    // These have no effect.
     "dc-version": "text",
     "cluster-infrastructure": "text",
     "last-lrm-refresh": "text",
-    "have-watchdog": "boolean",
-    "no-quorum-policy": ["stop", "freeze", "ignore", "demote", "suicide"],
-    "batch-limit": "integer",
-    "migration-limit": "integer",
-    "load-threshold": "percent",
-    "node-action-limit": "count",
-    "symmetric-cluster": "boolean",
-    "maintenance-mode": "boolean",
-    "start-failure-is-fatal": "boolean",
-    "enable-startup-probes": "boolean",
-    "stop-all-resources": "boolean",
-    "stop-orphan-resources": "boolean",
-    "stop-orphan-actions": "boolean",
-    // The names of the previous two options since Pacemaker 3.0.2.
-    "stop-removed-resources": "boolean",
-    "cancel-removed-actions": "boolean",
-    "remove-after-stop": "boolean",
     "is-managed-default": "boolean",
     "default-resource-stickiness": "score",
     "default-action-timeout": "duration",
-    "fencing-enabled": "boolean",
-    "fencing-action": ["reboot", "off"],
-    "fencing-timeout": "duration",
     "fencing-max-attempts": "score",
-    "fencing-loop-limit": "count",
-    "fencing-loop-window": "duration",
     "fencing-reaction": ["stop", "panic"],
-    "fencing-watchdog-timeout": "text",
-    "startup-fencing": "boolean",
-    "grace-period": "duration",
-    "standing-orders": "boolean",
-    "untrusted-node-policy": ["warn", "move", "fence"],
-    "clock-offset-limit": "duration",
-    "concurrent-fencing": "boolean",
     "fence-remote-without-quorum": "boolean",
-    "priority-fencing-delay": "duration",
     "node-pending-timeout": "duration",
     "cluster-delay": "duration",
     "dc-deadtime": "duration",
@@ -64,12 +39,6 @@ export const CLUSTER_OPTIONS: OptionTable = {
     "pe-warn-series-max": "integer",
     "pe-input-series-max": "integer",
     "enable-acl": "boolean",
-    "placement-strategy": ["default", "utilization", "minimal", "balanced"],
-    "node-health-strategy": ["none", "migrate-on-red", "only-green", "progressive", "custom"],
-    "node-health-base": "score",
-    "node-health-green": "score",
-    "node-health-yellow": "score",
-    "node-health-red": "score",
     "shutdown-lock": "boolean",
     "shutdown-lock-limit": "duration",
   },

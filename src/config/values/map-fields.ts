@@ -1,6 +1,7 @@
 import { closest, didYouMean } from "../../core/suggestion.ts";
 import type { Millis } from "../../core/units.ts";
 import type { Score } from "../../model/definition/score.ts";
+import type { Setting, SettingValue } from "../../model/settings/setting.ts";
 import type { Span } from "../yaml/source-text.ts";
 import type { YamlEntry, YamlMap, YamlValue } from "../yaml/yaml-tree.ts";
 import type { FieldType, LoadContext } from "./load-context.ts";
@@ -15,6 +16,10 @@ import {
   readWords,
   type Word,
 } from "./value-readers.ts";
+
+type ScalarSetting = Omit<Setting, "kind"> & {
+  readonly kind: "boolean" | "integer" | "duration" | "text" | readonly string[];
+};
 
 /**
  * Reads the keys of one map. `finish` reports every key that was never requested. The typed readers
@@ -90,6 +95,24 @@ export class MapFields {
     return this.#read(key, { kind: choices }, (value, what) =>
       readChoice(this.#context, value, what, choices),
     );
+  }
+
+  /** Reads a setting as its section declares it. `fallback` replaces the declared default. */
+  setting<Key extends string, Section extends Readonly<Record<Key, ScalarSetting>>>(
+    section: Section,
+    key: Key,
+    fallback: Setting["default"] = section[key].default,
+  ): SettingValue<Section[Key]> {
+    return (this.#declared(key, section[key]) ?? fallback) as SettingValue<Section[Key]>;
+  }
+
+  #declared(key: string, { kind, min, max }: ScalarSetting): Setting["default"] {
+    if (typeof kind !== "string") return this.choice(key, kind);
+    if (kind === "text" || kind === "boolean") return this[kind](key);
+    return this[kind](key, {
+      ...(min !== undefined && { min }),
+      ...(max !== undefined && { max }),
+    });
   }
 
   /** Reports a missing key. */

@@ -1,18 +1,6 @@
-/** The value type of an option. */
-export type OptionKind =
-  | "boolean"
-  | "integer"
-  | "count"
-  | "duration"
-  /** One duration for all nodes, or `node1:0s;node2:10s`. */
-  | "node-durations"
-  | "score"
-  | "threshold"
-  | "percent"
-  /** always, never, or `after 5min`. */
-  | "failback"
-  | "text"
-  | readonly string[];
+import type { OptionKind } from "../../model/settings/setting.ts";
+
+export type { OptionKind };
 
 export interface OptionTable {
   /** The term used in messages: "cluster option". */
@@ -20,6 +8,8 @@ export interface OptionTable {
   readonly kinds: Readonly<Record<string, OptionKind>>;
   /** Options that load and have no effect, each with a hint. */
   readonly ignored?: Readonly<Record<string, string>>;
+  /** Options that are read without evaluating rules. A value under a rule is ignored, with a warning. */
+  readonly withoutRules?: readonly string[];
   /** Maps former names to current ones. */
   readonly formerNames?: Readonly<Record<string, string>>;
   /** Maps former values of any option to current ones. */

@@ -57,6 +57,7 @@ export const RESOURCE_META: OptionTable = {
   otherwise: "parameters of the agent belong under params",
   unknownWarnsInSimulation: true,
   kinds: BASIC,
+  withoutRules: ["harmless-twice", "retry-failed"],
   formerNames: FORMER,
   formerValues: FORMER_VALUES,
   elsewhere: {

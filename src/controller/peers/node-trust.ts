@@ -1,14 +1,13 @@
 import { note } from "../../core/note.ts";
 import type { Instant, Millis, WallTime } from "../../core/units.ts";
-import { parseDuration } from "../../core/written-duration.ts";
 import type { Distrust } from "../../model/reports/status-codes.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
+import { propertyOf } from "../../model/settings/property-values.ts";
 import { distrustWords } from "../../model/text/status-words.ts";
 import { warning } from "../../model/text/warning-words.ts";
 import { coordinatorOf, isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { handOver } from "../fencing/dc-handover.ts";
-import { propertyOf } from "../settings/cluster-properties.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 import { judgeClocks } from "./clock-comparison.ts";
@@ -40,9 +39,6 @@ const WRITE_HANGS = "a write does not end";
 /** The interval at which nodes report their clocks. A jump is reported at once. */
 const CLOCK_EVERY_MS: Millis = 30_000;
 const JUMP_MS: Millis = 1_000;
-
-/** The default of clock-offset-limit. A tenth of the limit causes a warning. */
-const LIMIT_MS: Millis = 300_000;
 
 type TrustPolicy = "warn" | "move" | "fence";
 
@@ -174,13 +170,11 @@ function clocks(node: NodeFacts, trust: Trust): ReturnType<typeof judgeClocks> {
 }
 
 function limitOf(node: NodeFacts): Millis {
-  const text = propertyOf(node.definition.policy, "clock-offset-limit");
-  return (text === undefined ? undefined : parseDuration(text)) ?? LIMIT_MS;
+  return propertyOf(node.definition.policy, "clock-offset-limit");
 }
 
 function policyOf(node: NodeFacts): TrustPolicy {
-  const text = propertyOf(node.definition.policy, "untrusted-node-policy");
-  return text === "warn" || text === "fence" ? text : "move";
+  return propertyOf(node.definition.policy, "untrusted-node-policy");
 }
 
 function reportTrustChange(

@@ -5,6 +5,7 @@ import { isReportAttribute } from "../../model/agents/agent-report.ts";
 import type { LocalStatus, OperationResult } from "../../model/agents/operation.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { Plan } from "../../model/reports/plan.ts";
+import { propertyOf } from "../../model/settings/property-values.ts";
 import { unwantedFencings } from "../../transition/pending.ts";
 import { TransitionRunner } from "../../transition/runner.ts";
 import type { RunnerInput, RunnerOutput } from "../../transition/transition-events.ts";
@@ -18,7 +19,6 @@ import {
 } from "../contracts/coordinator-ports.ts";
 import { type Coordination, STANDING_KEY } from "../contracts/node-message.ts";
 import { concernsPlan, type StatusDelta } from "../contracts/status-delta.ts";
-import { propertyOf } from "../settings/cluster-properties.ts";
 import { WorkLimits } from "../settings/work-limits.ts";
 import { CollectedStatus, isEffective } from "../state/collected-status.ts";
 import { ForeseenPlans } from "./foreseen-plans.ts";
@@ -327,7 +327,7 @@ export class Coordinator {
         transitionId: this.#transitionId,
         term: by.term,
         limits: this.limits.follow(inForce.policy),
-        startFailureIsFatal: propertyOf(inForce.policy, "start-failure-is-fatal") !== "false",
+        startFailureIsFatal: propertyOf(inForce.policy, "start-failure-is-fatal"),
       }),
       ...unwanted,
       ...this.#proceed(now),

@@ -208,7 +208,7 @@ function sinceOf(
 
 /** The target role from the definition and overrides, if they set one. */
 function targetRoleOf(source: ResourceSource, id: string): Role | null {
-  if (stopsAllResources(source.policy)) return "Stopped";
+  if (stopsAllResources(source.policy, source.plan)) return "Stopped";
   const value = metaValue(source.policy, id, "target-role")?.toLowerCase();
   return ROLES.find((role) => role.toLowerCase() === value) ?? null;
 }

@@ -11,8 +11,8 @@ import { GRACE_PERIOD } from "../../model/definition/grace-period.ts";
 import { primitivesIn, type ResourceDefinition } from "../../model/definition/policy-definition.ts";
 import { PROVIDER_ADDRESS } from "../../model/definition/provider-address.ts";
 import type { ControlFailure, ControlRequest } from "../../model/reports/control.ts";
+import { writtenProperty } from "../../model/settings/property-values.ts";
 import { fail } from "../contracts/replies.ts";
-import { propertyOf } from "../settings/cluster-properties.ts";
 import type { RequestPorts } from "./handler-ports.ts";
 
 const CONFLICT_HINT = "see the difference: `paceline config diff`; then apply again";
@@ -49,8 +49,8 @@ function laterParts({ services, drills, notify, policy, checks }: Definition): [
     ["drills", "drill", drills !== undefined],
     ["notify", "requires", notify !== undefined],
     ["requires", "requires", hasRequires],
-    ["standing-orders", "standing", propertyOf(policy, "standing-orders") !== undefined],
-    [GRACE_PERIOD, "grace-period", propertyOf(policy, GRACE_PERIOD) !== undefined],
+    ["standing-orders", "standing", writtenProperty(policy, "standing-orders") !== undefined],
+    [GRACE_PERIOD, "grace-period", writtenProperty(policy, GRACE_PERIOD) !== undefined],
   ];
   return parts.filter(([, , isThere]) => isThere).map(([part, feature]) => [part, feature]);
 }

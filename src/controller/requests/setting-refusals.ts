@@ -68,7 +68,7 @@ function refuseAddresses(
     "change one link at a time, while another link works. Or, for one node at a time, if the others have quorum without it:",
     "  1. on that node: systemctl stop paceline",
     "  2. on another node: apply the definition with that node's new addresses",
-    "  3. on that node: configure the addresses, and copy cluster.yaml from another node",
+    "  3. on that node: replace the host's addresses, and copy cluster.yaml from another node",
     "  4. on that node: systemctl start paceline",
     "to move all nodes to another network, see: paceline help setup",
   ];

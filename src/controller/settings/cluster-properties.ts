@@ -1,20 +1,24 @@
 import { isTrue } from "../../core/written-boolean.ts";
-import { plainValue } from "../../model/definition/plain-value.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import type { Plan } from "../../model/reports/plan.ts";
+import type { PropertyName } from "../../model/settings/property-table.ts";
+import { writtenProperty } from "../../model/settings/property-values.ts";
 
-/** The value of a cluster option, ignoring sets with rules. Only the policy engine evaluates rules. */
-export function propertyOf(policy: PolicyDefinition, name: string): string | undefined {
-  return plainValue(policy.properties, name);
-}
-
-export function stopsAllResources(policy: PolicyDefinition): boolean {
-  return isTrue(propertyOf(policy, "stop-all-resources"));
+/** If the option depends on a rule, only the plan knows its value. */
+export function stopsAllResources(policy: PolicyDefinition, plan?: Plan): boolean {
+  const name = "stop-all-resources";
+  const hasRule = policy.properties.some(
+    ({ rule, values }) => rule !== undefined && values.has(name),
+  );
+  return hasRule && plan !== undefined
+    ? plan.stopsAll === true
+    : isTrue(writtenProperty(policy, name));
 }
 
 /** Overrides a cluster option. It is removed from all other sets, since one may outrank any score. */
 export function withProperty(
   policy: PolicyDefinition,
-  name: string,
+  name: PropertyName,
   value: string,
 ): PolicyDefinition {
   const others = policy.properties.map((set) =>

@@ -1,3 +1,4 @@
+import { watchdogWaitIn } from "../../config/checks/watchdog-checks.ts";
 import type { Millis } from "../../core/units.ts";
 import { parseDuration } from "../../core/written-duration.ts";
 import type { FenceAgentFacts } from "../../fencing/fence-types.ts";
@@ -9,9 +10,9 @@ import type {
 } from "../../model/definition/definition.ts";
 import { fenceLoopLimits } from "../../model/definition/fence-loop.ts";
 import { configuredGraceMs } from "../../model/definition/grace-period.ts";
+import { writtenProperty } from "../../model/settings/property-values.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import { propertyOf } from "./cluster-properties.ts";
 
 export interface KnownFenceAgents {
   /** The metadata of the fence agents that have been read so far. */
@@ -32,8 +33,7 @@ export const WATCHDOG = "watchdog";
 /** The value of fencing-watchdog-timeout; 0 if watchdog fencing is off. */
 export function watchdogWait(definition: Definition): Millis {
   if (!definition.choices.fencingEnabled) return 0;
-  const text = propertyOf(definition.policy, "fencing-watchdog-timeout");
-  return text === undefined ? 0 : (parseDuration(text) ?? Number(text) * 1_000) || 0;
+  return watchdogWaitIn(definition.policy.properties) || 0;
 }
 
 /** Nodes whose watchdog is certain to have reset them when the wait is over. */
@@ -89,7 +89,7 @@ export function withAgentFacts(
   fencing: KnownFenceAgents,
 ): FencingSettings {
   const settings = node.definition.fencing;
-  const timeout = propertyOf(node.definition.policy, "fencing-timeout");
+  const timeout = writtenProperty(node.definition.policy, "fencing-timeout");
   const devices = settings.devices.map((device) =>
     withFacts(withTimeout(device, timeout), fencing),
   );

@@ -1,33 +1,29 @@
 import { isPromotable } from "../../cib/override-target.ts";
 import type { Millis } from "../../core/units.ts";
-import { parseDuration } from "../../core/written-duration.ts";
 import type { View } from "../../membership/view.ts";
 import type { LeftActive } from "../../model/cluster/cluster-status.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import { primitivesIn, type ResourceDefinition } from "../../model/definition/policy-definition.ts";
 import type { Plan } from "../../model/reports/plan.ts";
-import { propertyOf, withProperty } from "./cluster-properties.ts";
+import { propertyOf } from "../../model/settings/property-values.ts";
+import { withProperty } from "./cluster-properties.ts";
 
 /** The default of priority-fencing-delay before 0.4. A device delay above it outweighs the resources. */
 export const PRIORITY_DELAY_MS: Millis = 2_000;
 
-const FENCING_TIMEOUT_MS: Millis = 60_000;
-
 /** fencing-timeout: the time for all levels and retries together. */
 export function fencingTimeout(definition: Definition): Millis {
-  const text = propertyOf(definition.policy, "fencing-timeout");
-  return (text === undefined ? undefined : parseDuration(text)) ?? FENCING_TIMEOUT_MS;
+  return propertyOf(definition.policy, "fencing-timeout");
 }
 
 export function fencingOperation(definition: Definition): "off" | "reboot" {
-  const text = propertyOf(definition.policy, "fencing-action") ?? "";
-  return /^(power)?off$/i.test(text) ? "off" : "reboot";
+  return propertyOf(definition.policy, "fencing-action");
 }
 
 /** priority-fencing-delay, if the definition sets it. */
 export function priorityDelay(definition: Definition): Millis | undefined {
-  return parseDuration(propertyOf(definition.policy, "priority-fencing-delay") ?? "");
+  return propertyOf(definition.policy, "priority-fencing-delay");
 }
 
 /** A node's place in the order in which the sides of an even split fence each other. */

@@ -1,15 +1,12 @@
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import { propertyOf } from "../../model/settings/property-values.ts";
 import type { TransitionLimits } from "../../transition/transition-events.ts";
-import { propertyOf } from "./cluster-properties.ts";
 
 /** Higher than Pacemaker's default of twice the cores, because agents mostly wait. */
 const NODE_LIMIT = 16;
 
 /** Bounds the answers that wait for the DC. Three nodes with the default node-action-limit never reach it. */
 const BATCH_LIMIT = 512;
-
-/** Pacemaker's default of load-threshold. */
-const LOAD_THRESHOLD = 0.8;
 
 /**
  * Maps the load per core, as a multiple of load-threshold, to a share of node-action-limit. The
@@ -24,15 +21,9 @@ const STEPS = [
 
 /** The share of the usual work, at most 1, that a node with this load can take. */
 export function workShareFor(loadPerCore: number, policy: PolicyDefinition): number {
-  const threshold = thresholdOf(policy);
+  const threshold = propertyOf(policy, "load-threshold") / 100;
   if (threshold <= 0) return 1;
   return STEPS.find(({ above }) => loadPerCore > above * threshold)?.part ?? 1;
-}
-
-function thresholdOf(policy: PolicyDefinition): number {
-  const text = propertyOf(policy, "load-threshold");
-  const percent = text === undefined ? Number.NaN : Number.parseFloat(text);
-  return Number.isNaN(percent) ? LOAD_THRESHOLD : percent / 100;
 }
 
 /** The coordinator's bounds on parallelism: those of the definition, and less for loaded nodes. */
@@ -43,9 +34,9 @@ export class WorkLimits {
   /** Adopts batch-limit, node-action-limit and migration-limit from the policy. */
   follow(policy: PolicyDefinition): TransitionLimits {
     this.#limits = {
-      batchLimit: limit(policy, "batch-limit", BATCH_LIMIT),
-      nodeLimit: limit(policy, "node-action-limit", NODE_LIMIT),
-      migrationLimit: limit(policy, "migration-limit", 0),
+      batchLimit: limit(propertyOf(policy, "batch-limit"), BATCH_LIMIT),
+      nodeLimit: limit(propertyOf(policy, "node-action-limit"), NODE_LIMIT),
+      migrationLimit: limit(propertyOf(policy, "migration-limit"), 0),
     };
     return this.current();
   }
@@ -66,7 +57,6 @@ export class WorkLimits {
   }
 }
 
-function limit(policy: PolicyDefinition, name: string, fallback: number): number {
-  const value = Number(propertyOf(policy, name));
-  return Number.isInteger(value) && value > 0 ? value : fallback;
+function limit(value: number, fallback: number): number {
+  return value > 0 ? value : fallback;
 }

@@ -3,6 +3,7 @@ import type { Instant } from "../../core/units.ts";
 import type { OperationRequest } from "../../model/agents/operation.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { Plan } from "../../model/reports/plan.ts";
+import { propertyOf } from "../../model/settings/property-values.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import { buildCommand } from "../../transition/requests.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
@@ -16,7 +17,6 @@ import { peerGraceMs } from "../grace/grace-agreement.ts";
 import type { Peers } from "../peers/peers.ts";
 import { awaitsLost } from "../peers/planning-gate.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
-import { propertyOf } from "../settings/cluster-properties.ts";
 import { isPlainMajority } from "../settings/quorum-policy.ts";
 import { firstStarts, withinLimits } from "./first-starts.ts";
 import {
@@ -133,7 +133,7 @@ function requestOf(
   const { by } = node;
   if (by === undefined) return undefined;
   const action = coordinator.status.timed(planned);
-  const fatal = propertyOf(node.definition.policy, "start-failure-is-fatal") !== "false";
+  const fatal = propertyOf(node.definition.policy, "start-failure-is-fatal");
   const id = `${self}-${node.members().get(self)}/${by.term}.${coordinator.foreseen.state}`;
   const key = `${STANDING_KEY}${id}/${lost}:${action.id}`;
   const command = buildCommand(action, { key, term: by.term, startFailureIsFatal: fatal });

@@ -1,8 +1,7 @@
 import type { Millis } from "../../core/units.ts";
-import { parseBoolean } from "../../core/written-boolean.ts";
 import type { Feature } from "../../model/cluster/feature.ts";
+import { propertyOf } from "../../model/settings/property-values.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
-import { propertyOf } from "../settings/cluster-properties.ts";
 import { arbitrationSettings } from "../settings/quorum-policy.ts";
 
 /*
@@ -63,8 +62,7 @@ export function waitMs(node: NodeFacts): Millis {
 /** Whether standing orders are enabled. With fencing they are not, because it takes longer than they save. */
 export function wantsStandingOrders(node: NodeFacts): boolean {
   const { policy, choices } = node.definition;
-  const text = propertyOf(policy, "standing-orders");
-  return !choices.fencingEnabled && parseBoolean(text) !== false;
+  return !choices.fencingEnabled && propertyOf(policy, "standing-orders");
 }
 
 /**

@@ -1,7 +1,6 @@
 import { type Words, wordsFrom } from "../../core/code-words.ts";
 import type { Millis } from "../../core/units.ts";
-import { parseDuration } from "../../core/written-duration.ts";
-import { plainValue } from "./plain-value.ts";
+import { propertyOf } from "../settings/property-values.ts";
 import type { PolicyDefinition } from "./policy-definition.ts";
 
 export const GRACE_PERIOD = "grace-period";
@@ -22,12 +21,9 @@ export function isGraceAttribute(name: string): boolean {
   return name === GRACE_RECORD || name === GRACE_OVER || /^#(power|fencing)-/.test(name);
 }
 
-/** A little more than Corosync's default token timeout for three nodes, 3.65 s. */
-const DEFAULT_GRACE_MS: Millis = 4_000;
-
 /** How long a node may be silent before it is lost. */
-export function configuredGraceMs({ properties }: PolicyDefinition): Millis {
-  return parseDuration(plainValue(properties, GRACE_PERIOD) ?? "") ?? DEFAULT_GRACE_MS;
+export function configuredGraceMs(policy: PolicyDefinition): Millis {
+  return propertyOf(policy, GRACE_PERIOD);
 }
 
 /** Why a resource is not quick, and so waits for the grace period. */

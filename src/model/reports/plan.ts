@@ -16,6 +16,8 @@ export interface Plan {
   readonly notices: readonly PlanNotice[];
   /** The next time at which a rule or an expiry may change the plan, in seconds since the epoch. */
   readonly recheckAt?: number;
+  /** stop-all-resources is in force, possibly by a rule. */
+  readonly stopsAll?: true;
 }
 
 export type Role = "Stopped" | "Started" | "Unpromoted" | "Promoted";

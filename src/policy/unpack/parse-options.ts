@@ -1,6 +1,9 @@
 import { parseBoolean } from "../../core/written-boolean.ts";
 import { FORMER_OPTIONS } from "../../model/definition/former-options.ts";
 import { parseLooseScore, type Score } from "../../model/definition/score.ts";
+import { MAIN_PROPERTIES } from "../../model/definition/set-order.ts";
+import { PROPERTIES } from "../../model/settings/property-table.ts";
+import type { PropertyWith } from "../../model/settings/property-values.ts";
 import { parseInterval } from "../rules/interval.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
 import type { ClusterOptions, NoQuorumPolicy, PlacementStrategy } from "../state/engine-options.ts";
@@ -14,7 +17,7 @@ import { wantsUnfencing } from "./unfencing-wanted.ts";
  */
 export function unpackOptions(ws: WorkingSet): void {
   const all = new Map<string, string>();
-  mergeSets(all, ws.definition.properties, ruleInput(ws), "cib-bootstrap-options");
+  mergeSets(all, ws.definition.properties, ruleInput(ws), MAIN_PROPERTIES);
   for (const [old, name] of Object.entries(OLD_NAMES)) {
     const value = all.get(old);
     if (value !== undefined && !all.has(name)) all.set(name, value);
@@ -32,28 +35,30 @@ const OLD_NAMES: Readonly<Record<string, string>> = {
 };
 
 function parseOptions(ws: WorkingSet, all: ReadonlyMap<string, string>): ClusterOptions {
-  const flag = (name: string, fallback: boolean) => readFlag(ws, all, name, fallback);
+  const flag = (name: PropertyWith<{ default: boolean }>) =>
+    readFlag(ws, all, name, PROPERTIES[name].default);
   const span = (name: string, fallback: number) => readSpan(ws, all, name, fallback);
-  const fencingEnabled = flag("fencing-enabled", true);
+  // Literal defaults are Pacemaker's, for options that have no fixed default or no effect in a definition.
+  const fencingEnabled = readFlag(ws, all, "fencing-enabled", true);
   return {
-    symmetric: flag("symmetric-cluster", true),
+    symmetric: flag("symmetric-cluster"),
     noQuorumPolicy: quorumPolicy(ws, all.get("no-quorum-policy"), fencingEnabled),
     fencingEnabled,
     // `poweroff` was an alias before Pacemaker 3.0.
     fencingAction: /^(power)?off$/i.test(all.get("fencing-action") ?? "") ? "off" : "reboot",
-    fencingTimeoutMs: span("fencing-timeout", 60_000),
-    concurrentFencing: flag("concurrent-fencing", true),
-    fenceRemoteWithoutQuorum: flag("fence-remote-without-quorum", false),
-    haveWatchdog: flag("have-watchdog", false),
-    startupFencing: flag("startup-fencing", true),
-    stopAllResources: flag("stop-all-resources", false),
-    stopOrphanResources: flag("stop-removed-resources", true),
-    stopOrphanActions: flag("cancel-removed-actions", true),
-    removeAfterStop: flag("remove-after-stop", false),
-    maintenanceMode: flag("maintenance-mode", false),
-    startFailureIsFatal: flag("start-failure-is-fatal", true),
-    enableStartupProbes: flag("enable-startup-probes", true),
-    shutdownLock: flag("shutdown-lock", false),
+    fencingTimeoutMs: span("fencing-timeout", PROPERTIES["fencing-timeout"].default),
+    concurrentFencing: flag("concurrent-fencing"),
+    fenceRemoteWithoutQuorum: readFlag(ws, all, "fence-remote-without-quorum", false),
+    haveWatchdog: flag("have-watchdog"),
+    startupFencing: flag("startup-fencing"),
+    stopAllResources: flag("stop-all-resources"),
+    stopOrphanResources: flag("stop-removed-resources"),
+    stopOrphanActions: flag("cancel-removed-actions"),
+    removeAfterStop: flag("remove-after-stop"),
+    maintenanceMode: flag("maintenance-mode"),
+    startFailureIsFatal: flag("start-failure-is-fatal"),
+    enableStartupProbes: flag("enable-startup-probes"),
+    shutdownLock: readFlag(ws, all, "shutdown-lock", false),
     shutdownLockLimitMs: span("shutdown-lock-limit", 0),
     priorityFencingDelayMs: span("priority-fencing-delay", 0),
     nodePendingTimeoutMs: span("node-pending-timeout", 0),
@@ -127,7 +132,7 @@ function quorumPolicy(
 }
 
 function placementStrategy(ws: WorkingSet, text: string | undefined): PlacementStrategy {
-  const found = text?.toLowerCase() ?? "default";
+  const found = text?.toLowerCase() ?? PROPERTIES["placement-strategy"].default;
   if (found === "utilization" || found === "balanced" || found === "minimal") return found;
   if (found !== "default") badOption(ws, "placement-strategy", text!, "default");
   return "default";
@@ -140,7 +145,8 @@ type Health = Pick<
 
 /** Returns the scores of green, yellow and red (Pacemaker Explained, "Node Health Strategy"). */
 function health(all: ReadonlyMap<string, string>): Health {
-  const strategy = all.get("node-health-strategy")?.toLowerCase() ?? "none";
+  const strategy =
+    all.get("node-health-strategy")?.toLowerCase() ?? PROPERTIES["node-health-strategy"].default;
   const fixed = (name: Health["nodeHealthStrategy"], yellow: Score, red: Score): Health => ({
     nodeHealthStrategy: name,
     nodeHealthBase: 0,
@@ -152,15 +158,15 @@ function health(all: ReadonlyMap<string, string>): Health {
   if (strategy === "migrate-on-red") return fixed(strategy, 0, none);
   if (strategy === "only-green") return fixed(strategy, none, none);
   if (strategy !== "progressive" && strategy !== "custom") return fixed("none", 0, 0);
-  const score = (name: string, fallback: Score) => {
+  const score = (name: PropertyWith<{ kind: "score" }>) => {
     const text = all.get(name);
-    return (text === undefined ? undefined : parseLooseScore(text)) ?? fallback;
+    return (text === undefined ? undefined : parseLooseScore(text)) ?? PROPERTIES[name].default;
   };
   return {
     nodeHealthStrategy: strategy,
-    nodeHealthBase: strategy === "progressive" ? score("node-health-base", 0) : 0,
-    nodeHealthGreen: score("node-health-green", 0),
-    nodeHealthYellow: score("node-health-yellow", 0),
-    nodeHealthRed: score("node-health-red", none),
+    nodeHealthBase: strategy === "progressive" ? score("node-health-base") : 0,
+    nodeHealthGreen: score("node-health-green"),
+    nodeHealthYellow: score("node-health-yellow"),
+    nodeHealthRed: score("node-health-red"),
   };
 }
