@@ -140,6 +140,8 @@ test("what still runs on a node that left is not forgotten, nor renamed", () => 
   expect(apply()).toMatchObject({ ok: false, code: "STILL_ACTIVE" });
   cluster.host(HOME).startDaemon();
   cluster.runFor(LONG_MS);
+  expect(apply()).toMatchObject({ message: expect.stringContaining("needs a restart") });
+  unset(cluster, "unmanage", "r1");
   expect(apply()).toMatchObject({ ok: true });
 });
 
