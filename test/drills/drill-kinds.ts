@@ -21,6 +21,8 @@ export interface DrillKind {
   readonly safety?: true;
   /** The safety checker with the truthful operator instead of overlapping faults. */
   readonly operator?: true;
+  /** The safety checker with random edits of the definition. */
+  readonly edits?: true;
   /** Nodes are fenced by their watchdogs instead of power switches. */
   readonly watchdog?: true;
   /** The nodes that run the previous release. */
@@ -109,6 +111,8 @@ export const DRILL_KINDS: readonly DrillKind[] = [
   { name: "three-services", nodes: 3, fenced: false, services: true },
   ...SAFETY_KINDS,
   ...OPERATOR_KINDS,
+  { name: "edits-two", nodes: 2, quorum: "two-node: true", fenced: true, edits: true },
+  { name: "edits-three", nodes: 3, fenced: true, edits: true },
   { name: "postgresql-fenced", nodes: 3, fenced: true, database: "postgresql" },
   { name: "postgresql-unfenced", nodes: 3, fenced: false, database: "postgresql" },
   { name: "redis-fenced", nodes: 3, fenced: true, database: "redis" },

@@ -6,6 +6,7 @@ import { DatabaseCluster } from "./databases/database-cluster.ts";
 import { DrillCluster } from "./drill-cluster.ts";
 import { type Evidence, evidenceOf } from "./drill-evidence.ts";
 import type { DrillKind } from "./drill-kinds.ts";
+import { EditedCluster } from "./safety/edited-cluster.ts";
 import { OperatedCluster } from "./safety/operated-cluster.ts";
 import { SafetyCluster } from "./safety/safety-cluster.ts";
 import { ServiceCluster } from "./service-cluster.ts";
@@ -115,6 +116,7 @@ export async function runDrill(options: DrillOptions): Promise<DrillResult> {
 }
 
 function clusterOf(kind: DrillKind, seed: number): DrilledCluster {
+  if (kind.edits) return new EditedCluster(kind, seed);
   if (kind.operator) return new OperatedCluster(kind, seed);
   if (kind.database !== undefined) return new DatabaseCluster(kind);
   if (kind.safety) return new SafetyCluster(kind);

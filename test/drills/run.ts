@@ -20,13 +20,14 @@ overlapping faults of networks, processes, power, disks and fence devices per ro
 have two writers or lose an acknowledged change. Kinds named postgresql-* and redis-* run the shipped
 examples under two faults per round. They must keep every confirmed write and restore every copy.
 In kinds named operator-*, a round is an outage in which an operator follows the advice of status.
+In kinds named edits-*, a round is a random edit of the definition.
 --rounds N   so many rounds in all (30)
 --events N   instead, at least so many of the operator's events, half of them on two nodes
 --jobs N     so many clusters at a time (1)
---released   all nodes of safety-* and operator-* run the previous release
+--released   all nodes of safety-*, operator-* and edits-* run the previous release
 --each N     so many rounds per cluster (5); a new cluster of the next kind follows
 --seed S     where the seeds begin (1): the same seed draws the same rounds
---kind NAME  only clusters of that kind; "safety", "operator", "postgresql" and "redis" are families
+--kind NAME  only clusters of that kind, or of a family: safety, operator, edits, postgresql, redis
 --keep       keep the logs of clusters that passed, too
 --minutes N  begin no cluster after so long
 kinds: ${DRILL_KINDS.map((kind) => kind.name).join(" ")}
@@ -77,13 +78,16 @@ async function main(): Promise<number> {
 
 function selectedKinds(): DrillKind[] {
   const familyOf = (kind: DrillKind): string | undefined =>
-    kind.database ?? (kind.safety && "safety") ?? (kind.operator && "operator");
+    kind.database ??
+    (kind.safety && "safety") ??
+    (kind.operator && "operator") ??
+    (kind.edits && "edits");
   const kinds = DRILL_KINDS.filter(
     (kind) => values.kind === undefined || [kind.name, familyOf(kind)].includes(values.kind),
   ).filter((kind) => values.events === undefined || kind.operator);
   if (!values.released) return kinds;
   return kinds
-    .filter((kind) => kind.safety || kind.operator)
+    .filter((kind) => kind.safety || kind.operator || kind.edits)
     .map((kind) => ({ ...kind, oldNodes: nodeNames(kind) }));
 }
 

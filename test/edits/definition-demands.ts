@@ -7,6 +7,7 @@ import {
   primitivesOf,
   type Tree,
   topLevel,
+  WRITER_AGENT,
 } from "./draft.ts";
 
 /** These settings give up the protection against two owners during a fault. */
@@ -35,8 +36,20 @@ export class Demands {
     return LEAVES_RUNNING.test(this.text);
   }
 
+  /** The settings by which the nodes find and count each other. */
+  get membership(): string {
+    return JSON.stringify(["nodes", "messaging", "quorum"].map((section) => this.#draft[section]));
+  }
+
   get fencesOnFailure(): boolean {
     return this.text.includes("on-fail: fence");
+  }
+
+  /** These fail without a record, because no agent runs. */
+  get withoutAgent(): string[] {
+    return primitivesOf(this.#draft).filter(
+      (name) => this.#draft.resources[name]!.agent !== WRITER_AGENT,
+    );
   }
 
   isWitness(node: string): boolean {

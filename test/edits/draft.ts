@@ -1,5 +1,7 @@
 import { Document, isCollection, visit } from "yaml";
 
+export const WRITER_AGENT = "ocf:paceline:writer";
+
 export type Tree = Record<string, unknown>;
 
 export interface DraftResource extends Tree {
@@ -22,7 +24,8 @@ export interface Draft extends Tree {
 export function draftText(draft: Draft): string {
   const document = new Document(draft, { aliasDuplicateObjects: false });
   visit(document, (_, node, ancestors) => {
-    if (isCollection(node)) node.flow = ancestors.length > 4;
+    if (!isCollection(node)) return;
+    node.flow = ancestors.length > 4 && node !== document.getIn(["fencing", "devices"]);
   });
   return document.toString({ lineWidth: 0 });
 }

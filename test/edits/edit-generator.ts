@@ -12,6 +12,7 @@ import {
   removeEntry,
   type Tree,
   topLevel,
+  WRITER_AGENT,
 } from "./draft.ts";
 import { changeSetting, mistypeSetting, unsetSetting } from "./schema-edits.ts";
 
@@ -26,7 +27,6 @@ export interface Edit {
 /** Changes the draft and names the place, or returns undefined if there is no such place. */
 type Change = (draft: Draft) => string | undefined;
 
-const AGENT = "ocf:paceline:writer";
 const MAX_PRIMITIVES = 7;
 
 /** Draws edits that the loader accepts. Resources use the agent `writer-agent`. */
@@ -106,7 +106,7 @@ export class EditGenerator {
       ...more,
     };
     const operations = { [this.#pick(["start", "stop"])]: { timeout: "20s" } };
-    draft.resources[name] = { agent: AGENT, params, ...this.#pick([{}, { operations }]) };
+    draft.resources[name] = { agent: WRITER_AGENT, params, ...this.#pick([{}, { operations }]) };
     return name;
   }
 

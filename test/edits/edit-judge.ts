@@ -74,7 +74,9 @@ export class EditJudge {
     const failed = events
       .filter(({ kind }) => kind === "fail" || kind === "busy")
       .map(({ resource }) => resource);
-    const excused = new Set(definitions.flatMap((each) => [...each.tiedTo(failed)]));
+    const excused = new Set(
+      definitions.flatMap((each) => [...each.tiedTo([...failed, ...each.withoutAgent])]),
+    );
     const stops = events
       .filter(
         ({ kind, resource }) => (kind === "stop" || kind === "demote") && !excused.has(resource),

@@ -16,6 +16,8 @@ import type { EditSite, MachineEvent } from "./edit-site.ts";
 export class EditViolation extends Error {}
 
 const SETTLE_LIMIT_MS: Millis = 120_000;
+/** A node that an edit has cut off appears healthy for up to this time. */
+const DETECTION_MS: Millis = 3_000;
 const FAULT_MS: Millis = 8_000;
 /** Longer than a fence device takes to verify `off`. */
 const STAYS_OFF_MS: Millis = 5_000;
@@ -55,8 +57,8 @@ export class EditingOperator {
     yield* this.#conclude(true);
   }
 
-  /** Makes one edit, and sometimes a second before the first has taken effect. Returns the changes. */
-  *play(wantsFault: boolean): Steps<string> {
+  /** Makes one edit, and sometimes a second before the first has taken effect. */
+  *play(wantsFault: boolean): Steps {
     const edits = [this.#draw(this.#current.text)];
     if (this.#random.below(8) === 0) edits.push(this.#draw(edits[0]!.text));
     const demands = edits.map(({ text }) => new Demands(text));
@@ -80,8 +82,9 @@ export class EditingOperator {
     }
     if (hasFault && !isFaultFirst) this.#strike(victim);
     if (hasFault) yield FAULT_MS;
+    else if (this.#definitions.some(({ membership }) => membership !== this.#current.membership))
+      yield DETECTION_MS;
     yield* this.#conclude(hasFault);
-    return edits.flatMap(({ changes }) => changes).join("; ");
   }
 
   #pick<T>(choices: readonly T[]): T {

@@ -69,7 +69,7 @@ ${powerControllers(names)}`;
 }
 
 class SimulatedEditSite extends SimulatedSite implements EditSite {
-  readonly quietMs = 6_000;
+  readonly quietMs = 2_000;
   readonly pollMs = 1_500;
   override readonly counts: Record<string, number>;
   readonly #cluster: SimulatedCluster;

@@ -112,11 +112,11 @@ export class LabSite implements Site {
   }
 
   status(node: string): Steps<StatusReport | undefined> {
-    return this.#await(this.#machine(node).node.report());
+    return this.resultOf(this.#machine(node).node.report());
   }
 
   *definition(node: string): Steps<string | undefined> {
-    return (yield* this.#await(this.#machine(node).node.ask({ method: "config-show" })))?.text;
+    return (yield* this.resultOf(this.#machine(node).node.ask({ method: "config-show" })))?.text;
   }
 
   *run(node: string, command: string): Steps<boolean> {
@@ -128,7 +128,7 @@ export class LabSite implements Site {
     }
     if (ASKS_FIRST.test(command)) args.push("--yes");
     this.note(`${node}: paceline ${command}`);
-    const { code, stderr } = yield* this.#await(this.#machine(node).node.paceline(...args));
+    const { code, stderr } = yield* this.resultOf(this.#machine(node).node.paceline(...args));
     this.note(`${node}: paceline ${command}: exit ${code} ${stderr.split("\n")[0]}`);
     return code === 0;
   }
@@ -141,7 +141,7 @@ export class LabSite implements Site {
     return this.#room.machine(name)!;
   }
 
-  *#await<T>(promise: Promise<T>): Steps<T> {
+  protected *resultOf<T>(promise: Promise<T>): Steps<T> {
     const outcomes: PromiseSettledResult<T>[] = [];
     void Promise.allSettled([promise]).then((settled) => outcomes.push(...settled));
     yield* waitFor(this, Number.POSITIVE_INFINITY, () => outcomes.length > 0);

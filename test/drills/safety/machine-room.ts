@@ -161,9 +161,9 @@ export class MachineRoom {
   /** A fencing is needless if the machine runs and has been free of faults for a whole grace period. */
   #fence(victim: Machine): void {
     this.count("fencings");
-    // The operator does not mark machines as faulty.
+    // The operators do not mark machines as faulty.
     if (
-      !this.#kind.operator &&
+      !(this.#kind.operator || this.#kind.edits) &&
       victim.isUp &&
       Date.now() > (this.#faultyUntil.get(victim) ?? 0) + GRACE_MS
     ) {
