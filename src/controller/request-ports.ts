@@ -42,7 +42,8 @@ function routerPorts(parts: NodeParts): RouterPorts {
     refusal: (from, request) => staleSenderRefusal(node, parts.fencing, from, request),
     handle: (request, respond) => node.events.add("requests", { kind: "handle", request, respond }),
     alone: (request) => answerAlone(ports, request),
-    readLog: (request, respond) => node.events.add("logs", { kind: "ask", request, respond }),
+    askHost: (request, respond) =>
+      node.events.add("hostRequests", { kind: "ask", request, respond }),
     recover: (request) =>
       request.method === "recover"
         ? recover(node, store, request.author)

@@ -66,8 +66,8 @@ export function takeEvent(parts: NodeParts, event: NodeEvent): void {
     case "failing":
       fromFailing(node, requests.failing.step(now, event.input));
       break;
-    case "logs":
-      node.out.push(...requests.logs.step(event.input));
+    case "hostRequests":
+      node.out.push(...requests.host.step(event.input));
       break;
     case "questions":
       for (const { answer, plan } of questions.step(now, event.input)) answer(plan);

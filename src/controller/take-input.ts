@@ -44,8 +44,8 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
     case "probed":
       node.events.add("checks", input);
       break;
-    case "log-read":
-      node.events.add("logs", input);
+    case "host-answer":
+      node.events.add("hostRequests", input);
       break;
     case "server-checked":
       node.events.add("balancer", { ...input, kind: "checked" });

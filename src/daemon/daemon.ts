@@ -92,7 +92,7 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
   const notifier = createServiceNotifier(process.env);
   const restartDeadline = new RestartDeadline(options.runDir);
   const world = new RealWorld({
-    runDir: options.runDir,
+    ...{ runDir: options.runDir, agentPaths: agentPaths(options) },
     log,
     ...prepared,
     guardian,

@@ -1,5 +1,6 @@
 import type { CheckResult, CheckRun } from "../balancing/balancer-events.ts";
 import type { NodeInput, NodeOutput, StoredWrite } from "../controller/contracts/node-io.ts";
+import { fail, ok } from "../controller/contracts/replies.ts";
 import { takeNext } from "../controller/joined-losses.ts";
 import { errorText } from "../core/error-text.ts";
 import type { Machine } from "../core/machine.ts";
@@ -20,7 +21,12 @@ import type { CheckSettings } from "../model/definition/definition.ts";
 import type { PlannedDrill } from "../model/definition/drill-result.ts";
 import type { GuardianHold } from "../model/definition/grace-period.ts";
 import type { ForwardingTable } from "../model/network/forwarding.ts";
-import type { ControlEvent, ControlReply, TimelineEntry } from "../model/reports/control.ts";
+import type {
+  ControlEvent,
+  ControlReply,
+  HostRequest,
+  TimelineEntry,
+} from "../model/reports/control.ts";
 
 /** Performs the machine's outputs, with one method for each kind. A world omits the methods it cannot support. */
 export interface World {
@@ -41,7 +47,8 @@ export interface World {
   /** If omitted, every tie-breaker request fails. */
   askTieBreaker?(ask: TieBreakerAsk): Promise<TieBreakerAnswer>;
   readRoutes?(): void;
-  readLog?(from: WallTime, to: WallTime): Promise<string>;
+  /** Resolves with the result of the request. If omitted, every such request fails. */
+  askHost?(request: HostRequest): Promise<unknown>;
   /** Probes a check once; resolves with the targets that answered, and never rejects. */
   probe(check: CheckSettings): Promise<ProbeResult>;
   /** If omitted, server checks never finish. */
@@ -232,8 +239,8 @@ export class Driver {
       case "read-routes":
         world.readRoutes?.();
         break;
-      case "read-log":
-        this.#readLog(output);
+      case "ask-host":
+        this.#askHost(output);
         break;
       case "ask-tie-breaker":
         this.#askTieBreaker(output.ask);
@@ -319,10 +326,11 @@ export class Driver {
     );
   }
 
-  #readLog({ id, from, to }: Extract<NodeOutput, { kind: "read-log" }>): void {
-    const read = (text: string) => this.push({ kind: "log-read", id, text });
-    const text = this.#world.readLog?.(from, to) ?? Promise.resolve("");
-    text.then(read, (error: unknown) => read(`${errorText(error)}\n`));
+  #askHost({ id, request }: Extract<NodeOutput, { kind: "ask-host" }>): void {
+    const result = this.#world.askHost?.(request) ?? Promise.reject(new Error("not supported"));
+    void result
+      .then(ok, (error: unknown) => fail("HOST_ERROR", errorText(error)))
+      .then((reply) => this.push({ kind: "host-answer", id, reply }));
   }
 
   #askTieBreaker(ask: TieBreakerAsk): void {

@@ -2,11 +2,12 @@ import type { Logger } from "pino";
 import type { CheckResult, CheckRun } from "../balancing/balancer-events.ts";
 import type { NodeOutput, StoredWrite } from "../controller/contracts/node-io.ts";
 import type { Note } from "../core/note.ts";
-import type { Millis, WallTime } from "../core/units.ts";
+import type { Millis } from "../core/units.ts";
 import { VERSION } from "../core/version.ts";
 import type { DeviceCommand, DeviceOutcome, FenceAgentFacts } from "../fencing/fence-types.ts";
 import type { WatchdogOrder } from "../fencing/self-fence.ts";
 import type { AgentFileWatch } from "../io/agents/agent-file-watch.ts";
+import type { AgentPaths } from "../io/agents/agent-lookup.ts";
 import type { HelperPipe } from "../io/agents/helper-pipe.ts";
 import { AlertSender } from "../io/alerts/alert-sender.ts";
 import type { ControlSockets } from "../io/control/control-sockets.ts";
@@ -43,7 +44,12 @@ import type { CheckSettings, Definition } from "../model/definition/definition.t
 import type { PlannedDrill } from "../model/definition/drill-result.ts";
 import type { GuardianHold } from "../model/definition/grace-period.ts";
 import type { ForwardingTable } from "../model/network/forwarding.ts";
-import type { ControlEvent, ControlReply, TimelineEntry } from "../model/reports/control.ts";
+import type {
+  ControlEvent,
+  ControlReply,
+  HostRequest,
+  TimelineEntry,
+} from "../model/reports/control.ts";
 import type { ClusterKey } from "../wire/cluster-key.ts";
 import type { TieBreakers } from "./arbiter/tie-breakers.ts";
 import { DAEMON_EXIT } from "./common/exit-codes.ts";
@@ -58,6 +64,7 @@ import type { OutputMask } from "./output-mask.ts";
 export interface RealParts {
   readonly node: string;
   readonly runDir: string;
+  readonly agentPaths: AgentPaths;
   readonly log: Logger;
   readonly file: DefinitionFile;
   readonly mask: OutputMask;
@@ -87,6 +94,8 @@ export class RealWorld implements World {
   readonly mask: OutputMask;
   readonly alerts: AlertSender;
   #requestCount = 0;
+  /** Counts down, because the ids of the LRM's runs are positive. */
+  #checkRunId = 0;
   /** These are set during startup. Until then, outputs for them are ignored. */
   executor: AgentExecutor | undefined;
   messenger: MessagingWorker | undefined;
@@ -193,8 +202,17 @@ export class RealWorld implements World {
   askTieBreaker(ask: TieBreakerAsk): Promise<TieBreakerAnswer> {
     return this.#parts.tieBreakers.ask(ask);
   }
-  readLog(from: WallTime, to: WallTime): Promise<string> {
-    return readLog(this.#parts.runDir, from, to);
+  async askHost(request: HostRequest): Promise<unknown> {
+    const { node, runDir, agentPaths: paths } = this.#parts;
+    if (request.method === "log") return { text: await readLog(runDir, request.from, request.to) };
+    const { checkSetups } = await import("./resource-checker.ts");
+    const run = (command: Omit<AgentCommand, "runId">): Promise<AgentOutcome> =>
+      new Promise((resolve) => {
+        this.#checkRunId -= 1;
+        this.#runs.set(this.#checkRunId, resolve);
+        this.executor?.run({ ...command, runId: this.#checkRunId });
+      });
+    return await checkSetups({ node, runDir, paths, run }, request.setups);
   }
   kill(runId: number): void {
     this.executor?.kill(runId);

@@ -108,3 +108,11 @@ function parseJson(line: string): unknown {
 function bad(message: string): ControlFailure {
   return { ok: false, code: "BAD_REQUEST", message };
 }
+
+/** The answer on the read socket to any request that needs more rights. */
+export const READ_ONLY: ControlFailure = {
+  ok: false,
+  code: "PERMISSION_DENIED",
+  message: "your group may view the cluster, but not change it",
+  hint: "run this as root (sudo paceline …), or as a member of the group that access: admin-group names",
+};

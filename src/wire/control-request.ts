@@ -26,6 +26,8 @@ type FieldShape =
   | "integer"
   | "boolean"
   | "strings"
+  | "string-map"
+  | { readonly listOf: Shape }
   | { readonly oneOf: readonly string[] }
   | { readonly fields: Shape };
 /** Field name, with a question mark at its end where it may be absent. */
@@ -127,6 +129,18 @@ const SHAPES: Readonly<Record<ControlMethod, Shape>> = {
     "swap?": { fields: { expected: "string", value: "string", "isChoice?": "boolean" } },
   },
   log: { "node?": "string", from: "integer", to: "integer" },
+  "check-resources": {
+    node: "string",
+    setups: {
+      listOf: {
+        resource: "string",
+        agent: { fields: { class: "string", "provider?": "string", type: "string" } },
+        params: "string-map",
+        meta: "string-map",
+        "nic?": "string",
+      },
+    },
+  },
   recover: { author: "string" },
   "choose-state": { node: "string", author: "string" },
   "acknowledge-state": { node: "string", author: "string" },
@@ -157,6 +171,22 @@ function checkField(given: unknown, wanted: FieldShape, name: string): string | 
   if (wanted === "strings") {
     const fine = Array.isArray(given) && given.every((item) => typeof item === "string");
     return fine ? undefined : `${name} is not a list of strings`;
+  }
+  if (wanted === "string-map") {
+    const fine = isFields(given) && Object.values(given).every((item) => typeof item === "string");
+    return fine ? undefined : `${name} is not a map of strings`;
+  }
+  return checkComposite(given, wanted, name);
+}
+
+function checkComposite(
+  given: unknown,
+  wanted: Exclude<FieldShape, string>,
+  name: string,
+): string | undefined {
+  if ("listOf" in wanted) {
+    if (!Array.isArray(given)) return `${name} is not a list`;
+    return given.map((item) => checkField(item, { fields: wanted.listOf }, name)).find(Boolean);
   }
   if ("oneOf" in wanted) {
     const fine = typeof given === "string" && wanted.oneOf.includes(given);

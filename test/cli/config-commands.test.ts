@@ -75,6 +75,7 @@ describe("config", () => {
     expect(err).toContain(`no such file: ${join(dir, "none.yaml")} [ENOENT]`);
   });
 
+  const sent = () => daemon.changes.filter(({ method }) => method !== "config-show");
   const applied = (more = {}) => ({
     ok: true as const,
     result: {
@@ -120,9 +121,7 @@ describe("config", () => {
       "why",
     ]);
     expect(exit).toBe(0);
-    expect(daemon.requests).toEqual([
-      { method: "config-apply", text: GOOD, author: "ann", comment: "why" },
-    ]);
+    expect(sent()).toEqual([{ method: "config-apply", text: GOOD, author: "ann", comment: "why" }]);
     expect(out).toContain("version 5 is in force\n  node node4 added\n");
     expect(out).toContain("move  vip  node1 → node2");
   });
@@ -133,10 +132,10 @@ describe("config", () => {
     const no = await run(["config", "apply", file], { typed: ["n"] });
     expect(no.exit).toBe(1);
     expect(no.out).toContain("stop  vip");
-    expect(daemon.requests).toMatchObject([{ dryRun: true }]);
+    expect(sent()).toMatchObject([{ dryRun: true }]);
     const yes = await run(["config", "apply", file], { typed: ["y"] });
     expect(yes.exit).toBe(0);
-    expect(daemon.requests.length).toBe(3);
+    expect(sent().length).toBe(3);
   });
 
   test("a conflict is 6", async () => {
@@ -147,7 +146,7 @@ describe("config", () => {
     };
     const { exit } = await run(["config", "apply", "--base", "5", join(dir, "good.yaml")]);
     expect(exit).toBe(6);
-    expect(daemon.requests).toMatchObject([{ baseVersion: 5 }]);
+    expect(sent()).toMatchObject([{ baseVersion: 5 }]);
   });
 
   test("diff shows words and lines", async () => {
@@ -179,7 +178,7 @@ describe("config", () => {
     expect((await run("config rollback one")).exit).toBe(2);
     daemon.answers["config-rollback"] = applied();
     expect((await run("config rollback 3")).exit).toBe(0);
-    expect(daemon.requests).toEqual([{ method: "config-rollback", version: 3, author: "ann" }]);
+    expect(sent()).toEqual([{ method: "config-rollback", version: 3, author: "ann" }]);
   });
 
   test("edit applies what the editor left, against the version that was edited", async () => {

@@ -66,6 +66,9 @@ class FakeDaemon {
     if (request.method === "status") {
       return { ok: true, result: first ? this.status : (this.statusLater ?? this.status) };
     }
+    if (request.method === "config-show") {
+      return { ok: false, code: "NO_DEFINITION", message: "no definition yet" };
+    }
     if (request.method === "override-set") {
       return { ok: true, result: { override: { ...request.override, at: NOW }, changes: [] } };
     }

@@ -35,6 +35,7 @@ const BY_CODE: Readonly<Record<string, ExitCode>> = {
   NOT_QUORATE: EXIT.notQuorate,
   NO_DC: EXIT.notQuorate,
   INVALID_DEFINITION: EXIT.invalidDefinition,
+  CERTAIN_OUTAGE: EXIT.invalidDefinition,
   CONFLICT: EXIT.conflict,
   VERSION_CONFLICT: EXIT.conflict,
   TIMED_OUT: EXIT.timedOut,

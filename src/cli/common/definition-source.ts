@@ -4,8 +4,11 @@ import { loadWithHostNames } from "../../config/host-names.ts";
 import { decodeDefinition } from "../../config/load-definition.ts";
 import type { AgentUse } from "../../config/values/load-context.ts";
 import { lookUpHost } from "../../io/host/host-lookup.ts";
+import type { DefinitionVersion } from "../../model/cluster/cib.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
+import { READ_ONLY } from "../../wire/control-frame.ts";
+import { type CliContext, withClient } from "./cli-context.ts";
 import { CliError } from "./cli-error.ts";
 
 export const DEFAULT_DEFINITION = "/etc/paceline/cluster.yaml";
@@ -28,6 +31,18 @@ export async function readDefinition(given: string | undefined): Promise<Checked
   const file = given ?? DEFAULT_DEFINITION;
   const bytes = await readBytes(file, given === undefined);
   return checkBytes(bytes, file === "-" ? "(standard input)" : file);
+}
+
+/** A stored definition, by default the one in force. Throws for the read group, whose copy is masked. */
+export async function definitionToEdit(
+  context: CliContext,
+  wanted: { readonly version?: number } = {},
+): Promise<DefinitionVersion> {
+  const shown = await withClient(context, (client) =>
+    client.request({ method: "config-show", ...wanted }),
+  );
+  if (shown.readOnly) throw new CliError(READ_ONLY.code, READ_ONLY.message, READ_ONLY.hint);
+  return shown;
 }
 
 export function checkBytes(bytes: Uint8Array, file: string): CheckedSource {

@@ -10,6 +10,7 @@ import type { ControlClient } from "../../io/control/control-client.ts";
 import { watchWords } from "../../model/cluster/change-watch.ts";
 import type { ApplyReport } from "../../model/reports/control.ts";
 import { changesView } from "../../views/explain/changes-view.ts";
+import { checkSummaryLines } from "../../views/explain/resource-checks-view.ts";
 import { columns } from "../../views/format/columns.ts";
 import { plain } from "../../views/format/paint.ts";
 import { stepList } from "../../views/format/step-list.ts";
@@ -30,6 +31,7 @@ import type { YesOptions } from "../common/program-options.ts";
 import { checkWithAgents } from "./agent-checks.ts";
 import { type ApplyWaitOptions, beginApplyWait } from "./apply-wait.ts";
 import { countDiagnostics, showDiagnostics } from "./config-check.ts";
+import { type EditReview, reviewEdit, reviewRollback } from "./edit-review.ts";
 import { checkFailovers } from "./failover-checks.ts";
 import { explainOlderDc } from "./older-dc.ts";
 import { requireWatch } from "./watched-apply.ts";
@@ -166,15 +168,17 @@ export async function applySource(
   if (!context.json) showDiagnostics(context, source);
   const base = options.base === undefined ? {} : { baseVersion: options.base };
   const comment = options.comment === undefined ? {} : { comment: options.comment };
+  const named = steps.mayRenameAddresses ? source : await withAddressNames(context, source);
+  const review = await reviewEdit(context, named);
   const request = {
     method: "config-apply",
-    text: (steps.mayRenameAddresses ? source : await withAddressNames(context, source)).text,
+    text: named.text,
     author: authorOf(context),
     ...comment,
     ...base,
     ...(options.revertOnFailure === true && { revertOnFailure: true }),
   } as const;
-  return await carryOut(context, options, steps, async (client, dryRun) => {
+  return await carryOut(context, options, { ...steps, review }, async (client, dryRun) => {
     await refuseIfReplaced(source);
     return await client
       .request({ ...request, ...dryRun }, { timeoutMs: 60_000 })
@@ -237,7 +241,8 @@ export async function rollback(
     version: readVersion(version ?? ""),
     author: authorOf(context),
   } as const;
-  return await carryOut(context, options, {}, (client, dryRun) =>
+  const review = await reviewRollback(context, request.version);
+  return await carryOut(context, options, { review }, (client, dryRun) =>
     client.request({ ...request, ...dryRun }, { timeoutMs: 60_000 }),
   );
 }
@@ -248,9 +253,15 @@ type Carry = (client: ControlClient, dryRun: DryRun) => Promise<ApplyReport>;
 async function carryOut(
   context: CliContext,
   options: ApplyOptions,
-  { question, commit = (_client, send) => send({}), verify }: ApplySteps,
-  carry: Carry,
+  {
+    question,
+    commit = (_client, send) => send({}),
+    verify,
+    review,
+  }: ApplySteps & { readonly review: EditReview },
+  request: Carry,
 ): Promise<ExitCode> {
+  const carry: Carry = async (...args) => ({ ...(await request(...args)), checks: review.checks });
   return await withClient(context, async (client) => {
     if (options.revertOnFailure === true) requireWatch(await carry(client, { dryRun: true }));
     if (options.dryRun === true) {
@@ -261,7 +272,10 @@ async function carryOut(
     const mustAsk = question !== undefined;
     if (options.yes !== true && (mustAsk || (context.interactive && !context.json))) {
       const plan = await carry(client, { dryRun: true });
-      if (!plan.unchanged && (mustAsk || plan.changes.length > 0)) {
+      if (
+        !plan.unchanged &&
+        (mustAsk || plan.changes.length > 0 || (await review.hasNewWarning()))
+      ) {
         if (!context.json) showReport(context, plan, "would change");
         if (!(await confirmOrThrow(context, question ?? "Continue?", false))) {
           context.err("nothing was changed\n");
@@ -296,6 +310,7 @@ function showReport(context: CliContext, report: ApplyReport, verb: string): voi
   const lines = changesView(report.changes, context.paint);
   context.out(lines.length === 0 ? "no resource is touched\n" : `what ${verb}:\n`);
   for (const line of lines) context.out(`${line}\n`);
+  for (const line of checkSummaryLines(report.checks ?? [])) context.out(`${line}\n`);
   // Warnings about the text were shown when it was checked here.
 }
 

@@ -2,10 +2,10 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runProgram } from "../../io/process/run-program.ts";
-import { type CliContext, confirm, withClient } from "../common/cli-context.ts";
+import { type CliContext, confirm } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
-import { type CheckedSource, checkBytes } from "../common/definition-source.ts";
+import { type CheckedSource, checkBytes, definitionToEdit } from "../common/definition-source.ts";
 import { countDiagnostics, showDiagnostics } from "./config-check.ts";
 import { type ApplyOptions, applySource } from "./config-command.ts";
 
@@ -16,7 +16,7 @@ import { type ApplyOptions, applySource } from "./config-command.ts";
 export async function editConfig(context: CliContext, options: ApplyOptions): Promise<ExitCode> {
   const editor = context.env["VISUAL"] || context.env["EDITOR"] || "vi";
   if (context.json) throw usageError("config edit is interactive; in scripts, use config apply");
-  const inForce = await withClient(context, (client) => client.request({ method: "config-show" }));
+  const inForce = await definitionToEdit(context);
   const directory = await mkdtemp(join(tmpdir(), "paceline-edit-"));
   let keep = false;
   try {

@@ -1,17 +1,21 @@
+import { withPlaceholders } from "../../config/yaml/definition-secrets.ts";
 import { type CliContext, withClient } from "../common/cli-context.ts";
 import { CliError, shownError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
-import { checkBytes } from "../common/definition-source.ts";
+import { checkBytes, definitionToEdit } from "../common/definition-source.ts";
 import { type ApplyOptions, type ApplySteps, applySource } from "../config/config-command.ts";
 import { DefinitionDraft } from "./definition-draft.ts";
 
 /** Long enough for a slow database to stop or start. */
 export const STOP_WAIT_MS = 600_000;
 
-/** The definition in force, and its version. */
+/** The definition in force and its version, for commands that only read it. */
 export async function openDraft(context: CliContext): Promise<[DefinitionDraft, number]> {
   const shown = await withClient(context, (client) => client.request({ method: "config-show" }));
-  return [new DefinitionDraft(shown.text), shown.version];
+  return [
+    new DefinitionDraft(shown.readOnly ? withPlaceholders(shown.text) : shown.text),
+    shown.version,
+  ];
 }
 
 /**
@@ -24,7 +28,8 @@ export async function editDefinition(
   comment: string,
   edit: ((draft: DefinitionDraft) => ApplySteps) | ((draft: DefinitionDraft) => void),
 ): Promise<ExitCode> {
-  const [draft, base] = await openDraft(context);
+  const { text, version: base } = await definitionToEdit(context);
+  const draft = new DefinitionDraft(text);
   if (options.base !== undefined && options.base !== base) {
     throw new CliError(
       "CONFLICT",

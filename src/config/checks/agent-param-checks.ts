@@ -4,7 +4,9 @@ import { parseDuration } from "../../core/written-duration.ts";
 import type { AgentMetaData, AgentParameter } from "../../model/agents/agent-meta-data.ts";
 import { formatAgentName } from "../../model/agents/agent-name.ts";
 import { expectedValueWords } from "../../model/agents/parameter-content.ts";
+import type { SetupProblem } from "../../model/agents/resource-check.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
+import type { AgentName } from "../../model/definition/policy-definition.ts";
 import type { AgentUse, WrittenParam } from "../values/load-context.ts";
 import { booleanHint, choiceHint } from "../values/value-hints.ts";
 import { quote } from "../values/value-readers.ts";
@@ -43,6 +45,37 @@ export function checkForeignParams(
     checkRequired(checked, [...use.params.keys(), ...(template?.params.keys() ?? []), ...meant]);
   }
   return report.diagnostics();
+}
+
+/** Checks the names of the parameters that an OCF agent would receive on a node. An empty value counts as missing. */
+export function parameterProblems(
+  agent: AgentName,
+  params: Readonly<Record<string, string>>,
+  { parameters }: AgentMetaData,
+): SetupProblem[] {
+  const label = formatAgentName(agent);
+  const names = parameters.map(({ name }) => name);
+  if (names.length === 0) return [];
+  const known = new Set([...UNLISTED, ...names, ...names.map((name) => `${name}-file`)]);
+  const problems: SetupProblem[] = [];
+  for (const parameter of Object.keys(params).filter((name) => !known.has(name))) {
+    const near = closest(parameter, names);
+    const message = `the agent ${label} has no parameter ${quote(parameter)}`;
+    const hint =
+      near === undefined ? `paceline agent info ${label} lists them` : `did you mean ${near}?`;
+    problems.push({ code: "UNKNOWN_PARAM", message, hint, parameter });
+  }
+  for (const { name, required, defaultValue } of parameters) {
+    if (!required || defaultValue || params[name] || params[`${name}-file`]) continue;
+    const message = `the agent ${label} requires the parameter ${name}`;
+    problems.push({
+      code: "MISSING_PARAM",
+      message,
+      hint: `params: { ${name}: … }`,
+      parameter: name,
+    });
+  }
+  return problems;
 }
 
 interface Checked {

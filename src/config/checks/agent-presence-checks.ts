@@ -45,7 +45,10 @@ export function checkPresence(
 }
 
 /** Suggests the same agent from another provider, or an agent with a similar name. */
-function suggestAgent({ provider, type }: AgentName, names: readonly string[]): string | undefined {
+export function suggestAgent(
+  { provider, type }: AgentName,
+  names: readonly string[],
+): string | undefined {
   const elsewhere = names.find((name) => name.endsWith(`:${type}`));
   if (elsewhere !== undefined) return elsewhere;
   const prefix = `ocf:${provider}:`;
@@ -54,7 +57,7 @@ function suggestAgent({ provider, type }: AgentName, names: readonly string[]): 
   return near === undefined ? undefined : prefix + near;
 }
 
-function installHint({ class: agentClass, provider }: AgentName): string {
+export function installHint({ class: agentClass, provider }: AgentName): string {
   const where = "on every node that may run it";
   if (agentClass === "stonith") return `install the package fence-agents on every node`;
   if (provider === "heartbeat") return `install the package resource-agents ${where}`;

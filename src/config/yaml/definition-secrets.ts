@@ -40,6 +40,11 @@ export function maskDefinition(text: string): string {
   return definitionSecrets(text).masked;
 }
 
+/** Makes a masked definition loadable: YAML reads a value that begins with an asterisk as an alias. */
+export function withPlaceholders(masked: string): string {
+  return masked.replace(/(?<=[\s,[{])(?:\*{2,}|\*(?![\w-]))/g, (run) => "x".repeat(run.length));
+}
+
 export function hasSecrets(text: string): boolean {
   return definitionSecrets(text).values.length > 0;
 }

@@ -9,7 +9,7 @@ import type { LocalInput } from "../../lrm/local-events.ts";
 import type { MembershipInput } from "../../membership/membership-io.ts";
 import type { ArbitrationInput } from "../../membership/split-arbitration.ts";
 import type { OperationResult } from "../../model/agents/operation.ts";
-import type { ControlReply, ControlRequest, LogRequest } from "../../model/reports/control.ts";
+import type { ControlReply, ControlRequest, HostRequest } from "../../model/reports/control.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import type { CoordinatorInput, Planner } from "./coordinator-ports.ts";
 import type { NodeInput } from "./node-io.ts";
@@ -33,7 +33,7 @@ export interface MachineInputs {
   readonly router: RouterInput;
   readonly requests: RequestInput;
   readonly failing: FailureInput;
-  readonly logs: LogInput;
+  readonly hostRequests: HostRequestInput;
   readonly questions: QuestionInput;
   readonly retries: RetryInput;
   readonly leave: LeaveInput;
@@ -125,9 +125,9 @@ export type FailureInput =
     }
   | { readonly kind: "result"; readonly result: OperationResult };
 
-export type LogInput =
-  | { readonly kind: "ask"; readonly request: LogRequest; readonly respond: Respond }
-  | Extract<NodeInput, { readonly kind: "log-read" }>;
+export type HostRequestInput =
+  | { readonly kind: "ask"; readonly request: HostRequest; readonly respond: Respond }
+  | Extract<NodeInput, { readonly kind: "host-answer" }>;
 
 export type RequestInput =
   | Tick

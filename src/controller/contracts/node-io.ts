@@ -22,7 +22,12 @@ import type { GuardianHold } from "../../model/definition/grace-period.ts";
 import type { AddressClaim } from "../../model/network/announcement.ts";
 import type { ForwardingTable, ServiceForwarding } from "../../model/network/forwarding.ts";
 import type { NetworkState } from "../../model/network/network-state.ts";
-import type { ControlReply, ControlRequest, TimelineEntry } from "../../model/reports/control.ts";
+import type {
+  ControlReply,
+  ControlRequest,
+  HostRequest,
+  TimelineEntry,
+} from "../../model/reports/control.ts";
 
 /** Everything that can happen to a node. The driver feeds these, one at a time, in order. */
 export type NodeInput =
@@ -51,8 +56,8 @@ export type NodeInput =
     }
   /** The result of a `probe`: the targets that answered. */
   | Extract<ChecksInput, { kind: "probed" }>
-  /** The result of a `read-log`. */
-  | { readonly kind: "log-read"; readonly id: number; readonly text: string }
+  /** The result of an `ask-host`. */
+  | { readonly kind: "host-answer"; readonly id: number; readonly reply: ControlReply }
   /** A check of a server has ended. */
   | {
       readonly kind: "server-checked";
@@ -99,13 +104,8 @@ export type NodeOutput =
   /** Route changes raise no event: read the routes, and report the network state if they changed. */
   | { readonly kind: "read-routes" }
   | { readonly kind: "ask-tie-breaker"; readonly ask: TieBreakerAsk }
-  /** Read this node's log for a time range. Answered by `log-read`. */
-  | {
-      readonly kind: "read-log";
-      readonly id: number;
-      readonly from: WallTime;
-      readonly to: WallTime;
-    }
+  /** Answered by `host-answer`. */
+  | { readonly kind: "ask-host"; readonly id: number; readonly request: HostRequest }
   | { readonly kind: "reply"; readonly requestId: number; readonly reply: ControlReply }
   /** All resources that the guardian must stop, and those known to be stopped. */
   | {

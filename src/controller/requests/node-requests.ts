@@ -3,7 +3,7 @@ import type { Instant } from "../../core/units.ts";
 import { ChangeWatcher } from "../revert/change-watcher.ts";
 import { FailureRequests } from "./fail-requests.ts";
 import type { RequestPorts } from "./handler-ports.ts";
-import { LogRequests } from "./log-requests.ts";
+import { HostRequests } from "./host-requests.ts";
 import { RequestHandler } from "./request-handler.ts";
 import { RequestRouter, type RouterPorts } from "./request-router.ts";
 
@@ -13,7 +13,7 @@ export class Requests {
   readonly handler: RequestHandler;
   readonly watcher: ChangeWatcher;
   readonly failing = new FailureRequests();
-  readonly logs = new LogRequests();
+  readonly host = new HostRequests();
 
   constructor(router: RouterPorts, handler: RequestPorts) {
     this.router = new RequestRouter(router);

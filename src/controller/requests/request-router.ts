@@ -1,6 +1,6 @@
 import { earliest, Timers } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
-import type { ControlReply, ControlRequest, LogRequest } from "../../model/reports/control.ts";
+import type { ControlReply, ControlRequest, HostRequest } from "../../model/reports/control.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import type { RouterInput } from "../contracts/machine-inputs.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
@@ -8,6 +8,7 @@ import type { NodeMessage } from "../contracts/node-message.ts";
 import { fail, type Respond } from "../contracts/replies.ts";
 import { isMoved, moved } from "../fencing/dc-handover.ts";
 import { FenceRepeats } from "./fence-repeats.ts";
+import { isHostRequest } from "./host-requests.ts";
 import type { Refusal } from "./stale-senders.ts";
 
 /** The destinations of requests. */
@@ -26,8 +27,8 @@ export interface RouterPorts {
   handle(request: ControlRequest, respond: Respond): void;
   /** Answers without the DC, or returns undefined if that is impossible. */
   alone(request: ControlRequest): ControlReply | undefined;
-  /** Answers a request for this node's log. */
-  readLog(request: LogRequest, respond: Respond): void;
+  /** Answers a request about this node's host. */
+  askHost(request: HostRequest, respond: Respond): void;
   /** Answers the requests that are needed only where the nodes cannot agree on a DC. */
   recover(request: Extract<ControlRequest, { method: "recover" | "choose-state" }>): ControlReply;
   isMember(node: string): boolean;
@@ -37,8 +38,8 @@ export interface RouterPorts {
 /** The timeout for the DC's answer. */
 const ANSWER_MS: Millis = 10_000;
 
-/** A node may have to search the journal of its host. */
-const LOG_ANSWER_MS: Millis = 20_000;
+/** A node may have to search the journal of its host, or run agents. */
+const HOST_ANSWER_MS: Millis = 20_000;
 
 /** After this time, a status request is answered from the local view. */
 const STATUS_ANSWER_MS: Millis = 1_500;
@@ -123,8 +124,8 @@ export class RequestRouter {
   }
 
   #route(now: Instant, request: ControlRequest, respond: Respond): void {
-    if (request.method === "log") {
-      this.#handleLog(now, request, respond);
+    if (isHostRequest(request)) {
+      this.#toHost(now, request, respond);
       return;
     }
     if (request.method === "recover" || request.method === "choose-state") {
@@ -170,11 +171,11 @@ export class RequestRouter {
     else respond(refusal.failure);
   }
 
-  /** Log requests bypass the DC, because logs are needed most when there is none. */
-  #handleLog(now: Instant, request: LogRequest, respond: Respond): void {
-    const { self, isMember, readLog } = this.#ports;
+  /** These requests bypass the DC, because logs are needed most when there is none. */
+  #toHost(now: Instant, request: HostRequest, respond: Respond): void {
+    const { self, isMember, askHost } = this.#ports;
     const { node: to = self } = request;
-    if (to === self) readLog(request, respond);
+    if (to === self) askHost(request, respond);
     else if (isMember(to)) this.#forward(now, to, request, respond);
     else respond(fail("NODE_OFFLINE", `${to} can't be reached from ${self}`));
   }
@@ -194,8 +195,8 @@ export class RequestRouter {
   #ask(now: Instant, from: string, id: number, request: ControlRequest): void {
     const ports = this.#ports;
     const respond: Respond = (reply) => ports.send(from, { t: "answer", id, reply });
-    if (request.method === "log") {
-      ports.readLog(request, respond);
+    if (isHostRequest(request)) {
+      ports.askHost(request, respond);
       return;
     }
     const go = (): void => {
@@ -215,10 +216,9 @@ export class RequestRouter {
   #nodeLost(node: string): void {
     for (const [id, forwarded] of this.#forwarded) {
       if (forwarded.to === node) {
-        const reply =
-          forwarded.request.method === "log"
-            ? fail("NODE_OFFLINE", `${node} was lost before it answered`)
-            : fail("NO_DC", `the DC ${node} was lost before it answered`, "try again");
+        const reply = isHostRequest(forwarded.request)
+          ? fail("NODE_OFFLINE", `${node} was lost before it answered`)
+          : fail("NO_DC", `the DC ${node} was lost before it answered`, "try again");
         this.#finish(id, forwarded, this.#ports.alone(forwarded.request) ?? reply);
       }
     }
@@ -232,7 +232,7 @@ export class RequestRouter {
       if (forwarded === undefined) continue;
       const reply = fail(
         "TIMED_OUT",
-        `${forwarded.request.method === "log" ? "" : "the DC "}${forwarded.to} did not answer in time`,
+        `${isHostRequest(forwarded.request) ? "" : "the DC "}${forwarded.to} did not answer in time`,
         "see `paceline status` on that node, and its log",
       );
       this.#finish(id, forwarded, this.#ports.alone(forwarded.request) ?? reply);
@@ -282,7 +282,7 @@ function timeoutFor(request: ControlRequest, ports: RouterPorts): Millis {
   if (request.method === "status") return STATUS_ANSWER_MS;
   if (request.method === "wait") return request.timeoutMs + ANSWER_MS;
   if (request.method === "fence") return ports.fencingLimit();
-  if (request.method === "log") return LOG_ANSWER_MS;
+  if (isHostRequest(request)) return HOST_ANSWER_MS;
   return ANSWER_MS;
 }
 

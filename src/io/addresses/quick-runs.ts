@@ -35,6 +35,7 @@ export class QuickRuns {
     onDone: (outcome: AgentOutcome | undefined, rest: AgentCommand) => void,
   ): boolean {
     const { runId, action, env, timeoutMs } = command;
+    if (action === "validate-all") return false;
     // An agent of the same name may take precedence over ours.
     if (file !== `${OWN_AGENT_DIR}/vip`) return false;
     const startedAt = performance.now();

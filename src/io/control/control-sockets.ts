@@ -9,7 +9,7 @@ import type {
   ControlReply,
   ControlRequest,
 } from "../../model/reports/control.ts";
-import { READ_SOCKET } from "../../wire/control-frame.ts";
+import { READ_ONLY, READ_SOCKET } from "../../wire/control-frame.ts";
 import {
   type ControlServer,
   type ControlServerOptions,
@@ -17,7 +17,7 @@ import {
 } from "./control-server.ts";
 import { groupId } from "./unix-group.ts";
 
-/** The read-only methods. */
+/** The read-only methods. None of them may run an agent. */
 const READING: ReadonlySet<ControlMethod> = new Set([
   "status",
   "explain",
@@ -28,13 +28,6 @@ const READING: ReadonlySet<ControlMethod> = new Set([
   "config-history",
   "config-show",
 ]);
-
-const READ_ONLY: ControlReply = {
-  ok: false,
-  code: "PERMISSION_DENIED",
-  message: "your group may view the cluster, but not change it",
-  hint: "run this as root (sudo paceline …), or as a member of the group that access: admin-group names",
-};
 
 /**
  * When a group loses access, its connected clients have this long to finish, for example the change
@@ -144,5 +137,5 @@ async function answerReader(
   const reply = await handler(request);
   if (request.method !== "config-show" || !reply.ok) return reply;
   const shown = reply.result as DefinitionVersion;
-  return { ok: true, result: { ...shown, text: mask(shown.text) } };
+  return { ok: true, result: { ...shown, text: mask(shown.text), readOnly: true } };
 }

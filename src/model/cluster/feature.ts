@@ -23,6 +23,7 @@
  * - `virtual-mac`: give an address the MAC address in its parameter `virtual_mac`.
  * - `capacity-checks`: read disk, memory and load checks.
  * - `local-servers`: read a server that is another port of its service's address.
+ * - `check-resources`: check the resources of a definition before it is committed.
  */
 export type Feature = (typeof FEATURES)[number];
 
@@ -48,6 +49,7 @@ export const FEATURES = [
   "capacity-checks",
   "local-servers",
   "rename",
+  "check-resources",
 ] as const;
 
 /** The part of a status report that lists features. */

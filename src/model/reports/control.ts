@@ -1,5 +1,6 @@
 import type { Millis, WallTime } from "../../core/units.ts";
 import type { RecordAnswer, RecordRequest } from "../agents/agent-record.ts";
+import type { CheckResourcesRequest, ResourceCheck } from "../agents/resource-check.ts";
 import type { ChangeWatch } from "../cluster/change-watch.ts";
 import type { DefinitionVersion, FencingRecord, Override, TicketRecord } from "../cluster/cib.ts";
 import type { Diagnostic } from "../definition/diagnostic.ts";
@@ -67,7 +68,7 @@ export type ControlRequest =
   | AttributeRequest
   | SettingRequest
   | RecordRequest
-  | LogRequest
+  | HostRequest
   /** Stop waiting for lost state, and continue with the newest that the members have. */
   | { readonly method: "recover"; readonly author: string }
   /** Keep that node's state, where the states of the nodes contradict each other. */
@@ -94,6 +95,9 @@ export interface WhatIfRequest extends ManualChange {
   /** Assume this value of a transient node attribute, for example after a failed check. */
   readonly attribute?: { readonly node: string; readonly name: string; readonly value: string };
 }
+
+/** The daemon of the named node answers these, without the DC. */
+export type HostRequest = LogRequest | CheckResourcesRequest;
 
 /** Requests a node's log. Nodes without the feature `log` do not answer. */
 export interface LogRequest {
@@ -156,7 +160,8 @@ export type ControlMethod = ControlRequest["method"];
 /** The result of each method on success. */
 export interface ControlResults {
   readonly status: StatusReport;
-  readonly "config-show": DefinitionVersion;
+  /** `readOnly`: the client may change nothing, and the secrets in the text are masked. */
+  readonly "config-show": DefinitionVersion & { readonly readOnly?: true };
   /** Newest last; the one in force is the last. */
   readonly "config-history": readonly Omit<DefinitionVersion, "text">[];
   readonly "config-apply": ApplyReport;
@@ -179,6 +184,7 @@ export interface ControlResults {
   readonly record: RecordAnswer;
   /** Bounded: the oldest lines are left out first. */
   readonly log: { readonly text: string };
+  readonly "check-resources": readonly ResourceCheck[];
   readonly recover: { readonly nodes: readonly string[] };
   readonly "choose-state": { readonly node: string };
   readonly "acknowledge-state": { readonly node: string; readonly directories: readonly string[] };
@@ -195,6 +201,8 @@ export interface ApplyReport {
   readonly differences?: readonly string[];
   /** Present with `revertOnFailure`, unless the text is unchanged. */
   readonly watch?: ChangeWatch;
+  /** The CLI adds the results of `check-resources`. */
+  readonly checks?: readonly ResourceCheck[];
   /** The resulting moves, starts and stops. */
   readonly changes: readonly SummaryRow[];
 }

@@ -83,7 +83,7 @@ export class AgentCalls {
 type Values = Record<string, string>;
 
 /** Returns the attributes common to all operations of a resource (Pacemaker's `add_graph_meta`). */
-function instanceMeta(resource: Resource): Readonly<Values> {
+export function instanceMeta(resource: Resource): Readonly<Values> {
   const values: Values = {};
   if (resource.instance !== undefined) values["clone"] = String(resource.instance);
   const remoteNode = resource.config.meta.get("remote-node");

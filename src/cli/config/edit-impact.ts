@@ -1,0 +1,204 @@
+import { isDeepStrictEqual } from "node:util";
+import { applyOverrides } from "../../cib/override-policy.ts";
+import { isSameAgent } from "../../model/agents/agent-name.ts";
+import type {
+  ResourceCheck,
+  ResourceSetup,
+  SetupProblem,
+} from "../../model/agents/resource-check.ts";
+import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import type {
+  LocationConstraint,
+  PolicyDefinition,
+} from "../../model/definition/policy-definition.ts";
+import { INFINITY_SCORE } from "../../model/definition/score.ts";
+import type { StatusReport } from "../../model/reports/status-report.ts";
+import { plan } from "../../policy/make-plan.ts";
+import { type ResourceSetups, resourceSetups } from "../../policy/resource-setups.ts";
+import { startOrder } from "../../policy/start-order.ts";
+
+export interface CertainOutage {
+  /** The resources that no node could start. */
+  readonly broken: readonly string[];
+  /** The running resources that would stop and stay stopped. */
+  readonly lost: readonly string[];
+}
+
+const PREVENTS_START: ReadonlySet<SetupProblem["code"]> = new Set([
+  "AGENT_MISSING",
+  "UNIT_MISSING",
+  "INTERFACE_MISSING",
+  "FILE_MISSING",
+]);
+
+/** Node attributes that keep resources off a node only for a while. */
+const TEMPORARY = /^(standby$|maintenance$|fail-count-|last-failure-|interface-fault-)/;
+
+/** Decides which resources an edit requires to be checked, and what the results mean for those that run. */
+export class EditImpact {
+  readonly #policy: PolicyDefinition;
+  readonly #report: StatusReport;
+  readonly #status: ClusterStatus;
+  readonly #before: ResourceSetups;
+  readonly #after: ResourceSetups;
+
+  constructor(before: PolicyDefinition, after: PolicyDefinition, report: StatusReport) {
+    this.#policy = after;
+    this.#report = report;
+    this.#status = healthyStatus(after, before, report);
+    this.#before = resourceSetups(before, healthyStatus(before, before, report), report.at);
+    this.#after = resourceSetups(after, this.#status, report.at);
+  }
+
+  /** For each node, the resources that are new or changed there, or that must leave their current node. */
+  setupsToCheck(): Map<string, ResourceSetup[]> {
+    const displaced = new Set(
+      this.#report.resources
+        .filter(({ resource, nodes }) =>
+          nodes.some(
+            (node) =>
+              this.#before.get(resource)?.has(node) && !this.#after.get(resource)?.has(node),
+          ),
+        )
+        .map(({ resource }) => resource),
+    );
+    const byNode = new Map<string, ResourceSetup[]>(
+      this.#policy.nodes.map(({ name }) => [name, []]),
+    );
+    for (const [id, setups] of this.#after) {
+      for (const [node, setup] of setups) {
+        if (displaced.has(id) || !isSameSetup(setup, this.#before.get(id)?.get(node)))
+          byNode.get(node)?.push(setup);
+      }
+    }
+    return new Map([...byNode].filter(([, setups]) => setups.length > 0));
+  }
+
+  /**
+   * Plans a cold start of the new definition twice: as it is, and with each resource banned where it cannot start.
+   * The difference therefore follows groups and constraints, and excludes what the edit stops on purpose.
+   */
+  certainOutage(checks: readonly ResourceCheck[]): CertainOutage | undefined {
+    const failing = checks.filter((check) => this.#cannotStart(check, checks));
+    if (failing.length === 0) return undefined;
+    const { overrides, resources, at } = this.#report;
+    const lasting = overrides.filter(({ kind }) => !["standby", "ban", "migrate"].includes(kind));
+    const { policy } = applyOverrides(this.#policy, lasting, at);
+    const intended = this.#started(policy);
+    const possible = this.#started({
+      ...policy,
+      constraints: [...policy.constraints, ...failing.map(banOf)],
+    });
+    const stayingDown = (rows: readonly { readonly resource: string }[]): string[] =>
+      [...new Set(rows.map(({ resource }) => resource))].filter(
+        (id) => intended.has(id) && !possible.has(id),
+      );
+    const broken = stayingDown(failing);
+    const lost = stayingDown(resources.filter(({ nodes, failed }) => nodes.length > 0 && !failed));
+    return broken.length > 0 && lost.length > 0 ? { broken, lost } : undefined;
+  }
+
+  #started(policy: PolicyDefinition): Set<string> {
+    const starts = plan(policy, this.#status, this.#report.at).actions.filter(
+      ({ kind, operation }) => kind === "resource" && operation === "start",
+    );
+    return new Set(starts.map(({ resource = "" }) => resourceIdOf(resource)));
+  }
+
+  #cannotStart(check: ResourceCheck, all: readonly ResourceCheck[]): boolean {
+    if (lacksPrerequisite(check)) {
+      return all.some(
+        (peer) =>
+          peer.resource === check.resource &&
+          lacksPrerequisite(peer) &&
+          this.#hasDependenciesRunning(peer),
+      );
+    }
+    if (check.unchecked === undefined) return this.#lacksParameter(check);
+    // An unchecked node may have any agent or interface, but its parameters are known.
+    const setups = this.#after.get(check.resource);
+    const peers = all.filter(
+      ({ resource, node, validation }) =>
+        resource === check.resource &&
+        validation !== "not-run" &&
+        isSameSetup(setups?.get(node), setups?.get(check.node)),
+    );
+    return peers.length > 0 && peers.every((peer) => this.#lacksParameter(peer));
+  }
+
+  /** Until they run, the resources that start earlier may still mount a missing file or create a missing interface. */
+  #hasDependenciesRunning({ resource, node }: ResourceCheck): boolean {
+    const { before } = startOrder(this.#policy);
+    const earlier = new Set(before.get(resource));
+    for (const id of earlier) for (const next of before.get(id) ?? []) earlier.add(next);
+    return [...earlier].every(
+      (id) =>
+        this.#report.resources.some((row) => row.resource === id && row.nodes.includes(node)) &&
+        isSameSetup(this.#before.get(id)?.get(node), this.#after.get(id)?.get(node)),
+    );
+  }
+
+  /** Meta-data can be wrong, so the agent must agree, and the resource must not have done without the parameter. */
+  #lacksParameter({ resource, node, validation, problems }: ResourceCheck): boolean {
+    const [before, after] = [this.#before, this.#after].map((each) =>
+      each.get(resource)?.get(node),
+    );
+    const old =
+      before && after && isSameAgent(before.agent, after.agent) ? before.params : undefined;
+    const isNew = ({ code, parameter = "" }: SetupProblem): boolean =>
+      code === "MISSING_PARAM" &&
+      (old === undefined || Boolean(old[parameter] || old[`${parameter}-file`]));
+    return validation === "failed" && problems.some(isNew);
+  }
+}
+
+function lacksPrerequisite({ problems }: ResourceCheck): boolean {
+  return problems.some(({ code }) => PREVENTS_START.has(code));
+}
+
+/** Of the meta attributes, agents validate those that describe the kind of clone. */
+function isSameSetup(a: ResourceSetup | undefined, b: ResourceSetup | undefined): boolean {
+  if (a === undefined || b === undefined) return false;
+  const isSameKind = ["globally_unique", "promoted_max", "notify"].every(
+    (name) => a.meta[name] === b.meta[name],
+  );
+  return isSameKind && isSameAgent(a.agent, b.agent) && isDeepStrictEqual(a.params, b.params);
+}
+
+function banOf({ resource, node }: ResourceCheck): LocationConstraint {
+  return {
+    kind: "location",
+    id: `cannot start ${resource} on ${node}`,
+    resource,
+    node,
+    score: -INFINITY_SCORE,
+    rules: [],
+  };
+}
+
+/** A cluster in which nothing runs yet, every node is online, and every health check passes. */
+function healthyStatus(
+  policy: PolicyDefinition,
+  inForce: PolicyDefinition,
+  report: StatusReport,
+): ClusterStatus {
+  const nodes = policy.nodes.map(({ name }) => {
+    // The report includes the attributes of the definition in force, which would hide their new values.
+    const defined = inForce.nodes.find((each) => each.name === name)?.attributes ?? [];
+    const reported = Object.entries(
+      report.nodes.find((each) => each.name === name)?.attributes ?? {},
+    ).filter(([key]) => !TEMPORARY.test(key) && !defined.some(({ values }) => values.has(key)));
+    const attributes = new Map([...reported, ...(policy.passedChecks ?? [])]);
+    return {
+      name,
+      member: true,
+      daemonOnline: true,
+      join: "member",
+      expected: "member",
+      attributes,
+      history: [],
+    } as const;
+  });
+  return { quorate: true, nodes, tickets: report.tickets ?? [] };
+}

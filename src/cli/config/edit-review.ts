@@ -1,0 +1,143 @@
+import { loadDefinition } from "../../config/load-definition.ts";
+import { definitionSecrets } from "../../config/yaml/definition-secrets.ts";
+import type { ControlClient } from "../../io/control/control-client.ts";
+import type {
+  ResourceCheck,
+  ResourceSetup,
+  UncheckedReason,
+} from "../../model/agents/resource-check.ts";
+import type { Diagnostic } from "../../model/definition/diagnostic.ts";
+import { SecretValues } from "../../model/definition/secret-values.ts";
+import type { StatusReport } from "../../model/reports/status-report.ts";
+import { checkWarningLines } from "../../views/explain/resource-checks-view.ts";
+import { type CliContext, withClient } from "../common/cli-context.ts";
+import { CliError, shownError } from "../common/cli-error.ts";
+import { type CheckedSource, definitionToEdit } from "../common/definition-source.ts";
+import { checkWithAgents } from "./agent-checks.ts";
+import { showDiagnostics } from "./config-check.ts";
+import { type CertainOutage, EditImpact } from "./edit-impact.ts";
+import { checkFailovers } from "./failover-checks.ts";
+
+export interface EditReview {
+  readonly checks: readonly ResourceCheck[];
+  /** Whether a node found a problem, or the text has a warning that the definition in force does not have. */
+  hasNewWarning(): Promise<boolean>;
+}
+
+const NOTHING_TO_REVIEW: EditReview = { checks: [], hasNewWarning: async () => false };
+
+/**
+ * Has the nodes check the new and changed resources of a valid definition, and prints their warnings. Throws if the
+ * edit is certain to take a running resource down.
+ */
+export async function reviewEdit(context: CliContext, source: CheckedSource): Promise<EditReview> {
+  const text = await storedText(context);
+  if (text === undefined || text === source.text) return NOTHING_TO_REVIEW;
+  const inForce = storedSource(text, "(definition in force)");
+  const checks = await checkOnNodes(context, inForce, source);
+  const hasNewWarning = async (): Promise<boolean> => {
+    if (checks.some(({ problems }) => problems.length > 0)) return true;
+    if (source.diagnostics.length === 0) return false;
+    const known = new Set((await withLocalWarnings(context, inForce)).diagnostics.map(identityOf));
+    return source.diagnostics.some((each) => !known.has(identityOf(each)));
+  };
+  return { checks, hasNewWarning };
+}
+
+/** Like `reviewEdit`, for an earlier version. It also prints the warnings about that text. */
+export async function reviewRollback(context: CliContext, version: number): Promise<EditReview> {
+  const text = await storedText(context, { version });
+  if (text === undefined) return NOTHING_TO_REVIEW;
+  const source = await withLocalWarnings(context, storedSource(text, `(version ${version})`));
+  if (!context.json) showDiagnostics(context, source);
+  return await reviewEdit(context, source);
+}
+
+async function storedText(
+  context: CliContext,
+  wanted: { readonly version?: number } = {},
+): Promise<string | undefined> {
+  try {
+    return (await definitionToEdit(context, wanted)).text;
+  } catch (error) {
+    if (shownError(error).code === "NO_DEFINITION") return undefined;
+    throw error;
+  }
+}
+
+function storedSource(text: string, file: string): CheckedSource {
+  const loaded = loadDefinition(text, { file, inForce: true });
+  return { ...loaded, file, text, definition: loaded.definition };
+}
+
+async function withLocalWarnings(
+  context: CliContext,
+  source: CheckedSource,
+): Promise<CheckedSource> {
+  return checkFailovers(await checkWithAgents(source), context.now());
+}
+
+/** Leaves out the position, which any edit may shift. */
+function identityOf({ code, message }: Diagnostic): string {
+  return `${code} ${message}`;
+}
+
+async function checkOnNodes(
+  context: CliContext,
+  { definition: before }: CheckedSource,
+  { definition: after, text }: CheckedSource,
+): Promise<ResourceCheck[]> {
+  // The DC refuses the definition of another cluster.
+  if (after === undefined || before?.cluster !== after.cluster) return [];
+  return await withClient(context, async (client) => {
+    const report = await client.request({ method: "status" });
+    const impact = new EditImpact(before.policy, after.policy, report);
+    const answers = await Promise.all(
+      [...impact.setupsToCheck()].map(([node, setups]) => askNode(client, report, node, setups)),
+    );
+    // The daemons do not know all secrets of the new text yet.
+    const checks = new SecretValues(definitionSecrets(text).distinctive).inData(answers.flat());
+    if (!context.json)
+      for (const line of checkWarningLines(checks, context.paint)) context.err(`${line}\n`);
+    const outage = impact.certainOutage(checks);
+    if (outage !== undefined) throw refusal(outage, checks);
+    return checks;
+  });
+}
+
+async function askNode(
+  client: ControlClient,
+  report: StatusReport,
+  node: string,
+  setups: readonly ResourceSetup[],
+): Promise<readonly ResourceCheck[]> {
+  const leftOut = (unchecked: UncheckedReason): ResourceCheck[] =>
+    setups.map(({ resource }) => ({
+      resource,
+      node,
+      validation: "not-run",
+      problems: [],
+      unchecked,
+    }));
+  const { state = "offline", features } = report.nodes.find(({ name }) => name === node) ?? {};
+  if (state === "offline" || state === "unclean") return leftOut("offline");
+  if (!features?.includes("check-resources")) {
+    const isKnown = state !== "pending" && report.dc !== null && report.isOwnView !== true;
+    return leftOut(isKnown ? "older-release" : "no-answer");
+  }
+  try {
+    return await client.request({ method: "check-resources", node, setups });
+  } catch (error) {
+    const { code } = shownError(error);
+    if (code === "UNKNOWN_METHOD") return leftOut("older-release");
+    return leftOut(code === "NODE_OFFLINE" ? "offline" : "no-answer");
+  }
+}
+
+function refusal({ broken, lost }: CertainOutage, checks: readonly ResourceCheck[]): CliError {
+  const message = `this change would stop ${lost.join(", ")} permanently, because no node could start ${broken.join(", ")}: nothing was changed`;
+  const hint = `correct the definition or the nodes; to apply it as it is, first stop what it would stop: paceline resource stop ${lost[0]}`;
+  return Object.assign(new CliError("CERTAIN_OUTAGE", message, hint), {
+    details: { broken, lost, checks },
+  });
+}
