@@ -152,6 +152,7 @@ export class ActiveResources {
   /** Returns the guardian's full list if it changed, and the changed records for the next daemon. */
   takeChanges(environment: AgentEnvironment): LocalOutput[] {
     const outputs: LocalOutput[] = [];
+    this.stops.update(this.stopOrder());
     const isOutdated = this.#guardEntries.expire(environment) && this.#active.size > 0;
     if (this.#changed || isOutdated) {
       const resources = this.#sorted().map(({ started }) => started);

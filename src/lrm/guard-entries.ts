@@ -19,7 +19,7 @@ export class GuardEntries {
 
   /** Forgets the entries if their inputs have changed; true if so. */
   expire(environment: AgentEnvironment): boolean {
-    const basis = [environment.watchesLinks?.(), this.#stops.plan, this.#stops.timeouts];
+    const basis = [environment.watchesLinks?.(), this.#stops.inForce, this.#stops.timeouts];
     if (basis.every((each, index) => each === this.#basis[index])) return false;
     this.#basis = basis;
     this.#known = new WeakMap();

@@ -20,21 +20,45 @@ export interface PlannedStop {
 /** By the ids of the primitives in the definition. */
 export type StopPlan = ReadonlyMap<string, PlannedStop>;
 
-/** For a resource that the definition no longer contains. */
+/** For a resource that was removed before this daemon started. */
 const UNPLANNED_TIMEOUT_MIN_MS = 20_000;
 
 /** Describes the stops that run without an order from the DC, in the daemon or in its guardian. */
 export class OwnStops {
+  /** The plan of the current definition. */
   plan: StopPlan = new Map();
   timeouts: AgentTimeouts | undefined;
+  #inForce: StopPlan = this.plan;
+  #basis: readonly unknown[] = [];
+
+  get inForce(): StopPlan {
+    return this.#inForce;
+  }
+
+  /** Adopts `plan`, except for the lanes in which a removed resource is still active. */
+  update(active: readonly string[]): void {
+    const { plan } = this;
+    if (this.#inForce === plan || (this.#basis[0] === plan && this.#basis[1] === active)) return;
+    this.#basis = [plan, active];
+    const before = this.#inForce;
+    const removed = active.map(resourceIdOf).filter((id) => !plan.has(id));
+    const lanes = new Set(removed.flatMap((id) => before.get(id)?.order?.lane ?? []));
+    // These share one lane, whose number the new plan does not use.
+    const kept = [...before].flatMap(([id, { order, ...requests }]): [string, PlannedStop][] =>
+      order && lanes.has(order.lane)
+        ? [[id, { ...requests, order: { ...order, lane: plan.size } }]]
+        : [],
+    );
+    this.#inForce = kept.length === 0 ? plan : new Map([...plan, ...kept]);
+  }
 
   orderOf(instance: string): StopOrder | undefined {
-    return this.plan.get(resourceIdOf(instance))?.order;
+    return this.#inForce.get(resourceIdOf(instance))?.order;
   }
 
   request(started: OperationRequest, operation: "stop" | "demote", term: number): OperationRequest {
     const { resource, agent } = started;
-    const planned = this.plan.get(resourceIdOf(resource))?.[operation];
+    const planned = this.#inForce.get(resourceIdOf(resource))?.[operation];
     const request = planned ? asStarted({ ...planned.request, resource }, started) : started;
     const timeoutMs = Math.max(
       request.timeoutMs,

@@ -56,3 +56,22 @@ test("the guardian demotes from the beginning of a promote to the success of a d
   bench.done("web.demote", 0);
   expect(demotes()).toEqual([false]);
 });
+
+test("the guardian keeps the former order and timeout while a removed resource is active", () => {
+  const bench = new Bench();
+  const db = "db: { agent: ocf:test:web }";
+  const web = "web: { agent: ocf:test:web, operations: { stop: { timeout: 77s } } }";
+  const before = planOf(`resources: { ${web}, ${db}, g: { group: [web, db] } }`);
+  bench.step({ kind: "stop-plan", plan: before });
+  bench.execute("start");
+  bench.done("web.start", 0);
+  bench.execute("start", { resource: "db" });
+  bench.step({ kind: "stop-plan", plan: planOf(`resources: { ${db} }`) });
+  expect(guarded(bench)).toMatchObject([
+    { resource: "db", order: { lane: 1, step: 1 } },
+    { resource: "web", order: { lane: 1, step: 2 }, timeoutMs: 77_000 },
+  ]);
+  bench.execute("stop");
+  bench.done("web.stop", 0);
+  expect(guarded(bench)).toMatchObject([{ resource: "db", order: { lane: 0 } }]);
+});

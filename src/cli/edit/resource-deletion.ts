@@ -36,8 +36,8 @@ export async function deleteCommand(
 }
 
 /**
- * The cluster stops removed resources all at once, which would unmount a file system under its database.
- * Several running instances are therefore stopped while the definition still orders them.
+ * Stops several running instances before they are removed, so that a failed stop deletes nothing. A DC before 0.4 would
+ * also stop them in no order.
  */
 function afterStopping(
   context: CliContext,
