@@ -310,7 +310,10 @@ function showReport(context: CliContext, report: ApplyReport, verb: string): voi
   const lines = changesView(report.changes, context.paint);
   context.out(lines.length === 0 ? "no resource is touched\n" : `what ${verb}:\n`);
   for (const line of lines) context.out(`${line}\n`);
-  for (const line of checkSummaryLines(report.checks ?? [])) context.out(`${line}\n`);
+  const { checks = [] } = report;
+  if (verb !== "changes" || checks.some((each) => each.unchecked || each.problems.length > 0)) {
+    for (const line of checkSummaryLines(checks)) context.out(`${line}\n`);
+  }
   // Warnings about the text were shown when it was checked here.
 }
 
