@@ -126,6 +126,24 @@ test("an edit that is committed between the verdict and the rollback stays", () 
   expect(again.cib()?.definition).toMatchObject({ version: 3, author: "ann" });
 });
 
+test("a slow start elsewhere does not delay the rollback", () => {
+  const { cluster, apply, watch } = running("start ip");
+  for (const { world } of cluster.hosts) {
+    const { faults } = world;
+    world.faults = (host, resource, action) =>
+      resource === "slow" && action === "start" ? { kind: "hang" } : faults(host, resource, action);
+  }
+  apply(EDITED.replace("  other:", "  slow: { agent: dummy }\n  other:"));
+  expect(cluster.runUntil(() => watch()?.state === "reverted", 10_000)).toBe(true);
+});
+
+test("keeps the change if the resource returns on another node", () => {
+  const { cluster, apply, outcome } = running("start ip");
+  cluster.hosts.findLast(({ world }) => !world.active().has("ip"))!.world.faults = () => undefined;
+  apply(EDITED);
+  expect(outcome()?.state).toBe("kept");
+});
+
 test("refuses changes of membership, databases and storage", () => {
   const { cib, apply } = running();
   const adding = (entry: string): string => GOOD.replace("  other:", `  x: ${entry}\n  other:`);

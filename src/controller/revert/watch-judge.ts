@@ -25,6 +25,7 @@ interface Outage {
   readonly reason: string;
   /** How long it may last in a settled cluster. */
   readonly allowedMs: Millis;
+  readonly isFinal?: boolean;
 }
 
 /** Decides from a series of status reports whether a change is kept. A new DC starts a new series. */
@@ -59,6 +60,9 @@ export class WatchJudge {
     for (const subject of this.#downSince.keys()) {
       if (!outages.some((each) => each.subject === subject)) this.#downSince.delete(subject);
     }
+    // Unrelated work must not delay the rollback once no node is left to try.
+    const final = outages.find(({ isFinal }) => isFinal);
+    if (final !== undefined) return { state: "reverting", reason: final.reason };
     const isBusy = report.resources.some(
       ({ resource, pending }) => pending !== null && this.#related.has(resource),
     );
@@ -131,7 +135,9 @@ export class WatchJudge {
         (each) => each.wasPromoted && family.includes(each.id),
       );
       const waitMs = Math.max(this.#watch.observeMs, mayAwaitPromotion ? PROMOTION_MS : 0);
-      return outage("did not return", failure === undefined ? waitMs : 0);
+      const isFinal =
+        own !== undefined && rows.every(({ whyStopped }) => whyStopped?.code === "NO_NODE");
+      return { ...outage("did not return", failure === undefined ? waitMs : 0), isFinal };
     }
     if (wasPromoted && !serving.some(({ role }) => role === "Promoted"))
       return outage("has no promoted instance", PROMOTION_MS);
