@@ -1,5 +1,5 @@
 import { resourceIdOf } from "../model/definition/instance-id.ts";
-import { propertyOf } from "../model/settings/property-values.ts";
+import { propertyOf } from "../model/definition/property-values.ts";
 import { resourcesNeedingQuorum } from "../policy/address-resources.ts";
 import { quickness } from "../policy/quick-resources.ts";
 import { isQuorate } from "./contracts/node-facts.ts";

@@ -1,6 +1,6 @@
 import type { Setting, Settings } from "../model/settings/setting.ts";
 import { SETTINGS, TOP_LEVEL } from "../model/settings/setting-table.ts";
-import { CHANGE_WORDS, writtenDefault } from "../model/settings/setting-words.ts";
+import { CHANGE_WORDS, writtenDefault } from "../model/text/setting-words.ts";
 
 const INTRODUCTION = `# Settings
 

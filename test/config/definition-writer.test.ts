@@ -18,7 +18,7 @@ nodes:
   far: { role: remote, id: "17" }
 properties:
   - { id: main, values: { no-quorum-policy: freeze, fencing-enabled: true, fencing-watchdog-timeout: 10s } }
-  - { id: nightly, score: 5, rule: "date spec hours=0-5", values: { batch-limit: 1 } }
+  - { id: nightly, score: 5, rule: "date spec hours=0-5", values: { maintenance-mode: true } }
 defaults:
   resource: { resource-stickiness: INFINITY }
   operation: [ { id: slow, rule: "resource ocf:heartbeat:Filesystem and op start", values: { timeout: 2min } } ]

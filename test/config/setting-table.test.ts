@@ -4,11 +4,11 @@ import { parse } from "yaml";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { definitionSchema } from "../../src/config/schema/definition-schema.ts";
 import { CLUSTER_OPTIONS } from "../../src/config/values/cluster-options.ts";
+import { writtenProperty } from "../../src/model/definition/property-values.ts";
 import { MAIN_PROPERTIES } from "../../src/model/definition/set-order.ts";
-import { writtenProperty } from "../../src/model/settings/property-values.ts";
 import type { Settings } from "../../src/model/settings/setting.ts";
 import { SETTINGS, TOP_LEVEL } from "../../src/model/settings/setting-table.ts";
-import { writtenDefault } from "../../src/model/settings/setting-words.ts";
+import { writtenDefault } from "../../src/model/text/setting-words.ts";
 import { mergeSets } from "../../src/policy/rules/merge-sets.ts";
 import { settingsPage } from "../../src/tools/settings-page.ts";
 

@@ -95,3 +95,45 @@ test.each<[string, Edit]>([
   expect(statusOf(cluster).nodes.filter(({ state }) => state === "online")).toHaveLength(3);
   expect(acts).toEqual([]);
 });
+
+test.each([
+  ["gt", true],
+  ["lt", false],
+])(
+  "status agrees with the planner on stop-all-resources under a rule: %s",
+  (operator, isStopped) => {
+    const { cluster, acts, apply } = running("devices");
+    const set = `{ rule: "date ${operator} 1971-01-01", values: { stop-all-resources: true } }`;
+    expect(apply((text) => text.replace(/properties: .*/, `properties: [${set}]`))).toBe("applied");
+    cluster.runFor(2_000);
+    expect(acts.includes("stop r1 node1")).toBe(isStopped);
+    expect(statusOf(cluster).warnings.some(({ code }) => code === "ALL_STOPPED")).toBe(isStopped);
+  },
+);
+
+test.each<GraceSetup>([
+  { nodes: 2, fencing: "devices" },
+  { nodes: 5, fencing: "devices" },
+  { nodes: 3, fencing: "watchdog" },
+])("the order of the steps for stopped daemons is safe at a person's pace: %j", (setup) => {
+  const { cluster, acts } = graceCluster(setup);
+  const text = dcOf(cluster).definitionText!.replace(
+    "properties: {",
+    "$& stop-all-resources: true,",
+  );
+  asked(cluster, { method: "config-apply", text, author: "t" });
+  cluster.runFor(1_000);
+  acts.length = 0;
+  for (const host of cluster.hosts) {
+    host.deliver({ kind: "shutdown", mode: "leave" });
+    cluster.runFor(15_000);
+  }
+  for (const host of cluster.hosts.toReversed()) {
+    host.startDaemon();
+    cluster.runFor(20_000);
+  }
+  expect(statusOf(cluster).nodes.filter(({ state }) => state === "online")).toHaveLength(
+    setup.nodes,
+  );
+  expect(acts).toEqual([]);
+});

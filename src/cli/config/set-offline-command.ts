@@ -12,7 +12,7 @@ import {
   STOPPED_PATHS,
   type StoppedValues,
   stoppedValue,
-} from "../../model/settings/stopped-settings.ts";
+} from "../../model/definition/stopped-settings.ts";
 import { type CliContext, printJson } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
@@ -61,7 +61,10 @@ function readPair(argument: string): [string, string] {
   const path = STOPPED_PATHS.find((each) => each === name);
   if (path !== undefined && value !== undefined) return [path, value];
   const forms = STOPPED_PATHS.map((each) => `${each}=VALUE`).join(" or ");
-  throw usageError(`${argument} is not ${forms}`, "change other settings with `paceline config apply`");
+  throw usageError(
+    `${argument} is not ${forms}`,
+    "change other settings with `paceline config apply`",
+  );
 }
 
 /** Returns the values as the loader reads them. */

@@ -6,7 +6,7 @@ import {
   FENCING_LOOP_WINDOW,
   fenceLoopLimits,
 } from "../../model/definition/fence-loop.ts";
-import { propertyOf } from "../../model/settings/property-values.ts";
+import { propertyOf } from "../../model/definition/property-values.ts";
 import type { SafetyFacts, SafetyFinding } from "./safety-facts.ts";
 
 /** A practical minimum for one cycle of fencing, verification, boot and new failure. */

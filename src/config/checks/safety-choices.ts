@@ -10,7 +10,7 @@ import type {
   ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
 import { primitivesIn } from "../../model/definition/policy-definition.ts";
-import { propertyOf } from "../../model/settings/property-values.ts";
+import { propertyOf } from "../../model/definition/property-values.ts";
 import type { NodeSource } from "../sections/nodes-section.ts";
 import type { Span } from "../yaml/source-text.ts";
 import { fencingLoopFindings } from "./fencing-loop-checks.ts";

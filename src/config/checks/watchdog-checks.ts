@@ -1,8 +1,8 @@
 import type { Millis } from "../../core/units.ts";
 import { parseDuration } from "../../core/written-duration.ts";
 import { leastWatchdogWait } from "../../model/cluster/watchdog-times.ts";
+import { propertyOf } from "../../model/definition/property-values.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
-import { propertyOf } from "../../model/settings/property-values.ts";
 import type { SafetyFacts, SafetyFinding } from "./safety-facts.ts";
 
 const NAME = "fencing-watchdog-timeout";

@@ -1,4 +1,4 @@
-import type { StoppedValues } from "../../model/settings/stopped-settings.ts";
+import type { StoppedValues } from "../../model/definition/stopped-settings.ts";
 import { isPlainMap } from "../write/flow-text.ts";
 import { patchDefinition, readPlain } from "./patch-definition.ts";
 

@@ -3,8 +3,8 @@ import type { Instant, WallTime } from "../../core/units.ts";
 import type { LocalManagerOptions } from "../../lrm/local-events.ts";
 import type { StartedResource } from "../../model/agents/operation.ts";
 import type { Definition } from "../../model/definition/definition.ts";
+import type { StoppedValues } from "../../model/definition/stopped-settings.ts";
 import type { TimelineEntry } from "../../model/reports/control.ts";
-import type { StoppedValues } from "../../model/settings/stopped-settings.ts";
 import type { Planner, SlicedPlanner } from "./coordinator-ports.ts";
 
 export interface NodeOptions {

@@ -10,7 +10,7 @@ import type { Definition, NodeSettings } from "../../model/definition/definition
 import { isGraceAttribute } from "../../model/definition/grace-period.ts";
 import { type PolicyDefinition, primitivesIn } from "../../model/definition/policy-definition.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
-import type { StoppedValues } from "../../model/settings/stopped-settings.ts";
+import type { StoppedValues } from "../../model/definition/stopped-settings.ts";
 import { wantsUnfencing } from "../../policy/unpack/unfencing-wanted.ts";
 import { hostPatience } from "../settings/host-patience.ts";
 import { chainTo } from "../state/failure-reports.ts";

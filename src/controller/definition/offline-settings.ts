@@ -7,7 +7,7 @@ import {
   type StoppedPath,
   type StoppedValues,
   stoppedValue,
-} from "../../model/settings/stopped-settings.ts";
+} from "../../model/definition/stopped-settings.ts";
 import { isDc } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";

@@ -1,8 +1,8 @@
 import { note } from "../../core/note.ts";
 import type { Instant, Millis, WallTime } from "../../core/units.ts";
+import { propertyOf } from "../../model/definition/property-values.ts";
 import type { Distrust } from "../../model/reports/status-codes.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
-import { propertyOf } from "../../model/settings/property-values.ts";
 import { distrustWords } from "../../model/text/status-words.ts";
 import { warning } from "../../model/text/warning-words.ts";
 import { coordinatorOf, isDc, type NodeFacts } from "../contracts/node-facts.ts";

@@ -231,7 +231,9 @@ function warningsOf(source: ReportSource, ofAgents: readonly StatusWarning[]): S
     ...(entry.node === undefined ? {} : { node: entry.node }),
     ...(entry.resource === undefined ? {} : { resource: entry.resource }),
   }));
-  const stop = stopsAllResources(source.policy) ? [warning("ALL_STOPPED", "error", {})] : [];
+  const stop = stopsAllResources(source.policy, source.plan)
+    ? [warning("ALL_STOPPED", "error", {})]
+    : [];
   const rank = { error: 0, warn: 1, info: 2 };
   return [
     ...stop,

@@ -9,9 +9,9 @@ import { isCapacityCheck } from "../../model/definition/capacity-check.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { GRACE_PERIOD } from "../../model/definition/grace-period.ts";
 import { primitivesIn, type ResourceDefinition } from "../../model/definition/policy-definition.ts";
+import { writtenProperty } from "../../model/definition/property-values.ts";
 import { PROVIDER_ADDRESS } from "../../model/definition/provider-address.ts";
 import type { ControlFailure, ControlRequest } from "../../model/reports/control.ts";
-import { writtenProperty } from "../../model/settings/property-values.ts";
 import { fail } from "../contracts/replies.ts";
 import type { RequestPorts } from "./handler-ports.ts";
 

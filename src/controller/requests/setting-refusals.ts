@@ -7,10 +7,10 @@ import {
   votersOf,
 } from "../../consensus/voters.ts";
 import type { Definition } from "../../model/definition/definition.ts";
+import { changedStoppedPaths, stoppedValue } from "../../model/definition/stopped-settings.ts";
 import { canonicalIp, parseIp } from "../../model/network/ip-literal.ts";
 import type { ControlFailure } from "../../model/reports/control.ts";
-import { stoppedRefusal } from "../../model/settings/stopped-refusal.ts";
-import { changedStoppedPaths, stoppedValue } from "../../model/settings/stopped-settings.ts";
+import { stoppedRefusal } from "../../model/text/stopped-refusal.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import { fail } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";

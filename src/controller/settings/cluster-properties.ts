@@ -1,11 +1,11 @@
 import { isTrue } from "../../core/written-boolean.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import { writtenProperty } from "../../model/definition/property-values.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import type { PropertyName } from "../../model/settings/property-table.ts";
-import { writtenProperty } from "../../model/settings/property-values.ts";
 
 /** If the option depends on a rule, only the plan knows its value. */
-export function stopsAllResources(policy: PolicyDefinition, plan?: Plan): boolean {
+export function stopsAllResources(policy: PolicyDefinition, plan: Plan | undefined): boolean {
   const name = "stop-all-resources";
   const hasRule = policy.properties.some(
     ({ rule, values }) => rule !== undefined && values.has(name),

@@ -10,7 +10,7 @@ import type {
 } from "../../model/definition/definition.ts";
 import { fenceLoopLimits } from "../../model/definition/fence-loop.ts";
 import { configuredGraceMs } from "../../model/definition/grace-period.ts";
-import { writtenProperty } from "../../model/settings/property-values.ts";
+import { writtenProperty } from "../../model/definition/property-values.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 

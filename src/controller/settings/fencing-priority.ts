@@ -5,8 +5,8 @@ import type { LeftActive } from "../../model/cluster/cluster-status.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import { primitivesIn, type ResourceDefinition } from "../../model/definition/policy-definition.ts";
+import { propertyOf } from "../../model/definition/property-values.ts";
 import type { Plan } from "../../model/reports/plan.ts";
-import { propertyOf } from "../../model/settings/property-values.ts";
 import { withProperty } from "./cluster-properties.ts";
 
 /** The default of priority-fencing-delay before 0.4. A device delay above it outweighs the resources. */

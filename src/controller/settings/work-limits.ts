@@ -1,5 +1,5 @@
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
-import { propertyOf } from "../../model/settings/property-values.ts";
+import { propertyOf } from "../../model/definition/property-values.ts";
 import type { TransitionLimits } from "../../transition/transition-events.ts";
 
 /** Higher than Pacemaker's default of twice the cores, because agents mostly wait. */

@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/units.ts";
 import type { Feature } from "../../model/cluster/feature.ts";
-import { propertyOf } from "../../model/settings/property-values.ts";
+import { propertyOf } from "../../model/definition/property-values.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import { arbitrationSettings } from "../settings/quorum-policy.ts";
 

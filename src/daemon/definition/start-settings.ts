@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { readOfflineSettings } from "../../io/storage/offline-settings-file.ts";
 import type { Definition } from "../../model/definition/definition.ts";
-import type { StoppedValues } from "../../model/settings/stopped-settings.ts";
+import type { StoppedValues } from "../../model/definition/stopped-settings.ts";
 
 export interface StartSettings {
   readonly keyFile: string;

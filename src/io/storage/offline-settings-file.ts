@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { STOPPED_PATHS, type StoppedValues } from "../../model/settings/stopped-settings.ts";
+import { STOPPED_PATHS, type StoppedValues } from "../../model/definition/stopped-settings.ts";
 import { replaceFile } from "./atomic-file.ts";
 
 /*

@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/units.ts";
-import { propertyOf } from "../settings/property-values.ts";
+import { propertyOf } from "./property-values.ts";
 import type { AttributeSet } from "./rule.ts";
 
 /**

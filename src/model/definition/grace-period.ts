@@ -1,7 +1,7 @@
 import { type Words, wordsFrom } from "../../core/code-words.ts";
 import type { Millis } from "../../core/units.ts";
-import { propertyOf } from "../settings/property-values.ts";
 import type { PolicyDefinition } from "./policy-definition.ts";
+import { propertyOf } from "./property-values.ts";
 
 export const GRACE_PERIOD = "grace-period";
 

@@ -1,4 +1,3 @@
-import { INFINITY_SCORE } from "../definition/score.ts";
 import { BY_RULE, LIVE, type Settings, STAGED } from "./setting.ts";
 
 /** The cluster options that have an effect, in the spelling of Pacemaker 3. */
@@ -211,7 +210,7 @@ export const PROPERTIES = {
   "node-health-red": {
     ...BY_RULE,
     kind: "score",
-    default: -INFINITY_SCORE,
+    default: -1_000_000,
     meaning: "The score of a red health attribute.",
   },
   "cluster-name": { ...BY_RULE, kind: "text", meaning: "The value of #cluster-name in rules." },

@@ -1,9 +1,9 @@
 import { parseBoolean } from "../../core/written-boolean.ts";
 import { FORMER_OPTIONS } from "../../model/definition/former-options.ts";
+import type { PropertyWith } from "../../model/definition/property-values.ts";
 import { parseLooseScore, type Score } from "../../model/definition/score.ts";
 import { MAIN_PROPERTIES } from "../../model/definition/set-order.ts";
 import { PROPERTIES } from "../../model/settings/property-table.ts";
-import type { PropertyWith } from "../../model/settings/property-values.ts";
 import { parseInterval } from "../rules/interval.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
 import type { ClusterOptions, NoQuorumPolicy, PlacementStrategy } from "../state/engine-options.ts";

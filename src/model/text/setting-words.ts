@@ -1,6 +1,6 @@
 import { formatDuration } from "../../core/written-duration.ts";
 import { formatScore } from "../definition/score.ts";
-import type { Change, Setting } from "./setting.ts";
+import type { Change, Setting } from "../settings/setting.ts";
 
 export const CHANGE_WORDS: Readonly<Record<Change, string>> = {
   live: "live",

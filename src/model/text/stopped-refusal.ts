@@ -1,7 +1,7 @@
 import { readableShellWord } from "../../core/shell-word.ts";
 import type { Definition } from "../definition/definition.ts";
+import { type StoppedPath, stoppedValue } from "../definition/stopped-settings.ts";
 import type { ControlFailure } from "../reports/control.ts";
-import { type StoppedPath, stoppedValue } from "./stopped-settings.ts";
 
 const PREPARATIONS: Readonly<Record<StoppedPath, (next: Definition) => string>> = {
   "messaging.port": ({ messaging: { port }, nodes }) => {

@@ -1,9 +1,9 @@
 import { parseBoolean } from "../../core/written-boolean.ts";
 import { parseDuration } from "../../core/written-duration.ts";
-import { plainValue } from "../definition/plain-value.ts";
-import type { PolicyDefinition } from "../definition/policy-definition.ts";
-import { PROPERTIES, type PropertyName } from "./property-table.ts";
-import type { Setting, SettingValue } from "./setting.ts";
+import { PROPERTIES, type PropertyName } from "../settings/property-table.ts";
+import type { Setting, SettingValue } from "../settings/setting.ts";
+import { plainValue } from "./plain-value.ts";
+import type { PolicyDefinition } from "./policy-definition.ts";
 
 type Table = typeof PROPERTIES;
 type Source = Pick<PolicyDefinition, "properties">;

@@ -1,5 +1,5 @@
-import type { Definition, MessagingSettings } from "../definition/definition.ts";
-import type { SETTINGS } from "./setting-table.ts";
+import type { SETTINGS } from "../settings/setting-table.ts";
+import type { Definition, MessagingSettings } from "./definition.ts";
 
 type Table = typeof SETTINGS;
 
