@@ -56,3 +56,24 @@ test.each(["lasts", "ends"])("a waiting command is carried out once, if the spli
   cluster.runFor(20_000);
   expect(cluster.power.cuts).toMatchObject([{ target: "node1" }]);
 });
+
+test.each([3_000, 6_000])(
+  "`fence reboot` waits on a node whose daemon restarted %i ms ago, during the split",
+  (ms) => {
+    const { cluster } = splitPair(500);
+    cluster.host("node2").upgradeDaemon(100);
+    cluster.runFor(ms);
+    typeFence(cluster, "node2", "reboot", "node1");
+    cluster.runFor(40_000);
+    expect(cluster.power.cuts).toMatchObject([{ target: "node2" }]);
+  },
+);
+
+test("a restarted daemon carries the command out if its peer does not fence it", () => {
+  const { cluster } = splitPair(500);
+  cluster.power.refusedCallers = ["node1"];
+  cluster.host("node2").upgradeDaemon(100);
+  cluster.runFor(3_000);
+  expect(typeFence(cluster, "node2", "reboot", "node1")().outcome).toBe("succeeded");
+  expect(cluster.power.cuts).toMatchObject([{ target: "node1" }]);
+});

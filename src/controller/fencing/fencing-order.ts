@@ -77,7 +77,7 @@ export function committedTurn(node: ThisNode): Turn | undefined {
 }
 
 /** The two voters, if a split makes them fence each other and both read the record. */
-function pairOf(node: ThisNode): [string, string] | undefined {
+export function pairOf(node: ThisNode): [string, string] | undefined {
   const { nodes, choices, fencing, quorum } = node.definition;
   if (!choices.fencingEnabled || fencing.devices.length === 0) return undefined;
   if (quorum.arbiter !== undefined || quorum.disk !== undefined) return undefined;

@@ -67,6 +67,11 @@ export class FencingTurns {
   }
 }
 
+/** The time after the grace period by which the peer's first turn is over, whatever its position. */
+export function peersFirstTurnMs(node: NodeFacts, peer: string): Millis {
+  return turnAgainst(node, peer, true).lengthMs + 2 * turnAgainst(node, node.self, true).lengthMs;
+}
+
 function nextStart({ firstAt, periodMs }: Schedule, from: Instant): Instant {
   return firstAt + Math.max(0, Math.ceil((from - firstAt) / periodMs)) * periodMs;
 }

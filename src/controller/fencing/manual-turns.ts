@@ -3,10 +3,13 @@ import { isActing } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { isSpared } from "../grace/silences.ts";
 import { priorityDelay } from "../settings/fencing-priority.ts";
-import { committedTurn } from "./fencing-order.ts";
-import type { FencingTurns } from "./fencing-turns.ts";
+import { committedTurn, pairOf } from "./fencing-order.ts";
+import { type FencingTurns, peersFirstTurnMs } from "./fencing-turns.ts";
 
 const POLL_MS: Millis = 100;
+
+/** A peer waits this long for a daemon that has announced its restart. */
+const RESTART_MS: Millis = 10_000;
 
 interface Command {
   readonly target: string;
@@ -18,11 +21,13 @@ interface Command {
 /**
  * Delays `fence off` and `fence reboot` in a split of two nodes until this node's turn (`fencing-turns.ts`), because
  * the peer may be fencing this node. The node that is committed to go first need not wait for the grace period.
+ * A daemon that started during the split cannot know the turns, and waits until the first one of its peer is over.
  */
 export class ManualTurns {
   readonly #turns: FencingTurns;
   readonly #waiting = new Set<Command>();
   #polledAt: Instant = 0;
+  #startedAt: Instant | undefined;
 
   constructor(turns: FencingTurns) {
     this.#turns = turns;
@@ -40,6 +45,7 @@ export class ManualTurns {
 
   /** To be called after every step. */
   settle(node: ThisNode): void {
+    this.#startedAt ??= node.now;
     this.#polledAt = node.now;
     for (const command of this.#waiting) {
       if (this.#isPeersTurn(node, command.target)) continue;
@@ -52,10 +58,20 @@ export class ManualTurns {
   #isPeersTurn(node: ThisNode, target: string): boolean {
     if (!isInSplit(node, target) || priorityDelay(node.definition) === 0) return false;
     if (this.#turns.next(node, target) > node.now) return true;
+    if (isUnheardPeer(node, target)) {
+      const waitMs = RESTART_MS + node.graceMs + peersFirstTurnMs(node, target);
+      return node.now < (this.#startedAt ?? node.now) + waitMs;
+    }
     return isSpared(node, node.silenceOf(target)) && committedTurn(node)?.position !== 0;
   }
 }
 
 function isInSplit(node: ThisNode, target: string): boolean {
-  return isActing(node) && node.view?.quorum.needsDismissal.includes(target) === true;
+  if (!isActing(node)) return false;
+  return node.view?.quorum.needsDismissal.includes(target) === true || isUnheardPeer(node, target);
+}
+
+function isUnheardPeer(node: ThisNode, target: string): boolean {
+  if (target === node.self || node.incarnations.has(target)) return false;
+  return pairOf(node)?.includes(target) === true;
 }
