@@ -65,6 +65,8 @@ test.skipIf(lacks(NAMESPACES))(
     const steps = refused.stderr
       .split("\n")
       .filter((line) => /^ +\d\. .*: (paceline|systemctl) /.test(line));
+    const early = ["config", "set-offline", "messaging.port=7702", "--state-dir", late.stateDir];
+    expect(await late.paceline(...early)).toMatchObject({ code: 1 });
     await late.stop();
     await formed([one, two]);
     for (const step of steps) await follow(step, [one, two]);

@@ -17,6 +17,7 @@ import { checkWithAgents } from "./agent-checks.ts";
 import { showDiagnostics } from "./config-check.ts";
 import { type CertainOutage, EditImpact } from "./edit-impact.ts";
 import { checkFailovers } from "./failover-checks.ts";
+import { reviewSettings } from "./setting-review.ts";
 
 export interface EditReview {
   readonly checks: readonly ResourceCheck[];
@@ -34,9 +35,10 @@ export async function reviewEdit(context: CliContext, source: CheckedSource): Pr
   const text = await storedText(context);
   if (text === undefined || text === source.text) return NOTHING_TO_REVIEW;
   const inForce = storedSource(text, "(definition in force)");
+  const hasWarned = await reviewSettings(context, inForce.definition, source.definition);
   const checks = await checkOnNodes(context, inForce, source);
   const hasNewWarning = async (): Promise<boolean> => {
-    if (checks.some(({ problems }) => problems.length > 0)) return true;
+    if (hasWarned || checks.some(({ problems }) => problems.length > 0)) return true;
     if (source.diagnostics.length === 0) return false;
     const known = new Set((await withLocalWarnings(context, inForce)).diagnostics.map(identityOf));
     return source.diagnostics.some((each) => !known.has(identityOf(each)));

@@ -24,6 +24,7 @@
  * - `capacity-checks`: read disk, memory and load checks.
  * - `local-servers`: read a server that is another port of its service's address.
  * - `check-resources`: check the resources of a definition before it is committed.
+ * - `set-offline`: use a port or key file that was set while it was stopped, and refuse a live change of these.
  */
 export type Feature = (typeof FEATURES)[number];
 
@@ -50,6 +51,7 @@ export const FEATURES = [
   "local-servers",
   "rename",
   "check-resources",
+  "set-offline",
 ] as const;
 
 /** The part of a status report that lists features. */
