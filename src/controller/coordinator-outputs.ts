@@ -17,7 +17,13 @@ export function fromCoordinator(parts: NodeParts, outputs: readonly CoordinatorO
   for (const output of outputs) {
     switch (output.kind) {
       case "tell":
-        sendToMember(node, parts.planning.coordinator, parts.retries, output.node, output.message);
+        sendToMember(
+          node,
+          parts.planning.coordinator,
+          parts.retries,
+          output.node,
+          parts.blocks.haveRun.marked(node, output.message),
+        );
         break;
       case "fence":
         fenceForPlan(node, parts.planning.coordinator.status, parts.fencing, output);

@@ -3,6 +3,7 @@ import type { View } from "../membership/view.ts";
 import type { CibCommand } from "../model/cluster/cib.ts";
 import { quorumWords } from "../model/text/quorum-words.ts";
 import { noteServices } from "./balancing/service-faults.ts";
+import { recordNothingRun } from "./blocks/run-configurations.ts";
 import { actingOf, type NodeFacts } from "./contracts/node-facts.ts";
 import type { Coordination } from "./contracts/node-message.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
@@ -137,6 +138,7 @@ function beginAsCoordinator(
 /** The first DC of a new cluster commits its own file as the first definition. */
 function foundCluster(node: ThisNode): void {
   if (node.cib.definition !== undefined) return;
+  recordNothingRun(node);
   const command: CibCommand = {
     kind: "apply-definition",
     text: node.definition.text,

@@ -1,3 +1,4 @@
+import { HAVE_RUN_RECORD } from "../cib/block-records.ts";
 import { compareEpochs } from "../consensus/epoch.ts";
 import { note } from "../core/note.ts";
 import { RECORD_PREFIX } from "../model/agents/agent-record.ts";
@@ -137,7 +138,9 @@ function cibChanged(
   const isBookkeeping =
     command?.kind === "nothing" ||
     (command?.kind === "set-attribute" &&
-      (isGraceAttribute(command.name) || command.name.startsWith(RECORD_PREFIX))) ||
+      (isGraceAttribute(command.name) ||
+        command.name === HAVE_RUN_RECORD ||
+        command.name.startsWith(RECORD_PREFIX))) ||
     (command?.kind === "remove-overrides" && command.ids.length === 0);
   if (isBookkeeping && parts.planning.coordinator.runner.isWalking) return;
   node.events.add("coordinator", { kind: "replan", reason: changeReason(command) });

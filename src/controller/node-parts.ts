@@ -1,6 +1,7 @@
 import { Balancer } from "../balancing/balancer.ts";
 import { LocalManager } from "../lrm/local-manager.ts";
 import { interfaceFaultName, readInterfaceFault } from "../model/network/interface-fault.ts";
+import { ClusterBlocks } from "./blocks/cluster-blocks.ts";
 import type { CoordinatorContext } from "./contracts/coordinator-ports.ts";
 import { withSurplusAddressesFirst } from "./contracts/kept-resources.ts";
 import type { NodeOptions } from "./contracts/node-start.ts";
@@ -47,6 +48,7 @@ export class NodeParts {
   readonly fencing: FencingState;
   readonly grace = new Grace();
   readonly standing = new StandingParts();
+  readonly blocks: ClusterBlocks;
   readonly retries: FailureRetries;
   readonly requests: Requests;
   readonly reports: Reports;
@@ -78,8 +80,9 @@ export class NodeParts {
     );
     this.planning = new Planning(this.#coordinatorContext(options), executor, options.timeZone);
     const activeDefinition = this.definition.active;
+    this.blocks = new ClusterBlocks(node, this.planning.coordinator.status);
     this.retries = new FailureRetries(
-      retryPorts(node, activeDefinition, this.planning.coordinator),
+      retryPorts(node, activeDefinition, this.planning.coordinator, this.blocks),
     );
     this.requests = makeRequests(this);
     this.reports = new Reports(options, (entry) => node.out.push({ kind: "timeline", entry }));
@@ -120,7 +123,12 @@ export class NodeParts {
         ...unfencedAttributes(node, activeDefinition, status(), fencing, name),
         ...trustAttributes(node, peers.trust, name),
       }),
-      prepared: (statuses) => withoutStaleCopies(node, fencing, this.retries.prepared(statuses)),
+      prepared: (statuses, policy) =>
+        withoutStaleCopies(
+          node,
+          fencing,
+          this.retries.prepared(this.blocks.prepared(statuses, policy)),
+        ),
     };
   }
 }

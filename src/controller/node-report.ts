@@ -109,6 +109,7 @@ export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusRe
     untold: nodesWithoutStatus(parts),
     lastPlaced: placementsByPrimitive(parts.planning.coordinator.plan),
     activeHere: parts.planning.executor.activeResources(),
+    blocks: parts.blocks.list(),
     nextTry: (primitive) => parts.retries.nextTry(primitive),
     transition: transitionReport(parts),
     timeline: node.incidents.timeline.last(TIMELINE_LOOK_BACK),

@@ -200,6 +200,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     parts.peers.shares.settle(node, coordinator.plan);
     parts.planning.witnesses.reconcile(node, coordinator);
     settleReturns(node, executor, parts.fencing);
+    parts.blocks.settle(coordinator.plan);
     settleGrace(parts);
     settleAddressRights(parts);
     this.#takeEvents();

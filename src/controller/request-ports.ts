@@ -1,5 +1,6 @@
 import { carriedOver } from "../cib/carried-state.ts";
 import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
+import { managedBlocks } from "./blocks/managed-blocks.ts";
 import { coordinatorOf, isDc, isQuorate } from "./contracts/node-facts.ts";
 import { ok } from "./contracts/replies.ts";
 import { chooseState } from "./definition/state-conflict.ts";
@@ -56,13 +57,27 @@ function routerPorts(parts: NodeParts): RouterPorts {
 /** Requests whose answers depend on the members' statuses. */
 const NEED_STATUSES: ReadonlySet<ControlRequest["method"]> = new Set([
   ...(["status", "explain", "what-if", "config-apply", "config-rollback"] as const),
-  ...(["override-set", "cleanup", "fail", "drill", "ticket", "record"] as const),
+  ...(["override-set", "cleanup", "confirm-stopped", "fail", "drill", "ticket", "record"] as const),
 ]);
 
 function isEarlyFor({ node, definition, planning }: NodeParts, request: ControlRequest): boolean {
   if (node.by === undefined) return isQuorate(node) && coordinatorOf(node) === undefined;
   if (definition.store.isTransferring) return true;
   return NEED_STATUSES.has(request.method) && planning.coordinator.status.missing().length > 0;
+}
+
+function cleanUpParts(
+  { node, definition: { active }, planning: { coordinator }, fencing, blocks }: NodeParts,
+  resource: string | undefined,
+  target: string | undefined,
+): ReturnType<RequestPorts["cleanup"]> {
+  const wanted = resource === undefined ? undefined : active.expand(resource);
+  fencing.overlaps.acknowledge(node, wanted, target);
+  const cleaned = cleanup(node, active, coordinator.status, resource, target);
+  const { policy } = active.policy(node.cib, node.wall());
+  for (const block of managedBlocks(blocks.find(wanted, target), policy, coordinator))
+    blocks.unblock(block);
+  return cleaned;
 }
 
 export function requestPorts(parts: NodeParts): RequestPorts {
@@ -110,11 +125,8 @@ export function requestPorts(parts: NodeParts): RequestPorts {
       }),
     settled: () => coordinator.settled,
     propose: (command, done) => node.events.propose(command, done),
-    cleanup: (resource, target) => {
-      const wanted = resource === undefined ? undefined : activeDefinition.expand(resource);
-      fencing.overlaps.acknowledge(node, wanted, target);
-      return cleanup(node, activeDefinition, coordinator.status, resource, target);
-    },
+    cleanup: (resource, target) => cleanUpParts(parts, resource, target),
+    confirmStopped: (ids, author) => parts.blocks.confirm(ids, author),
     fail: (request, respond) => handleFailRequest(node, coordinator.status, request, respond),
     acknowledgeState: (request, respond) =>
       acknowledgeState(node, coordinator.status, request, respond),

@@ -38,6 +38,8 @@ export class ActiveResources {
   readonly #addresses = new WeakMap<OperationRequest, readonly string[]>();
   readonly stops = new OwnStops();
   readonly #guardEntries = new GuardEntries(this.stops);
+  /** The request that a running reload has replaced. */
+  readonly #beforeReload = new WeakMap<OperationRequest, OperationRequest>();
   #order = 0;
   #changed = false;
 
@@ -62,15 +64,36 @@ export class ActiveResources {
     return this.#active.get(resource)?.request;
   }
 
+  blockOf(resource: string): StartedResource["block"] {
+    return this.#active.get(resource)?.block;
+  }
+
+  /** After a failed probe, only the request of the stop describes the resource. */
+  setBlock(request: OperationRequest, block: NonNullable<StartedResource["block"]>): void {
+    const { resource } = request;
+    if (!this.has(resource)) this.#activate(request);
+    this.#set(resource, { ...this.#active.get(resource)!, block });
+    this.#unsaved.add(resource);
+  }
+
+  markAsRun(resource: string): void {
+    const started = this.requestOf(resource);
+    if (!started?.isUntried) return;
+    const { isUntried, ...request } = started;
+    this.#activate(request);
+  }
+
   /** Adapts a request to the parameters of the start, if the resource is active. */
   asStarted(asked: OperationRequest): OperationRequest {
     const started = this.requestOf(asked.resource);
     return started === undefined ? asked : asStarted(asked, started);
   }
 
-  /** The names in stop order: addresses first, then the most recently started. */
+  /** The names in stop order: addresses first, then the most recently started. Omits recorded blocks. */
   stopOrder(): readonly string[] {
-    this.#names ??= this.#sorted().map(({ resource }) => resource);
+    this.#names ??= this.#sorted()
+      .filter(({ started }) => !started.block?.isRecorded)
+      .map(({ resource }) => resource);
     return this.#names;
   }
 
@@ -86,8 +109,8 @@ export class ActiveResources {
   addresses(
     under: (resource: string) => Pick<ActiveAddress, "isChanging" | "isRestoring">,
   ): ActiveAddress[] {
-    return this.#sorted().flatMap(({ resource, addresses }) =>
-      addresses.map((address) => ({ resource, address, ...under(resource) })),
+    return this.#sorted().flatMap(({ resource, addresses, started }) =>
+      started.block ? [] : addresses.map((address) => ({ resource, address, ...under(resource) })),
     );
   }
 
@@ -117,6 +140,7 @@ export class ActiveResources {
     const begins = operation === "start" || operation === "migrate_from";
     const renews = operation.startsWith("reload") && this.has(resource);
     const shows = operation === "promote" && !this.has(resource);
+    if (renews) this.#beforeReload.set(request, this.requestOf(resource)!);
     if (begins || renews || shows) this.#activate(request);
     // A promote that fails or is interrupted may have taken effect.
     if (operation === "promote") this.#setPromoted(resource, true);
@@ -130,8 +154,12 @@ export class ActiveResources {
   ended(request: OperationRequest, outcome: RecordedOutcome, neverRan: boolean): void {
     const { resource, operation } = request;
     const succeeded = outcome.status === 0 && outcome.rc === OCF.success;
-    if (operation === "stop" && succeeded) this.#deactivate(resource);
-    else if (operation === "start" && neverRan) this.#deactivate(resource);
+    const before = this.#beforeReload.get(request);
+    if (operation === "stop" && succeeded) this.deactivate(resource);
+    else if (this.blockOf(resource) !== undefined) return;
+    // The new parameters may be mistyped, and then the stop would fail with them too.
+    else if (before !== undefined && !succeeded) this.#activate(before);
+    else if (operation === "start" && neverRan) this.deactivate(resource);
     else if (operation === "demote" && succeeded) this.#setPromoted(resource, false);
     else if (operation === "monitor" && request.intervalMs === 0) this.#probed(request, outcome);
   }
@@ -175,7 +203,7 @@ export class ActiveResources {
       const promoted = outcome.rc === OCF.runningPromoted || outcome.rc === OCF.degradedPromoted;
       this.#setPromoted(resource, promoted);
     } else if (outcome.rc === OCF.notRunning || outcome.rc === OCF.notInstalled) {
-      this.#deactivate(resource);
+      this.deactivate(resource);
     }
   }
 
@@ -185,6 +213,7 @@ export class ActiveResources {
       request,
       order: earlier?.order ?? ++this.#order,
       promoted: earlier?.promoted ?? false,
+      ...(earlier?.block && { block: earlier.block }),
     });
     this.#inactive.delete(request.resource);
     this.#unreported.delete(request.resource);
@@ -192,7 +221,7 @@ export class ActiveResources {
     this.#changed ||= earlier === undefined || earlier.request.digest !== request.digest;
   }
 
-  #deactivate(resource: string): void {
+  deactivate(resource: string): void {
     const known = this.#active.delete(resource);
     this.#orderChanged();
     if (known) this.#unsaved.add(resource);

@@ -74,6 +74,15 @@ export type LocalInput =
   /** Marks an active resource as failed without running its agent. */
   | ({ readonly kind: "fail"; readonly reason: string } & OperationSelector)
   | ({ readonly kind: "unit-state" } & UnitReport)
+  /** Ends a block on an operator's word. Without `confirmedBy`, runs the stop again. */
+  | {
+      readonly kind: "unblock";
+      readonly resource: string;
+      readonly id: string;
+      readonly confirmedBy?: string | undefined;
+    }
+  /** The CIB has these blocks. */
+  | { readonly kind: "blocks-recorded"; readonly ids: readonly string[] }
   /** How a DC would stop the resources of the active definition. */
   | { readonly kind: "stop-plan"; readonly plan: StopPlan }
   /** Stops all resources without a DC, when membership is lost or the node leaves on its own. */

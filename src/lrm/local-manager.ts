@@ -14,6 +14,7 @@ import { adoptRuns, leavesToProbe } from "./adopted-runs.ts";
 import { EmergencyStop } from "./emergency-stop.ts";
 import { FailureInjection } from "./failure-injection.ts";
 import { InstanceTable } from "./instance-table.ts";
+import { LocalBlocks } from "./local-blocks.ts";
 import {
   LOCAL_LIMITS,
   type LocalInput,
@@ -21,18 +22,12 @@ import {
   type LocalManagerOptions,
   type LocalOutput,
 } from "./local-events.ts";
-import {
-  type AgentRun,
-  changesState,
-  type LocalInstance,
-  monitorLabel,
-  type NextRun,
-} from "./local-instance.ts";
+import { type AgentRun, changesState, type LocalInstance, type NextRun } from "./local-instance.ts";
 import { LocalProbes } from "./local-probes.ts";
 import { LocalRecords } from "./local-records.ts";
 import { type AgentEnvironment, agentCommand } from "./ocf-environment.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
-import { CANCELLED, DONE, OperationReplies } from "./operation-replies.ts";
+import { DONE, OperationReplies } from "./operation-replies.ts";
 import { outcomeNote, type RunEnd, repeatNote } from "./outcome-note.ts";
 import { RecurringMonitors } from "./recurring-monitors.ts";
 import { checkedOutcome, requestProblem } from "./request-check.ts";
@@ -65,6 +60,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
   readonly #monitors: RecurringMonitors;
   readonly #probes: LocalProbes;
   readonly #units: UnitSigns;
+  readonly #blocks: LocalBlocks;
   readonly #injection: FailureInjection;
   readonly #active = new ActiveResources();
   readonly #emergency = new EmergencyStop();
@@ -85,6 +81,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     const parts = { records: this.#records, answers: this.#answers, monitors: this.#monitors };
     const table = { active: this.#active, instances: this.#instances, outputs: this.#outputs };
     this.#injection = new FailureInjection({ ...parts, ...table });
+    this.#blocks = new LocalBlocks({ ...parts, ...table });
     this.#units = new UnitSigns({ ...parts, ...table });
   }
 
@@ -142,7 +139,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
         this.#acceptTerm(input.term);
         break;
       case "cancel":
-        this.#cancelRequested(input);
+        this.#monitors.cancel(this.#instances.find(input.resource), input, this.#term);
         break;
       case "agent-done":
         this.#agentDone(input.runId, input.outcome);
@@ -181,6 +178,11 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
         break;
       case "unit-state":
         this.#units.take(this.#now, input);
+        break;
+      case "unblock":
+      case "blocks-recorded":
+        for (const stop of this.#blocks.take(input, this.#term))
+          this.#enqueue(this.#instances.of(stop.resource), stop, true);
         break;
       case "stop-plan":
         this.#active.stops.plan = input.plan;
@@ -240,14 +242,6 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     else this.#records.markChanged();
   }
 
-  #cancelRequested(input: Extract<LocalInput, { kind: "cancel" }>): void {
-    const { resource, operation, intervalMs } = input;
-    const instance = this.#instances.find(resource);
-    if (instance !== undefined) this.#monitors.end(instance, monitorLabel(operation, intervalMs));
-    this.#records.removeRecurring(resource, operation, intervalMs);
-    this.#answers.management(input, operation, input.term ?? this.#term, CANCELLED);
-  }
-
   #forget(input: Extract<LocalInput, { kind: "forget" }>): void {
     const { resource, operation, intervalMs } = input;
     if (operation === undefined && this.#probeLocally(resource))
@@ -259,8 +253,9 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     this.#answers.management(input, "lrm_delete", input.term ?? this.#term, DONE);
   }
 
-  /** Returns false if the resource is inactive or an emergency stop is under way. */
+  /** Returns false if the resource is inactive or blocked, or an emergency stop is under way. */
   #probeLocally(resource: string): boolean {
+    if (this.#blocks.publish(resource)) return false;
     if (this.#emergency.isOngoing() || !this.#active.has(resource)) return false;
     const when = { callId: ++this.#lastCallId, eligibleAt: this.#now };
     this.#probes.begin(this.#instances.of(resource), this.#term, when);
@@ -377,6 +372,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     const isProbedAgain = this.#probes.probesAgain(instance, run, this.#now);
     const counts = isProbedAgain || this.#record(instance, run, outcome);
     this.#outputs.say((counts ? outcomeNote : repeatNote)(run.request, outcome, end));
+    this.#blocks.ended(run, outcome);
   }
 
   /** False if the result of a recurring operation does not count. */

@@ -1,11 +1,12 @@
 import type { Instant, Millis } from "../core/units.ts";
 import { isActiveCode, isDegradedCode, OCF } from "../model/agents/exit-code.ts";
 import type { OperationRequest } from "../model/agents/operation.ts";
+import type { LocalInput } from "./local-events.ts";
 import { type AgentRun, type LocalInstance, monitorLabel } from "./local-instance.ts";
 import type { LocalRecords } from "./local-records.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
 import { hasFailed } from "./operation-history.ts";
-import type { OperationReplies } from "./operation-replies.ts";
+import { CANCELLED, type OperationReplies } from "./operation-replies.ts";
 
 /** The delay before repeating a monitor whose result did not count. */
 const REPEAT_DELAY_MS: Millis = 1_000;
@@ -36,6 +37,17 @@ export class RecurringMonitors {
     const nextAt = now + request.startDelayMs;
     instance.monitors.set(label, { request, callId, nextAt, last: undefined });
     this.#records.markChanged();
+  }
+
+  cancel(
+    instance: LocalInstance | undefined,
+    input: Extract<LocalInput, { kind: "cancel" }>,
+    term: number,
+  ): void {
+    const { resource, operation, intervalMs } = input;
+    if (instance !== undefined) this.end(instance, monitorLabel(operation, intervalMs));
+    this.#records.removeRecurring(resource, operation, intervalMs);
+    this.#answers.management(input, operation, input.term ?? term, CANCELLED);
   }
 
   endAll(instance: LocalInstance): void {

@@ -70,6 +70,7 @@ const SHAPES: Readonly<Record<ControlMethod, Shape>> = {
   },
   "override-set": { override: { fields: OVERRIDE } },
   "override-remove": { ids: "strings" },
+  "confirm-stopped": { ids: "strings", author: "string" },
   cleanup: { "resource?": "string", "node?": "string" },
   fail: { resource: "string", node: "string", author: "string", "reason?": "string" },
   drill: {

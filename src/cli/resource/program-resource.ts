@@ -117,6 +117,13 @@ function addAgentVerbs(add: Add): void {
     ],
   );
   add(
+    "confirm-stopped <resource>",
+    "when status asks for it: confirm that nothing of a blocked resource runs",
+    async (context, [id = ""], options) =>
+      (await import("./confirm-stopped-command.ts")).confirmStopped(context, id, options),
+    [["--node <node>", "only on this node"], WAIT],
+  );
+  add(
     "choose-data <resource> <node>",
     "when status asks for it: continue a database with the data on this node",
     async (context, [id = "", node = ""], options) => {

@@ -57,7 +57,7 @@ export interface CoordinatorContext {
   /** Node attributes in addition to those that the node reports. */
   attributes?(node: string): Readonly<Record<string, string>>;
   /** Adjusts the status before it goes to the policy engine. */
-  prepared?(status: ClusterStatus): ClusterStatus;
+  prepared?(status: ClusterStatus, policy: PolicyDefinition): ClusterStatus;
   /** The pending failbacks. Without them, every plan restarts the wait. */
   readonly failbacks?: {
     readonly known: ReadonlyMap<string, Failback>;

@@ -162,6 +162,14 @@ export type NodeOrder =
       readonly resource: string;
       readonly reason: string;
     }
+  /** End a block that the node has reported. Without `confirmedBy`, run the stop again. */
+  | {
+      readonly kind: "unblock";
+      readonly term: number;
+      readonly resource: string;
+      readonly id: string;
+      readonly confirmedBy?: string | undefined;
+    }
   /** Drop all cluster traffic for a drill. Sent only to nodes that have the feature. */
   | {
       readonly kind: "cut-off";

@@ -34,6 +34,6 @@ export function planInput(
     beside: context,
   });
   const before = { promoting: promotedBy(last), failbacks: context.failbacks?.known };
-  const pending = withPending(context.prepared?.(now) ?? now, inFlight);
+  const pending = withPending(context.prepared?.(now, asked) ?? now, inFlight);
   return [asked, pending, wall, { explain, ...before, wary: isActing }];
 }

@@ -1,3 +1,4 @@
+import type { BlockRecord } from "../../cib/block-records.ts";
 import type { Instant, WallTime } from "../../core/units.ts";
 import type { Cib } from "../../model/cluster/cib.ts";
 import type { Definition } from "../../model/definition/definition.ts";
@@ -49,6 +50,7 @@ export interface ReportSource {
   readonly lastPlaced?: ReadonlyMap<string, readonly Placement[]>;
   /** The resources active on this node, which are all that it can report without a DC. */
   readonly activeHere: readonly string[];
+  readonly blocks?: readonly BlockRecord[];
   /** The time of the next retry of a failed primitive, if one is scheduled. */
   readonly nextTry?: (primitive: string) => WallTime | undefined;
   readonly transition: TransitionReport;

@@ -19,6 +19,7 @@ import { historyOf } from "../contracts/status-delta.ts";
 import { stopsAllResources } from "../settings/cluster-properties.ts";
 import { chainTo, failcountsOf, metaValue } from "../state/failure-reports.ts";
 import { placementsByPrimitive, spareInstances } from "../state/unfinished-work.ts";
+import { withBlocks } from "./block-reports.ts";
 import type { ReportSource } from "./report-source.ts";
 import { troubleOf } from "./resource-troubles.ts";
 
@@ -36,6 +37,7 @@ export type ResourceSource = Pick<
   | "untold"
   | "lastPlaced"
   | "activeHere"
+  | "blocks"
   | "nextTry"
   | "transition"
   | "wall"
@@ -65,7 +67,10 @@ export function resourceReports(source: ResourceSource): ResourceReport[] {
   for (const placements of placed.values()) {
     for (const placement of placements) rows.push(row(source, undefined, placement));
   }
-  return withUnsupported(source, rows);
+  return withBlocks(withUnsupported(source, rows), source.blocks ?? [], (id) => ({
+    ...row(source, undefined, undefined),
+    ...{ id, resource: id, orphan: true },
+  }));
 }
 
 function withUnsupported(

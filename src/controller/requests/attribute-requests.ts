@@ -1,3 +1,4 @@
+import { BLOCKS_RECORD, HAVE_RUN_RECORD } from "../../cib/block-records.ts";
 import { storedName } from "../../cib/carried-state.ts";
 import { RECORD_PREFIX } from "../../model/agents/agent-record.ts";
 import type { AttributeRecord, CibCommand } from "../../model/cluster/cib.ts";
@@ -68,8 +69,9 @@ function refuse(request: AttributeRequest): ControlFailure | undefined {
   if (name === "" || name.length > NAME_MAX || /\p{Cc}/u.test(name)) {
     return fail("BAD_REQUEST", "an attribute name must have 1 to 255 printable characters");
   }
-  // Records may hold passwords, and read-only clients may read attributes.
-  if (name.startsWith(RECORD_PREFIX)) return fail("BAD_REQUEST", `the name ${name} is reserved`);
+  // Records may hold passwords or their digests, and read-only clients may read attributes.
+  if (name.startsWith(RECORD_PREFIX) || name === HAVE_RUN_RECORD || name === BLOCKS_RECORD)
+    return fail("BAD_REQUEST", `the name ${name} is reserved`);
   if (value.length > VALUE_MAX) return fail("BAD_REQUEST", `the value of ${name} is too long`);
   return request.action === "set" && request.value === undefined
     ? fail("BAD_REQUEST", "an attribute cannot be set without a value")

@@ -51,6 +51,7 @@ export interface RequestPorts {
     resource: string | undefined,
     node: string | undefined,
   ): { resource: string; node: string }[];
+  confirmStopped(ids: readonly string[], author: string): { resource: string; node: string }[];
   fail(request: Extract<ControlRequest, { method: "fail" }>, respond: Respond): void;
   acknowledgeState(
     request: Extract<ControlRequest, { method: "acknowledge-state" }>,

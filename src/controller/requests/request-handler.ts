@@ -107,6 +107,10 @@ export class RequestHandler {
       case "cleanup":
         respond(ok({ cleaned: ports.cleanup(request.resource, request.node) }));
         break;
+      case "confirm-stopped":
+        if (!ports.quorate) respond(notQuorate());
+        else respond(ok({ confirmed: ports.confirmStopped(request.ids, request.author) }));
+        break;
       case "fail":
         ports.fail(request, respond);
         break;

@@ -6,6 +6,7 @@ import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import type { RetryInput } from "../contracts/machine-inputs.ts";
 import {
+  blockFailures,
   type FailedResource,
   failedResources,
   failedStops,
@@ -190,6 +191,10 @@ export class FailureRetries {
     this.routine.ended();
     const failed = failedResources(this.#ports.policy(), plan, statuses);
     const stops = blockedStops(plan, failed);
+    for (const each of blockFailures(this.#ports.policy(), this.#ports.blocks(), statuses)) {
+      const name = resourceIdOf(each.resource) + STOP;
+      stops.set(name, [...(stops.get(name) ?? []), each]);
+    }
     this.#failures = new Map(failed.map(({ id, failures }) => [id, failures]));
     for (const [name, failures] of stops) this.#failures.set(name, failures);
     for (const name of this.#failures.keys()) this.#resume(name);
@@ -226,7 +231,8 @@ export class FailureRetries {
         outputs.push({ kind: "order", node, order: writeMemory(name, round + 1, wall) });
       }
       tried.push(...there);
-      if (name.endsWith(STOP)) stops.push(...there);
+      outputs.push(...there.flatMap(stopAgain));
+      if (name.endsWith(STOP)) stops.push(...there.filter(({ block }) => block === undefined));
       else outputs.push(...distinct(there).map((each) => forget(each, isActive(plan, each))));
     }
     if (tried.length > 0) {
@@ -247,6 +253,13 @@ function newsNote({ resource: name, tries }: RetryNews) {
       ? `${what} failed and is retried automatically, with growing pauses`
       : `${what} still fails after ${tries} more tries`;
   return note("warn", "retry", message, { resource, tries });
+}
+
+/** No plan contains the stop of an instance that its node has blocked. */
+function stopAgain({ node, resource, block: id }: RememberedFailure): RetryOutput[] {
+  return id === undefined
+    ? []
+    : [{ kind: "order", node, order: { kind: "unblock", resource, id } }];
 }
 
 /** The whole history of an inactive resource is cleared, so that it is probed first. */

@@ -1,7 +1,10 @@
+import type { BlockRecord } from "../../cib/block-records.ts";
 import type { Note } from "../../core/note.ts";
 import type { Instant, WallTime } from "../../core/units.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { Plan } from "../../model/reports/plan.ts";
+import type { ClusterBlocks } from "../blocks/cluster-blocks.ts";
+import { managedBlocks } from "../blocks/managed-blocks.ts";
 import type { Planner } from "../contracts/coordinator-ports.ts";
 import type { TakePlan } from "../contracts/machine-inputs.ts";
 import type { NodeOrder } from "../contracts/node-message.ts";
@@ -19,6 +22,8 @@ export interface RetryPorts {
   /** The current plan, if the cluster has settled. */
   settledPlan(): Plan | undefined;
   policy(): PolicyDefinition;
+  /** The blocks whose stop may run again. */
+  blocks(): readonly BlockRecord[];
   /** The planner's current arguments. */
   input(): Parameters<Planner> | undefined;
   /** `take` is called within a later step, for an `answer`. */
@@ -28,7 +33,7 @@ export interface RetryPorts {
 type WithoutTerm<T> = T extends unknown ? Omit<T, "term"> : never;
 
 export type RetryOrder = WithoutTerm<
-  Extract<NodeOrder, { kind: "forget" | "clear-failcount" | "set-attribute" }>
+  Extract<NodeOrder, { kind: "forget" | "clear-failcount" | "set-attribute" | "unblock" }>
 >;
 
 export type RetryOutput =
@@ -40,7 +45,9 @@ export function retryPorts(
   node: ThisNode,
   activeDefinition: ActiveDefinition,
   coordinator: Coordinator,
+  blocks: ClusterBlocks,
 ): RetryPorts {
+  const policy = () => activeDefinition.policy(node.cib, node.wall()).policy;
   return {
     get now() {
       return node.now;
@@ -54,7 +61,8 @@ export function retryPorts(
     },
     settledPlan: () =>
       node.by !== undefined && coordinator.settled ? coordinator.plan : undefined,
-    policy: () => activeDefinition.policy(node.cib, node.wall()).policy,
+    policy,
+    blocks: () => managedBlocks(blocks.list(), policy(), coordinator),
     input: () => coordinator.inputFor({}),
     ask: (input, take) =>
       node.events.add("questions", {

@@ -1,5 +1,7 @@
+import type { BlockRecord } from "../../cib/block-records.ts";
 import { parseBoolean } from "../../core/written-boolean.ts";
 import { parseDuration } from "../../core/written-duration.ts";
+import { lastFailureName } from "../../lrm/failcounts.ts";
 import { EXECUTION } from "../../model/agents/exit-code.ts";
 import type { LocalStatus } from "../../model/agents/operation.ts";
 import type { OperationRecord } from "../../model/cluster/cluster-status.ts";
@@ -24,6 +26,8 @@ export interface RememberedFailure {
   readonly at: number;
   /** The call id of the failed stop, if the operation was one. */
   readonly failedStop?: number;
+  /** The id of the block that a failed stop has left. */
+  readonly block?: string;
 }
 
 /** A top-level resource that is not fully running, with the failures that may be the cause. */
@@ -90,6 +94,20 @@ export function failedStops(
   return failuresOn(status?.node ?? "", status).filter((failure) => {
     const primitive = primitives.get(resourceIdOf(failure.resource));
     return failure.failedStop !== undefined && isTriedAgain(policy, primitive, failure);
+  });
+}
+
+/** The failed stops behind these blocks that may be tried again. */
+export function blockFailures(
+  policy: PolicyDefinition,
+  blocks: readonly BlockRecord[],
+  statuses: Statuses,
+): RememberedFailure[] {
+  return blocks.flatMap(({ node, instance: resource, id: block, covered }) => {
+    const at = Number(statuses.get(node)?.attributes[lastFailureName(resource, "stop", 0)] ?? 0);
+    const failure = { node, resource, operation: "stop", intervalMs: 0, at, block };
+    const primitive = policy.resources.flatMap(primitivesIn).find(({ id }) => id === covered[0]);
+    return isTriedAgain(policy, primitive, failure) ? [failure] : [];
   });
 }
 

@@ -177,6 +177,7 @@ export class OrderExecutor {
       case "cut-off":
         return [order];
       case "fail":
+      case "unblock":
         return this.lrm(now, order);
       case "set-attribute":
         return this.lrm(now, {

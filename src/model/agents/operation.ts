@@ -3,6 +3,7 @@ import type { OperationRecord, ResourceHistory, StartedAs } from "../cluster/clu
 import type { Feature } from "../cluster/feature.ts";
 import type { AgentName } from "../definition/policy-definition.ts";
 import type { ServiceStatus } from "../network/service-health.ts";
+import type { StopBlock } from "./stop-block.ts";
 
 /** An operation that the DC sends to a node's LRM. The LRM refuses requests from an older term. */
 export interface OperationRequest {
@@ -35,6 +36,8 @@ export interface OperationRequest {
   readonly fatalFailure: boolean;
   /** The operation is a retry, so another failure is not logged. Older releases omit this field. */
   readonly isRetry?: boolean;
+  /** This agent has never run anywhere with these parameters, so a failed stop blocks instead of fencing. */
+  readonly isUntried?: true;
   /** For a standing order: the node whose loss triggers it. */
   readonly standingFor?: string;
 }
@@ -100,6 +103,8 @@ export interface StartedResource {
   readonly promoted: boolean;
   /** The meta variables of a migrate_to that no stop has followed. The resource may be active on its target. */
   readonly migration?: OperationRequest["meta"];
+  /** `isRecorded`: the CIB has the block, so it holds even if this node is away. */
+  readonly block?: StopBlock & { readonly isRecorded?: true };
   /** Found when a daemon starts; never stored. */
   readonly running?: UnfinishedRun;
 }

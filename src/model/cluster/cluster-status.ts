@@ -18,6 +18,15 @@ export interface ClusterStatus {
   readonly timeZone?: string;
   readonly nodes: readonly NodeStatus[];
   readonly tickets: readonly TicketStatus[];
+  readonly blocks?: readonly BlockedStart[];
+}
+
+/** A primitive that must not start, because a failed stop may have left parts of it on a node. */
+export interface BlockedStart {
+  readonly resource: string;
+  readonly node: string;
+  /** Its current configuration has run, on another node or before an edit. */
+  readonly hasRun: boolean;
 }
 
 /** A resource that was still active when its node left. */

@@ -39,6 +39,8 @@ export type ControlRequest =
   | { readonly method: "override-set"; readonly override: Omit<Override, "at"> }
   | { readonly method: "override-remove"; readonly ids: readonly string[] }
   | { readonly method: "cleanup"; readonly resource?: string; readonly node?: string }
+  /** Ends the blocks with these ids, which the status report lists. */
+  | { readonly method: "confirm-stopped"; readonly ids: readonly string[]; readonly author: string }
   /** Marks an active instance as failed, so that the policy recovers it. */
   | {
       readonly method: "fail";
@@ -169,6 +171,7 @@ export interface ControlResults {
   readonly "override-set": OverrideReport;
   readonly "override-remove": { readonly removed: readonly string[] };
   /** Resources whose failures were forgotten, and where. */
+  readonly "confirm-stopped": { readonly confirmed: readonly { resource: string; node: string }[] };
   readonly cleanup: { readonly cleaned: readonly { resource: string; node: string }[] };
   readonly fail: { readonly resource: string; readonly node: string };
   readonly drill: Readonly<Record<string, never>>;

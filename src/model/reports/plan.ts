@@ -142,4 +142,13 @@ export type BlockedReason =
   | { readonly code: "LEFT_ACTIVE"; readonly node: string }
   /** After an edit, that resource has to stop first, but it is blocked or unmanaged. */
   | { readonly code: "AWAITS_STOP"; readonly resource: string; readonly node: string }
+  /** The stop of a configuration that has never run has failed. */
+  | {
+      readonly code: "NEVER_RAN";
+      readonly nodes: readonly string[];
+      readonly cause: string;
+      readonly blocks: readonly { readonly id: string; readonly node: string }[];
+      /** The removed resource whose stop failed, if this one may be the same. */
+      readonly formerName?: string;
+    }
   | { readonly code: "WAITS_FOR_OPERATOR" };

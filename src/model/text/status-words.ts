@@ -116,6 +116,9 @@ const BLOCKED: Words<BlockedReason> = {
     `${node} left and still runs it; it starts nowhere else until ${node} is back or confirmed off`,
   AWAITS_STOP: ({ resource, node }) =>
     `the definition has changed, and ${resource} must stop on ${node} first, but it is blocked or unmanaged`,
+  NEVER_RAN: ({ nodes, cause, formerName }) =>
+    `${formerName === undefined ? "its" : `it replaces ${formerName}, whose`} stop failed on ${nodes.join(" and ")} (${cause}), ` +
+    "so parts of it may be active; no node is fenced, because that configuration had never run",
   WAITS_FOR_OPERATOR: () => "it is waiting for an operator",
 };
 

@@ -184,7 +184,7 @@ function concludeInactive(tools: HistoryTools, resource: Resource, node: Node): 
 }
 
 /** Marks the state on the node as known, also for an enclosing anonymous clone. */
-function markKnown(resource: Resource, node: Node): void {
+export function markKnown(resource: Resource, node: Node): void {
   for (let up: Resource | undefined = resource; up !== undefined; up = up.parent) {
     up.found.knownOn.add(node);
     if (up.cloneConfig.isUnique) return;

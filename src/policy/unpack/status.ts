@@ -1,6 +1,7 @@
 import type { Node } from "../state/entities.ts";
 import { ROLE } from "../state/roles.ts";
 import type { Work } from "../state/work.ts";
+import { unpackBlocks } from "./blocked-starts.ts";
 import { unpackNodeHistory } from "./history.ts";
 import type { HistoryTools } from "./history-state.ts";
 import { unpackLeftActive } from "./left-behind.ts";
@@ -20,6 +21,7 @@ export function* unpackStatus(tools: HistoryTools): Work {
   }
   yield* historyPass(tools, ws.options.fencingEnabled);
   unpackLeftActive(ws);
+  unpackBlocks(ws);
   for (const container of ws.containersToStop) {
     const node = container.found.runningOn[0];
     const reason = `${container.id} must be restarted`;

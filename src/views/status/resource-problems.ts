@@ -50,6 +50,12 @@ function unknownProblems(report: StatusReport): Problem[] {
 
 function problemsOf(resource: ResourceReport, report: StatusReport): Problem[] {
   const { id, nodes } = resource;
+  if (resource.blocked?.why?.code === "NEVER_RAN") {
+    const first = resource.orphan ? "" : "correct the definition if you have not yet, ";
+    const check = `check that nothing of it runs on ${listed(resource.blocked.why.nodes)}`;
+    const help = `${first}${check}, then: ${resource.blocked.command}`;
+    return [problem("error", blockedText(resource)!, help)];
+  }
   const found: Problem[] = [];
   const cause = causeOf(resource, report);
   if (nodes.length > 1) {

@@ -1,0 +1,120 @@
+import { clusterAttribute, HAVE_RUN_RECORD } from "../../cib/block-records.ts";
+import { EXECUTION, isActiveCode } from "../../model/agents/exit-code.ts";
+import type { OperationRequest } from "../../model/agents/operation.ts";
+import type { OperationRecord, ResourceHistory } from "../../model/cluster/cluster-status.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import type { AgentName } from "../../model/definition/policy-definition.ts";
+import { configurationKey, configurationsOf } from "../../policy/configuration-keys.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
+import type { NodeMessage } from "../contracts/node-message.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
+
+/** Older keys are dropped unless the definition has them. */
+const KEYS_MAX = 2_000;
+
+/** Begins the record of a new cluster, before its first definition. */
+export function recordNothingRun(node: ThisNode): void {
+  if (hasOlderMember(node)) return;
+  node.events.propose({ kind: "set-attribute", name: HAVE_RUN_RECORD, value: "" }, () => undefined);
+}
+
+/**
+ * Tracks the configurations that have run on any node. A cluster that an earlier release founded has no record, so
+ * everything that is defined when its last member is upgraded counts as having run.
+ */
+export class RunConfigurations {
+  #text: string | undefined;
+  #keys: ReadonlySet<string> = new Set();
+  readonly #uncommitted = new Set<string>();
+  #seen = new WeakSet<object>();
+
+  has(node: NodeFacts, key: string): boolean {
+    return this.#committed(node).has(key) || this.#uncommitted.has(key);
+  }
+
+  /** Marks the order to start or stop a configuration that has never run. */
+  marked(node: ThisNode, message: NodeMessage): NodeMessage {
+    if (message.t !== "order" || message.order.kind !== "execute") return message;
+    const { request } = message.order;
+    if (!this.#isUntried(node, request)) return message;
+    return { ...message, order: { kind: "execute", request: { ...request, isUntried: true } } };
+  }
+
+  /** Finds the configurations that run in the members' histories. */
+  observe(node: NodeFacts, status: CollectedStatus): void {
+    const committed = this.#committed(node);
+    for (const name of status.memberNames()) {
+      const histories = status.get(name)?.history ?? [];
+      if (this.#seen.has(histories)) continue;
+      this.#seen.add(histories);
+      for (const history of histories) {
+        if (!history.operations.some(showsRunning) || this.#seen.has(history)) continue;
+        this.#seen.add(history);
+        for (const key of keysIn(history, showsRunning))
+          if (!committed.has(key)) this.#uncommitted.add(key);
+      }
+    }
+  }
+
+  /** The text that the record should have. */
+  nextText(node: ThisNode): string | undefined {
+    const committed = this.#committed(node);
+    const isFirst = this.#text === undefined;
+    if (isFirst ? hasOlderMember(node) : this.#uncommitted.size === 0) return this.#text;
+    const keys = [...new Set([...(isFirst ? definedKeys(node) : committed), ...this.#uncommitted])];
+    const surplus = keys.length - KEYS_MAX;
+    const defined = new Set(surplus > 0 ? definedKeys(node) : []);
+    const kept = (key: string) => defined.has(key) || this.#uncommitted.has(key);
+    return keys.filter((key, index) => index >= surplus || kept(key)).join(" ");
+  }
+
+  #isUntried(node: ThisNode, { operation, resource, agent, digest }: OperationRequest): boolean {
+    if (operation !== "start" && operation !== "stop") return false;
+    if (this.has(node, configurationKey(resource, agent, digest)) || hasOlderMember(node))
+      return false;
+    if (this.#text === undefined && node.cib.definition !== undefined) return false;
+    if (operation === "start") return true;
+    // An operation's own parameters give the stop another digest than the start.
+    const defined = configurationsOf(node.definition.policy, node.wall());
+    return !defined.get(resourceIdOf(resource))?.keys.some((key) => this.has(node, key));
+  }
+
+  #committed({ cib }: NodeFacts): ReadonlySet<string> {
+    const text = clusterAttribute(cib, HAVE_RUN_RECORD);
+    if (text === this.#text) return this.#keys;
+    // The state of another epoch may lack keys that were committed here.
+    if (!text?.startsWith(this.#text ?? "")) this.#seen = new WeakSet();
+    this.#text = text;
+    this.#keys = new Set(text ? text.split(" ") : []);
+    for (const key of this.#uncommitted) if (this.#keys.has(key)) this.#uncommitted.delete(key);
+    return this.#keys;
+  }
+}
+
+export function agentOf({ agentClass, agentProvider, agentType }: ResourceHistory): AgentName {
+  return { class: agentClass, type: agentType, ...(agentProvider && { provider: agentProvider }) };
+}
+
+export function keysIn(
+  history: ResourceHistory,
+  isWanted: (record: OperationRecord) => boolean,
+): string[] {
+  return history.operations
+    .filter(isWanted)
+    .map(({ digest = "" }) => configurationKey(history.resource, agentOf(history), digest));
+}
+
+/** The digest of a recurring operation includes its timeout, so it identifies no configuration. */
+function showsRunning({ operation, intervalMs, status, rc }: OperationRecord): boolean {
+  return intervalMs === 0 && status === EXECUTION.done && isActiveCode(rc) && operation !== "stop";
+}
+
+function definedKeys(node: ThisNode): string[] {
+  const defined = configurationsOf(node.definition.policy, node.wall());
+  return [...defined.values()].flatMap(({ keys }) => keys);
+}
+
+function hasOlderMember(node: ThisNode): boolean {
+  return node.olderNodes().some((name) => node.members().has(name));
+}

@@ -1,0 +1,34 @@
+/** An instance whose configuration has never run, and whose stop has failed. Parts of it may be active. */
+export interface StopBlock {
+  /** Differs from that of every other block. */
+  readonly id: string;
+  /** How the stop failed, for display. */
+  readonly cause: string;
+}
+
+/** A transient node attribute per blocked instance: `ID CAUSE`. */
+const PREFIX = "#blocked-";
+
+export function blockAttribute(instance: string): string {
+  return PREFIX + instance;
+}
+
+export function blockText({ id, cause }: StopBlock): string {
+  return `${id} ${cause}`;
+}
+
+/** The blocks in a node's status. */
+export function reportedBlocks(
+  attributes: Readonly<Record<string, string>>,
+): (StopBlock & { readonly instance: string })[] {
+  return Object.keys(attributes)
+    .filter((name) => name.startsWith(PREFIX))
+    .map((name) => {
+      const [id = "", ...cause] = attributes[name]!.split(" ");
+      return { instance: name.slice(PREFIX.length), id, cause: cause.join(" ") };
+    });
+}
+
+export function confirmStoppedCommand(resource: string): string {
+  return `paceline resource confirm-stopped ${resource}`;
+}
