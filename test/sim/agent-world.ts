@@ -18,8 +18,8 @@ export interface ActiveThing {
 
 /** What an agent does out of the ordinary. */
 export type AgentFault =
-  /** Returns an error and changes nothing. */
-  | { readonly kind: "fail"; readonly rc: number }
+  /** Returns an error and changes nothing. A missing agent does not even start. */
+  | { readonly kind: "fail"; readonly rc: number; readonly isMissing?: boolean }
   /** Does its work, but says that it failed. */
   | { readonly kind: "fail-after-effect"; readonly rc: number }
   /** Never ends by itself; whether it had an effect is a toss-up. */
@@ -112,7 +112,7 @@ export class AgentWorld {
     const own = this.#exitCode(command);
     if (fault?.kind !== "fail" && !mayTakeEffectEarly(command.action)) this.#apply(command);
     const rc = fault === undefined || fault.kind === "hang" ? own : fault.rc;
-    this.#end(run, "exited", rc);
+    this.#end(run, fault?.kind === "fail" && fault.isMissing ? "not-started" : "exited", rc);
   }
 
   #exitCode(command: AgentCommand): number {

@@ -25,7 +25,7 @@ export class SimulatedWriters implements Checker {
     const isStopping = action === "stop" && world.things().has(copy);
     const isBusy = isStopping && isInUse(host, copy, command);
     const rc = isBusy ? 1 : exitCodeOfMistake(command);
-    world.faults = () => (rc === undefined ? undefined : { kind: "fail", rc });
+    world.faults = () => (rc === undefined ? undefined : { kind: "fail", rc, isMissing: rc === 5 });
     world.latencyMin = isStopping ? this.#stopMs : 2;
     if (action === "validate-all" || action === "meta-data") return;
     if (action !== "monitor") this.#callers.set(`${host.name} ${copy}`, resource);

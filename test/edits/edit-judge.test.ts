@@ -1,0 +1,77 @@
+import { expect, test } from "vitest";
+import { SeededRandom } from "../../src/core/random.ts";
+import { Demands } from "./definition-demands.ts";
+import { EditJudge, type EditRound } from "./edit-judge.ts";
+import type { MachineEvent } from "./edit-site.ts";
+import { changeSetting } from "./schema-edits.ts";
+
+const writer = (name: string, volume = "v"): string =>
+  `${name}: { agent: ocf:paceline:writer, params: { volume: ${volume} } }`;
+
+/** Each event is "NODE KIND RESOURCE", and concerns the volume v. */
+function round(
+  resources: string,
+  events: readonly string[],
+  more: Partial<EditRound> = {},
+): EditRound {
+  const final = new Demands(
+    `nodes: { a: {}, b: {}, w: { role: witness } }\nresources: { ${resources} }`,
+  );
+  const parsed = events.map((text) => {
+    const [node, kind, resource] = text.split(" ");
+    return { at: 0, node, kind, resource, copy: `v@${resource}` } as MachineEvent;
+  });
+  return {
+    definitions: [final],
+    final,
+    shown: [],
+    hasFault: false,
+    blocked: [],
+    events: parsed,
+    ...more,
+  };
+}
+
+const DB = writer("db");
+const STOP = { shown: [{ action: "stop", resource: "db", node: "a" }] };
+const RESTART = { shown: [{ action: "restart", resource: "db", from: "a", to: "a" }] };
+const CLONED = `${DB}, dbs: { clone: db, meta: { promotable: true } }`;
+const BOTH = `${DB}, ${writer("ip", "other")}`;
+
+test.each<[string, EditRound, string[]]>([
+  ["an orderly rename", round(writer("new"), ["a stop db", "b start new"], STOP), []],
+  [
+    "an overlapping rename",
+    round(writer("new"), ["a start new", "a stop db"], STOP),
+    ["too many writers"],
+  ],
+  ["a clone", round(CLONED, ["b start db", "b promote db"]), []],
+  [
+    "two promotions",
+    round(CLONED, ["a promote db", "b promote db", "a off"], { hasFault: true }),
+    ["too many writers"],
+  ],
+  ["a removal without a stop", round("", []), ["left running"]],
+  ["a writer on a witness", round(CLONED, ["w start db"]), ["left running"]],
+  ["a busy mount that leaves", round("", ["a busy db", "a off"]), ["wrong order"]],
+  ["a fencing for a typo", round(BOTH, ["a fail ip", "a off"]), ["needless fencing"]],
+  [
+    "a stop beside an unrelated failure",
+    round(BOTH, ["a fail ip", "a stop db"]),
+    ["unannounced stop"],
+  ],
+  ["half a restart", round(DB, ["a stop db"], RESTART), ["missing start"]],
+])("the judge's verdict on %s", (_, edited, expected) => {
+  const judge = new EditJudge();
+  judge.judge(round(DB, ["a start db"]));
+  expect(judge.judge(edited).map((violation) => violation.split(":")[0])).toEqual(expected);
+});
+
+test("the generator sets a setting that only the schema knows", () => {
+  const draft = { nodes: { a: {} }, resources: {} };
+  const node = { properties: { color: { anyOf: [{ enum: ["red"] }] } } };
+  changeSetting(draft, new SeededRandom(1), {
+    properties: { nodes: { additionalProperties: node } },
+  });
+  expect(draft.nodes).toEqual({ a: { color: "red" } });
+});
