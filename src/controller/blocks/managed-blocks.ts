@@ -2,8 +2,8 @@ import type { BlockRecord } from "../../cib/block-records.ts";
 import { isTrue } from "../../core/written-boolean.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import { writtenProperty } from "../../model/definition/property-values.ts";
 import type { Plan } from "../../model/reports/plan.ts";
-import { writtenProperty } from "../../model/settings/property-values.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 
 /** The blocks whose stop may run again. During maintenance, an operator may be starting the service by hand. */
