@@ -24,6 +24,7 @@ export interface EditSite extends Site {
   supports(text: string): boolean;
   /** Returns the report, or the reason why there is none. */
   submit(node: string, edit: Edit): Steps<ApplyReport | string>;
+  confirmStopped(node: string, ids: readonly string[]): Steps<unknown>;
   crashDaemon(node: string): void;
   /** Returns the events since the last call, in order. */
   takeEvents(): MachineEvent[];

@@ -85,6 +85,19 @@ export class EditingOperator {
     else if (this.#definitions.some(({ membership }) => membership !== this.#current.membership))
       yield DETECTION_MS;
     yield* this.#conclude(hasFault);
+    if (this.#random.below(3) === 0) yield* this.#confirmBlocks(node);
+  }
+
+  /** The confirmation is true, because a mistyped resource never writes. It has no plan, and is judged like a fault. */
+  *#confirmBlocks(node: string): Steps {
+    const ids = this.#report!.resources.flatMap(({ blocked }) =>
+      blocked?.why?.code === "NEVER_RAN" ? blocked.why.blocks.map(({ id }) => id) : [],
+    );
+    if (ids.length === 0) return;
+    this.#tell(`confirm-stopped on ${node}`);
+    this.#site.count("confirmations of a stop");
+    yield* this.#site.confirmStopped(node, [...new Set(ids)]);
+    yield* this.#conclude(true);
   }
 
   #pick<T>(choices: readonly T[]): T {

@@ -102,6 +102,10 @@ class SimulatedEditSite extends SimulatedSite implements EditSite {
     return reply?.ok ? (reply.result as ApplyReport) : (reply?.message ?? "no answer");
   }
 
+  confirmStopped(node: string, ids: readonly string[]): Steps<unknown> {
+    return this.ask(node, { method: "confirm-stopped", ids, author: "operator" });
+  }
+
   crashDaemon(node: string): void {
     const host = this.#cluster.host(node);
     host.crashDaemon();

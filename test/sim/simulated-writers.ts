@@ -37,13 +37,12 @@ export class SimulatedWriters implements Checker {
     { action, resource, env }: AgentCommand,
     { rc }: AgentOutcome,
   ): undefined {
-    const runs = (action === "start" || action === "monitor") && (rc === 0 || rc === 8);
+    const runs =
+      ["start", "monitor", "promote", "demote"].includes(action) && (rc === 0 || rc === 8);
     if (!runs || env["OCF_RESKEY_CRM_meta_promoted_max"] === undefined) return;
+    const value = action === "promote" || rc === 8 ? "1000" : "10";
     const name = `master-${resource}`;
-    host.request(
-      { method: "attribute", action: "set", scope: "transient", name, value: "10" },
-      () => {},
-    );
+    host.request({ method: "attribute", action: "set", scope: "transient", name, value }, () => {});
   }
 
   onActive(host: SimulatedHost, copy: string, isActive: boolean): undefined {

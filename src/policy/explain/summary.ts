@@ -140,9 +140,33 @@ function primitiveRows(resource: Resource): SummaryRow[] {
   return same ? [same] : [];
 }
 
-function collectRows(resource: Resource, rows: SummaryRow[]): void {
-  if (resource.variant === "primitive") rows.push(...primitiveRows(resource));
-  for (const child of resource.children) collectRows(child, rows);
+/** The stops that `shown` omits for a resource that is active more than once, such as a former clone. */
+function furtherStops(resource: Resource, shown: readonly SummaryRow[]): SummaryRow[] {
+  if (resource.found.runningOn.length < 2 || !resource.managed) return [];
+  return resource.found.runningOn.flatMap((node) => {
+    const stop = actionOn(resource.actions, "stop_0", node);
+    if (!required(stop) || shown.some(({ from }) => from === node.name)) return [];
+    return {
+      action: "stop",
+      resource: resource.id,
+      node: node.name,
+      from: node.name,
+      fromRole: "Started",
+      toRole: "Stopped",
+      reason: "it is active more than once",
+      ...(unrunnable(stop) && { blocked: true }),
+    };
+  });
+}
+
+function collectRows(ws: WorkingSet, resource: Resource, rows: SummaryRow[]): void {
+  if (resource.variant === "primitive") {
+    const shown = primitiveRows(resource);
+    // Pacemaker's summary names only one of the nodes.
+    if (ws.definition.earlier !== undefined) rows.push(...furtherStops(resource, shown));
+    rows.push(...shown);
+  }
+  for (const child of resource.children) collectRows(ws, child, rows);
 }
 
 /** One row per fencing, then one per resource that changes. */
@@ -157,6 +181,6 @@ export function createSummary(ws: WorkingSet): SummaryRow[] {
       ...(action.reason === undefined ? {} : { reason: action.reason }),
     });
   }
-  for (const resource of ws.resources) collectRows(resource, rows);
+  for (const resource of ws.resources) collectRows(ws, resource, rows);
   return rows;
 }

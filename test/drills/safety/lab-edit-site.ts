@@ -52,6 +52,11 @@ export class LabEditSite extends LabSite implements EditSite {
     return code === 0 ? JSON.parse(stdout) : `exit ${code} ${stdout}${stderr}`.replace(/\s+/g, " ");
   }
 
+  confirmStopped(name: string, ids: readonly string[]): Steps<unknown> {
+    const { node } = this.#room.machine(name)!;
+    return this.resultOf(node.ask({ method: "confirm-stopped", ids, author: "operator" }));
+  }
+
   crashDaemon(name: string): void {
     this.#room.machine(name)!.node.signal("SIGKILL");
   }
