@@ -193,3 +193,17 @@ describe("a new witness", () => {
     expect(statusOf(cluster).fencing.history).toEqual([]);
   });
 });
+
+test("a parameter that a rule changes does not revive an old order", () => {
+  const { cluster, apply, events } = changeoverCluster(STACK);
+  const sets =
+    '{ rule: "defined spare", score: 2, values: { state: /spare } }, { values: { state: /disk } }';
+  apply({ resources: [`fs: { agent: dummy, params: [ ${sets} ] }`, DB] });
+  for (const { clock } of cluster.hosts) clock.jump(3_600_000);
+  asked(cluster, { method: "fail", resource: "fs", node: "node1", author: "ann" });
+  cluster.runFor(STOP_MS + 2_000);
+  const spare = { name: "spare", value: "1", node: "node1" };
+  asked(cluster, { method: "attribute", action: "set", scope: "transient", ...spare });
+  cluster.runFor(3 * STOP_MS);
+  expect(events.filter((each) => each.startsWith("stop"))).toEqual(Array(2).fill("stop fs node1"));
+});

@@ -69,7 +69,7 @@ export class FormerOrder {
   }
 }
 
-function isStart(record: Copy["last"]): boolean {
+export function isStart(record: Copy["last"]): boolean {
   return ["start", "promote", "migrate_from"].includes(record?.operation ?? "");
 }
 

@@ -14,6 +14,7 @@ export class Newcomers {
   readonly ids: readonly string[];
   /** Those of the edit that replaced that definition. */
   readonly ofSameEdit: readonly string[];
+  readonly #ofSameEdit: ReadonlySet<string>;
   readonly #before: Configurations;
   readonly #usersBefore: ReadonlyMap<string, readonly string[]>;
   readonly #users: ReadonlyMap<string, readonly string[]>;
@@ -26,6 +27,7 @@ export class Newcomers {
       (id) => now.get(id)!.fingerprint !== before.get(id)?.fingerprint,
     );
     this.ofSameEdit = this.ids.filter((id) => next.has(id) && !before.has(id));
+    this.#ofSameEdit = new Set(this.ofSameEdit);
     this.#before = before;
     this.#usersBefore = usersByTrait([...before.values()]);
     this.#users = usersByTrait(this.ids.map((id) => now.get(id)!));
@@ -37,7 +39,7 @@ export class Newcomers {
 
   /**
    * The newcomers that may stand for the same thing as `leaver`. A value that two resources had at the same time,
-   * such as the name of an interface, does not identify either.
+   * such as the name of an interface, does not identify either. For a removed resource, `ofSameEdit` is omitted.
    */
   resembling({ id, fate }: Copy): string[] {
     const traits = traitsOf(this.#before.get(id)!).filter(
@@ -47,7 +49,7 @@ export class Newcomers {
     // Instances are also renamed when a primitive becomes a unique clone, or ceases to be one.
     if (fate === "removed") ids.add(id);
     else ids.delete(id);
-    return [...ids];
+    return [...ids].filter((each) => fate !== "removed" || !this.#ofSameEdit.has(each));
   }
 }
 
