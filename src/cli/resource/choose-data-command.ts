@@ -34,13 +34,13 @@ export async function chooseData(
       throw new CliError("NO_CHOICE", message, "see `paceline status`");
     }
     const { resource, offer } = choice;
-    if (!offer.startsWith("first ") && !acceptsLoss) {
+    const isAllowed = (each: string): boolean => acceptsLoss || each.startsWith("first ");
+    if (!isAllowed(offer) || !(await answer(client, { node, resource, offer }, isAllowed))) {
       throw usageError(
         `${node} may lack confirmed writes of ${target}`,
         `to continue without them: paceline resource choose-data ${target} ${node} --accept-loss`,
       );
     }
-    await answer(client, node, `paceline-chosen-${resource}`, `${offer} ${node}`);
     if (context.json) printJson(context, { resource, node });
     else context.out(`${target} continues with the data on ${node}; the other nodes copy it\n`);
     return EXIT.ok;
@@ -64,25 +64,33 @@ async function statusAfterStart(
   }
 }
 
+/** Returns false if the agent learns of a newer copy in the meantime, and changes its offer to one that is not allowed. */
 async function answer(
   client: ControlClient,
-  node: string,
-  name: string,
-  value: string,
-): Promise<void> {
-  const attribute = { method: "attribute", scope: "transient", node, name } as const;
-  await client.request({ ...attribute, action: "set", value });
-  let isDone = false;
-  for (let poll = 0; poll < POLLS && !isDone; poll++) {
+  { node, resource, offer }: Readonly<Record<"node" | "resource" | "offer", string>>,
+  isAllowed: (offer: string) => boolean,
+): Promise<boolean> {
+  const chosen = {
+    method: "attribute",
+    scope: "transient",
+    node,
+    name: `paceline-chosen-${resource}`,
+  } as const;
+  const read = async (name: string): Promise<string | null> =>
+    (await client.request({ ...chosen, name, action: "get" })).value;
+  await client.request({ ...chosen, action: "set", value: `${offer} ${node}` });
+  let isAccepted: boolean | undefined;
+  for (let poll = 0; poll < POLLS && isAccepted === undefined; poll++) {
     await sleep(POLL_MS);
-    isDone = (await client.request({ ...attribute, action: "get" })).value === "done";
+    const latest = await read(`paceline-choice-${resource}`);
+    if ((await read(chosen.name)) === "done") isAccepted = true;
+    else if (!isAllowed(latest ?? offer)) isAccepted = false;
   }
-  await client.request({ ...attribute, action: "delete" });
-  if (!isDone) {
-    throw new CliError(
-      "TIMED_OUT",
-      `the agent on ${node} has not confirmed the choice`,
-      "see `paceline status`",
-    );
-  }
+  await client.request({ ...chosen, action: "delete" });
+  if (isAccepted !== undefined) return isAccepted;
+  throw new CliError(
+    "TIMED_OUT",
+    `the agent on ${node} has not confirmed the choice`,
+    "see `paceline status`",
+  );
 }
