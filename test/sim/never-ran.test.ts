@@ -43,8 +43,12 @@ function site(fencing: GraceSetup["fencing"] = "devices", actions = ["start", "s
   return {
     ...{ cluster, acts, failing, run, apply },
     blocked: () => blocks().map(({ resource, node }) => `${resource} ${node}`),
-    confirm: () =>
-      run({ method: "confirm-stopped", ids: blocks().map(({ id }) => id), author: "jo" }),
+    confirm: (only?: string) =>
+      run({
+        method: "confirm-stopped",
+        ids: blocks().flatMap(({ id, node }) => ((only ?? node) === node ? id : [])),
+        author: "jo",
+      }),
     holders: (id: string) => NODES.filter((name) => cluster.host(name).world.active().has(id)),
     /** The fencings and resets, and the starts of routes. */
     harm: () => acts.filter((act) => /^fence|is off$|^start route/.test(act)),
@@ -152,6 +156,15 @@ test("in a cloned group, earlier members run and later ones wait", () => {
   it.apply(clone.replace("eht0", "eth0"));
   it.confirm();
   expect(it.holders("z")).toEqual(NODES);
+});
+
+test("a clone that is rolled back returns on each node that is confirmed", () => {
+  const it = site();
+  for (const device of ["eth0", "eht0", "eth0"])
+    it.apply(`${route(device, "route", "")}  all: { clone: route }\n`);
+  expect(it.blocked()).toHaveLength(3);
+  it.confirm("node2");
+  expect(it.holders("route")).toEqual(["node2"]);
 });
 
 describe("a node with a block in a group", () => {
