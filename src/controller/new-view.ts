@@ -78,6 +78,7 @@ function newView(parts: NodeParts, view: View): void {
     if (lost.reason === "left") status.setGoodbye(lost.node, lost.incarnation);
   }
   if (before !== undefined && view.joined.length > 0) {
+    parts.definition.active.resumeBalancing();
     announcing.joined();
     parts.host.addresses.announcer.request(node.now, "join");
   }

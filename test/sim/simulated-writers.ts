@@ -71,7 +71,7 @@ function isInUse({ world }: SimulatedHost, copy: string, { params }: AgentComman
   const others = [...world.things()].filter(([key]) => key !== copy);
   const has = (name: string): boolean =>
     others.some(([, other]) => other.params[name] === params["volume"]);
-  return has("mount") && !has("volume");
+  return "volume" in params && has("mount") && !has("volume");
 }
 
 function exitCodeOfMistake({ agent, action, params }: AgentCommand): number | undefined {

@@ -14,6 +14,7 @@ import type { StoppedValues } from "../../model/definition/stopped-settings.ts";
 import { wantsUnfencing } from "../../policy/unpack/unfencing-wanted.ts";
 import { hostPatience } from "../settings/host-patience.ts";
 import { chainTo } from "../state/failure-reports.ts";
+import { BalancingPause } from "./balancing-pause.ts";
 import { withUnsupportedBlocked } from "./blocked-parts.ts";
 import { earlierPolicies } from "./earlier-definitions.ts";
 
@@ -46,6 +47,7 @@ export class ActiveDefinition {
   #unfencingAgents: ReadonlySet<string> = new Set();
   #mentionsUnfencing: boolean;
   #committed = false;
+  readonly #pause = new BalancingPause();
   #cache:
     | {
         readonly cib: Cib;
@@ -109,6 +111,7 @@ export class ActiveDefinition {
     this.#leftOutBy = undefined;
     this.#heard = 0;
     const first = !this.#committed;
+    if (!this.#pause.lastsWith(cib.overrides)) this.#pause.end();
     if (version.text === this.#definition.text) {
       this.#committed = true;
       return { changed: first, notes: [] };
@@ -134,7 +137,13 @@ export class ActiveDefinition {
       };
     }
     this.#take(definition);
+    if (!first) this.#pause.begin(cib.overrides);
     return { changed: true, notes: [] };
+  }
+
+  resumeBalancing(): void {
+    if (this.#cache?.policy.pausesBalancing) this.#cache = undefined;
+    this.#pause.end();
   }
 
   /**
@@ -182,6 +191,8 @@ export class ActiveDefinition {
       resourceDefaults: [...policy.resourceDefaults, LIVE_DEFAULTS],
       keepsMonitoredCopy: true,
       keepsPromotedGroup: true,
+      pausesBalancing:
+        definition.text !== this.#definition.text || this.#pause.lastsWith(cib.overrides),
       earlier: earlierPolicies(cib, definition.text),
       draining: drainingWitnesses(cib, definition),
       ...(this.#hasUnfencing ? { providesUnfencing: true } : {}),
@@ -233,7 +244,7 @@ export class ActiveDefinition {
   ): PolicyDefinition {
     const others = cib.overrides.filter(({ id }) => id !== override?.id && !removed.includes(id));
     const all = override === undefined ? others : [...others, override];
-    return applyOverrides(this.#live(cib), all, wall).policy;
+    return applyOverrides(this.#live({ ...cib, overrides: all }), all, wall).policy;
   }
 
   /** The policy that would result from another definition with the current overrides. */

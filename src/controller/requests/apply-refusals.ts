@@ -12,6 +12,7 @@ import { primitivesIn, type ResourceDefinition } from "../../model/definition/po
 import { writtenProperty } from "../../model/definition/property-values.ts";
 import { PROVIDER_ADDRESS } from "../../model/definition/provider-address.ts";
 import type { ControlFailure, ControlRequest } from "../../model/reports/control.ts";
+import { wantsUnfencing } from "../../policy/unpack/unfencing-wanted.ts";
 import { fail } from "../contracts/replies.ts";
 import type { RequestPorts } from "./handler-ports.ts";
 
@@ -113,7 +114,20 @@ export function refuseApply(
       "the name of a cluster cannot be changed",
     );
   }
+  if (lacksUnfencing(definition) && !lacksUnfencing(ports.definition())) {
+    return fail(
+      "CERTAIN_OUTAGE",
+      "the definition requires unfencing, but no device provides it: resources would stop and could not start again",
+      "remove `requires: unfencing`, or give a device the option `provides: unfencing`",
+    );
+  }
   return ports.refuseSettings(definition);
+}
+
+/** An external fence agent may provide unfencing through its meta-data. */
+function lacksUnfencing({ policy, fencing: { devices } }: Definition): boolean {
+  const areBuiltIn = devices.every(({ agent }) => !agent.includes("fence_"));
+  return devices.length > 0 && areBuiltIn && !policy.providesUnfencing && wantsUnfencing(policy);
 }
 
 function resourcesOf({ policy }: Definition): ReadonlySet<string> {

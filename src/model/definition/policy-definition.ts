@@ -28,6 +28,8 @@ export interface PolicyDefinition {
   readonly keepsMonitoredCopy?: boolean;
   /** A cloned group stays promoted while a promoted member is unmanaged. Pacemaker promotes a second instance. */
   readonly keepsPromotedGroup?: boolean;
+  /** Among nodes with equal scores, a running resource stays where it is. */
+  readonly pausesBalancing?: boolean;
   /** On a running cluster: the earlier definitions, newest first. Pacemaker plans without them. */
   readonly earlier?: () => Iterable<EarlierPolicy>;
   /** On a running cluster: the witnesses that may still run resources, whatever their status shows. */

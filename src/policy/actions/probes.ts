@@ -136,6 +136,10 @@ function isKnownOn(resource: Resource, node: Node): boolean {
   return primitivesOf(resource).some((primitive) => primitive.found.knownOn.has(node));
 }
 
+function hasHistoryOn(resource: Resource, node: Node): boolean {
+  return primitivesOf(resource).some(({ found }) => found.histories[node.index] !== undefined);
+}
+
 /** An anonymous clone needs only one probe per node. */
 function probeClone(ws: WorkingSet, clone: Resource, node: Node): void {
   const { assignment } = clone;
@@ -149,7 +153,11 @@ function probeClone(ws: WorkingSet, clone: Resource, node: Node): void {
     for (const instance of clone.children) probeOnNode(ws, instance, node);
     return;
   }
+  // A blocked member counts as known in every instance of its group, not only in the one with the node's history.
   const instance =
+    (ws.status.blocks?.length
+      ? clone.children.find((child) => hasHistoryOn(child, node))
+      : undefined) ??
     clone.children.find((child) => isKnownOn(child, node)) ??
     clone.children.find((child) => locationOf(child, false) === node) ??
     clone.children[0];

@@ -47,7 +47,8 @@ function removedByTop(ws: WorkingSet): Map<ResourceDefinition, PrimitiveDefiniti
   const seen = new Set<string>();
   for (const instance of ws.status.nodes.flatMap(possiblyActive)) {
     const id = resourceIdOf(instance.resource);
-    if (ws.byBaseId.has(id) || seen.has(id)) continue;
+    if (ws.byBaseId.get(id)?.some(({ variant }) => variant === "primitive") || seen.has(id))
+      continue;
     seen.add(id);
     const origin = originOf(ws, id, instance);
     if (origin === undefined) continue;

@@ -8,8 +8,9 @@ import type { WorkingSet } from "./working-set.ts";
 /** Finds a resource by id. The id of a cloned resource refers to the whole clone. */
 export function constraintResource(ws: WorkingSet, id: string): Resource | undefined {
   const exact = ws.resourceById.get(id);
-  if (exact) return exact;
   const instance = ws.byBaseId.get(id)?.[0];
+  const isFormerPrimitive = exact?.found.orphan && instance?.variant === "group";
+  if (exact && !isFormerPrimitive) return exact;
   return instance ? outermost(instance) : undefined;
 }
 

@@ -47,6 +47,8 @@ export function compareNodes(
   const scoreA = isAvailable(a) ? table.get(a.index) : -INFINITY_SCORE;
   const scoreB = isAvailable(b) ? table.get(b.index) : -INFINITY_SCORE;
   if (scoreA !== scoreB) return scoreB - scoreA;
+  if (ws.definition.pausesBalancing && (a === preferred || b === preferred))
+    return a === preferred ? -1 : 1;
   const strategy = ws.options.placementStrategy;
   if (strategy !== "minimal") {
     if (strategy === "balanced") {

@@ -13,7 +13,7 @@ import { markKnown } from "./history.ts";
  */
 export function unpackBlocks(ws: WorkingSet): void {
   for (const { resource: id, node: name, hasRun } of ws.status.blocks ?? []) {
-    const instances = ws.byBaseId.get(id) ?? [];
+    const instances = (ws.byBaseId.get(id) ?? []).filter(({ variant }) => variant === "primitive");
     const active = new Set(instances.flatMap(({ found }) => found.runningOn));
     const source = `blocked after a failed stop on ${name} (${confirmStoppedCommand(id)})`;
     for (const instance of instances) {

@@ -48,6 +48,11 @@ export function findRecorded(
  */
 function findById(ws: WorkingSet, id: string): Resource | undefined {
   const found = ws.resourceById.get(id);
+  // An edit may have given the name of a running primitive to a group or a clone.
+  if (ws.definition.earlier !== undefined && found && found.variant !== "primitive") {
+    const namesakes = ws.byBaseId.get(found.baseId)!;
+    return namesakes.find((each) => each.id === id && each.variant === "primitive");
+  }
   if (!found?.found.orphan || found.parent !== undefined) return found;
   return ws.byBaseId.get(id)?.find((each) => each.found.historyId === id) ?? found;
 }
