@@ -68,7 +68,7 @@ describe.skipIf(lacks(NAMESPACES))("editing a running cluster", { timeout: 120_0
   test("stops a group before it deletes it, and rolls that back", async () => {
     const { version } = JSON.parse(await must("config show --json"));
     expect(await must("resource delete shop --wait")).toMatch(
-      /stopping shop first.*no resource is touched/s,
+      /stopping shop first.*no resource is touched\nsettled/s,
     );
     expect(await places()).toEqual([]);
     await must(`config rollback ${version} --wait`);

@@ -1,6 +1,7 @@
 import type { ControlClient } from "../../io/control/control-client.ts";
 import { WATCH_LIMIT_MS } from "../../model/cluster/change-watch.ts";
 import type { ApplyReport } from "../../model/reports/control.ts";
+import type { SummaryRow } from "../../model/reports/plan.ts";
 import { type CliContext, printJson } from "../common/cli-context.ts";
 import { verifyHealthy } from "../common/health-verdict.ts";
 import type { Verify } from "../common/override-change.ts";
@@ -10,6 +11,11 @@ import { followWatch, watchAnnouncement } from "./watched-apply.ts";
 
 export interface ApplyWaitOptions extends WaitOptions {
   readonly revertOnFailure?: boolean;
+}
+
+export interface CommitReport extends ApplyReport {
+  /** The plan of the stops that the command carried out before the commit. */
+  readonly stoppedFirst?: readonly SummaryRow[];
 }
 
 const HEALTHY = "everything that should run is running, and what was removed is gone";
@@ -23,7 +29,7 @@ export async function beginApplyWait(
   client: ControlClient,
   options: ApplyWaitOptions,
   verify: Verify | undefined,
-): Promise<((report: ApplyReport) => Promise<void>) | undefined> {
+): Promise<((report: CommitReport) => Promise<void>) | undefined> {
   const timeoutMs =
     waitMs(options) ?? (options.revertOnFailure === true ? 2 * WATCH_LIMIT_MS : undefined);
   const wait = await PlannedWait.begin(context, client, timeoutMs);
@@ -39,7 +45,7 @@ export async function beginApplyWait(
       });
     try {
       await wait.finish({
-        changes: report.changes,
+        changes: [...(report.stoppedFirst ?? []), ...report.changes],
         verify: verify ?? verifyHealthy(HEALTHY),
         isClusterWide: true,
         ...(watch !== undefined && { first }),

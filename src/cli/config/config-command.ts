@@ -29,7 +29,7 @@ import { type CheckedSource, readDefinition } from "../common/definition-source.
 import type { Verify } from "../common/override-change.ts";
 import type { YesOptions } from "../common/program-options.ts";
 import { checkWithAgents } from "./agent-checks.ts";
-import { type ApplyWaitOptions, beginApplyWait } from "./apply-wait.ts";
+import { type ApplyWaitOptions, beginApplyWait, type CommitReport } from "./apply-wait.ts";
 import { countDiagnostics, showDiagnostics } from "./config-check.ts";
 import { type EditReview, reviewEdit, reviewRollback } from "./edit-review.ts";
 import { checkFailovers } from "./failover-checks.ts";
@@ -50,7 +50,7 @@ export interface ApplySteps {
   readonly commit?: (
     client: ControlClient,
     send: (dryRun: DryRun) => Promise<ApplyReport>,
-  ) => Promise<ApplyReport & { readonly next?: readonly string[] }>;
+  ) => Promise<CommitReport & { readonly next?: readonly string[] }>;
   /** Replaces the check of `--wait`. */
   readonly verify?: Verify;
   /** The generated address of a service follows the service's name. */

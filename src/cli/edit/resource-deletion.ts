@@ -2,6 +2,7 @@ import { isPlainMap, type Plain, type PlainMap } from "../../config/write/flow-t
 import type { Millis } from "../../core/units.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import type { Override } from "../../model/cluster/cib.ts";
+import type { SummaryRow } from "../../model/reports/plan.ts";
 import { changesView } from "../../views/explain/changes-view.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError, shownError } from "../common/cli-error.ts";
@@ -64,7 +65,7 @@ function afterStopping(
       client.request({ method: "override-remove", ids: stops.map(({ id }) => id) });
     if (!context.json) context.out(`stopping ${targets.join(", ")} first\n`);
     const result = await stopAll(context, client, stops, timeoutMs)
-      .then(() => send({}))
+      .then(async (stoppedFirst) => ({ ...(await send({})), stoppedFirst }))
       .catch(async (error: unknown) => {
         await undo();
         for (const { at: _, ...override } of replaced)
@@ -81,10 +82,12 @@ async function stopAll(
   client: ControlClient,
   stops: readonly Omit<Override, "at">[],
   timeoutMs: Millis,
-): Promise<void> {
+): Promise<SummaryRow[]> {
+  const shown: SummaryRow[] = [];
   try {
     for (const override of stops) {
       const { changes } = await client.request({ method: "override-set", override });
+      shown.push(...changes);
       if (!context.json)
         for (const line of changesView(changes, context.paint)) context.out(`${line}\n`);
     }
@@ -92,6 +95,7 @@ async function stopAll(
     for (const verdict of stops.map(({ target }) => verifyStopped(target)(report))) {
       if (verdict instanceof CliError) throw verdict;
     }
+    return shown;
   } catch (error) {
     const { code, message } = shownError(error);
     throw new CliError(code, `nothing was deleted: ${message}`, "see: paceline status");
