@@ -1,4 +1,4 @@
-import { startOrder } from "./start-order.ts";
+import { startOrder } from "./ordering/start-order.ts";
 import type { Resource } from "./state/entities.ts";
 import type { WorkingSet } from "./state/working-set.ts";
 

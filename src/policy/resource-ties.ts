@@ -6,7 +6,7 @@ import type {
   ResourceDefinition,
 } from "../model/definition/policy-definition.ts";
 import { INFINITY_SCORE, parseScore } from "../model/definition/score.ts";
-import { isMandatory } from "./start-order.ts";
+import { isMandatory } from "./ordering/start-order.ts";
 
 /** Returns the primitives of a resource. */
 export function leavesOf(resource: ResourceDefinition): readonly PrimitiveDefinition[] {

@@ -3,7 +3,7 @@ import { loadDefinition } from "../../src/config/load-definition.ts";
 import { failoverTimes, UNMEASURED } from "../../src/controller/reports/failover-times.ts";
 import { measuredTimes } from "../../src/controller/reports/measured-times.ts";
 import type { LocalStatus } from "../../src/model/agents/operation.ts";
-import { startOrder } from "../../src/policy/start-order.ts";
+import { startOrder } from "../../src/policy/ordering/start-order.ts";
 
 const times = { start: { timeout: "30s" }, stop: { timeout: "10s" } };
 const monitor = { interval: "20s", timeout: "5s" };

@@ -15,8 +15,8 @@ import type {
 import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { plan } from "../../policy/make-plan.ts";
+import { startOrder } from "../../policy/ordering/start-order.ts";
 import { type ResourceSetups, resourceSetups } from "../../policy/resource-setups.ts";
-import { startOrder } from "../../policy/start-order.ts";
 
 export interface CertainOutage {
   /** The resources that no node could start. */

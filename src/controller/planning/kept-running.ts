@@ -5,7 +5,7 @@ import type { LocalStatus } from "../../model/agents/operation.ts";
 import type { Cib } from "../../model/cluster/cib.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { Placement, Plan } from "../../model/reports/plan.ts";
-import { startOrder } from "../../policy/start-order.ts";
+import { startOrder } from "../../policy/ordering/start-order.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import { historyOf } from "../contracts/status-delta.ts";
 import type { ThisNode } from "../contracts/this-node.ts";

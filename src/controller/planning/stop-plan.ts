@@ -2,8 +2,8 @@ import type { WallTime } from "../../core/units.ts";
 import type { PlannedRequest, PlannedStop, StopPlan } from "../../lrm/own-stops.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { PlanAction } from "../../model/reports/plan.ts";
+import { stopOrders } from "../../policy/ordering/stop-order.ts";
 import { stopActions } from "../../policy/stop-actions.ts";
-import { stopOrders } from "../../policy/stop-order.ts";
 import { buildCommand } from "../../transition/requests.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 

@@ -9,8 +9,8 @@ import type {
   FailoverTimes,
 } from "../../model/reports/status-report.ts";
 import { operationLimits, type PrimitiveLimits } from "../../policy/operation-limits.ts";
+import { startOrder } from "../../policy/ordering/start-order.ts";
 import { quickness } from "../../policy/quick-resources.ts";
-import { startOrder } from "../../policy/start-order.ts";
 import { watchdogWait, withAgentFacts } from "../settings/fencer-settings.ts";
 import { fencingTimeout } from "../settings/fencing-priority.ts";
 import { releaseDelayMs } from "../settings/release-delay.ts";

@@ -170,8 +170,8 @@ export interface ControlResults {
   readonly "config-rollback": ApplyReport;
   readonly "override-set": OverrideReport;
   readonly "override-remove": { readonly removed: readonly string[] };
-  /** Resources whose failures were forgotten, and where. */
   readonly "confirm-stopped": { readonly confirmed: readonly { resource: string; node: string }[] };
+  /** Resources whose failures were forgotten, and where. */
   readonly cleanup: { readonly cleaned: readonly { resource: string; node: string }[] };
   readonly fail: { readonly resource: string; readonly node: string };
   readonly drill: Readonly<Record<string, never>>;

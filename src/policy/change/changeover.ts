@@ -11,12 +11,10 @@ import type { Action, Resource } from "../state/entities.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { activeCopies, type Copy } from "./active-copies.ts";
 import { originOf } from "./earlier-configurations.ts";
-import { FormerOrder, isStart } from "./former-order.ts";
+import { FormerOrder } from "./former-order.ts";
 import { Newcomers } from "./newcomers.ts";
 
 const BLOCKING = ORDER.ordered | ORDER.unrunnableFirstBlocks;
-
-const CLOCK_MARGIN_MS = 300_000;
 
 /** The instances that still run as one earlier definition configured them. */
 interface Generation {
@@ -68,7 +66,7 @@ export class Changeover {
     for (const copy of copies) byId.set(copy.id, [...(byId.get(copy.id) ?? []), copy]);
     for (const leaver of leavers) {
       const origin = originOf(ws, leaver.id, leaver);
-      if (origin === undefined || isChangedByRule(leaver, origin)) continue;
+      if (origin === undefined) continue;
       const generation = this.#generations.get(origin) ?? {
         leavers: [],
         order: new FormerOrder(origin, ws.definition, byId),
@@ -207,13 +205,6 @@ export class Changeover {
       }
     }
   }
-}
-
-/** Rules change parameters without an edit. A definition that was gone long before the start says nothing then. */
-function isChangedByRule({ fate, resource, last }: Copy, { replacedAt }: EarlierPolicy): boolean {
-  const hasRule = resource?.config.definition?.params.some(({ rule }) => rule !== undefined);
-  if (fate !== "changed" || !hasRule || !isStart(last)) return false;
-  return (last?.lastRun ?? 0) * 1000 > replacedAt + CLOCK_MARGIN_MS;
 }
 
 function actionsOf({ resource, node }: Copy, task: "stop" | "demote"): readonly Action[] {

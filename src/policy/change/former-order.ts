@@ -5,8 +5,13 @@ import type {
   OrderConstraint,
   PolicyDefinition,
 } from "../../model/definition/policy-definition.ts";
-import { type Direction, isMandatory, readOrder, type StartOrder } from "../start-order.ts";
-import { stopDirection } from "../stop-order.ts";
+import {
+  type Direction,
+  isMandatory,
+  readOrder,
+  type StartOrder,
+} from "../ordering/start-order.ts";
+import { stopDirection } from "../ordering/stop-order.ts";
 import type { Copy } from "./active-copies.ts";
 
 type Links = StartOrder["after"];
@@ -33,6 +38,9 @@ export class FormerOrder {
 
   /** The primitives that could not run without `leaver`, except those that the current order still covers. */
   dependentIds(leaver: Copy): string[] {
+    // A rule changes parameters without an edit, possibly long after the former order has ended.
+    const hasRule = leaver.resource?.config.definition?.params.some(({ rule }) => rule);
+    if (leaver.fate === "changed" && hasRule) return [];
     const covered = leaver.fate === "removed" ? undefined : reached(this.#mandatoryNow, leaver.id);
     return [...reached(this.#mandatory, leaver.id)].filter((id) => !covered?.has(id));
   }
@@ -69,7 +77,7 @@ export class FormerOrder {
   }
 }
 
-export function isStart(record: Copy["last"]): boolean {
+function isStart(record: Copy["last"]): boolean {
   return ["start", "promote", "migrate_from"].includes(record?.operation ?? "");
 }
 

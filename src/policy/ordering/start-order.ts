@@ -2,7 +2,7 @@ import type {
   OrderConstraint,
   PolicyDefinition,
   ResourceDefinition,
-} from "../model/definition/policy-definition.ts";
+} from "../../model/definition/policy-definition.ts";
 
 type Links = ReadonlyMap<string, ReadonlySet<string>>;
 

@@ -1,7 +1,10 @@
-import { parseBoolean } from "../core/written-boolean.ts";
-import type { StopOrder } from "../model/agents/operation.ts";
-import type { OrderConstraint, PolicyDefinition } from "../model/definition/policy-definition.ts";
-import { leavesOf } from "./resource-ties.ts";
+import { parseBoolean } from "../../core/written-boolean.ts";
+import type { StopOrder } from "../../model/agents/operation.ts";
+import type {
+  OrderConstraint,
+  PolicyDefinition,
+} from "../../model/definition/policy-definition.ts";
+import { primitivesIn } from "../../model/definition/policy-definition.ts";
 import { type Direction, readOrder } from "./start-order.ts";
 
 /** The order in which a node stops all its primitives: one lane for those that groups and orders connect. */
@@ -17,7 +20,7 @@ export function stopOrders(policy: PolicyDefinition): Map<string, StopOrder> {
     return steps.get(id)!;
   };
   const orders = new Map<string, StopOrder>();
-  for (const [lane, { id }] of policy.resources.flatMap(leavesOf).entries()) {
+  for (const [lane, { id }] of policy.resources.flatMap(primitivesIn).entries()) {
     if (orders.has(id)) continue;
     const members = new Set([id]);
     for (const member of members) {
