@@ -1,5 +1,5 @@
 import { DRAINING_RECORD, drainingWitnesses } from "../../cib/draining-witnesses.ts";
-import { possiblyActive } from "../../model/cluster/possibly-active.ts";
+import { possiblyActive } from "../../model/agents/possibly-active.ts";
 import { isDc } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { RecordWriter } from "../state/node-records.ts";

@@ -1,7 +1,7 @@
 import { isSameAgent } from "../../model/agents/agent-name.ts";
 import { EXECUTION } from "../../model/agents/exit-code.ts";
+import { lastOneShot } from "../../model/agents/possibly-active.ts";
 import type { OperationRecord } from "../../model/cluster/cluster-status.ts";
-import { lastOneShot } from "../../model/cluster/possibly-active.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { Node, Resource } from "../state/entities.ts";
 import { primitivesOf, topOf } from "../state/resource-state.ts";

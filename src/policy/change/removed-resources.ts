@@ -1,4 +1,4 @@
-import { possiblyActive } from "../../model/cluster/possibly-active.ts";
+import { possiblyActive } from "../../model/agents/possibly-active.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type {
   PrimitiveDefinition,

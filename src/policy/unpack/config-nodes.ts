@@ -1,4 +1,4 @@
-import { possiblyActive } from "../../model/cluster/possibly-active.ts";
+import { possiblyActive } from "../../model/agents/possibly-active.ts";
 import type { PolicyNode } from "../../model/definition/policy-definition.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
 import { Node } from "../state/entities.ts";

@@ -1,5 +1,5 @@
-import { EXECUTION, OCF } from "../agents/exit-code.ts";
-import type { NodeStatus, OperationRecord, StartedAs } from "./cluster-status.ts";
+import type { NodeStatus, OperationRecord, StartedAs } from "../cluster/cluster-status.ts";
+import { EXECUTION, OCF } from "./exit-code.ts";
 
 /** The last operation that is not recurring. Of the orders that the node has not reported, only a start counts. */
 export function lastOneShot(records: readonly OperationRecord[]): OperationRecord | undefined {
