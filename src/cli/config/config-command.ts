@@ -8,6 +8,7 @@ import { expandedDefinition } from "../../config/write/expanded-definition.ts";
 import { maskDefinition } from "../../config/yaml/definition-secrets.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import { watchWords } from "../../model/cluster/change-watch.ts";
+import { isRenameWarning } from "../../model/definition/rename.ts";
 import type { ApplyReport } from "../../model/reports/control.ts";
 import { changesView } from "../../views/explain/changes-view.ts";
 import { checkSummaryLines } from "../../views/explain/resource-checks-view.ts";
@@ -274,7 +275,10 @@ async function carryOut(
       const plan = await carry(client, { dryRun: true });
       if (
         !plan.unchanged &&
-        (mustAsk || plan.changes.length > 0 || (await review.hasNewWarning()))
+        (mustAsk ||
+          plan.changes.length > 0 ||
+          plan.warnings.some(isRenameWarning) ||
+          (await review.hasNewWarning()))
       ) {
         if (!context.json) showReport(context, plan, "would change");
         if (!(await confirmOrThrow(context, question ?? "Continue?", false))) {
