@@ -98,11 +98,20 @@ export class LocalBlocks {
     const { resource, key } = request;
     const id = textHash(`${key} ${callId} ${startedAt}`).toString(36);
     const result = outcome.status === EXECUTION.timeout ? "timed out" : `exit code ${outcome.rc}`;
-    this.#parts.active.setBlock(request, { id, cause: outcome.exitReason || result });
+    const cause = outcome.exitReason || result + this.#startReason(resource);
+    this.#parts.active.setBlock(request, { id, cause });
     this.publish(resource);
     const message = `${resource} is blocked: its stop failed; this node is not fenced, because that configuration has never run`;
     const hint = `correct the definition and check that nothing of it runs here, then: ${confirmStoppedCommand(resourceIdOf(resource))}`;
     this.#parts.outputs.note("error", "blocked", message, { resource, hint });
+  }
+
+  /** Many agents name a bad parameter only when they start. */
+  #startReason(resource: string): string {
+    const { history } = this.#parts.records.status([]);
+    const runs = history.find((each) => each.resource === resource)?.runs;
+    const reason = runs?.find(({ operation }) => operation === "start")?.exitReason;
+    return reason ? `; its start reported: ${reason}` : "";
   }
 
   /** The history goes too, because a DC would fence the node for the failed stop in it. */

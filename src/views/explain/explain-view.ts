@@ -127,7 +127,12 @@ function blockedLines(
   const why = cause === undefined ? plain(words ?? blocked.reason) : failureLine(cause, status);
   const lines = [`  ${paint("red", "blocked")}: ${why}`];
   if (blocked.command === null) return lines;
-  const once = cause === undefined ? "" : ", once the cause is fixed";
+  const once =
+    blocked.why?.code === "NEVER_RAN"
+      ? ", once you know that nothing of it runs"
+      : cause === undefined
+        ? ""
+        : ", once the cause is fixed";
   return [...lines, `  ${paint("cyan", `→ ${plain(blocked.command)}`)}${once}`];
 }
 
