@@ -5,19 +5,21 @@ import type { SimulatedCluster } from "./simulated-cluster.ts";
 export interface EditCampaign {
   readonly edits: number;
   readonly firstSeed: number;
+  /** No seed begins after this time. */
+  readonly seconds: number;
   /** The number of trace lines to print for each seed. */
   readonly traceLimit: number;
 }
 
 /** Simulates whole seeds until they have made enough edits. Returns the number of seeds that failed. */
 export function runEditCampaign(
-  { edits, firstSeed, traceLimit }: EditCampaign,
+  { edits, firstSeed, seconds, traceLimit }: EditCampaign,
   print: (line: string) => void,
 ): number {
   const counts: Record<string, number> = {};
   let failed = 0;
   let seed = firstSeed;
-  for (; Math.max(counts["edits"] ?? 0, failed) < edits; seed++) {
+  for (; Math.max(counts["edits"] ?? 0, failed) < edits && process.uptime() < seconds; seed++) {
     const clusters: SimulatedCluster[] = [];
     let failure: string | undefined;
     try {

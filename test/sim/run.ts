@@ -19,7 +19,7 @@ const ALL_PROFILES: readonly AnyProfile[] = [...PROFILES, ...OPERATOR_PROFILES];
 
 const USAGE = `usage: npm run simulate -- [--seeds N] [--from S] [--profile NAME] [--short] [--for SECONDS]
        npm run simulate -- --nodes N [--interval MS] [--seeds N]
-       npm run simulate -- --edits N [--from S | --seed S]
+       npm run simulate -- --edits N [--from S | --seed S] [--for SECONDS]
        npm run simulate -- --seed S [--profile NAME] [--short] [--lines N] [--node NAME]
 
 Runs whole clusters on virtual time under faults, and checks invariants after every step.
@@ -156,7 +156,8 @@ function main(): number {
     const edits = Number(values.edits);
     const firstSeed = Number(values.seed ?? values.from);
     const traceLimit = values.seed === undefined ? 0 : Number(values.lines);
-    if (edits > 0) return Math.min(1, runEditCampaign({ edits, firstSeed, traceLimit }, print));
+    const campaign = { edits, firstSeed, seconds: Number(values.for), traceLimit };
+    if (edits > 0) return Math.min(1, runEditCampaign(campaign, print));
     print(USAGE);
     return 2;
   }
