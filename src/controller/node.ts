@@ -200,7 +200,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     parts.peers.shares.settle(node, coordinator.plan);
     parts.planning.witnesses.reconcile(node, coordinator);
     settleReturns(node, executor, parts.fencing);
-    parts.blocks.settle(coordinator.plan);
+    parts.blocks.settle(coordinator.plan, coordinator.runner.isIdle && !coordinator.settled);
     settleGrace(parts);
     settleAddressRights(parts);
     this.#takeEvents();

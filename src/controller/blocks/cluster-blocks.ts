@@ -89,11 +89,13 @@ export class ClusterBlocks {
   }
 
   /** Rules 4 and 5. To be called after every step. */
-  settle(plan: Plan | undefined): void {
+  settle(plan: Plan | undefined, isPlanDelayed: boolean): void {
     const node = this.#node;
     if (node.cib !== this.#followed) this.#follow();
     if (!isDc(node)) this.#confirmed.clear();
-    if (node.by === undefined || (plan === this.#plan && node.now < this.#dueAt)) return;
+    // A commit after a delayed last plan would unsettle the cluster just as `--wait` returns.
+    const isDue = plan !== this.#plan || node.now >= this.#dueAt || isPlanDelayed;
+    if (node.by === undefined || !isDue) return;
     this.#plan = plan;
     this.#dueAt = node.now + RECORD_INTERVAL_MS;
     this.haveRun.observe(node, this.#status);
