@@ -92,7 +92,8 @@ test("one about something that the definition no longer has stays listed, as wit
   const override = { id: "stop:r1", kind: "stop", target: "r1", author: "jo" } as const;
   expect(asked(cluster, { method: "override-set", override })).toMatchObject({ ok: true });
   expect(statusOf(cluster).overrides).toEqual([expect.not.objectContaining({ isStale: true })]);
-  const text = cluster.host(HOME).definitionText?.replaceAll("r1", "r2") ?? "";
+  const text =
+    cluster.host(HOME).definitionText?.replace(/^resources:.*/ms, "resources: {}\n") ?? "";
   expect(asked(cluster, { method: "config-apply", text, author: "jo" })).toMatchObject({
     ok: true,
   });
