@@ -75,6 +75,15 @@ describe.skipIf(lacks(NAMESPACES))("editing a running cluster", { timeout: 120_0
     expect(await places()).toEqual(["node2", "node2"]);
   });
 
+  test("renames a member of a group that was stopped by hand, and then the group", async () => {
+    await must("resource stop shop --wait");
+    await must("resource rename disk volume");
+    expect(await must("resource rename shop store --wait")).toContain("stop:shop moves to store");
+    expect(await places()).toEqual([]);
+    await must("resource start store --wait");
+    expect(await places()).toEqual(["node2", "node2"]);
+  });
+
   test("adds a node by its join file, and removes it once it has stopped", async () => {
     const added = lab.node("node3");
     const { joinFile } = JSON.parse(await must("node add node3 addr=10.77.0.3 --json"));
