@@ -121,11 +121,13 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
       await missing(one, "node2", /node2 is offline: left cleanly/);
       const key = join(two.directory, "other-key");
       writeFileSync(key, `1:${"6b".repeat(32)}\n`, { mode: 0o600 });
-      const text = readFileSync(two.configFile, "utf8").replace(
-        /key-file: [^ ,}]+/,
-        `key-file: ${key}`,
+      await two.paceline(
+        "config",
+        "set-offline",
+        `messaging.key-file=${key}`,
+        "--state-dir",
+        two.stateDir,
       );
-      writeFileSync(two.configFile, text);
       two.start();
       await missing(one, "node2", /node2 is offline: .*heard, but it has a different key/);
       const { stdout } = await one.paceline("node", "check", "node2");
