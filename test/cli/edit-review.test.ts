@@ -25,7 +25,10 @@ beforeEach(() => {
   daemon.status = report({ nodes });
   daemon.answers = {
     "config-show": { ok: true, result: { version: 7, text: TEXT } },
-    "config-apply": { ok: true, result: { version: 8, unchanged: false, changes: [] } },
+    "config-apply": {
+      ok: true,
+      result: { version: 8, unchanged: false, changes: [], warnings: [] },
+    },
     "check-resources": { ok: true, result: [PASSED] },
   };
 });
