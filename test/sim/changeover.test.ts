@@ -38,7 +38,24 @@ const EDITS: Record<string, [before: Setup, after: Setup, order: string[]]> = {
   "a removal that reverses the rest of a group": [
     { resources: [writer("old", "x"), FS, DB, "g: { group: [old, db, fs] }"] },
     STACK,
-    ["ended stop db node1", "ended stop fs node1", "stop old node1", "start db node1"],
+    [
+      "ended stop fs node1",
+      "stop db node1",
+      "ended stop db node1",
+      "stop old node1",
+      "start db node1",
+    ],
+  ],
+  "an exchange of names in a group": [
+    STACK,
+    { resources: [writer("db", "disk"), writer("fs", "data"), "g: { group: [db, fs] }"] },
+    [
+      "ended stop db node1",
+      "stop fs node1",
+      "ended stop fs node1",
+      "start db node1",
+      "start fs node1",
+    ],
   ],
   "the removal of resources on two nodes": [
     { resources: [FS, writer("app2", "y")], order: "{ first: fs, then: app2 }" },
@@ -204,4 +221,19 @@ test("a parameter that a rule changes does not revive an old order", () => {
   asked(cluster, { method: "attribute", action: "set", scope: "transient", ...spare });
   cluster.runFor(3 * STOP_MS);
   expect(events.filter((each) => each.startsWith("stop"))).toEqual(["stop fs node1"]);
+});
+
+test("a removed resource that keeps running is adopted by its new name, or blocks it", () => {
+  const properties = "stop-removed-resources: false";
+  const foundByName = (id: string) => `${id}: { agent: dummy, params: { fake: volume } }`;
+  const { cluster, apply, row } = changeoverCluster({
+    resources: [...OLD.resources, foundByName("first")],
+    properties,
+  });
+  const resources = [writer("adopted", "x"), foundByName("second"), writer("unrelated", "z")];
+  apply({ resources, properties });
+  cluster.runFor(2_000);
+  expect(row("second")).toMatchObject({ nodes: [], blocked: { why: { resource: "first" } } });
+  for (const id of ["adopted", "unrelated"])
+    expect(row(id)).toMatchObject({ nodes: ["node1"], blocked: null });
 });

@@ -28,7 +28,8 @@ interface Generation {
  * or has another agent or parameters that need a restart.
  *
  * 1. It stops in the order of the definition that it was started with. Its former dependents restart for that.
- *    Where the current order contradicts the former, the current one applies.
+ *    A contrary order of the current definition applies only if it involves a whole group or clone, or an
+ *    instance that need not stop.
  * 2. Resources that are new or changed since then start only after that stop, and new ones are not probed before it.
  * 3. If it cannot be stopped, its possible successors are blocked (`newcomers.ts`). The others proceed.
  *
@@ -58,9 +59,7 @@ export class Changeover {
 
   #findLeavers(copies: readonly Copy[]): void {
     const ws = this.#ws;
-    const leavers = copies.filter(
-      ({ fate }) => fate === "changed" || (fate === "removed" && ws.options.stopOrphanResources),
-    );
+    const leavers = copies.filter(({ fate }) => fate !== "kept");
     if (leavers.length === 0) return;
     const byId = new Map<string, Copy[]>();
     for (const copy of copies) byId.set(copy.id, [...(byId.get(copy.id) ?? []), copy]);
@@ -102,6 +101,7 @@ export class Changeover {
 
   #orderStops({ leavers, order }: Generation): void {
     const copies = new Set(leavers.flatMap((leaver) => [leaver, ...order.dependents(leaver)]));
+    this.#dropReversedOrder([...copies], order);
     const pairs = [...copies].flatMap((copy) => order.pairs(copy));
     const isChainBroken = pairs.map((pair) => this.#orderPair(...pair)).includes(false);
     for (const leaver of leavers) {
@@ -114,6 +114,18 @@ export class Changeover {
       } else if (obstacle !== leaver) {
         for (const down of [...actionsOf(leaver, "demote"), ...actionsOf(leaver, "stop")])
           orderActions(end, down, BLOCKING);
+      }
+    }
+  }
+
+  /** Drops the current order between two stops if it reverses the former, as after an exchange of names. */
+  #dropReversedOrder(copies: readonly Copy[], order: FormerOrder): void {
+    const stopping = copies.filter((copy) => this.#stopping.has(copy));
+    const ids = new Map(stopping.map((copy) => [actionsOf(copy, "stop")[0]!, copy.id]));
+    for (const [stop, id] of ids) {
+      const earlier = order.stoppedBefore(id);
+      for (let link = stop.firstAfter; link; link = link.newerAfter) {
+        if (earlier.has(ids.get(link.next) ?? "")) link.flags = ORDER.none;
       }
     }
   }
@@ -133,7 +145,9 @@ export class Changeover {
     const delay = (first: Action, ids: readonly string[], flags: number): void => {
       for (const id of ids) {
         this.#delayStarts(first, id, flags);
-        if (newcomers.hasNewName(id)) this.#delayProbes(first, id, flags);
+        // If removed resources keep running, a probe may adopt one under its new name.
+        const mayAdopt = !this.#ws.options.stopOrphanResources && !first.is(ACT.runnable);
+        if (newcomers.hasNewName(id) && !mayAdopt) this.#delayProbes(first, id, flags);
       }
     };
     const removed = leavers.filter(({ fate }) => fate === "removed");
@@ -217,6 +231,7 @@ function leadsTo(from: Action, to: Action): boolean {
   for (const action of found) {
     if (action === to) return true;
     for (let link = action.firstAfter; link; link = link.newerAfter) {
+      if (link.flags === ORDER.none) continue;
       if (!["start", "promote", "monitor"].includes(link.next.task)) found.add(link.next);
     }
   }

@@ -50,6 +50,11 @@ export class FormerOrder {
     return this.#copiesOf(this.dependentIds(leaver)).filter((each) => this.#mayUse(each, leaver));
   }
 
+  /** The primitives whose stops came before that of `id`. */
+  stoppedBefore(id: string): ReadonlySet<string> {
+    return reached(this.#any.after, id);
+  }
+
   /** The pairs of `copy` and its nearest active neighbours, each in the order of their stops. */
   pairs(copy: Copy): (readonly [Copy, Copy])[] {
     const isElsewhere = (id: string): boolean =>

@@ -12,7 +12,7 @@ type Configurations = ReadonlyMap<string, Configuration>;
 /** The primitives that were added, or given another agent or other parameters, since an earlier definition. */
 export class Newcomers {
   readonly ids: readonly string[];
-  /** Those of the edit that replaced that definition. */
+  /** Those of the edit that replaced that definition; none if removed resources are meant to keep running. */
   readonly ofSameEdit: readonly string[];
   readonly #ofSameEdit: ReadonlySet<string>;
   readonly #before: Configurations;
@@ -26,7 +26,9 @@ export class Newcomers {
     this.ids = [...now.keys()].filter(
       (id) => now.get(id)!.fingerprint !== before.get(id)?.fingerprint,
     );
-    this.ofSameEdit = this.ids.filter((id) => next.has(id) && !before.has(id));
+    this.ofSameEdit = ws.options.stopOrphanResources
+      ? this.ids.filter((id) => next.has(id) && !before.has(id))
+      : [];
     this.#ofSameEdit = new Set(this.ofSameEdit);
     this.#before = before;
     this.#usersBefore = usersByTrait([...before.values()]);
