@@ -157,7 +157,7 @@ function lacksPrerequisite({ problems }: ResourceCheck): boolean {
   return problems.some(({ code }) => PREVENTS_START.has(code));
 }
 
-/** Of the meta attributes, agents validate those that describe the kind of clone. */
+/** Compares the agent, the parameters, and the clone options that agents validate. */
 function isSameSetup(a: ResourceSetup | undefined, b: ResourceSetup | undefined): boolean {
   if (a === undefined || b === undefined) return false;
   const isSameKind = ["globally_unique", "promoted_max", "notify"].every(

@@ -5,7 +5,7 @@ import {
   type ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
 
-/** What a resource is, apart from its name. */
+/** The properties by which a resource is recognized under another name. */
 export interface ResourceTraits {
   readonly id: string;
   readonly kind: ResourceDefinition["kind"];

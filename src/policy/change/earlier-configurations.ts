@@ -21,7 +21,7 @@ export interface Configuration {
   readonly fingerprint: string;
 }
 
-/** What a node has recorded about the configuration of an instance. */
+/** The agent and parameter digest that a node has recorded for an instance. */
 export interface RecordedConfiguration {
   readonly agent?: AgentName | undefined;
   readonly digest?: string | undefined;
