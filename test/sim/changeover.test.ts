@@ -6,6 +6,9 @@ const [FS, DB] = [writer("fs", "disk"), writer("db", "data")];
 const STACK = { resources: [FS, DB, "g: { group: [fs, db] }"] };
 const [OLD, NEW] = [{ resources: [writer("old", "x")] }, { resources: [writer("new2", "x")] }];
 const RENAMED = ["ended stop old node1", "monitor new2 node1", "start new2 node2"];
+const GROUPS = ["g: { group: [fs] }", "h: { group: [db] }"];
+const ruledFs = (thing: string): string =>
+  `fs: { agent: dummy, params: [ { rule: "#uname eq node1", values: { state: /${thing} } } ] }`;
 const promotable = (id: string) => ({
   resources: [
     writer(id, "x"),
@@ -56,6 +59,24 @@ const EDITS: Record<string, [before: Setup, after: Setup, order: string[]]> = {
       "start db node1",
       "start fs node1",
     ],
+  ],
+  "an exchange of names in two ordered groups": [
+    { resources: [FS, DB, ...GROUPS], order: "{ first: g, then: h }" },
+    {
+      resources: [writer("db", "disk"), writer("fs", "data"), ...GROUPS],
+      order: "{ first: h, then: g }",
+    },
+    ["ended stop db node1", "stop fs node1", "start db node1", "start fs node1"],
+  ],
+  "a new parameter that reverses a group": [
+    STACK,
+    { resources: [FS, writer("db", "y"), "g: { group: [db, fs] }"] },
+    ["ended stop db node1", "stop fs node1", "start db node1", "start fs node1"],
+  ],
+  "a new parameter under a rule in a dissolved group": [
+    { resources: [ruledFs("disk"), ...STACK.resources.slice(1)] },
+    { resources: [ruledFs("y"), DB] },
+    ["ended stop db node1", "stop fs node1", "start db node1"],
   ],
   "the removal of resources on two nodes": [
     { resources: [FS, writer("app2", "y")], order: "{ first: fs, then: app2 }" },

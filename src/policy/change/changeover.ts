@@ -9,7 +9,9 @@ import {
 } from "../state/action-index.ts";
 import type { Action, Resource } from "../state/entities.ts";
 import type { WorkingSet } from "../state/working-set.ts";
+import { markKnown } from "../unpack/history.ts";
 import { activeCopies, type Copy } from "./active-copies.ts";
+import { dropContraryOrder } from "./contrary-order.ts";
 import { originOf } from "./earlier-configurations.ts";
 import { FormerOrder } from "./former-order.ts";
 import { Newcomers } from "./newcomers.ts";
@@ -28,8 +30,7 @@ interface Generation {
  * or has another agent or parameters that need a restart.
  *
  * 1. It stops in the order of the definition that it was started with. Its former dependents restart for that.
- *    A contrary order of the current definition applies only if it involves a whole group or clone, or an
- *    instance that need not stop.
+ *    This does not apply if a rule has changed its parameters, since that may happen long after the order ended.
  * 2. Resources that are new or changed since then start only after that stop, and new ones are not probed before it.
  * 3. If it cannot be stopped, its possible successors are blocked (`newcomers.ts`). The others proceed.
  *
@@ -82,6 +83,8 @@ export class Changeover {
     const resource = copy.resource!;
     const { node: target } = resource.assignment;
     resource.config.allowMigrate = false;
+    // A stop under way would otherwise be followed by a probe, whose new parameters may find another leaver.
+    markKnown(resource, copy.node);
     resourceAction(this.#ws, resource.task("stop"), copy.node, false);
     if (target !== copy.node) return;
     const start = resourceAction(this.#ws, resource.task("start"), target, false);
@@ -100,13 +103,13 @@ export class Changeover {
   }
 
   #orderStops({ leavers, order }: Generation): void {
-    const copies = new Set(leavers.flatMap((leaver) => [leaver, ...order.dependents(leaver)]));
-    this.#dropReversedOrder([...copies], order);
-    const pairs = [...copies].flatMap((copy) => order.pairs(copy));
-    const isChainBroken = pairs.map((pair) => this.#orderPair(...pair)).includes(false);
+    const edited = leavers.filter((leaver) => !order.hasEndedFor(leaver));
+    const copies = new Set(edited.flatMap((leaver) => [leaver, ...order.dependents(leaver)]));
+    const pairs = order.pairs([...copies]);
+    const isChainBroken = pairs.map((pair) => this.#orderPair(...pair, order)).includes(false);
     for (const leaver of leavers) {
       for (const each of isChainBroken ? order.dependents(leaver) : [])
-        this.#orderPair(each, leaver);
+        this.#orderPair(each, leaver, order);
       const end = this.#endOf(leaver);
       const obstacle = this.#obstacles.get(leaver);
       if (obstacle === undefined) {
@@ -118,24 +121,12 @@ export class Changeover {
     }
   }
 
-  /** Drops the current order between two stops if it reverses the former, as after an exchange of names. */
-  #dropReversedOrder(copies: readonly Copy[], order: FormerOrder): void {
-    const stopping = copies.filter((copy) => this.#stopping.has(copy));
-    const ids = new Map(stopping.map((copy) => [actionsOf(copy, "stop")[0]!, copy.id]));
-    for (const [stop, id] of ids) {
-      const earlier = order.stoppedBefore(id);
-      for (let link = stop.firstAfter; link; link = link.newerAfter) {
-        if (earlier.has(ids.get(link.next) ?? "")) link.flags = ORDER.none;
-      }
-    }
-  }
-
-  /** Returns false if the current order contradicts this one. */
-  #orderPair(first: Copy, next: Copy): boolean {
+  /** Returns false if that is impossible: a cloned group, for example, demotes all members before it stops any. */
+  #orderPair(first: Copy, next: Copy, order: FormerOrder): boolean {
     const [stop] = actionsOf(first, "stop");
     if (stop === undefined) return true;
     const downs = [...actionsOf(next, "demote"), ...actionsOf(next, "stop")];
-    const free = downs.filter((down) => !leadsTo(down, stop));
+    const free = downs.filter((down) => dropContraryOrder(stop, down, order));
     const isMandatory = this.#stopping.has(first) && this.#stopping.has(next);
     for (const down of free) orderActions(stop, down, isMandatory ? BLOCKING : ORDER.ordered);
     return free.length === downs.length;
@@ -223,17 +214,4 @@ export class Changeover {
 
 function actionsOf({ resource, node }: Copy, task: "stop" | "demote"): readonly Action[] {
   return resource ? actionsExactly(resource.actions, `${task}_0`, node) : [];
-}
-
-/** Whether the order of stops and demotions already leads from one action to the other. */
-function leadsTo(from: Action, to: Action): boolean {
-  const found = new Set([from]);
-  for (const action of found) {
-    if (action === to) return true;
-    for (let link = action.firstAfter; link; link = link.newerAfter) {
-      if (link.flags === ORDER.none) continue;
-      if (!["start", "promote", "monitor"].includes(link.next.task)) found.add(link.next);
-    }
-  }
-  return false;
 }

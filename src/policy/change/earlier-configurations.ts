@@ -6,7 +6,8 @@ import type {
   PrimitiveDefinition,
   ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
-import { mergeSets } from "../rules/merge-sets.ts";
+import { byPrecedence } from "../../model/definition/set-order.ts";
+import { mergeSets, mergeValues } from "../rules/merge-sets.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { digestOf } from "../unpack/digests.ts";
 import { ruleInput } from "../unpack/rule-input.ts";
@@ -59,6 +60,24 @@ function flattened(policy: PolicyDefinition, resource: ResourceDefinition): Prim
 function fingerprintOf({ agent, params }: PrimitiveDefinition): string {
   const values = params.flatMap((set) => [...set.values]).sort();
   return JSON.stringify([agent?.class, agent?.provider, agent?.type, values]);
+}
+
+/** Whether the configuration has these parameters under some outcome of its rules, with at most two that match. */
+export function canYield(
+  { primitive }: Configuration,
+  { agent, digest }: RecordedConfiguration,
+): boolean {
+  if (agent && primitive.agent && !isSameAgent(agent, primitive.agent)) return false;
+  const choices = [undefined, ...primitive.params.filter(({ rule }) => rule)];
+  return choices.some((one, index) =>
+    choices.slice(index).some((other) => {
+      const params = new Map<string, string>();
+      for (const set of byPrecedence(primitive.params, undefined)) {
+        if (set.rule === undefined || set === one || set === other) mergeValues(params, set);
+      }
+      return digestOf(params) === digest;
+    }),
+  );
 }
 
 /**

@@ -13,12 +13,15 @@ import {
 } from "../ordering/start-order.ts";
 import { stopDirection } from "../ordering/stop-order.ts";
 import type { Copy } from "./active-copies.ts";
+import { canYield, configurationsIn } from "./earlier-configurations.ts";
 
 type Links = StartOrder["after"];
+type Pair = readonly [first: Copy, next: Copy];
 
 /** The order of an earlier definition, applied to the instances that are active now. */
 export class FormerOrder {
   readonly #origin: EarlierPolicy;
+  readonly #current: PolicyDefinition;
   readonly #copies: ReadonlyMap<string, readonly Copy[]>;
   readonly #any: StartOrder;
   readonly #mandatory: Links;
@@ -30,17 +33,22 @@ export class FormerOrder {
     copies: ReadonlyMap<string, readonly Copy[]>,
   ) {
     this.#origin = origin;
+    this.#current = current;
     this.#copies = copies;
     this.#any = readOrder(origin.policy, stopDirection);
     this.#mandatory = mandatoryLinks(origin.policy);
     this.#mandatoryNow = mandatoryLinks(current);
   }
 
+  /** Whether the current definition can still yield the leaver's parameters, so that only a rule has changed them. */
+  hasEndedFor(leaver: Copy): boolean {
+    const current = configurationsIn(this.#current).get(leaver.id);
+    return leaver.fate === "changed" && current !== undefined && canYield(current, leaver);
+  }
+
   /** The primitives that could not run without `leaver`, except those that the current order still covers. */
   dependentIds(leaver: Copy): string[] {
-    // A rule changes parameters without an edit, possibly long after the former order has ended.
-    const hasRule = leaver.resource?.config.definition?.params.some(({ rule }) => rule);
-    if (leaver.fate === "changed" && hasRule) return [];
+    if (this.hasEndedFor(leaver)) return [];
     const covered = leaver.fate === "removed" ? undefined : reached(this.#mandatoryNow, leaver.id);
     return [...reached(this.#mandatory, leaver.id)].filter((id) => !covered?.has(id));
   }
@@ -55,8 +63,18 @@ export class FormerOrder {
     return reached(this.#any.after, id);
   }
 
-  /** The pairs of `copy` and its nearest active neighbours, each in the order of their stops. */
-  pairs(copy: Copy): (readonly [Copy, Copy])[] {
+  /**
+   * The pairs of each copy and its nearest active neighbours, each in the order of their stops. Those of groups come
+   * first, so that they prevail if the orders formed a cycle.
+   */
+  pairs(copies: readonly Copy[]): Pair[] {
+    const { after } = readOrder(this.#origin.policy, () => "ignored");
+    const pairs = copies.flatMap((copy) => this.#pairsOf(copy));
+    const inGroups = pairs.filter(([first, next]) => reached(after, next.id).has(first.id));
+    return [...new Set([...inGroups, ...pairs])];
+  }
+
+  #pairsOf(copy: Copy): Pair[] {
     const isElsewhere = (id: string): boolean =>
       !this.#copies.get(id)?.some(({ node }) => node === copy.node);
     const nearest = (links: Links): Copy[] => this.#copiesOf(reached(links, copy.id, isElsewhere));

@@ -13,9 +13,13 @@ export function mergeSets(
   first?: string,
 ): void {
   for (const set of byPrecedence(sets, first)) {
-    if (set.rule !== undefined && !evaluateRule(set.rule, input)) continue;
-    for (const [name, value] of set.values) {
-      if (!into.has(name) && !/^#default$/i.test(value)) into.set(name, value);
-    }
+    if (set.rule === undefined || evaluateRule(set.rule, input)) mergeValues(into, set);
+  }
+}
+
+/** Merges one set, whatever its rule. */
+export function mergeValues(into: Map<string, string>, { values }: AttributeSet): void {
+  for (const [name, value] of values) {
+    if (!into.has(name) && !/^#default$/i.test(value)) into.set(name, value);
   }
 }
