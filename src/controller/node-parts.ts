@@ -127,7 +127,7 @@ export class NodeParts {
         withoutStaleCopies(
           node,
           fencing,
-          this.retries.prepared(this.blocks.prepared(statuses, policy)),
+          this.retries.prepared(this.blocks.prepared(statuses, policy), policy),
         ),
     };
   }

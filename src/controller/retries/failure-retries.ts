@@ -3,6 +3,7 @@ import type { Instant, WallTime } from "../../core/units.ts";
 import type { OperationResult } from "../../model/agents/operation.ts";
 import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import type { RetryInput } from "../contracts/machine-inputs.ts";
 import {
@@ -50,8 +51,9 @@ export class FailureRetries {
   /** Failed stops that are being tried again. */
   #stops: readonly RememberedFailure[] = [];
   #surroundings: Surroundings | undefined;
-  /** The failures being retried. No resource may move for them. */
+  /** The failures being retried, except stops. No resource may move for them. */
   #tried: readonly RememberedFailure[] = [];
+  #triedWith: RetryPorts["operatorInput"] = [];
 
   constructor(ports: RetryPorts) {
     this.#ports = ports;
@@ -125,9 +127,14 @@ export class FailureRetries {
   }
 
   /** Adjusts the collected status for the policy engine while a retry is in progress. */
-  prepared(status: ClusterStatus): ClusterStatus {
+  prepared(status: ClusterStatus, policy: PolicyDefinition): ClusterStatus {
     const prepared = withStopsWanted(status, this.#stops);
-    return this.#tried.length > 0 ? { ...prepared, staysPut: true } : prepared;
+    if (this.#tried.length === 0) return prepared;
+    // An operator's change, and its preview, must not wait for the retry.
+    const isChanged =
+      policy !== this.#ports.policy() ||
+      this.#ports.operatorInput.some((each, index) => each !== this.#triedWith[index]);
+    return isChanged ? prepared : { ...prepared, staysPut: true };
   }
 
   /** The time of a primitive's next retry; undefined if it is not held off. */
@@ -223,6 +230,7 @@ export class FailureRetries {
     const { now, wall } = this.#ports;
     const outputs: RetryOutput[] = [];
     const stops: RememberedFailure[] = [];
+    const starts: RememberedFailure[] = [];
     const tried: RememberedFailure[] = [];
     for (const { resource: name, nodes, round } of this.#schedule.takeDue(now)) {
       const failures = this.#failures.get(name) ?? [];
@@ -233,11 +241,15 @@ export class FailureRetries {
       tried.push(...there);
       outputs.push(...there.flatMap(stopAgain));
       if (name.endsWith(STOP)) stops.push(...there.filter(({ block }) => block === undefined));
-      else outputs.push(...distinct(there).map((each) => forget(each, isActive(plan, each))));
+      else {
+        starts.push(...there);
+        outputs.push(...distinct(there).map((each) => forget(each, isActive(plan, each))));
+      }
     }
-    if (tried.length > 0) {
-      this.routine.began(tried);
-      this.#tried = tried;
+    if (tried.length > 0) this.routine.began(tried);
+    if (starts.length > 0) {
+      this.#tried = starts;
+      this.#triedWith = this.#ports.operatorInput;
     }
     if (stops.length === 0) return outputs;
     this.#stops = stops;

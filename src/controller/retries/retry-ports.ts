@@ -19,6 +19,8 @@ export interface RetryPorts {
   readonly wall: WallTime;
   readonly statuses: CollectedStatus;
   readonly definitionVersion: number;
+  /** The definition and the overrides, to be compared by identity. */
+  readonly operatorInput: readonly unknown[];
   /** The current plan, if the cluster has settled. */
   settledPlan(): Plan | undefined;
   policy(): PolicyDefinition;
@@ -58,6 +60,9 @@ export function retryPorts(
     statuses: coordinator.status,
     get definitionVersion() {
       return node.cib.definition?.version ?? 0;
+    },
+    get operatorInput() {
+      return [node.definition, node.cib.overrides];
     },
     settledPlan: () =>
       node.by !== undefined && coordinator.settled ? coordinator.plan : undefined,
