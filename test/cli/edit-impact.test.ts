@@ -22,17 +22,13 @@ constraints:
   location: []
 `;
 
-type Edit = readonly [from: string, to: string];
+type Edit = readonly [from: string | RegExp, to: string];
 
 function impactOf([from, to]: Edit, overrides: Override[] = []): EditImpact {
   const [before, after] = [TEXT, TEXT.replace(from, to)].map((text) => loadDefinition(text));
   expect(after?.diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
   const resources = ["ip", "web", "db", "job"].map((id) => resource(id, { nodes: ["node1"] }));
-  return new EditImpact(
-    before!.definition!.policy,
-    after!.definition!.policy,
-    report({ resources, overrides }),
-  );
+  return new EditImpact(before!.definition!, after!.definition!, report({ resources, overrides }));
 }
 
 const NO_IP: Edit = ["ip: 10.0.0.9", "nic: eth0"];
@@ -87,6 +83,12 @@ test.each<[string, Edit, Answer[], string[]]>([
   ["an agent that no node has", TYPO, [NO_AGENT], ["ip", "web"]],
   ["a move to a node without the agent", ban("node1"), [NO_AGENT], ["ip", "web"]],
   ["a broken member before a running one", grouped("ip, new, web"), [NO_AGENT], ["web"]],
+  [
+    "a rename with a mistyped interface",
+    [/ip(: \{.*10.0.0.9)(.*)\[ip/s, "address$1, nic: eht0$2[address"],
+    [found("INTERFACE_MISSING")],
+    ["ip", "web"],
+  ],
   ["a broken clone", ["agent: stateful", "agent: ocf:x:y"], [NO_AGENT], ["db", "job"]],
 ])("finds the outage from %s", (_, edit, answers, lost) => {
   expect(lostBy(impactOf(edit), answers)).toEqual(lost);

@@ -24,7 +24,10 @@ test.skipIf(lacks(NAMESPACES, IPMI, "/usr/lib/ocf/resource.d/heartbeat/Route"))(
       const text = await status();
       return /route is blocked/.test(text) && /stop failed on node1 and node2/.test(text);
     });
-    await resource("update", "route", "device=lo");
+    expect(await node.paceline("resource", "update", "route", "device=lo")).toMatchObject({
+      code: 0,
+      stderr: expect.stringMatching(/route stays blocked.*confirm-stopped route/),
+    });
     await resource("delete", "fs");
     expect(await status()).toMatch(/device eht0.*confirm-stopped route.*confirm-stopped fs/);
     await resource("confirm-stopped", "fs", "--wait");

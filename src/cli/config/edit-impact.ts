@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { applyOverrides } from "../../cib/override-policy.ts";
+import { findRenames } from "../../config/rename/find-renames.ts";
 import { isSameAgent } from "../../model/agents/agent-name.ts";
 import type {
   ResourceCheck,
@@ -7,11 +8,13 @@ import type {
   SetupProblem,
 } from "../../model/agents/resource-check.ts";
 import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
+import type { Definition } from "../../model/definition/definition.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type {
   LocationConstraint,
   PolicyDefinition,
 } from "../../model/definition/policy-definition.ts";
+import { newNames } from "../../model/definition/rename.ts";
 import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { plan } from "../../policy/make-plan.ts";
@@ -42,8 +45,11 @@ export class EditImpact {
   readonly #status: ClusterStatus;
   readonly #before: ResourceSetups;
   readonly #after: ResourceSetups;
+  readonly #newNames: ReadonlyMap<string, string>;
 
-  constructor(before: PolicyDefinition, after: PolicyDefinition, report: StatusReport) {
+  constructor(old: Definition, next: Definition, report: StatusReport) {
+    const [before, after] = [old.policy, next.policy];
+    this.#newNames = newNames(findRenames(old, next), "resource");
     this.#policy = after;
     this.#report = report;
     this.#status = healthyStatus(after, before, report);
@@ -90,12 +96,10 @@ export class EditImpact {
       ...policy,
       constraints: [...policy.constraints, ...failing.map(banOf)],
     });
-    const stayingDown = (rows: readonly { readonly resource: string }[]): string[] =>
-      [...new Set(rows.map(({ resource }) => resource))].filter(
-        (id) => intended.has(id) && !possible.has(id),
-      );
-    const broken = stayingDown(failing);
-    const lost = stayingDown(resources.filter(({ nodes, failed }) => nodes.length > 0 && !failed));
+    const staysDown = (id: string): boolean => intended.has(id) && !possible.has(id);
+    const running = resources.filter(({ nodes, failed }) => nodes.length > 0 && !failed);
+    const broken = namesIn(failing).filter(staysDown);
+    const lost = namesIn(running).filter((id) => staysDown(this.#newNames.get(id) ?? id));
     return broken.length > 0 && lost.length > 0 ? { broken, lost } : undefined;
   }
 
@@ -141,9 +145,9 @@ export class EditImpact {
 
   /** Meta-data can be wrong, so the agent must agree, and the resource must not have done without the parameter. */
   #lacksParameter({ resource, node, validation, problems }: ResourceCheck): boolean {
-    const [before, after] = [this.#before, this.#after].map((each) =>
-      each.get(resource)?.get(node),
-    );
+    const oldName = [...this.#newNames].find(([, to]) => to === resource)?.[0] ?? resource;
+    const before = this.#before.get(oldName)?.get(node);
+    const after = this.#after.get(resource)?.get(node);
     const old =
       before && after && isSameAgent(before.agent, after.agent) ? before.params : undefined;
     const isNew = ({ code, parameter = "" }: SetupProblem): boolean =>
@@ -151,6 +155,10 @@ export class EditImpact {
       (old === undefined || Boolean(old[parameter] || old[`${parameter}-file`]));
     return validation === "failed" && problems.some(isNew);
   }
+}
+
+function namesIn(rows: readonly { readonly resource: string }[]): string[] {
+  return [...new Set(rows.map(({ resource }) => resource))];
 }
 
 function lacksPrerequisite({ problems }: ResourceCheck): boolean {

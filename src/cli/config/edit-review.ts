@@ -6,6 +6,7 @@ import type {
   ResourceSetup,
   UncheckedReason,
 } from "../../model/agents/resource-check.ts";
+import { confirmStoppedCommand } from "../../model/agents/stop-block.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
 import { SecretValues } from "../../model/definition/secret-values.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
@@ -93,18 +94,29 @@ async function checkOnNodes(
   if (after === undefined || before?.cluster !== after.cluster) return [];
   return await withClient(context, async (client) => {
     const report = await client.request({ method: "status" });
-    const impact = new EditImpact(before.policy, after.policy, report);
+    const impact = new EditImpact(before, after, report);
     const answers = await Promise.all(
       [...impact.setupsToCheck()].map(([node, setups]) => askNode(client, report, node, setups)),
     );
     // The daemons do not know all secrets of the new text yet.
     const checks = new SecretValues(definitionSecrets(text).distinctive).inData(answers.flat());
-    if (!context.json)
-      for (const line of checkWarningLines(checks, context.paint)) context.err(`${line}\n`);
+    const lines = [...checkWarningLines(checks, context.paint), ...blockReminders(report)];
+    if (!context.json) for (const line of lines) context.err(`${line}\n`);
     const outage = impact.certainOutage(checks);
     if (outage !== undefined) throw refusal(outage, checks);
     return checks;
   });
+}
+
+/** The plan for a corrected resource is empty, because no edit ends its block. */
+function blockReminders({ resources }: StatusReport): Set<string> {
+  return new Set(
+    resources.flatMap(({ resource, blocked }) =>
+      blocked?.why?.code === "NEVER_RAN"
+        ? `note: ${resource} stays blocked; check that nothing of it runs on ${blocked.why.nodes.join(", ")}, then: ${confirmStoppedCommand(resource)}`
+        : [],
+    ),
+  );
 }
 
 async function askNode(
