@@ -47,9 +47,10 @@ export class Demands {
 
   /** These fail without a record, because no agent runs. */
   get withoutAgent(): string[] {
-    return primitivesOf(this.#draft).filter(
-      (name) => this.#draft.resources[name]!.agent !== WRITER_AGENT,
-    );
+    return primitivesOf(this.#draft).filter((name) => {
+      const { agent, template = "" } = this.#draft.resources[name]!;
+      return (agent ?? this.#draft.templates?.[template]?.agent) !== WRITER_AGENT;
+    });
   }
 
   isWitness(node: string): boolean {

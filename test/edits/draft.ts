@@ -6,6 +6,7 @@ export type Tree = Record<string, unknown>;
 
 export interface DraftResource extends Tree {
   agent?: string;
+  template?: string;
   params?: Record<string, string>;
   meta?: Tree;
   group?: string[];
@@ -16,6 +17,7 @@ export interface DraftResource extends Tree {
 export interface Draft extends Tree {
   nodes: Record<string, Tree>;
   resources: Record<string, DraftResource>;
+  templates?: Record<string, DraftResource>;
   constraints?: Record<string, Tree[]>;
   tags?: Record<string, string[]>;
 }

@@ -44,6 +44,8 @@ export class EditGenerator {
     ["constrain", 2, (draft) => this.#constrain(draft)],
     ["extend", 1, (draft) => this.#extend(draft)],
     ["role", 1, (draft) => this.#switchRole(draft)],
+    ["node", 1, (draft) => this.#switchSpareNode(draft)],
+    ["template", 1, (draft) => this.#switchTemplate(draft)],
     ["mistype", 1, (draft) => this.#mistype(draft, this.#pick(primitivesOf(draft)))],
     ["mistype-new", 1, (draft) => this.#mistype(draft, this.#addPrimitive(draft))],
     ["mistype-setting", 1, (draft) => mistypeSetting(draft, this.#random)],
@@ -195,6 +197,7 @@ export class EditGenerator {
       ["location", { resource, node: this.#pick(Object.keys(draft.nodes)), score }],
       ["colocation", { resource, with: other, score }],
       ["order", { sets: [{ members: [other, resource] }] }],
+      ["ticket", { ticket: "never-granted", resource }],
       // biome-ignore lint/suspicious/noThenProperty: a key of the definition
       ["order", { first: other, then: resource }],
     ]);
@@ -214,6 +217,26 @@ export class EditGenerator {
     if (section in draft) delete draft[section];
     else draft[section] = entries;
     return section;
+  }
+
+  /** Adds or removes a node whose machine is not installed yet. */
+  #switchSpareNode({ nodes }: Draft): string {
+    const addresses = Object.values(nodes)[0]!["addresses"] as string[];
+    if ("spare" in nodes) delete nodes["spare"];
+    else nodes["spare"] = { addresses: addresses.map((each) => each.replace(/\d+$/, "99")) };
+    return "spare";
+  }
+
+  /** Moves a primitive's agent into a shared template, or back. */
+  #switchTemplate(draft: Draft): string {
+    const name = this.#pick(primitivesOf(draft));
+    const { agent, template: _, ...rest } = draft.resources[name]!;
+    draft.templates ??= { common: { agent: WRITER_AGENT } };
+    draft.resources[name] = {
+      ...(agent ? { template: "common" } : { agent: WRITER_AGENT }),
+      ...rest,
+    };
+    return name;
   }
 
   #switchRole({ nodes }: Draft): string {

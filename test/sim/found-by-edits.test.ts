@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
-import type { ControlRequest } from "../../src/model/reports/control.ts";
+import type { ApplyReport, ControlRequest } from "../../src/model/reports/control.ts";
+import { changesView } from "../../src/views/explain/changes-view.ts";
 import { changeoverCluster, writer } from "./changeover-cluster.ts";
+import type { SimulatedHost } from "./simulated-host.ts";
 import { asked, profileOf, smallCluster, smallDefinition, statusOf } from "./small-cluster.ts";
 
 const NAMES = ["node1", "node2", "node3"];
@@ -21,8 +23,8 @@ function running(resources: readonly string[]) {
   return {
     cluster,
     ask,
-    apply: (next: readonly string[]) =>
-      ask({ method: "config-apply", text: textOf(next), author: "ann" }),
+    apply: (next: readonly string[], edit = (text: string) => text) =>
+      ask({ method: "config-apply", text: edit(textOf(next)), author: "ann" }),
     loads: () => cluster.hosts.map(({ world }) => world.active().size).sort(),
   };
 }
@@ -36,6 +38,26 @@ test.each([
   expectInOrder(["ended stop db node1", "monitor server2 node1"]);
 });
 
+test("a group's order prevails over a cycle when a member is removed", () => {
+  const order = "{ sets: [ { members: [g, g] } ] }";
+  const { apply, expectInOrder } = changeoverCluster({
+    resources: [...dummies("fs", "db"), "g: { group: [fs, db] }"],
+    order,
+  });
+  apply({ resources: [...dummies("fs"), "g: { group: [fs] }"], order });
+  expectInOrder(["ended stop db node1", "stop fs node1"]);
+});
+
+test("a cycle of orders never lets a moving resource start before it has stopped", () => {
+  const resources = dummies("a", "b");
+  const { apply, expectInOrder } = changeoverCluster({ resources });
+  const order = ["a:start, then: b:stop", "b:start, then: a:stop"]
+    .map((pair) => `{ first: ${pair}, symmetrical: false }`)
+    .join();
+  apply({ resources, order, witness: "node1" });
+  for (const id of ["a", "b"]) expectInOrder([`ended stop ${id} node1`, `start ${id} node2`]);
+});
+
 test("the plan for a former clone shows its stop on every node", () => {
   const { apply } = changeoverCluster({ resources: [writer("a", "x"), "set: { clone: a }"] });
   const { changes } = apply({ resources: [writer("a", "y")] });
@@ -45,6 +67,80 @@ test("the plan for a former clone shows its stop on every node", () => {
 test("an edit is refused if it requires unfencing that no device provides", () => {
   const reply = running(dummies("a")).apply([writer("a", "a", "meta: { requires: unfencing }")]);
   expect(reply).toMatchObject({ code: "CERTAIN_OUTAGE" });
+});
+
+test("an edit is refused if only some nodes can be unfenced", () => {
+  const { apply } = running(dummies("a"));
+  const providing = (devices: RegExp) =>
+    apply(dummies("a"), (text) => text.replace(devices, "$& options: { provides: unfencing },"));
+  expect(providing(/agent: exec,/)).toMatchObject({
+    code: "CERTAIN_OUTAGE",
+    message: expect.stringContaining("node2, node3"),
+  });
+  expect(providing(/agent: exec,/g)).toMatchObject({ ok: true });
+});
+
+test("an edit during a retry shows its moves and makes them", () => {
+  const preferring = (node: string) => [
+    writer("a", "a", `prefer: [${node}], meta: { resource-stickiness: 0 }`),
+    ...dummies("bad"),
+  ];
+  const { cluster, apply } = running(preferring("node1").slice(0, 1));
+  let starts = 0;
+  for (const { world } of cluster.hosts) {
+    world.faults = (_, id, action) =>
+      id === "bad" && action === "start" ? { kind: "fail", rc: 1 } : undefined;
+    world.onRun = ({ action, resource }) => {
+      const isRetry = action === "start" && resource === "bad" && ++starts > NAMES.length;
+      world.latencyMin = isRetry ? 10_000 : 2;
+    };
+  }
+  apply(preferring("node1"));
+  expect(cluster.runUntil(() => starts > NAMES.length, 30_000)).toBe(true);
+  expect(apply(preferring("node2"))).toMatchObject({
+    result: { changes: expect.arrayContaining([expect.objectContaining({ action: "move" })]) },
+  });
+  expect(cluster.host("node2").world.active().has("a")).toBe(true);
+});
+
+const promotedOn = ({ world }: SimulatedHost): number =>
+  [...world.things().values()].filter(({ promoted }) => promoted).length;
+
+/** A promotable group whose agents set equal scores when they have started. */
+function promotedGroup() {
+  const { cluster, apply } = running(dummies("other"));
+  const demoted: string[] = [];
+  for (const host of cluster.hosts) {
+    host.world.onRun = ({ action, resource }) => {
+      if (action === "demote") demoted.push(resource);
+      host.world.latencyMin = action === "start" && promotedOn(host) > 0 ? 500 : 2;
+    };
+    host.world.onOutcome = ({ action, resource }) => {
+      const score = { scope: "transient", name: `master-${resource}`, value: "10" } as const;
+      if (action === "start")
+        host.request({ method: "attribute", action: "set", ...score }, () => {});
+    };
+  }
+  const withMembers = (...ids: string[]): ApplyReport => {
+    const parents = [`g: { group: [${ids}] }`, "c: { clone: g, meta: { promotable: true } }"];
+    return (apply([...dummies(...ids), ...parents]) as { result: ApplyReport }).result;
+  };
+  withMembers("a");
+  return { cluster, demoted, withMembers };
+}
+
+test("a new member of a promoted group does not move the promotion", () => {
+  const { cluster, demoted, withMembers } = promotedGroup();
+  withMembers("a", "b");
+  expect(demoted).toEqual([]);
+  expect(cluster.hosts.map(promotedOn).sort()).toEqual([0, 0, 2]);
+});
+
+test("the plan for a replaced primary announces the later promotion", () => {
+  const { changes } = promotedGroup().withMembers("b");
+  expect(changesView(changes, (_, text) => text).at(-1)).toContain(
+    "then: a new instance is promoted",
+  );
 });
 
 test.each(["standby", "reboot"])("balancing pauses from an edit until a %s", (event) => {

@@ -37,10 +37,9 @@ export class SimulatedWriters implements Checker {
     { action, resource, env }: AgentCommand,
     { rc }: AgentOutcome,
   ): undefined {
-    const runs =
-      ["start", "monitor", "promote", "demote"].includes(action) && (rc === 0 || rc === 8);
+    const runs = ["start", "monitor"].includes(action) && (rc === 0 || rc === 8);
     if (!runs || env["OCF_RESKEY_CRM_meta_promoted_max"] === undefined) return;
-    const value = action === "promote" || rc === 8 ? "1000" : "10";
+    const value = "10";
     const name = `master-${resource}`;
     host.request({ method: "attribute", action: "set", scope: "transient", name, value }, () => {});
   }

@@ -4,6 +4,7 @@ import {
   presentNodes,
   stillRunningNodes,
 } from "../../cib/away-nodes.ts";
+import { unfencingLevels } from "../../fencing/device-use.ts";
 import type { Feature } from "../../model/cluster/feature.ts";
 import { isCapacityCheck } from "../../model/definition/capacity-check.ts";
 import type { Definition } from "../../model/definition/definition.ts";
@@ -114,20 +115,30 @@ export function refuseApply(
       "the name of a cluster cannot be changed",
     );
   }
-  if (lacksUnfencing(definition) && !lacksUnfencing(ports.definition())) {
-    return fail(
-      "CERTAIN_OUTAGE",
-      "the definition requires unfencing, but no device provides it: resources would stop and could not start again",
-      "remove `requires: unfencing`, or give a device the option `provides: unfencing`",
-    );
-  }
-  return ports.refuseSettings(definition);
+  return refuseUnfencing(ports.definition(), definition) ?? ports.refuseSettings(definition);
+}
+
+/** Probes wait for unfencing too, so one node without it holds up starts everywhere. A new node may get its device later. */
+function refuseUnfencing(current: Definition, next: Definition): ControlFailure | undefined {
+  const known = withoutUnfencing(current);
+  const lacking = withoutUnfencing(next).filter(
+    (name) => !known.includes(name) && current.nodes.some((node) => node.name === name),
+  );
+  if (lacking.length === 0 || resourcesOf(current).size === 0) return undefined;
+  return fail(
+    "CERTAIN_OUTAGE",
+    `the definition requires unfencing, but no device provides it for ${lacking.join(", ")}: resources would stop and could not start again`,
+    "give every node a device with the option `provides: unfencing` in the same change, or remove that option and `requires: unfencing`",
+  );
 }
 
 /** An external fence agent may provide unfencing through its meta-data. */
-function lacksUnfencing({ policy, fencing: { devices } }: Definition): boolean {
-  const areBuiltIn = devices.every(({ agent }) => !agent.includes("fence_"));
-  return devices.length > 0 && areBuiltIn && !policy.providesUnfencing && wantsUnfencing(policy);
+function withoutUnfencing({ nodes, policy, fencing }: Definition): string[] {
+  const areBuiltIn = fencing.devices.every(({ agent }) => !agent.includes("fence_"));
+  if (fencing.devices.length === 0 || !areBuiltIn || !wantsUnfencing(policy)) return [];
+  return nodes.flatMap(({ name, role }) =>
+    role === "witness" || unfencingLevels(fencing, name).length > 0 ? [] : name,
+  );
 }
 
 function resourcesOf({ policy }: Definition): ReadonlySet<string> {

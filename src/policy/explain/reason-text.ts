@@ -47,12 +47,19 @@ const DONE: Readonly<Record<string, string>> = {
 };
 
 /** Describes an action as the reason why another one is required or unrunnable. */
-export function describeCause({ resource, node, task, slot, constraintId }: Action): {
+export function describeCause({
+  resource,
+  node,
+  task,
+  slot,
+  constraintId,
+  fenceOperation,
+}: Action): {
   readonly necessary: string;
   readonly impossible: string;
 } {
   const owner = resource?.id ?? node?.name;
-  const done = DONE[task];
+  const done = fenceOperation === "on" ? "unfenced" : DONE[task];
   if (constraintId !== undefined) {
     return {
       necessary: `${constraintId} requires it`,

@@ -153,6 +153,21 @@ function isDecided(ws: WorkingSet, clone: Resource, instance: Resource): boolean
   return node !== undefined && (ws.promoting.get(clone.id)?.includes(node.name) ?? false);
 }
 
+/**
+ * A new member of a promoted group sets its score on one node after the other. Until it is promoted too, the sums
+ * say nothing about the nodes.
+ */
+function isBeingCompleted(ws: WorkingSet, clone: Resource, instance: Resource): boolean {
+  if (ws.definition.keepsPromotedGroup !== true || instance.assignment.sortIndex < 0) return false;
+  const members = instance.children.map(({ found }) => found);
+  return (
+    members.some(({ role }) => role === ROLE.promoted) &&
+    members.some(({ role }) => role !== ROLE.promoted) &&
+    members.every(({ failed }) => !failed) &&
+    isDecided(ws, clone, instance)
+  );
+}
+
 /** Sorts the instances with the best candidate for promotion first. */
 function sortPromotable(ws: WorkingSet, clone: Resource): void {
   if (clone.assignment.promotionSorted) return;
@@ -180,6 +195,8 @@ function sortPromotable(ws: WorkingSet, clone: Resource): void {
     else if (!node) instance.assignment.sortIndex = -INFINITY_SCORE;
     else if (instance.assignment.sortIndex >= 0)
       instance.assignment.sortIndex = clone.assignment.allowed.get(node.index);
+    if (isBeingCompleted(ws, clone, instance))
+      instance.assignment.sortIndex = Math.max(instance.assignment.sortIndex, INFINITY_SCORE - 1);
   }
   clone.children.sort((a, b) => {
     if (a.assignment.sortIndex !== b.assignment.sortIndex)

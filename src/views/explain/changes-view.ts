@@ -8,7 +8,19 @@ export function changesView(changes: readonly SummaryRow[], paint: Paint): strin
     const [action, what, place, reason] = changeCells(row);
     return [paint(STYLES[row.action] ?? "cyan", action), what, place, paint("dim", reason)];
   });
-  return columns(rows, "  ");
+  return [...columns(rows, "  "), ...(awaitsScores(changes) ? [LATER_PROMOTION] : [])];
+}
+
+const LATER_PROMOTION =
+  "  then: a new instance is promoted once its agent allows that, and resources that need the primary start";
+
+/** A promotable resource that replaces another has no promotion scores before it runs. */
+function awaitsScores(changes: readonly SummaryRow[]): boolean {
+  return (
+    changes.some(({ action, fromRole }) => action === "stop" && fromRole === "Promoted") &&
+    changes.some(({ action, toRole }) => action === "start" && toRole === "Unpromoted") &&
+    changes.every(({ toRole }) => toRole !== "Promoted")
+  );
 }
 
 /** The action, its target, its location and its reason. */
