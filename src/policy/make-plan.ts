@@ -32,6 +32,7 @@ import type { Node, Resource } from "./state/entities.ts";
 import { isBundled } from "./state/resource-state.ts";
 import { finish, flat, forEach, type Work } from "./state/work.ts";
 import { WorkingSet } from "./state/working-set.ts";
+import { withoutBlockedRestarts } from "./unpack/blocked-starts.ts";
 import { unpack } from "./unpack/unpack.ts";
 import { addInternalConstraints, assign, createActions } from "./variants/variant.ts";
 import { VARIANTS } from "./variants/variant-table.ts";
@@ -219,6 +220,8 @@ export function* scheduling(
   for (const { at } of failbacks.values()) ws.recheckBy(Math.ceil(at / 1000));
   const changeover = new Changeover(ws);
   yield* act(ws, changeover);
+  const stricter = withoutBlockedRestarts(ws);
+  if (stricter) return yield* scheduling(definition, stricter, now, options);
   const actions = afterRunning(ws, yield* createGraph(ws), options.running ?? []);
   const summary = createSummary(ws);
   changeover.markBlocked();

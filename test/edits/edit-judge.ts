@@ -9,6 +9,8 @@ export interface EditRound {
   readonly definitions: readonly Demands[];
   readonly final: Demands;
   readonly shown: readonly SummaryRow[];
+  /** The time of a second edit, made while the first plan may still have been running. */
+  readonly secondEditAt?: number | undefined;
   readonly hasFault: boolean;
   readonly events: readonly MachineEvent[];
   /** The resources that status reports as blocked afterwards. */
@@ -69,7 +71,8 @@ export class EditJudge {
   }
 
   /** A plan assumes that its actions succeed, so it does not bind resources that are tied to a failed one. */
-  #departuresFromPlan({ definitions, final, shown, events }: EditRound): string[] {
+  #departuresFromPlan(round: EditRound): string[] {
+    const { definitions, final, shown, events } = round;
     if (events.some(({ kind }) => kind === "off")) return [];
     const failed = events
       .filter(({ kind }) => kind === "fail" || kind === "busy")
@@ -81,7 +84,9 @@ export class EditJudge {
       .filter(
         ({ kind, resource }) => (kind === "stop" || kind === "demote") && !excused.has(resource),
       )
-      .filter((event) => !shown.some((row) => announces(row, event)))
+      .filter(
+        (event) => !shown.some((row) => announces(row, event)) && !undoesLateStart(event, round),
+      )
       .map((event) => `unannounced ${event.kind}: ${describe(event)}`);
     // A second edit may cancel the starts of the first.
     if (definitions.length > 1) return stops;
@@ -101,6 +106,21 @@ function announces(row: SummaryRow, { kind, node, resource }: MachineEvent): boo
     (kind === "stop" ? STOPPING : DEMOTING).includes(row.action) &&
     resourceIdOf(row.resource ?? "") === resource &&
     (row.from ?? row.node) === node
+  );
+}
+
+/** The first plan runs until the second edit is committed. The second plan cannot show what starts in between. */
+function undoesLateStart(stop: MachineEvent, { events, shown, secondEditAt }: EditRound): boolean {
+  const [first, ...rest] = events.filter(
+    ({ node, copy }) => node === stop.node && copy === stop.copy,
+  );
+  return (
+    first?.kind === "start" &&
+    first.at >= (secondEditAt ?? Number.POSITIVE_INFINITY) &&
+    rest.find(({ kind }) => kind === stop.kind) === stop &&
+    shown.some(
+      ({ resource = "", to }) => resourceIdOf(resource) === stop.resource && to === stop.node,
+    )
   );
 }
 

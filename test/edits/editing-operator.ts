@@ -43,6 +43,7 @@ export class EditingOperator {
   /** These describe the current round. */
   #definitions: Demands[] = [];
   #shown: SummaryRow[] = [];
+  #secondEditAt: number | undefined;
   #story: { at: number; text: string }[] = [];
 
   constructor(site: EditSite, generator: EditGenerator, random: Random) {
@@ -74,6 +75,7 @@ export class EditingOperator {
       yield this.#pick([0, 300, 2_500, 6_000]);
     }
     for (const [index, edit] of edits.entries()) {
+      this.#secondEditAt = index > 0 ? this.#site.now() : undefined;
       const isAccepted = yield* this.#submit(node, edit, (edits[index - 1] ?? this.#current).text);
       // During a fault, a command that failed may still take effect.
       if (isAccepted || hasFault) this.#definitions.push(demands[index]!);
@@ -155,6 +157,7 @@ export class EditingOperator {
       definitions: this.#definitions.length > 0 ? this.#definitions : [final],
       final,
       shown: this.#shown,
+      secondEditAt: this.#secondEditAt,
       hasFault,
       events,
       blocked:

@@ -169,3 +169,14 @@ test("a cloned group with a blocked member settles", () => {
   expect(statusOf(cluster).transition.state).toBe("idle");
   expect(cluster.trace.lines().filter((line) => line.includes("probe-found"))).toEqual([]);
 });
+
+test("the plan shows that the running instances of a blocked clone cannot restart", () => {
+  const { cluster, apply } = running(dummies("other"));
+  cluster.host("node1").world.faults = (_, id, action) =>
+    id === "a" && action !== "monitor" ? { kind: "fail", rc: 1 } : undefined;
+  const cloned = (thing: string) => apply([writer("a", thing), "c: { clone: a }"]);
+  cloned("x");
+  expect(cloned("y")).toMatchObject({
+    result: { changes: [{ action: "stop" }, { action: "stop" }] },
+  });
+});

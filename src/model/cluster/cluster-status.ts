@@ -27,6 +27,8 @@ export interface BlockedStart {
   readonly node: string;
   /** Its current configuration has run, on another node or before an edit. */
   readonly hasRun: boolean;
+  /** The nodes on which it is active, but has to stop. */
+  readonly stopsOn?: readonly string[];
 }
 
 /** A resource that was still active when its node left. */
