@@ -1,6 +1,6 @@
 import type { Membership } from "../membership/membership.ts";
 import type { SplitArbitration } from "../membership/split-arbitration.ts";
-import type { ClusterStatus } from "../model/cluster/cluster-status.ts";
+import { type ClusterStatus, JOINED } from "../model/cluster/cluster-status.ts";
 import { tieBreakerWords } from "../model/cluster/tie-breaker-finding.ts";
 import type { Plan } from "../model/reports/plan.ts";
 import type { TransitionWait } from "../model/reports/status-codes.ts";
@@ -52,11 +52,10 @@ export function statusQuestion({ node, peers, definition }: NodeParts): Question
   const activeDefinition = definition.active;
   if (activeDefinition.leftOutBy !== undefined) return { explain: true };
   const { policy } = policyNow(node, peers, activeDefinition, node.wall());
-  const there = { member: true, daemonOnline: true, join: "member", expected: "member" } as const;
   const otherwise = (status: ClusterStatus): ClusterStatus => ({
     ...status,
     nodes: status.nodes.map((each) =>
-      peers.restarts.awaited.has(each.name) ? { ...each, ...there } : each,
+      peers.restarts.awaited.has(each.name) ? { ...each, ...JOINED } : each,
     ),
   });
   return { explain: true, isPartial: true, policy, otherwise };

@@ -1,6 +1,7 @@
 import type { Millis, WallTime } from "../core/units.ts";
 import { parseBoolean } from "../core/written-boolean.ts";
 import { parseDuration } from "../core/written-duration.ts";
+import { JOINED } from "../model/cluster/cluster-status.ts";
 import type {
   AgentName,
   PolicyDefinition,
@@ -151,10 +152,7 @@ function hasCompany(ws: WorkingSet, address: Resource): boolean {
 function aloneIn(self: string): WorkingSet["status"] {
   const node = {
     name: self,
-    member: true,
-    daemonOnline: true,
-    join: "member",
-    expected: "member",
+    ...JOINED,
     attributes: new Map<string, string>(),
     history: [],
   } as const;

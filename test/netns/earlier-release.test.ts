@@ -1,9 +1,16 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { run, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
-import { EARLIER_RELEASES, GIT_HISTORY, RELEASE_0_1 } from "../support/released-build.ts";
+import {
+  EARLIER_RELEASES,
+  GIT_HISTORY,
+  RELEASE_0_1,
+  RELEASE_0_3,
+} from "../support/released-build.ts";
 
 const DEFINITION = `cluster: mixed
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
@@ -112,6 +119,34 @@ describe.skipIf(lacks(NAMESPACES, GIT_HISTORY)).each(EARLIER_RELEASES)(
       expect(cleared).toMatchObject({ code: 0 });
       expect((await one.report())?.overrides).toEqual([]);
     }, 900_000);
+
+    if (earlier === RELEASE_0_3)
+      test("takes edits beside the old node, except those that it would misunderstand", async () => {
+        const one = lab.node("node1");
+        const updated = await one.paceline(
+          "resource",
+          "update",
+          "app",
+          "fake=1",
+          "--json",
+          "--wait",
+        );
+        expect(JSON.parse(updated.stdout).checks).toContainEqual(
+          expect.objectContaining({ node: "node3", unchecked: "older-release" }),
+        );
+        const file = join(lab.directory, "edited.yaml");
+        const { text } = (await one.ask({ method: "config-show" }))!;
+        writeFileSync(file, text.replace("fake:", "other:"));
+        expect(await one.paceline("resource", "stop", "app")).toMatchObject({ code: 0 });
+        const { history } = await memory(one);
+        for (const command of [
+          ["resource", "rename", "app", "web"],
+          ["config", "apply", file, "--revert-on-failure"],
+        ]) {
+          expect((await one.paceline(...command)).stderr).toMatch(/upgrade .*paceline/);
+        }
+        expect((await memory(one)).history).toEqual(history);
+      }, 120_000);
   },
 );
 

@@ -1,6 +1,7 @@
 import { loadDefinition } from "../../config/load-definition.ts";
 import { ownNode, thisHost } from "../../io/host/own-node.ts";
 import { withoutRunMeta } from "../../lrm/as-started.ts";
+import { JOINED } from "../../model/cluster/cluster-status.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { AgentName } from "../../model/definition/policy-definition.ts";
@@ -63,7 +64,8 @@ function probeOf(
   node: string | undefined,
 ): TestedResource | undefined {
   const nodes = policy.nodes.map(({ name }) => ({
-    ...({ name, member: true, daemonOnline: true, join: "member", expected: "member" } as const),
+    name,
+    ...JOINED,
     ...{ attributes: new Map<string, string>(), history: [] },
   }));
   const status = { quorate: true, nodes, tickets: [] };

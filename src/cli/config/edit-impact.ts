@@ -7,7 +7,7 @@ import type {
   ResourceSetup,
   SetupProblem,
 } from "../../model/agents/resource-check.ts";
-import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
+import { type ClusterStatus, JOINED } from "../../model/cluster/cluster-status.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type {
@@ -200,10 +200,7 @@ function healthyStatus(
     const attributes = new Map([...reported, ...(policy.passedChecks ?? [])]);
     return {
       name,
-      member: true,
-      daemonOnline: true,
-      join: "member",
-      expected: "member",
+      ...JOINED,
       attributes,
       history: [],
     } as const;

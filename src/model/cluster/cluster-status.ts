@@ -21,6 +21,14 @@ export interface ClusterStatus {
   readonly blocks?: readonly BlockedStart[];
 }
 
+/** The membership fields of a node that is online and has joined. */
+export const JOINED = {
+  member: true,
+  daemonOnline: true,
+  join: "member",
+  expected: "member",
+} as const;
+
 /** A primitive that must not start, because a failed stop may have left parts of it on a node. */
 export interface BlockedStart {
   readonly resource: string;

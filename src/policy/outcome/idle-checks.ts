@@ -1,5 +1,5 @@
 import type { WallTime } from "../../core/units.ts";
-import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
+import { type ClusterStatus, JOINED } from "../../model/cluster/cluster-status.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { Expression, Rule } from "../../model/definition/rule.ts";
 import type { Score } from "../../model/definition/score.ts";
@@ -85,10 +85,7 @@ function allWell(
     quorate: true,
     nodes: members.map(({ name }) => ({
       name,
-      member: true,
-      daemonOnline: true,
-      join: "member",
-      expected: "member",
+      ...JOINED,
       attributes,
       history: [],
     })),

@@ -1,9 +1,10 @@
 import { EXECUTION, OCF } from "../../model/agents/exit-code.ts";
-import type {
-  ClusterStatus,
-  NodeStatus,
-  OperationRecord,
-  ResourceHistory,
+import {
+  type ClusterStatus,
+  JOINED,
+  type NodeStatus,
+  type OperationRecord,
+  type ResourceHistory,
 } from "../../model/cluster/cluster-status.ts";
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
@@ -124,10 +125,7 @@ function tellsState({ operation, rc, status }: OperationRecord): boolean {
 function newMember(name: string): NodeStatus {
   return {
     name,
-    member: true,
-    daemonOnline: true,
-    join: "member",
-    expected: "member",
+    ...JOINED,
     attributes: new Map(),
     history: [],
   };

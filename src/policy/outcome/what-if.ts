@@ -1,5 +1,9 @@
 import { lastFailureId } from "../../model/agents/last-failure.ts";
-import type { ClusterStatus, TicketStatus } from "../../model/cluster/cluster-status.ts";
+import {
+  type ClusterStatus,
+  JOINED,
+  type TicketStatus,
+} from "../../model/cluster/cluster-status.ts";
 import type { AgentName } from "../../model/definition/policy-definition.ts";
 import { StatusEditor } from "./status-editor.ts";
 
@@ -49,7 +53,7 @@ function applyWhatIf(status: ClusterStatus, change: WhatIf, nowSeconds: number):
       Object.assign(node, { member: false, daemonOnline: false, join: "down", expected: "member" });
       break;
     case "node-up":
-      Object.assign(node, { member: true, daemonOnline: true, join: "member", expected: "member" });
+      Object.assign(node, JOINED);
       break;
     case "standby":
       node.attributes.set("standby", "on");
