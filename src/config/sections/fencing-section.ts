@@ -11,6 +11,7 @@ import { quote, readMap, readScalar, warnOfBareName } from "../values/value-read
 import type { Span } from "../yaml/source-text.ts";
 import type { YamlEntry, YamlValue } from "../yaml/yaml-tree.ts";
 import { checkPlugs } from "./fencing-plugs.ts";
+import { withHarmlessQueries } from "./fencing-queries.ts";
 import { readTopology } from "./fencing-topology.ts";
 import type { NodeSource } from "./nodes-section.ts";
 
@@ -51,9 +52,11 @@ export function readFencing(
   const read = devices.flatMap((each) => readDevice(context, each) ?? []);
   const topology = readTopology(context, fields.value("topology"), nodes, read);
   fields.finish();
-  const settings = { nodes: names, devices: read, topology: topology.byNode };
+  const spanOf = (name: string) => devices.find(({ key }) => key === name)?.keySpan;
+  const safe = read.map((each) => withHarmlessQueries(context.report, each, spanOf(each.name)));
+  const settings = { nodes: names, devices: safe, topology: topology.byNode };
   checkFlaws(context, settings, devices);
-  checkPlugs(context.report, settings, (name) => devices.find(({ key }) => key === name)?.keySpan);
+  checkPlugs(context.report, settings, spanOf);
   return { settings, levels: topology.levels, devices: given };
 }
 

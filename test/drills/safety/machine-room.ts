@@ -130,6 +130,7 @@ export class MachineRoom {
       this.operations.emit(action, caller);
       return 0;
     }
+    if (action === "list") return 1;
     // The operator's machines have their devices built in, and these need the mains too.
     const isDead = this.#kind.operator && victim.outages > 0;
     if (isDead || this.refusedCallers.includes(caller.name)) return 1;
