@@ -48,14 +48,48 @@ test("a group's order prevails over a cycle when a member is removed", () => {
   expectInOrder(["ended stop db node1", "stop fs node1"]);
 });
 
-test("a cycle of orders never lets a moving resource start before it has stopped", () => {
-  const resources = dummies("a", "b");
+test("a cycle of orders never puts a promotion before the demotion", () => {
+  const resources = [...dummies("a", "db"), "set: { clone: a, meta: { promotable: true } }"];
   const { apply, expectInOrder } = changeoverCluster({ resources });
-  const order = ["a:start, then: b:stop", "b:start, then: a:stop"]
+  const order = ["set:promote, then: db:stop", "db:stop, then: set:demote"]
     .map((pair) => `{ first: ${pair}, symmetrical: false }`)
     .join();
   apply({ resources, order, witness: "node1" });
-  for (const id of ["a", "b"]) expectInOrder([`ended stop ${id} node1`, `start ${id} node2`]);
+  expectInOrder(["ended demote a node1", "promote a node2"]);
+});
+
+test("a reversed order between groups is resolved without a cycle", () => {
+  const groups = [...dummies("x", "y"), "g: { group: [x, fs] }", "h: { group: [db, y] }"];
+  const { cluster, apply, expectInOrder } = changeoverCluster({
+    resources: [...dummies("fs", "db"), ...groups],
+    order: "{ first: g, then: h }",
+  });
+  apply({
+    resources: [writer("fs", "new"), ...dummies("db"), ...groups],
+    order: "{ first: h, then: g }",
+  });
+  cluster.runFor(500);
+  expect(JSON.stringify(statusOf(cluster))).not.toContain("form a cycle");
+  expectInOrder([
+    "ended stop y node1",
+    "ended stop db node1",
+    "stop fs node1",
+    "start y node1",
+    "start x node1",
+  ]);
+});
+
+test("the plan for a new witness shows that a unique clone loses its last instance", () => {
+  const clone = [
+    ...dummies("a", "b"),
+    "g: { group: [a, b] }",
+    "c: { clone: g, meta: { globally-unique: true } }",
+  ];
+  const { result } = running(clone).apply(clone, (text) =>
+    text.replace("node1: 10.77.0.1", "node1: { addresses: [10.77.0.1], role: witness }"),
+  ) as { result: ApplyReport };
+  const rows = result.changes.map(({ action, resource }) => `${action} ${resource}`);
+  expect(rows.sort()).toEqual(["move a:0", "move b:0", "stop a:2", "stop b:2"]);
 });
 
 test("the plan for a former clone shows its stop on every node", () => {

@@ -1,4 +1,5 @@
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import { awaitedAction } from "../ordering/awaited-action.ts";
 import { ORDER } from "../state/action-flags.ts";
 import type { Action, Link, Resource } from "../state/entities.ts";
 import { primitivesOf } from "../state/resource-state.ts";
@@ -30,10 +31,17 @@ function following(from: Action, isFollowed = (_: Link): boolean => true): Set<A
   return found;
 }
 
+/** A constraint is still linked to the beginning of a group's or clone's task, but waits for its end. */
 function downwardLinks(action: Action): Link[] {
+  const { resource } = action;
+  const tasks = resource?.variant === "primitive" ? [] : ["stop", "stopped", "demote", "demoted"];
+  const related = tasks.flatMap((task) => resource?.actions.tasks.get(task) ?? []);
   const links: Link[] = [];
-  for (let link = action.firstAfter; link; link = link.newerAfter) {
-    if (link.flags !== ORDER.none && !UPWARD.includes(link.next.task)) links.push(link);
+  for (const source of new Set([action, ...related])) {
+    for (let link = source.firstAfter; link; link = link.newerAfter) {
+      if (link.flags === ORDER.none || UPWARD.includes(link.next.task)) continue;
+      if (awaitedAction(link) === action) links.push(link);
+    }
   }
   return links;
 }

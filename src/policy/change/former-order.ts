@@ -92,8 +92,13 @@ export class FormerOrder {
    * An instance that was started after the edit does not depend on a copy that turns up elsewhere, or whose stop is
    * retried. Clocks never decide about the first stop on the same node.
    */
-  #mayUse({ node, last, fate }: Copy, leaver: Copy): boolean {
+  #mayUse({ id, node, last, fate }: Copy, leaver: Copy): boolean {
     if (fate !== "kept") return true;
+    const [top, other] = [id, leaver.id].map(
+      (each) => configurationsIn(this.#origin.policy).get(each)?.top,
+    );
+    // The instances of a cloned group are independent.
+    if (top?.kind === "clone" && top === other && node !== leaver.node) return false;
     const isOlder = last !== undefined && (last.lastRun ?? 0) * 1000 <= this.#origin.replacedAt;
     if (isOlder || node !== leaver.node) return isOlder;
     return !isStart(last) || isStart(leaver.last);

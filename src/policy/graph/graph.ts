@@ -1,6 +1,7 @@
 import type { PlanAction } from "../../model/reports/plan.ts";
 import { expandNotifications } from "../actions/notify.ts";
 import { reasonOf } from "../explain/action-reasons.ts";
+import { SUCCESS_OF } from "../ordering/awaited-action.ts";
 import { actionFlags } from "../ordering/collective-flags.ts";
 import { belongsInGraph, inputCounts } from "../ordering/graph-inputs.ts";
 import { ACT, ORDER } from "../state/action-flags.ts";
@@ -92,18 +93,10 @@ function strengthOf(first: Action, next: Action): number {
   return flags & (ORDER.firstImpliesNext | ORDER.unrunnableFirstBlocks) ? 4 : 2;
 }
 
-/** The pseudo-action that ends each task of a group or clone. */
-const ENDS: Readonly<Record<string, string>> = {
-  start: "running",
-  stop: "stopped",
-  promote: "promoted",
-  demote: "demoted",
-};
-
 /** Links within a resource keep it from running twice, so a constraint must yield, even one that orders it after itself. */
 function isInternal(first: Action, next: Action): boolean {
   if (!first.resource || !next.resource || first.task === "monitor") return false;
-  return topOf(first.resource) === topOf(next.resource) && first.task !== ENDS[next.task];
+  return topOf(first.resource) === topOf(next.resource) && first.task !== SUCCESS_OF[next.task];
 }
 
 /** Returns a function that selects the dependency to drop from a cycle and reports it in a notice. */

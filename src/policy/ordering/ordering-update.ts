@@ -1,15 +1,10 @@
 import { ACT, ORDER } from "../state/action-flags.ts";
-import { findBySlot, orderActions } from "../state/action-index.ts";
+import { orderActions } from "../state/action-index.ts";
 import type { Action, Link, Node, Resource } from "../state/entities.ts";
-import {
-  isAncestor,
-  isBundled,
-  isClone,
-  isCollective,
-  locationOf,
-} from "../state/resource-state.ts";
+import { isClone, isCollective, locationOf } from "../state/resource-state.ts";
 import type { Work } from "../state/work.ts";
 import type { WorkingSet } from "../state/working-set.ts";
+import { awaitedAction } from "./awaited-action.ts";
 import { actionFlags } from "./collective-flags.ts";
 import { blockColocationDependents } from "./colocation-block.ts";
 import { updateInstances } from "./interleave.ts";
@@ -103,7 +98,7 @@ class OrderingUpdater {
       changed &= ~FIRST_CHANGED;
       changed |= this.#updateLink(link, next);
       if (changed & FIRST_CHANGED) {
-        const first = this.#remapped(link, next);
+        const first = awaitedAction(link);
         this.enqueueAfter(first);
         this.enqueue(first);
       }
@@ -121,16 +116,6 @@ class OrderingUpdater {
     return links;
   }
 
-  /** For an unrelated resource, "after the clone's start" means after all instances have started. */
-  #remapped(link: Link, next: Action): Action {
-    const first = link.first;
-    const resource = first.resource;
-    if (!resource || !next.resource || resource === next.resource) return first;
-    if (resource.variant === "primitive" || next.resource.parent === resource) return first;
-    if (isAncestor(resource, next.resource)) return first;
-    return successAction(first, resource) ?? first;
-  }
-
   #updateLink(link: Link, next: Action): number {
     if (link.flags === ORDER.none) return 0;
     const original = link.first;
@@ -145,7 +130,7 @@ class OrderingUpdater {
       if (original.task === "reload-agent" || original.task === "reload")
         original.resource.actions.reload = false;
     }
-    const first = this.#remapped(link, next);
+    const first = awaitedAction(link);
     if (first !== original) {
       if (orderActions(first, next, link.flags)) {
         link.flags = ORDER.none;
@@ -300,27 +285,4 @@ function flagsForOrdering(action: Action, node: Node | undefined): number {
 
 export function* updateAllActions(ws: WorkingSet): Work {
   yield* new OrderingUpdater(ws).run();
-}
-
-const SUCCESS_OF: Readonly<Record<string, string>> = {
-  start: "running",
-  stop: "stopped",
-  promote: "promoted",
-  demote: "demoted",
-};
-const SUCCESSES = new Set(Object.values(SUCCESS_OF));
-
-/** Returns the pseudo-action that marks the completion of a task, including its notifications. */
-function successAction(first: Action, resource: Resource): Action | undefined {
-  if (first.intervalMs > 0 || first.notification !== undefined) return undefined;
-  const done = SUCCESS_OF[first.task] ?? (SUCCESSES.has(first.task) ? first.task : undefined);
-  if (!done) return undefined;
-  // The contained resource may have notifications, but the bundle has no pseudo-action for them.
-  if (resource.bundle) {
-    if (resource.config.notify || resource.bundle.childClone?.config.notify) return undefined;
-  }
-  if (resource.config.notify && (isClone(resource) || isBundled(resource))) {
-    return findBySlot(resource.actions, `confirmed-post_notify_${done}_0`);
-  }
-  return findBySlot(resource.actions, `${done}_0`);
 }
