@@ -257,4 +257,9 @@ test("a removed resource that keeps running is adopted by its new name, or block
   expect(row("second")).toMatchObject({ nodes: [], blocked: { why: { resource: "first" } } });
   for (const id of ["adopted", "unrelated"])
     expect(row(id)).toMatchObject({ nodes: ["node1"], blocked: null });
+  cluster.hosts[0]!.deliver({ kind: "shutdown", mode: "leave" });
+  cluster.runFor(3 * STOP_MS);
+  expect(cluster.hosts[0]!.world.active().has("first")).toBe(true);
+  expect(row("unrelated")).toMatchObject({ nodes: ["node2"] });
+  expect(row("second")).toMatchObject({ nodes: [] });
 });

@@ -48,14 +48,15 @@ test("a group's order prevails over a cycle when a member is removed", () => {
   expectInOrder(["ended stop db node1", "stop fs node1"]);
 });
 
-test("a cycle of orders never puts a promotion before the demotion", () => {
+test("a cycle of orders never makes a second owner", () => {
   const resources = [...dummies("a", "db"), "set: { clone: a, meta: { promotable: true } }"];
   const { apply, expectInOrder } = changeoverCluster({ resources });
-  const order = ["set:promote, then: db:stop", "db:stop, then: set:demote"]
+  const order = ["set:promote, then: set:demote", "db:start, then: db:stop"]
     .map((pair) => `{ first: ${pair}, symmetrical: false }`)
     .join();
   apply({ resources, order, witness: "node1" });
   expectInOrder(["ended demote a node1", "promote a node2"]);
+  expectInOrder(["ended stop db node1", "start db node2"]);
 });
 
 test("a reversed order between groups is resolved without a cycle", () => {

@@ -24,10 +24,11 @@ const OUTDATED_META: readonly string[] = [
 
 /**
  * Adds the removed resources that may still be active as orphans, with the definition that they had. Their stops
- * thus keep their timeouts and `on-fail`, and clones their roles and notifications.
+ * thus keep their timeouts and `on-fail`, and clones their roles and notifications. Those that are meant to keep
+ * running are unmanaged, and hold back their successors also after their node has left.
  */
 export function unpackRemoved(ws: WorkingSet): void {
-  if (ws.definition.earlier === undefined || !ws.options.stopOrphanResources) return;
+  if (ws.definition.earlier === undefined) return;
   for (const [top, primitives] of removedByTop(ws)) {
     for (const definition of reducedTo(ws, top, primitives)) {
       const resource = unpackResource(ws, definition, undefined);
@@ -35,6 +36,7 @@ export function unpackRemoved(ws: WorkingSet): void {
       ws.resources.push(resource);
       for (const each of subtree(resource)) {
         each.found.orphan = true;
+        each.managed &&= ws.options.stopOrphanResources;
         ws.register(each);
       }
       addLocation(ws, resource, undefined, -INFINITY_SCORE, "no longer defined");

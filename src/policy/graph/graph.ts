@@ -1,12 +1,11 @@
 import type { PlanAction } from "../../model/reports/plan.ts";
 import { expandNotifications } from "../actions/notify.ts";
 import { reasonOf } from "../explain/action-reasons.ts";
-import { SUCCESS_OF } from "../ordering/awaited-action.ts";
 import { actionFlags } from "../ordering/collective-flags.ts";
 import { belongsInGraph, inputCounts } from "../ordering/graph-inputs.ts";
 import { ACT, ORDER } from "../state/action-flags.ts";
 import type { Action, Resource } from "../state/entities.ts";
-import { stripInstance, topOf } from "../state/resource-state.ts";
+import { stripInstance } from "../state/resource-state.ts";
 import { ROLE } from "../state/roles.ts";
 import type { Work } from "../state/work.ts";
 import type { WorkingSet } from "../state/working-set.ts";
@@ -89,14 +88,7 @@ function strengthOf(first: Action, next: Action): number {
   // A migrating resource is already running, so its start dependencies matter less.
   if (next.task === "migrate_to" && first.resource !== next.resource) return 1;
   if (flags & ORDER.antiColocation) return 3;
-  if (isInternal(first, next)) return first.resource === next.resource ? 6 : 5;
   return flags & (ORDER.firstImpliesNext | ORDER.unrunnableFirstBlocks) ? 4 : 2;
-}
-
-/** Links within a resource keep it from running twice, so a constraint must yield, even one that orders it after itself. */
-function isInternal(first: Action, next: Action): boolean {
-  if (!first.resource || !next.resource || first.task === "monitor") return false;
-  return topOf(first.resource) === topOf(next.resource) && first.task !== SUCCESS_OF[next.task];
 }
 
 /** Returns a function that selects the dependency to drop from a cycle and reports it in a notice. */

@@ -12,7 +12,7 @@ export function awaitedAction({ first, next }: Link): Action {
 }
 
 /** The pseudo-action that ends each task of a group or clone. */
-export const SUCCESS_OF: Readonly<Record<string, string>> = {
+const SUCCESS_OF: Readonly<Record<string, string>> = {
   start: "running",
   stop: "stopped",
   promote: "promoted",
