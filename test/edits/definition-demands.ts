@@ -45,6 +45,16 @@ export class Demands {
     return this.text.includes("on-fail: fence");
   }
 
+  /** With `on-fail: fence`, a resource that can never start has its nodes fenced in turn, and nothing settles. */
+  get asksForFencingLoop(): boolean {
+    const isMistyped = (name: string): boolean =>
+      !this.volumeOf(name) || "device" in this.#draft.resources[name]!.params!;
+    return (
+      this.fencesOnFailure &&
+      (this.withoutAgent.length > 0 || primitivesOf(this.#draft).some(isMistyped))
+    );
+  }
+
   /** These fail without a record, because no agent runs. */
   get withoutAgent(): string[] {
     return primitivesOf(this.#draft).filter((name) => {

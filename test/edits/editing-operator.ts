@@ -119,7 +119,8 @@ export class EditingOperator {
       return { changes: [`rollback to version ${version}`], text, version };
     }
     const edit = this.#generator.draw(before);
-    return this.#site.supports(edit.text) ? edit : this.#draw(before);
+    const isUsable = this.#site.supports(edit.text) && !new Demands(edit.text).asksForFencingLoop;
+    return isUsable ? edit : this.#draw(before);
   }
 
   #strike(victim: string): void {

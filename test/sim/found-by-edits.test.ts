@@ -215,3 +215,22 @@ test("the plan shows that the running instances of a blocked clone cannot restar
     result: { changes: [{ action: "stop" }, { action: "stop" }] },
   });
 });
+
+test.each(["stateful", "ocf:paceline:typo"])(
+  "a unique clone that becomes anonymous with the agent %s settles",
+  (agent) => {
+    const { cluster, apply } = running([
+      ...dummies("a"),
+      "c: { clone: a, meta: { globally-unique: true } }",
+    ]);
+    for (const { world } of cluster.hosts) {
+      world.onRun = ({ agent: { type } }) => {
+        world.faults = () =>
+          type === "typo" ? { kind: "fail", rc: 5, isMissing: true } : undefined;
+      };
+    }
+    apply([`a: { agent: ${agent} }`, "c: { clone: a }"]);
+    cluster.runFor(9_000);
+    expect(statusOf(cluster).transition.state).toBe("idle");
+  },
+);

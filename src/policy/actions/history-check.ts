@@ -91,7 +91,11 @@ function checkAgent(
   const node = ws.nodes[history.nodeIndex]!;
   triggerUnfencing(ws, resource, node, "Device definition changed");
   const cleanup = scheduleCleanup(ws, resource, node, false);
-  if (holder === undefined) return;
+  if (holder === undefined) {
+    // A clone that was unique has left numbered histories, which other instances may own.
+    if (cleanup && !resource.found.histories[node.index]) cleanup.recordedId = history.recordedId;
+    return;
+  }
   const stop = resourceAction(ws, holder.task("stop"), node, false);
   holder.found.startPending = true;
   holder.found.isOutdated = true;

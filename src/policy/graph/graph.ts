@@ -160,9 +160,9 @@ function toPlanAction(
 }
 
 /** Returns the id in the node's history. New records of anonymous instances omit the number. */
-function recordedId({ resource, node }: Action): string | undefined {
+function recordedId({ resource, node, recordedId: foreign }: Action): string | undefined {
   if (resource === undefined || node === undefined) return undefined;
-  const known = resource.found.histories[node.index]?.recordedId;
+  const known = foreign ?? resource.found.histories[node.index]?.recordedId;
   return known ?? (resource.cloneConfig.isUnique ? resource.id : stripInstance(resource.id));
 }
 

@@ -301,6 +301,8 @@ export class Action {
   requiresFencing = false;
   /** For cancel: the operation to be cancelled. */
   cancelTask: string | undefined;
+  /** For delete: the id of the history, if that belongs to another instance. */
+  recordedId: string | undefined;
   /** Extra CRM_meta_* values. */
   meta: Record<string, string> | undefined;
   /** reboot, off or on, for fencing. */
