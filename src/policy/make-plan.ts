@@ -10,6 +10,7 @@ import { scheduleFencingAndShutdowns } from "./actions/fencing.ts";
 import { checkHistories, checkLate, noteRecurring } from "./actions/history-check.ts";
 import { scheduleProbes } from "./actions/probes.ts";
 import { orderRemoteConnections } from "./actions/remote.ts";
+import { copiesToRestart, restartCopies } from "./actions/retained-copies.ts";
 import { applyShutdownLocks } from "./actions/shutdown-lock.ts";
 import { Changeover } from "./change/changeover.ts";
 import { unpackRemoved } from "./change/removed-resources.ts";
@@ -58,6 +59,8 @@ export interface PlanOptions {
    * breaks ties, so that a score that was just set does not reverse the decision.
    */
   readonly promoting?: ReadonlyMap<string, readonly string[]>;
+  /** For a second pass: the multiply active resources of which no copy may stay. */
+  readonly restarted?: readonly string[];
   /**
    * The partition has no quorum and may know nothing about the other nodes. A resource that counts
    * as active here only because its probe failed may be running elsewhere, so `no-quorum-policy:
@@ -218,10 +221,17 @@ export function* scheduling(
   if (waiting.size > 0) ws = yield* assigned(definition, status, now, options, waiting);
   ws.failbacks = failbacks;
   for (const { at } of failbacks.values()) ws.recheckBy(Math.ceil(at / 1000));
+  const { restarted = [] } = options;
+  restartCopies(ws, restarted);
   const changeover = new Changeover(ws);
   yield* act(ws, changeover);
   const stricter = withoutBlockedRestarts(ws);
-  if (stricter) return yield* scheduling(definition, stricter, now, options);
+  const copies = copiesToRestart(ws).filter((id) => !restarted.includes(id));
+  if (stricter || copies.length > 0)
+    return yield* scheduling(definition, stricter ?? status, now, {
+      ...options,
+      restarted: [...restarted, ...copies],
+    });
   const actions = afterRunning(ws, yield* createGraph(ws), options.running ?? []);
   const summary = createSummary(ws);
   changeover.markBlocked();

@@ -234,3 +234,12 @@ test.each(["stateful", "ocf:paceline:typo"])(
     expect(statusOf(cluster).transition.state).toBe("idle");
   },
 );
+
+test("the remaining copy of a former clone restarts with its changed dependency", () => {
+  const rest = [...dummies("db"), "g: { group: [fs, db] }"];
+  const { apply, expectInOrder } = changeoverCluster({
+    resources: [writer("fs", "x"), ...rest, "c: { clone: g }"],
+  });
+  apply({ resources: [writer("fs", "y"), ...rest] });
+  expectInOrder(["ended stop db node1", "stop fs node1", "start fs node1", "start db node1"]);
+});

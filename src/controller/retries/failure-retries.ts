@@ -51,7 +51,7 @@ export class FailureRetries {
   /** Failed stops that are being tried again. */
   #stops: readonly RememberedFailure[] = [];
   #surroundings: Surroundings | undefined;
-  /** The failures being retried, except stops. No resource may move for them. */
+  /** The failures being retried. No resource may move for them. */
   #tried: readonly RememberedFailure[] = [];
   #triedWith: RetryPorts["operatorInput"] = [];
 
@@ -230,7 +230,6 @@ export class FailureRetries {
     const { now, wall } = this.#ports;
     const outputs: RetryOutput[] = [];
     const stops: RememberedFailure[] = [];
-    const starts: RememberedFailure[] = [];
     const tried: RememberedFailure[] = [];
     for (const { resource: name, nodes, round } of this.#schedule.takeDue(now)) {
       const failures = this.#failures.get(name) ?? [];
@@ -241,14 +240,13 @@ export class FailureRetries {
       tried.push(...there);
       outputs.push(...there.flatMap(stopAgain));
       if (name.endsWith(STOP)) stops.push(...there.filter(({ block }) => block === undefined));
-      else {
-        starts.push(...there);
-        outputs.push(...distinct(there).map((each) => forget(each, isActive(plan, each))));
-      }
+      else outputs.push(...distinct(there).map((each) => forget(each, isActive(plan, each))));
     }
     if (tried.length > 0) this.routine.began(tried);
-    if (starts.length > 0) {
-      this.#tried = starts;
+    // A node retries the stop of its blocked instance without a plan.
+    const planned = tried.filter(({ block }) => block === undefined);
+    if (planned.length > 0) {
+      this.#tried = planned;
       this.#triedWith = this.#ports.operatorInput;
     }
     if (stops.length === 0) return outputs;

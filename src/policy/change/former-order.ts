@@ -43,7 +43,8 @@ export class FormerOrder {
   /** Whether the current definition can still yield the leaver's parameters, so that only a rule has changed them. */
   hasEndedFor(leaver: Copy): boolean {
     const current = configurationsIn(this.#current).get(leaver.id);
-    return leaver.fate === "changed" && current !== undefined && canYield(current, leaver);
+    if (!current?.primitive.params.some(({ rule }) => rule)) return false;
+    return leaver.fate === "changed" && canYield(current, leaver);
   }
 
   /** The primitives that could not run without `leaver`, except those that the current order still covers. */
