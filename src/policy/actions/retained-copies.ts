@@ -18,8 +18,11 @@ export function copiesToRestart(ws: WorkingSet): string[] {
     if (!node || !actions.stopUnexpected || config.multipleActive !== "stop_unexpected") return [];
     const earlier = new Set(before.get(resourceIdOf(baseId)));
     for (const each of earlier) for (const next of before.get(each) ?? []) earlier.add(next);
-    const stops = [...earlier]
-      .flatMap((each) => ws.byBaseId.get(each) ?? [])
+    const dependencies = [...earlier].flatMap((each) => ws.byBaseId.get(each) ?? []);
+    // The pseudo-start of another retained copy restarts the single copies after it. That must not spread.
+    const hasRetained = dependencies.some((each) => each.actions.stopUnexpected);
+    const stops = dependencies
+      .filter(({ found }) => !hasRetained || found.failed || found.runningOn.length > 1)
       .flatMap((each) => actionsExactly(each.actions, "stop_0", node));
     return stops.some((stop) => !stop.is(ACT.optional) && stop.is(ACT.runnable)) ? id : [];
   });
