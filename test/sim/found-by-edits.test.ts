@@ -115,6 +115,14 @@ test("an edit is refused if only some nodes can be unfenced", () => {
   expect(providing(/agent: exec,/g)).toMatchObject({ ok: true });
 });
 
+test("unfencing can be added device by device while nothing runs", () => {
+  const stopped = [writer("a", "a", "meta: { target-role: Stopped }")];
+  const reply = running(stopped).apply(stopped, (text) =>
+    text.replace("agent: exec,", "$& options: { provides: unfencing },"),
+  );
+  expect(reply).toMatchObject({ ok: true });
+});
+
 test("an edit during a retry shows its moves and makes them", () => {
   const preferring = (node: string) => [
     writer("a", "a", `prefer: [${node}], meta: { resource-stickiness: 0 }`),

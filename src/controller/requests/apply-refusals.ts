@@ -13,6 +13,7 @@ import { primitivesIn, type ResourceDefinition } from "../../model/definition/po
 import { writtenProperty } from "../../model/definition/property-values.ts";
 import { PROVIDER_ADDRESS } from "../../model/definition/provider-address.ts";
 import type { ControlFailure, ControlRequest } from "../../model/reports/control.ts";
+import type { Plan } from "../../model/reports/plan.ts";
 import { wantsUnfencing } from "../../policy/unpack/unfencing-wanted.ts";
 import { fail } from "../contracts/replies.ts";
 import type { RequestPorts } from "./handler-ports.ts";
@@ -115,16 +116,21 @@ export function refuseApply(
       "the name of a cluster cannot be changed",
     );
   }
-  return refuseUnfencing(ports.definition(), definition) ?? ports.refuseSettings(definition);
+  return ports.refuseSettings(definition);
 }
 
 /** Probes wait for unfencing too, so one node without it holds up starts everywhere. A new node may get its device later. */
-function refuseUnfencing(current: Definition, next: Definition): ControlFailure | undefined {
+export function refuseUnfencing(
+  current: Definition,
+  next: Definition,
+  plan: Plan | undefined,
+): ControlFailure | undefined {
   const known = withoutUnfencing(current);
   const lacking = withoutUnfencing(next).filter(
     (name) => !known.includes(name) && current.nodes.some((node) => node.name === name),
   );
-  if (lacking.length === 0 || resourcesOf(current).size === 0) return undefined;
+  const runsNothing = plan?.placements.every((each) => each.current.nodes.length === 0);
+  if (lacking.length === 0 || runsNothing) return undefined;
   return fail(
     "CERTAIN_OUTAGE",
     `the definition requires unfencing, but no device provides it for ${lacking.join(", ")}: resources would stop and could not start again`,

@@ -5,7 +5,7 @@ import type { CibCommand } from "../../model/cluster/cib.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import type { ApplyReport, ControlRequest } from "../../model/reports/control.ts";
 import { ok, type Respond } from "../contracts/replies.ts";
-import { refuseApply, withHint } from "./apply-refusals.ts";
+import { refuseApply, refuseUnfencing, withHint } from "./apply-refusals.ts";
 import type { PlannedChanges } from "./handler-ports.ts";
 import { unknownVersion, versionOf } from "./local-reads.ts";
 import { withRenames } from "./rename-requests.ts";
@@ -65,7 +65,9 @@ export class DefinitionRequests {
             if (request.dryRun === true) respond(ok(final));
             else this.#commitDefinition(definition, carry, based, final, respondOrRepeat);
           };
-          if (request.revertOnFailure !== true || whole.unchanged) finish(whole);
+          const outage = refuseUnfencing(ports.definition(), definition, plan);
+          if (outage !== undefined) respond(outage);
+          else if (request.revertOnFailure !== true || whole.unchanged) finish(whole);
           else withWatch(this.#requests, definition, whole, respond, finish);
         },
       );
