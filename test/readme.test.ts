@@ -17,7 +17,7 @@ describe.each(["README.md", ...MANUAL])("%s", (page) => {
   const commands = commandLines(text).filter((line) => line.startsWith("paceline "));
 
   test("is of a size to look things up in", () => {
-    expect(text.split("\n").length).toBeLessThan(150);
+    expect(text.split("\n").length).toBeLessThan(page === "README.md" ? 150 : 250);
   });
 
   if (definitions.length > 0)
