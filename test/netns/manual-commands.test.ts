@@ -72,7 +72,7 @@ describe.skipIf(lacks(NAMESPACES, IPMI))(
 );
 
 describe.skipIf(lacks(NAMESPACES)).each([
-  ["resources", ["resources", "maintenance", "backup", "upgrades"]],
+  ["resources", ["resources", "maintenance", "recovery", "upgrades"]],
   ["constraints", ["constraints"]],
 ])("the example cluster of the page %s", { timeout: 120_000 }, (example, pages) => {
   let lab: Lab;
