@@ -111,7 +111,9 @@ function readPage(page: string): string {
 }
 
 async function runCommands(node: LabNode, page: string): Promise<void> {
-  const lines = commandLines(readPage(page)).filter((line) => line.startsWith("paceline "));
+  // The editing commands need another definition; editing-commands.test.ts covers them.
+  const [text = ""] = readPage(page).split("\n## Edit with commands\n");
+  const lines = commandLines(text).filter((line) => line.startsWith("paceline "));
   expect(lines.length).toBeGreaterThan(0);
   for (const line of lines) {
     const [command = ""] = line.replace("paceline ", "").split(" > ");

@@ -36,7 +36,7 @@ export function addEditCommands(program: Command, maker: CommandMaker): void {
         .add(parent, spec, description, rejectingOptions(action), [...options, ...APPLY])
         // Scores such as -INFINITY look like options.
         .allowUnknownOption()
-        .addHelpText("after", "\nSyntax and examples: paceline help editing");
+        .addHelpText("after", "\nSyntax and examples: paceline help definition");
   const existing = (name: string) => program.commands.find((each) => each.name() === name)!;
   addResourceEdits(below(existing("resource")));
   const node = below(existing("node"));
