@@ -3,7 +3,7 @@ import { createPaint } from "../views/format/paint.ts";
 import { wordWrap } from "../views/format/word-wrap.ts";
 import { usageError } from "./common/cli-error.ts";
 import type { ProgramHost } from "./common/command-maker.ts";
-import { helpTopics, topicText } from "./common/help-topics.ts";
+import { TOPIC_GROUPS, topicText } from "./common/help-topics.ts";
 
 /** `paceline help resource migrate` (commander's own goes one level deep only), `paceline help quorum`. */
 export function addHelpCommand(program: Command, { host }: ProgramHost): void {
@@ -30,7 +30,10 @@ export function addHelpCommand(program: Command, { host }: ProgramHost): void {
 
 /** For the end of the program's own help. */
 export function topicList(): string {
-  const lines = wordWrap(helpTopics().join(", "), 76).map((line) => `  ${line}`);
+  const lines = Object.entries(TOPIC_GROUPS).flatMap(([title, topics]) => [
+    `  ${title}:`,
+    ...wordWrap(topics.join(", "), 74).map((line) => `    ${line}`),
+  ]);
   return `Pages of the manual (paceline help PAGE):\n${lines.join("\n")}`;
 }
 

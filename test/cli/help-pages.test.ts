@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { helpTopics } from "../../src/cli/common/help-topics.ts";
 import { runCli } from "../../src/cli/run-cli.ts";
@@ -23,14 +24,37 @@ async function help(...args: string[]): Promise<{ code: number; out: string; err
   return { code, out, err };
 }
 
-test("help shows a page of the manual, and lists all of them", async () => {
+test("help shows a page of the manual", async () => {
   const { code, out } = await help("quorum");
   expect(code).toBe(0);
   expect(out.split("\n")[0]).toBe("Quorum and even splits");
   expect(out).toMatch(/^ {2}stop {5}stops its resources/m);
   expect(Math.max(...out.split("\n").map((line) => line.length))).toBeLessThanOrEqual(100);
-  const all = (await help()).out.replace(/\s+/g, " ");
-  for (const topic of helpTopics()) expect(all).toContain(topic);
+});
+
+test("help lists the pages in the groups and the order of the README", async () => {
+  const readme = readFileSync(new URL("../../README.md", import.meta.url), "utf8");
+  const groups = readme
+    .split("\n| **")
+    .slice(1)
+    .map((rows) => {
+      const pages = rows.match(/[a-z-]+(?=\.(?:md|yaml)\))/g) ?? [];
+      return `${rows.split("**")[0]}: ${pages.join(", ")}`;
+    });
+  const [, listed] = (await help()).out.split("(paceline help PAGE):");
+  expect(listed?.replace(/\s+/g, " ").trim()).toBe(groups.join(" "));
+});
+
+test.each([
+  ["backup", "Restore the whole cluster"],
+  ["editing", "Edit with commands"],
+  ["fence-devices", "Replacing SBD"],
+  ["releases", "From 0.2 to 0.3"],
+  ["replication", "Switch over or restart"],
+])("the former page name %s shows the section %s", async (name, heading) => {
+  const { code, out } = await help(name);
+  expect(code).toBe(0);
+  expect(out.split("\n")).toContain(heading);
 });
 
 test("help shows every setting of a definition, and a command before a page", async () => {

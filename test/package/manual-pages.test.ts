@@ -14,6 +14,16 @@ test("there is a page for both programs, the definition, and each page of the ma
   expect(pages.find(({ name }) => name === "cluster.yaml")?.text).toContain("no\\-quorum\\-policy");
 });
 
+test.each(["backup", "editing", "fence-devices", "releases", "replication"])(
+  "the former page %s redirects to a page that is shipped",
+  (former) => {
+    const redirects = pages
+      .filter(({ text }) => text.startsWith(".TH "))
+      .map(({ name, section }) => `.so man${section}/${name}.${section}\n`);
+    expect(redirects).toContain(pages.find(({ name }) => name === `paceline-${former}`)?.text);
+  },
+);
+
 test.skipIf(lacks("groff"))("groff formats them", () => {
   for (const { name, text } of pages.filter((page) => !page.text.startsWith(".so "))) {
     const args = ["-k", "-man", "-Tutf8", "-ww", "-P-c", "-P-b", "-P-u"];

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import type { Paint } from "../../views/format/paint.ts";
 
 /** `src/manual` in a checkout, `dist/manual` in an installation. */
@@ -6,14 +6,74 @@ const PAGES = new URL("../../manual/", import.meta.url);
 /** The reference of all settings, shown as a help topic. */
 const REFERENCE = new URL("../../../etc/reference.yaml", import.meta.url);
 
-/** The names of the manual pages that `paceline help TOPIC` accepts. */
+/** The table of contents, in the order of the README. */
+export const TOPIC_GROUPS: Readonly<Record<string, readonly string[]>> = {
+  "Get started": [
+    "setup",
+    "concepts",
+    "containers",
+    "hosts",
+    "database",
+    "postgresql",
+    "redis",
+    "importing",
+    "keepalived",
+    "pacemaker",
+    "handover",
+  ],
+  Configure: [
+    "definition",
+    "reference",
+    "addresses",
+    "changes",
+    "reverting",
+    "reconfiguring",
+    "agents",
+    "resources",
+    "placement",
+    "constraints",
+    "services",
+    "networks",
+    "quorum",
+    "outages",
+    "fencing",
+    "fence-agents",
+    "interruptions",
+    "secrets",
+  ],
+  Operate: [
+    "operation",
+    "maintenance",
+    "monitoring",
+    "alerts",
+    "automation",
+    "drills",
+    "upgrades",
+    "troubleshooting",
+    "blocked",
+    "recovery",
+    "guardian",
+  ],
+  Reference: ["settings", "guarantees", "measurements", "hacking", "checkers"],
+};
+
+/** Maps the names of pages in earlier releases to the pages that now have their contents. */
+export const FORMER_TOPICS: ReadonlyMap<string, string> = new Map([
+  ["backup", "recovery"],
+  ["editing", "definition"],
+  ["fence-devices", "fencing"],
+  ["releases", "upgrades"],
+  ["replication", "database"],
+]);
+
+/** The current names of the pages of `paceline help TOPIC`. */
 export function helpTopics(): string[] {
-  const pages = readdirSync(PAGES).filter((file) => file.endsWith(".md"));
-  return [...pages.map((file) => file.slice(0, -".md".length)), "reference"].sort();
+  return Object.values(TOPIC_GROUPS).flat().sort();
 }
 
 /** Renders a manual page for the terminal; undefined if there is no such page. */
-export async function topicText(name: string, paint: Paint): Promise<string | undefined> {
+export async function topicText(topic: string, paint: Paint): Promise<string | undefined> {
+  const name = FORMER_TOPICS.get(topic) ?? topic;
   if (!helpTopics().includes(name)) return undefined;
   if (name === "reference") return readFileSync(REFERENCE, "utf8");
   const { manualText } = await import("../../views/format/manual-text.ts");

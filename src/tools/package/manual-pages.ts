@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { Command } from "commander";
 import type { CliProcess } from "../../cli/common/cli-context.ts";
 import { EXIT_CODE_HELP } from "../../cli/common/cli-exit-codes.ts";
+import { FORMER_TOPICS } from "../../cli/common/help-topics.ts";
 import { buildProgram } from "../../cli/program.ts";
 import { daemonProgram } from "../../daemon/command-line.ts";
 import { escaped, roffOf, verbatim } from "./markdown-roff.ts";
@@ -60,8 +61,15 @@ export function manualPages(root: string): ManualPage[] {
         ["SEE ALSO", ".BR paceline (8)"],
       ]),
     },
-    // The former name, which redirects to the new page.
+    // Former names redirect to the current pages.
     { name: "paceline.yaml", section: 5, text: ".so man5/cluster.yaml.5\n" },
+    ...[...FORMER_TOPICS].map(
+      ([former, current]): ManualPage => ({
+        name: `paceline-${former}`,
+        section: 7,
+        text: `.so man7/paceline-${current}.7\n`,
+      }),
+    ),
     ...topics.map((name): ManualPage => {
       const text = manual(name);
       const title = /^# (.+)$/m.exec(text)?.[1] ?? name;
