@@ -1,5 +1,6 @@
 import type { Logger } from "pino";
 import { maskDefinition } from "../config/yaml/definition-secrets.ts";
+import type { NodeExit } from "../controller/contracts/node-io.ts";
 import { NodeMachine } from "../controller/node.ts";
 import { AGENT_CHANGED } from "../controller/retries/retry-surroundings.ts";
 import { errorText } from "../core/error-text.ts";
@@ -104,14 +105,14 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
     bootWait,
     history: () => machine.observe().cib.history,
     editedFile: new EditedFile(options, log),
-    finish: (code, reason) => {
+    finish: (exit) => {
+      const { code, reason, hasLeft } = exit;
       log.info({ event: "exit", code }, `pacelined exits: ${reason}`);
       removeInterim(options.runDir);
       driver.stop();
-      const hasLeft = reason === "left the cluster";
       if (hasLeft) guardian.release();
-      const told = hasLeft ? scripts.finish() : Promise.resolve();
-      void told.then(() => finish(world, prepared, notifier, driver, { code, reason }));
+      const reported = hasLeft ? scripts.finish() : Promise.resolve();
+      void reported.then(() => finish(world, prepared, notifier, driver, exit));
     },
   });
   const machine = new NodeMachine({
@@ -328,12 +329,12 @@ async function finish(
   prepared: Preparation,
   notifier: ServiceNotifier,
   driver: Driver,
-  { code, reason }: { readonly code: number; readonly reason: string },
+  { code, reason, hasLeft }: NodeExit,
 ): Promise<void> {
   driver.stop();
   await notifier.notify({ stopping: true, status: reason });
   // A restart leaves the forwarding in the kernel as it is.
-  if (reason === "left the cluster") await world.forwarder?.release();
+  if (hasLeft) await world.forwarder?.release();
   else world.forwarder?.close();
   world.executor?.close();
   world.helpers?.close();

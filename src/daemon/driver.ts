@@ -1,5 +1,10 @@
 import type { CheckResult, CheckRun } from "../balancing/balancer-events.ts";
-import type { NodeInput, NodeOutput, StoredWrite } from "../controller/contracts/node-io.ts";
+import type {
+  NodeExit,
+  NodeInput,
+  NodeOutput,
+  StoredWrite,
+} from "../controller/contracts/node-io.ts";
 import { fail, ok } from "../controller/contracts/replies.ts";
 import { takeNext } from "../controller/joined-losses.ts";
 import { errorText } from "../core/error-text.ts";
@@ -65,11 +70,7 @@ export interface World {
   publish(event: ControlEvent): void;
   keepTimeline?(entries: readonly TimelineEntry[]): void;
   definition(committed: Extract<NodeOutput, { kind: "definition" }>): void;
-  /**
-   * `guardMs` is how long the guardian waits before it acts. If `isAwaited` is set, the other nodes wait at least
-   * that long for the next daemon.
-   */
-  exit(code: number, reason: string, guardMs?: Millis, isAwaited?: boolean): void;
+  exit(exit: NodeExit): void;
   note(note: Note): void;
 }
 
@@ -259,7 +260,7 @@ export class Driver {
         world.definition(output);
         break;
       case "exit":
-        world.exit(output.code, output.reason, output.guardMs, output.isAwaited);
+        world.exit(output);
         break;
       case "note":
         world.note(output);

@@ -1,6 +1,6 @@
 import type { Logger } from "pino";
 import type { CheckResult, CheckRun } from "../balancing/balancer-events.ts";
-import type { NodeOutput, StoredWrite } from "../controller/contracts/node-io.ts";
+import type { NodeExit, NodeOutput, StoredWrite } from "../controller/contracts/node-io.ts";
 import type { Note } from "../core/note.ts";
 import type { Millis } from "../core/units.ts";
 import { VERSION } from "../core/version.ts";
@@ -78,7 +78,7 @@ export interface RealParts {
   readonly editedFile: EditedFile;
   /** The earlier versions of the definition. */
   readonly history: () => readonly { readonly text: string }[];
-  readonly finish: (code: number, reason: string) => void;
+  readonly finish: (exit: NodeExit) => void;
   readonly onFenceAgents: (facts: ReadonlyMap<string, FenceAgentFacts>) => void;
 }
 
@@ -278,14 +278,15 @@ export class RealWorld implements World {
     }
     this.definitionSync.update({ ...committed, history: this.#parts.history() });
   }
-  exit(code: number, reason: string, guardMs?: Millis, isAwaited = false): void {
+  exit(exit: NodeExit): void {
+    const { code, guardMs, isAwaited } = exit;
     if (guardMs !== undefined) {
       if (isAwaited) this.#parts.restartDeadline.save(monotonic() + guardMs);
       this.#parts.guardian.setGrace(guardMs);
       this.watchdogDevice?.expectRestart(guardMs);
     }
     if (code === DAEMON_EXIT.ok) this.#parts.editedFile.stopped();
-    this.#parts.finish(code, reason);
+    this.#parts.finish(exit);
   }
   note(note: Note): void {
     logNote(this.#parts.log, note);

@@ -1,3 +1,4 @@
+import type { NodeExit } from "../../src/controller/contracts/node-io.ts";
 import type { Instant, Millis, WallTime } from "../../src/core/units.ts";
 import type { DeviceCommand, DeviceOutcome } from "../../src/fencing/fence-types.ts";
 import type { StartedResource } from "../../src/model/agents/operation.ts";
@@ -22,9 +23,6 @@ import { describeNote, isDefect } from "./trace.ts";
 
 /** Exit code that says "do not restart me" (SuccessExitStatus of the unit). */
 const STAY_DOWN = 100;
-
-/** The exit after which the guardian is sent home. */
-const LEFT = "left the cluster";
 
 /** RestartSec of the unit. */
 const RESTART_MS: Millis = 100;
@@ -362,7 +360,7 @@ export class SimulatedHost {
       case "exit":
         this.#tell(() => `daemon exits (${output.code}): ${output.reason}`);
         if (output.isAwaited === true) this.#awaitedUntil = this.now() + (output.guardMs ?? 0);
-        this.#exit(output.code, output.reason, output.guardMs);
+        this.#exit(output);
         break;
       case "note":
         if (output.event === "standing-order") this.standingStarts++;
@@ -397,11 +395,11 @@ export class SimulatedHost {
   }
 
   /** The service manager starts a daemon again that failed, unless it asks to stay down. */
-  #exit(code: number, reason: string, guardMs: Millis = 0): void {
+  #exit({ code, reason, hasLeft, guardMs = 0 }: NodeExit): void {
     this.exitReason = reason;
     this.#endDaemon();
-    if (reason !== LEFT) this.#watchOverGuarded(guardMs);
-    const isUpgraded = reason !== LEFT && this.#upgradeMs !== undefined;
+    if (!hasLeft) this.#watchOverGuarded(guardMs);
+    const isUpgraded = !hasLeft && this.#upgradeMs !== undefined;
     const afterMs = isUpgraded ? (this.#upgradeMs ?? 0) : RESTART_MS;
     this.#upgradeMs = undefined;
     if (!isUpgraded && (code === 0 || code === STAY_DOWN)) return;

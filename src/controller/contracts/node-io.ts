@@ -142,16 +142,22 @@ export type NodeOutput =
       readonly version: number;
       readonly isCurrent: boolean;
     }
-  | {
-      readonly kind: "exit";
-      readonly code: number;
-      readonly reason: string;
-      /** How long the guardian waits before it stops resources. */
-      readonly guardMs?: Millis;
-      /** Peers wait at least `guardMs` for the next daemon. */
-      readonly isAwaited?: boolean;
-    }
+  | NodeExit
   | Note;
+
+/** Ends the daemon. */
+export interface NodeExit {
+  readonly kind: "exit";
+  readonly code: number;
+  /** For the log and the service manager. */
+  readonly reason: string;
+  /** The node has left the cluster cleanly, so nothing remains to guard or to forward. */
+  readonly hasLeft?: boolean;
+  /** How long the guardian waits before it stops resources. */
+  readonly guardMs?: Millis;
+  /** Peers wait at least `guardMs` for the next daemon. */
+  readonly isAwaited?: boolean;
+}
 
 /** A write to the node's storage. Undefined `bytes` remove the key. */
 export interface StoredWrite {

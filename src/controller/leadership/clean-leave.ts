@@ -75,7 +75,7 @@ export function leaveSteps(
       case "exit":
         node.events.add("selfFence", { kind: "left" });
         node.events.later(() =>
-          node.out.push({ kind: "exit", code: 0, reason: "left the cluster" }),
+          node.out.push({ kind: "exit", code: 0, reason: "left the cluster", hasLeft: true }),
         );
         break;
     }
