@@ -1,29 +1,97 @@
-import type { Setting, Settings } from "../model/settings/setting.ts";
+import { IGNORED_PROPERTIES } from "../model/settings/ignored-properties.ts";
+import { FORMER_PROPERTIES } from "../model/settings/property-table.ts";
+import {
+  CLONE_SETTINGS,
+  FORMER_META,
+  OPERATION_SETTINGS,
+  PLACEMENT_SETTINGS,
+  RESOURCE_SETTINGS,
+} from "../model/settings/resource-settings.ts";
+import type { Option, Options, Setting, Settings } from "../model/settings/setting.ts";
 import { SETTINGS, TOP_LEVEL } from "../model/settings/setting-table.ts";
 import { CHANGE_WORDS, writtenDefault } from "../model/text/setting-words.ts";
 
 const INTRODUCTION = `# Settings
 
-[Changing settings](reconfiguring.md) explains the columns "rules" and "changes". For the keys of resources, fence devices and other
-named entries, see \`paceline help reference\`. Pacemaker's other cluster options load with a warning and have no effect.
-`;
+[Changing settings](reconfiguring.md) explains the columns "rules" and "changes". For the other keys of resources, and those of fence
+devices and other named entries, see \`paceline help reference\`.
+
+A count is an integer of 0 or more, and a threshold is a count or INFINITY. A score is an integer, INFINITY or -INFINITY.
+A duration has a unit, as in 100ms or 5min, or is a number of seconds.`;
 
 /** The text of the manual page `settings`. */
 export function settingsPage(): string {
   const sections = Object.entries({ "Top level": TOP_LEVEL, ...SETTINGS });
-  return [INTRODUCTION, ...sections.map(([name, settings]) => section(name, settings))].join("\n");
+  const formerNames = Object.entries({ ...FORMER_PROPERTIES, ...FORMER_META });
+  const blocks = [
+    INTRODUCTION,
+    ...sections.flatMap(([name, settings]) => [`## ${name}`, settingTable(settings)]),
+    "## Resource meta attributes",
+    "Set these in the `meta` of a resource, or under `defaults: resource`. Members inherit them from their group or clone.",
+    optionTable({ ...RESOURCE_SETTINGS, ...PLACEMENT_SETTINGS }),
+    "## Clone meta attributes",
+    "Clones and `defaults: resource` also accept these.",
+    optionTable(CLONE_SETTINGS),
+    "## Operation options",
+    "Set these in an entry of `operations`. `defaults: operation` can supply `timeout`, `on-fail`, `start-delay` and `interval-origin`.",
+    optionTable(OPERATION_SETTINGS),
+    "## Properties without effect",
+    "The options of Pacemaker in this and the next section load with a warning, and have no default.",
+    ignoredTable(IGNORED_PROPERTIES),
+    "## Operation options without effect",
+    ignoredTable(OPERATION_SETTINGS),
+    "## Former names",
+    "These names of properties and meta attributes load with a warning.",
+    table(
+      ["former name", "current name"],
+      formerNames.map(([former, current]) => [former, `\`${current}\``]),
+    ),
+  ];
+  return `${blocks.join("\n\n")}\n`;
 }
 
-function section(name: string, settings: Settings): string {
-  const rows = Object.entries(settings).map(
-    ([key, setting]) => `| \`${key}\` | ${cells(setting).join(" | ")} |\n`,
+function settingTable(settings: Settings): string {
+  const rows = Object.entries(settings).map(([name, setting]) => {
+    const { kind, rules, change, meaning } = setting;
+    return [
+      name,
+      typeText(kind),
+      defaultText(setting),
+      rules ? "yes" : "no",
+      CHANGE_WORDS[change],
+      meaning,
+    ];
+  });
+  return table(["setting", "type", "default", "rules", "changes", "meaning"], rows);
+}
+
+function optionTable(options: Options): string {
+  const rows = Object.entries(options).flatMap(([name, option]) =>
+    "hint" in option ? [] : [[name, typeText(option.kind), defaultText(option), option.meaning]],
   );
-  return `## ${name}\n\n| setting | type | default | rules | changes | meaning |\n|---|---|---|---|---|---|\n${rows.join("")}`;
+  return table(["setting", "type", "default", "meaning"], rows);
 }
 
-function cells(setting: Setting): string[] {
-  const { kind, automatic, rules, change, meaning } = setting;
-  const type = typeof kind === "string" ? kind : kind.join(", ");
-  const fallback = String(writtenDefault(setting) ?? automatic ?? "none");
-  return [type, fallback, rules ? "yes" : "no", CHANGE_WORDS[change], meaning];
+function ignoredTable(options: Options): string {
+  const rows = Object.entries(options).flatMap(([name, option]) =>
+    "hint" in option ? [[name, typeText(option.kind), option.hint]] : [],
+  );
+  return table(["setting", "type", "replacement or reason"], rows);
+}
+
+function table(heads: readonly string[], rows: readonly string[][]): string {
+  return [
+    `| ${heads.join(" | ")} |`,
+    `|${"---|".repeat(heads.length)}`,
+    ...rows.map(([name, ...cells]) => `| \`${name}\` | ${cells.join(" | ")} |`),
+  ].join("\n");
+}
+
+function typeText(kind: Setting["kind"]): string {
+  if (kind === "failback") return "always, never, after DURATION";
+  return typeof kind === "string" ? kind : kind.join(", ");
+}
+
+function defaultText(option: Option | Setting): string {
+  return String(writtenDefault(option) ?? option.automatic ?? "none");
 }

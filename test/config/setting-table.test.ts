@@ -4,13 +4,17 @@ import { parse } from "yaml";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { definitionSchema } from "../../src/config/schema/definition-schema.ts";
 import { CLUSTER_OPTIONS } from "../../src/config/values/cluster-options.ts";
+import { OPERATION_OPTIONS, RESOURCE_DEFAULTS } from "../../src/config/values/resource-options.ts";
 import { writtenProperty } from "../../src/model/definition/property-values.ts";
 import { MAIN_PROPERTIES } from "../../src/model/definition/set-order.ts";
+import { CLONE_SETTINGS, RESOURCE_SETTINGS } from "../../src/model/settings/resource-settings.ts";
 import type { Settings } from "../../src/model/settings/setting.ts";
 import { SETTINGS, TOP_LEVEL } from "../../src/model/settings/setting-table.ts";
 import { writtenDefault } from "../../src/model/text/setting-words.ts";
 import { mergeSets } from "../../src/policy/rules/merge-sets.ts";
 import { settingsPage } from "../../src/tools/settings-page.ts";
+import { block } from "../interop/cib-parts.ts";
+import { unpacked } from "../policy/unpack/unpacked.ts";
 
 interface MapSchema {
   readonly properties: Record<string, MapSchema>;
@@ -45,6 +49,49 @@ test("the schema has the declarations", () => {
 
 test("the manual page is generated from the table; update it with -u", async () => {
   await expect(settingsPage()).toMatchFileSnapshot("../../src/manual/settings.md");
+});
+
+/** The names that have a row without empty cells in one of these sections of the page. */
+function documented(...headings: string[]): string[] {
+  return settingsPage()
+    .split("\n## ")
+    .filter((section) => headings.some((heading) => section.startsWith(`${heading}\n`)))
+    .flatMap((section) => [...section.matchAll(/^\| `(\S+)` \|(?: [^|\n]+ \|)+$/gm)])
+    .map(([, name]) => name!);
+}
+
+test.each(["messaging", "quorum", "monitoring"])("the page has every key of %s", (name) => {
+  expect(documented(name).sort()).toEqual(Object.keys(READ[name]!.properties).sort());
+});
+
+test.each([
+  [CLUSTER_OPTIONS, ["properties", "Properties without effect"]],
+  [RESOURCE_DEFAULTS, ["Resource meta attributes", "Clone meta attributes"]],
+  [OPERATION_OPTIONS, ["Operation options", "Operation options without effect"]],
+])(
+  "the page has every $0.noun that the loader accepts",
+  ({ kinds, formerNames = {} }, headings) => {
+    expect(documented(...headings).sort()).toEqual(Object.keys(kinds).sort());
+    expect(documented("Former names")).toEqual(expect.arrayContaining(Object.keys(formerNames)));
+  },
+);
+
+test("the planner unpacks a clone alike with and without the declared defaults", () => {
+  const unpack = (values: Record<string, string>) => {
+    // The controller supplies the default of multiple-active.
+    const meta = { "multiple-active": "stop_unexpected", ...values, promotable: "true" };
+    const { config, cloneConfig, managed, maintenance, assignment } = unpacked({
+      resources: `<clone id="all">${block("meta_attributes", "meta", meta)}
+        <primitive id="web" class="ocf" provider="heartbeat" type="Dummy"/></clone>`,
+    }).resources[0]!;
+    const parsed = { ...config, meta: undefined, definition: undefined };
+    return { parsed, cloneConfig, managed, maintenance, priority: assignment.priority };
+  };
+  const defaults = Object.entries({ ...RESOURCE_SETTINGS, ...CLONE_SETTINGS })
+    .filter(([, option]) => "default" in option)
+    .map(([name, option]) => [name, String(writtenDefault(option))]);
+  expect(unpack(Object.fromEntries(defaults))).toEqual(unpack({}));
+  expect(unpack({ critical: "false" })).not.toEqual(unpack({}));
 });
 
 test("reference.yaml shows the declared defaults", () => {

@@ -1,9 +1,11 @@
 import type { AttributeSet } from "../../model/definition/rule.ts";
+import { PLACEMENT_SETTINGS } from "../../model/settings/resource-settings.ts";
+import { kindsOf } from "../../model/settings/setting.ts";
 import { freeId, type LoadContext } from "../values/load-context.ts";
 import type { MapFields } from "../values/map-fields.ts";
 import { type OptionTable, readOption } from "../values/option-table.ts";
 
-const FAILBACK: OptionTable = { noun: "setting", kinds: { failback: "failback" } };
+const FAILBACK: OptionTable = { noun: "setting", kinds: kindsOf(PLACEMENT_SETTINGS) };
 
 /**
  * Adds the `failback` setting to a resource's meta attributes. The policy engine treats it as a

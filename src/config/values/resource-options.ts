@@ -1,53 +1,12 @@
-import { IGNORED_OPERATION_OPTIONS } from "./ignored-options.ts";
+import {
+  CLONE_SETTINGS,
+  FORMER_META,
+  OPERATION_SETTINGS,
+  PLACEMENT_SETTINGS,
+  RESOURCE_SETTINGS,
+} from "../../model/settings/resource-settings.ts";
+import { hintsOf, kindsOf } from "../../model/settings/setting.ts";
 import type { OptionTable } from "./option-table.ts";
-
-const BASIC = {
-  priority: "score",
-  "target-role": ["Started", "Stopped", "Unpromoted", "Promoted"],
-  "is-managed": "boolean",
-  maintenance: "boolean",
-  "resource-stickiness": "score",
-  requires: ["nothing", "quorum", "fencing", "unfencing"],
-  "migration-threshold": "threshold",
-  "failure-timeout": "duration",
-  "multiple-active": ["block", "stop_only", "stop_start", "stop_unexpected"],
-  "allow-migrate": "boolean",
-  "allow-unhealthy-nodes": "boolean",
-  critical: "boolean",
-  "container-attribute-target": ["host"],
-  "restart-type": ["ignore", "restart"],
-  "remote-node": "text",
-  "remote-port": "count",
-  "remote-addr": "text",
-  "remote-allow-migrate": "boolean",
-  "remote-connect-timeout": "duration",
-  // A paceline extension: a second instance does no lasting harm, so a split needs no fencing.
-  "harmless-twice": "boolean",
-  // A paceline extension: retries a resource that is stopped only because of its failures.
-  "retry-failed": "boolean",
-} as const;
-
-const CLONE = {
-  "clone-max": "count",
-  "clone-min": "count",
-  "clone-node-max": "count",
-  "globally-unique": "boolean",
-  interleave: "boolean",
-  notify: "boolean",
-  ordered: "boolean",
-  promotable: "boolean",
-  "promoted-max": "count",
-  "promoted-node-max": "count",
-} as const;
-
-const FORMER = {
-  "master-max": "promoted-max",
-  "master-node-max": "promoted-node-max",
-  is_managed: "is-managed",
-  resource_stickiness: "resource-stickiness",
-  target_role: "target-role",
-  multiple_active: "multiple-active",
-};
 
 const FORMER_VALUES = { Master: "Promoted", Slave: "Unpromoted" };
 
@@ -56,13 +15,13 @@ export const RESOURCE_META: OptionTable = {
   noun: "meta attribute",
   otherwise: "parameters of the agent belong under params",
   unknownWarnsInSimulation: true,
-  kinds: BASIC,
+  kinds: kindsOf(RESOURCE_SETTINGS),
   withoutRules: ["harmless-twice", "retry-failed"],
-  formerNames: FORMER,
+  formerNames: FORMER_META,
   formerValues: FORMER_VALUES,
   elsewhere: {
     ...Object.fromEntries(
-      Object.keys(CLONE).map((name) => [name, "that belongs in the meta of the clone"]),
+      Object.keys(CLONE_SETTINGS).map((name) => [name, "that belongs in the meta of the clone"]),
     ),
     failback: "that goes beside meta, not in it",
   },
@@ -71,14 +30,14 @@ export const RESOURCE_META: OptionTable = {
 /** Clones accept their own options, and resource options that their instances inherit. */
 export const CLONE_META: OptionTable = {
   ...RESOURCE_META,
-  kinds: { ...BASIC, ...CLONE },
+  kinds: kindsOf({ ...RESOURCE_SETTINGS, ...CLONE_SETTINGS }),
   elsewhere: {},
 };
 
 /** The options allowed in resource defaults. */
 export const RESOURCE_DEFAULTS: OptionTable = {
   ...CLONE_META,
-  kinds: { ...CLONE_META.kinds, failback: "failback" },
+  kinds: { ...CLONE_META.kinds, ...kindsOf(PLACEMENT_SETTINGS) },
 };
 
 /** Pacemaker Explained, "Operation Properties". */
@@ -87,28 +46,8 @@ export const OPERATION_OPTIONS: OptionTable = {
   otherwise: "parameters of the agent belong under params of the operation",
   unknownWarnsInSimulation: true,
   formerValues: FORMER_VALUES,
-  ignored: IGNORED_OPERATION_OPTIONS,
-  kinds: {
-    interval: "duration",
-    timeout: "duration",
-    "on-fail": [
-      "ignore",
-      "block",
-      "demote",
-      "stop",
-      "restart",
-      "fence",
-      "standby",
-      "restart-container",
-    ],
-    role: ["Started", "Stopped", "Unpromoted", "Promoted"],
-    enabled: "boolean",
-    "record-pending": "boolean",
-    "start-delay": "duration",
-    "interval-origin": "text",
-    requires: ["nothing", "quorum", "fencing", "unfencing"],
-    description: "text",
-  },
+  ignored: hintsOf(OPERATION_SETTINGS),
+  kinds: kindsOf(OPERATION_SETTINGS),
 };
 
 /** Operations of the agent classes; anything else counts as a typing mistake. */

@@ -1,15 +1,15 @@
-import {
-  IGNORED_OPERATION_OPTIONS,
-  IGNORED_PROPERTIES,
-  MOVED_TO_DEFAULTS,
-} from "../../config/values/ignored-options.ts";
 import type {
   PolicyDefinition,
   PrimitiveDefinition,
   ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
+import { IGNORED_PROPERTIES, MOVED_TO_DEFAULTS } from "../../model/settings/ignored-properties.ts";
+import { OPERATION_SETTINGS } from "../../model/settings/resource-settings.ts";
+import { hintsOf } from "../../model/settings/setting.ts";
 import { type ImportedOptions, withPlainValue } from "./imported-options.ts";
+
+const OPERATION_HINTS = hintsOf(OPERATION_SETTINGS);
 
 type Hints = Readonly<Record<string, string>>;
 
@@ -33,16 +33,16 @@ export function importIgnored(policy: PolicyDefinition): ImportedOptions {
     meta: withStartRequirement(each),
     operations: each.operations.map((operation) => ({
       ...operation,
-      options: kept(operation.options, IGNORED_OPERATION_OPTIONS),
-      meta: keptSets(operation.meta, IGNORED_OPERATION_OPTIONS),
+      options: kept(operation.options, OPERATION_HINTS),
+      meta: keptSets(operation.meta, OPERATION_HINTS),
     })),
   });
   const defaults = movedDefaults(policy, remarks);
   const converted = {
     ...policy,
-    properties: keptSets(policy.properties, IGNORED_PROPERTIES),
+    properties: keptSets(policy.properties, hintsOf(IGNORED_PROPERTIES)),
     resourceDefaults: defaults.resource,
-    operationDefaults: keptSets(defaults.operation, IGNORED_OPERATION_OPTIONS),
+    operationDefaults: keptSets(defaults.operation, OPERATION_HINTS),
     resources: policy.resources.map((each) => mapPrimitives(each, primitive)),
     templates: policy.templates.map(primitive),
   };

@@ -1,3 +1,4 @@
+import { FORMER_OPTIONS } from "../definition/former-options.ts";
 import { BY_RULE, LIVE, type Settings, STAGED } from "./setting.ts";
 
 /** The cluster options that have an effect, in the spelling of Pacemaker 3. */
@@ -49,7 +50,8 @@ export const PROPERTIES = {
     ...LIVE,
     kind: "duration",
     default: 60_000,
-    meaning: "The time for all levels and retries of one fencing.",
+    meaning:
+      "The time limit for each call of a fence agent, and for all levels of ipmi, exec and ssh devices together.",
   },
   // The defaults allow three minutes per cycle of fencing, boot and loss. Most servers need less.
   "fencing-loop-limit": {
@@ -158,6 +160,7 @@ export const PROPERTIES = {
   "stop-orphan-resources": {
     ...BY_RULE,
     kind: "boolean",
+    automatic: "the value of stop-removed-resources",
     meaning: "The older name of stop-removed-resources.",
   },
   "cancel-removed-actions": {
@@ -169,6 +172,7 @@ export const PROPERTIES = {
   "stop-orphan-actions": {
     ...BY_RULE,
     kind: "boolean",
+    automatic: "the value of cancel-removed-actions",
     meaning: "The older name of cancel-removed-actions.",
   },
   "remove-after-stop": {
@@ -217,3 +221,11 @@ export const PROPERTIES = {
 } as const satisfies Settings;
 
 export type PropertyName = keyof typeof PROPERTIES;
+
+/** Maps former names to current ones. */
+export const FORMER_PROPERTIES = {
+  ...FORMER_OPTIONS,
+  "crmd-integration-timeout": "join-integration-timeout",
+  "crmd-finalization-timeout": "join-finalization-timeout",
+  "crmd-transition-delay": "transition-delay",
+};

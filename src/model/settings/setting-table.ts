@@ -72,7 +72,8 @@ export const SETTINGS = {
       min: 10,
       max: 60_000,
       default: 100,
-      meaning: "The time between heartbeats; above 9 nodes the default is 12.5ms per peer.",
+      meaning:
+        "The time between heartbeats; above 9 nodes without watchdog fencing, the default is 12.5ms per peer.",
     },
     "key-file": {
       ...STOPPED,
@@ -132,7 +133,7 @@ export const SETTINGS = {
       ...LIVE,
       kind: "duration",
       default: 10_000,
-      meaning: "How long their votes still count.",
+      meaning: "How long the votes of lost nodes still count with last-man-standing.",
     },
     "ping-targets": {
       ...LIVE,
@@ -191,7 +192,7 @@ export const SETTINGS = {
     "token-file": {
       ...LIVE,
       kind: "text",
-      meaning: "The path of the token that such changes need.",
+      meaning: "The path of the token that changes from the status page need.",
     },
   },
 } as const satisfies Readonly<Record<string, Settings>>;

@@ -23,8 +23,8 @@ export type OptionKind =
  */
 export type Change = "live" | "staged" | "stopped" | "never";
 
-export interface Setting {
-  readonly kind: OptionKind | "list" | "map";
+export interface Option<Kind = OptionKind> {
+  readonly kind: Kind;
   readonly min?: number;
   readonly max?: number;
   /** Durations are in milliseconds. */
@@ -32,6 +32,19 @@ export interface Setting {
   /** Describes a default that depends on other settings. */
   readonly automatic?: string;
   readonly meaning: string;
+}
+
+/** An option of Pacemaker that loads with a warning. Giving it an effect would make an upgrade change a running cluster. */
+export interface IgnoredOption {
+  readonly kind: OptionKind;
+  /** Its replacement, or the reason why none is needed. */
+  readonly hint: string;
+}
+
+export type Options = Readonly<Record<string, Option | IgnoredOption>>;
+
+/** A cluster-wide option. */
+export interface Setting extends Option<OptionKind | "list" | "map"> {
   /** Only the planner evaluates rules, so they cannot apply to a value that another part needs. */
   readonly rules: boolean;
   readonly change: Change;
@@ -56,3 +69,16 @@ export const LIVE = { rules: false, change: "live" } as const;
 export const BY_RULE = { rules: true, change: "live" } as const;
 export const STAGED = { rules: false, change: "staged" } as const;
 export const STOPPED = { rules: false, change: "stopped" } as const;
+
+export function kindsOf(options: Options): Record<string, OptionKind> {
+  return Object.fromEntries(Object.entries(options).map(([name, { kind }]) => [name, kind]));
+}
+
+/** The hints of the options that have no effect. */
+export function hintsOf(options: Options): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(options).flatMap(([name, option]) =>
+      "hint" in option ? [[name, option.hint]] : [],
+    ),
+  );
+}

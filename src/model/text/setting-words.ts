@@ -10,9 +10,12 @@ export const CHANGE_WORDS: Readonly<Record<Change, string>> = {
 };
 
 /** The fixed default as it is written in a definition. */
-export function writtenDefault({ kind, default: value }: Setting): Setting["default"] {
+export function writtenDefault({
+  kind,
+  default: value,
+}: Pick<Setting, "kind" | "default">): Setting["default"] {
   if (typeof value !== "number") return value;
   if (kind === "duration") return formatDuration(value);
-  if (kind === "score") return formatScore(value);
+  if (kind === "score" || kind === "threshold") return formatScore(value);
   return kind === "percent" ? `${value}%` : value;
 }
