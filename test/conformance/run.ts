@@ -18,11 +18,12 @@ type Tiers = Record<string, Score>;
 type Differences = Record<string, Record<string, readonly string[] | null>>;
 
 const DATA = process.env["PACELINE_CTS"] ?? resolve(ROOT, "../shared/cts");
+const SCORER = resolve(ROOT, "test/conformance/score.py");
 const LEVEL_FILE = resolve(ROOT, "test/conformance/level.json");
 
 async function main(): Promise<number> {
-  if (!existsSync(join(DATA, "score.py"))) {
-    console.log(`conformance: skipped, there are no cases at ${DATA}`);
+  if (!existsSync(join(DATA, "expected"))) {
+    console.log(`conformance: skipped, there are no cases at ${DATA}; see src/manual/hacking.md`);
     return 0;
   }
   const differences = await runScore();
@@ -41,9 +42,9 @@ async function runScore(): Promise<Differences | undefined> {
   const output = join(folder.path, "differences.json");
   const engine = `${process.execPath} ${join(ROOT, "dist/cli/main.js")} simulate --batch`;
   try {
-    const args = [join(DATA, "score.py"), "--batch-cmd", engine, "--json", output];
+    const args = [SCORER, "--batch-cmd", engine, "--json", output];
     // score.py exits with 1 where cases fail: the level file decides instead.
-    const python = spawnBound("python3", args, { stdio: "inherit", cwd: DATA });
+    const python = spawnBound("python3", args, { stdio: "inherit" });
     const outcome = await once(python, "exit").then(() => "no output", String);
     if (!existsSync(output)) {
       console.error(`conformance: score.py did not run: ${outcome}`);
