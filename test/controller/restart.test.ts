@@ -69,6 +69,18 @@ describe("a daemon that is to end and leave its resources running", () => {
   });
 });
 
+test.each([
+  ["leave", true],
+  ["stop", undefined],
+] as const)("after a shutdown in mode %s, the exit has hasLeft: %s", (mode, hasLeft) => {
+  const step = newNode();
+  const outputs = [...step(10, { kind: "shutdown", mode })];
+  for (let now = 500; now < 60_000 && !exitOf(outputs); now += 500) {
+    outputs.push(...step(now, { kind: "tick" }));
+  }
+  expect(outputs.find((output) => output.kind === "exit")!.hasLeft).toBe(hasLeft);
+});
+
 describe("a node that says it will be back soon", () => {
   test("is told that it is waited for, and told of in the log", () => {
     const step = newNode();
