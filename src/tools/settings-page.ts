@@ -1,5 +1,5 @@
+import { FORMER_PROPERTIES } from "../model/definition/former-options.ts";
 import { IGNORED_PROPERTIES } from "../model/settings/ignored-properties.ts";
-import { FORMER_PROPERTIES } from "../model/settings/property-table.ts";
 import {
   CLONE_SETTINGS,
   FORMER_META,

@@ -1,5 +1,6 @@
+import { FORMER_PROPERTIES } from "../../model/definition/former-options.ts";
 import { IGNORED_PROPERTIES } from "../../model/settings/ignored-properties.ts";
-import { FORMER_PROPERTIES, PROPERTIES } from "../../model/settings/property-table.ts";
+import { PROPERTIES } from "../../model/settings/property-table.ts";
 import { hintsOf, kindsOf } from "../../model/settings/setting.ts";
 import type { OptionTable } from "./option-table.ts";
 

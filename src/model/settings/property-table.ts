@@ -1,4 +1,3 @@
-import { FORMER_OPTIONS } from "../definition/former-options.ts";
 import { BY_RULE, LIVE, type Settings, STAGED } from "./setting.ts";
 
 /** The cluster options that have an effect, in the spelling of Pacemaker 3. */
@@ -221,11 +220,3 @@ export const PROPERTIES = {
 } as const satisfies Settings;
 
 export type PropertyName = keyof typeof PROPERTIES;
-
-/** Maps former names to current ones. */
-export const FORMER_PROPERTIES = {
-  ...FORMER_OPTIONS,
-  "crmd-integration-timeout": "join-integration-timeout",
-  "crmd-finalization-timeout": "join-finalization-timeout",
-  "crmd-transition-delay": "transition-delay",
-};

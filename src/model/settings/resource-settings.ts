@@ -1,4 +1,3 @@
-import { INFINITY_SCORE } from "../definition/score.ts";
 import type { Options } from "./setting.ts";
 
 const ROLES = ["Started", "Stopped", "Unpromoted", "Promoted"] as const;
@@ -41,7 +40,7 @@ export const RESOURCE_SETTINGS = {
   },
   "migration-threshold": {
     kind: "threshold",
-    default: INFINITY_SCORE,
+    default: 1_000_000,
     meaning: "The number of failures on a node that bans the resource from it; 0 means no limit.",
   },
   "failure-timeout": {
