@@ -233,11 +233,20 @@ describe("a new witness", () => {
   });
 });
 
+test("an edit that drops an order and changes a parameter by a rule stops in the old order", () => {
+  const { apply, expectInOrder } = changeoverCluster(STACK);
+  const sets =
+    '{ rule: "not_defined spare", score: 2, values: { state: /spare } }, { values: { state: /disk } }';
+  apply({ resources: [`fs: { agent: dummy, params: [ ${sets} ] }`, DB] });
+  expectInOrder(["ended stop db node1", "stop fs node1"]);
+});
+
 test("a parameter that a rule changes does not revive an old order", () => {
   const { cluster, apply, events } = changeoverCluster(STACK);
   const sets =
     '{ rule: "defined spare", score: 2, values: { state: /spare } }, { values: { state: /disk } }';
   apply({ resources: [`fs: { agent: dummy, params: [ ${sets} ] }`, DB] });
+  for (const { clock } of cluster.hosts) clock.jump(2 * 3_600_000);
   const spare = { name: "spare", value: "1", node: "node1" };
   asked(cluster, { method: "attribute", action: "set", scope: "transient", ...spare });
   cluster.runFor(3 * STOP_MS);

@@ -69,7 +69,7 @@ export class Changeover {
       if (origin === undefined) continue;
       const generation = this.#generations.get(origin) ?? {
         leavers: [],
-        order: new FormerOrder(origin, ws.definition, byId),
+        order: new FormerOrder(origin, ws, byId),
         newcomers: new Newcomers(ws, origin),
       };
       generation.leavers.push(leaver);

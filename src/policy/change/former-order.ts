@@ -1,3 +1,4 @@
+import type { Millis } from "../../core/units.ts";
 import { parseBoolean } from "../../core/written-boolean.ts";
 import { plainValue } from "../../model/definition/plain-value.ts";
 import type {
@@ -12,8 +13,12 @@ import {
   type StartOrder,
 } from "../ordering/start-order.ts";
 import { stopDirection } from "../ordering/stop-order.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 import type { Copy } from "./active-copies.ts";
 import { canYield, configurationsIn } from "./earlier-configurations.ts";
+
+/** For this long after an edit, a change by a rule may be due to that edit. */
+const RECENT_MS: Millis = 3_600_000;
 
 type Links = StartOrder["after"];
 type Pair = readonly [first: Copy, next: Copy];
@@ -23,18 +28,20 @@ export class FormerOrder {
   readonly #origin: EarlierPolicy;
   readonly #current: PolicyDefinition;
   readonly #copies: ReadonlyMap<string, readonly Copy[]>;
+  readonly #isRecent: boolean;
   readonly #any: StartOrder;
   readonly #mandatory: Links;
   readonly #mandatoryNow: Links;
 
   constructor(
     origin: EarlierPolicy,
-    current: PolicyDefinition,
+    { definition: current, nowSeconds }: WorkingSet,
     copies: ReadonlyMap<string, readonly Copy[]>,
   ) {
     this.#origin = origin;
     this.#current = current;
     this.#copies = copies;
+    this.#isRecent = nowSeconds * 1000 - origin.replacedAt < RECENT_MS;
     this.#any = readOrder(origin.policy, stopDirection);
     this.#mandatory = mandatoryLinks(origin.policy);
     this.#mandatoryNow = mandatoryLinks(current);
@@ -43,7 +50,7 @@ export class FormerOrder {
   /** Whether the current definition can still yield the leaver's parameters, so that only a rule has changed them. */
   hasEndedFor(leaver: Copy): boolean {
     const current = configurationsIn(this.#current).get(leaver.id);
-    if (!current?.primitive.params.some(({ rule }) => rule)) return false;
+    if (this.#isRecent || !current?.primitive.params.some(({ rule }) => rule)) return false;
     return leaver.fate === "changed" && canYield(current, leaver);
   }
 
