@@ -84,6 +84,8 @@ export function readDefinition(
     advertIntervalMs: sections.messaging.settings.advertIntervalMs,
     properties: sections.properties.sets,
     propertySpans: sections.properties.spans,
+    resourceDefaults: sections.defaults.resourceDefaults,
+    spanOf: (id) => context.ids.get(id),
     resources,
     templates,
     simulation: context.simulation,

@@ -162,6 +162,7 @@ const ADVICE_CODES = new Set([
   "NO_FENCING_DEVICE",
   "NODE_NOT_FENCEABLE",
   "WEAK_FENCING",
+  "NOT_HARMLESS_TWICE",
 ]);
 
 /** The magic numbers of gzip (RFC 1952, 2.3.1), bzip2 and xz. */

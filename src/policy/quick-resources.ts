@@ -2,6 +2,7 @@ import type { Millis } from "../core/units.ts";
 import { parseBoolean } from "../core/written-boolean.ts";
 import type { Definition } from "../model/definition/definition.ts";
 import { configuredGraceMs, type GraceReason } from "../model/definition/grace-period.ts";
+import { harmlessMark, isHostAddress } from "../model/definition/harmless-mark.ts";
 import { plainValue } from "../model/definition/plain-value.ts";
 import type {
   PrimitiveDefinition,
@@ -9,9 +10,6 @@ import type {
 } from "../model/definition/policy-definition.ts";
 import { operationLimits } from "./operation-limits.ts";
 import { leavesOf, tiedFamilies } from "./resource-ties.ts";
-
-/** OCF agents that configure an address on the host itself. Provider and DNS addresses are not quick. */
-const LOCAL_ADDRESS_AGENTS = ["vip", "IPaddr", "IPaddr2", "IPv6addr", "IPsrcaddr", "VIPArip"];
 
 /** Quick resources move as soon as their node is silent. All others wait until it is lost. */
 export interface Quickness {
@@ -73,18 +71,9 @@ function isHarmless(
   primitive: PrimitiveDefinition,
 ): boolean {
   const template = policy.templates.find(({ id }) => id === primitive.template);
-  const parent = top.kind === "clone" ? top.child : top;
-  const marked = [
-    primitive.meta,
-    template?.meta ?? [],
-    parent.meta,
-    top.meta,
-    policy.resourceDefaults,
-  ]
-    .map((sets) => parseBoolean(plainValue(sets, "harmless-twice")))
-    .find((value) => value !== undefined);
+  const marked = harmlessMark(policy, top, primitive);
   const agent = primitive.agent ?? template?.agent;
-  return marked ?? (agent?.class === "ocf" && LOCAL_ADDRESS_AGENTS.includes(agent.type));
+  return marked ?? isHostAddress(agent);
 }
 
 /** An anonymous clone with an instance for every node: none moves or changes role when a node is lost. */

@@ -5,6 +5,7 @@ const TWO = "nodes: { a: 10.0.0.1, b: 10.0.0.2 }";
 const THREE = "nodes: { a: 10.0.0.1, b: 10.0.0.2, c: 10.0.0.3 }";
 const VIP = "resources: { vip: { agent: vip, params: { ip: 10.0.0.9/24 } } }";
 const DATA = "resources: { db: { agent: 'systemd:postgresql' } }";
+const UNIT = "resources: { db: { agent: 'systemd:x' } }";
 const HARMLESS = "resources: { db: { agent: 'systemd:x', meta: { harmless-twice: true } } }";
 const NOTE = (text: string) =>
   `resources: { m: { agent: 'ocf:heartbeat:nginx', meta: { harmless-twice: true }, params: { configfile: ${text} } } }`;
@@ -25,11 +26,11 @@ test.each([
   ],
   [[TWO, DATA], "no-quorum-policy: stop", [TWO, DATA, "properties: { no-quorum-policy: stop }"]],
   [
-    [TWO, DATA],
-    "ignore (both continue) and meta: { harmless-twice: true }",
+    [TWO, UNIT],
+    "meta: { harmless-twice: true } and write no-quorum-policy: ignore",
     [TWO, HARMLESS, "properties: { no-quorum-policy: ignore }"],
   ],
-  [[THREE, DATA], "harmless-twice: true", [THREE, HARMLESS]],
+  [[THREE, UNIT], "harmless-twice: true", [THREE, HARMLESS]],
   [[THREE, NOTE("/srv/a–b")], '"\\u2013" in double quotes', [THREE, NOTE('"/srv/a\\u2013b"')]],
   [[THREE, NOTE("/srv/a–b")], "type - in its place", [THREE, NOTE("/srv/a-b")]],
 ])("%j: who heeds %j is left in peace", (before, advice, after) => {

@@ -14,6 +14,7 @@ import { propertyOf } from "../../model/definition/property-values.ts";
 import type { NodeSource } from "../sections/nodes-section.ts";
 import type { Span } from "../yaml/source-text.ts";
 import { fencingLoopFindings } from "./fencing-loop-checks.ts";
+import { harmlessAdvice, harmlessFindings } from "./harmless-checks.ts";
 import { promotableIds } from "./resource-checks.ts";
 import type { SafetyFacts, SafetyFinding } from "./safety-facts.ts";
 import { watchdogFindings, watchdogWaitIn } from "./watchdog-checks.ts";
@@ -36,8 +37,6 @@ const ADDRESS_AGENTS = [
   "Dummy",
   "dummy",
 ];
-
-const MARK_HARMLESS = "meta: { harmless-twice: true } marks a resource that may run twice";
 
 const DECIDE_SPLIT =
   "decide splits: a third node with role: witness, quorum: { arbiter: ADDRESS } or a shared disk, " +
@@ -79,6 +78,7 @@ export function decideSafety(facts: SafetyFacts): SafetyDecision {
     ...watchdogFindings(facts, fencingEnabled),
     ...fencingFindings(facts, choices, hasDevices, isReported),
     ...fencingLoopFindings(facts),
+    ...harmlessFindings(exclusivePrimitives(facts.resources), facts),
   ];
   return { choices, quorum, findings };
 }
@@ -132,8 +132,10 @@ function pingFindings(facts: SafetyFacts, choices: SafetyChoices): SafetyFinding
         "ping-targets alone let neither side of an even split continue: both may reach them, " +
         "so the side that does fences the other first, and there is no fencing",
       hint:
-        "configure fencing devices, or let an arbiter or a disk decide (quorum: { arbiter: ADDRESS }); " +
-        "or write properties: { no-quorum-policy: ignore } if both sides may continue",
+        "configure fencing devices, or let an arbiter or a disk decide (quorum: { arbiter: ADDRESS })" +
+        (choices.harmlessTwice
+          ? "; or write properties: { no-quorum-policy: ignore } if both sides may continue"
+          : ""),
     },
   ];
 }
@@ -166,6 +168,7 @@ function splitFindings(facts: SafetyFacts): SafetyFinding[] {
       },
     ];
   }
+  const mark = harmlessAdvice(harmed, facts);
   const others = harmed.length > 1 ? ` (and ${harmed.length - 1} more)` : "";
   return [
     {
@@ -177,8 +180,7 @@ function splitFindings(facts: SafetyFacts): SafetyFinding[] {
         `and ${first.id}${others} must not run twice`,
       hint:
         `${DECIDE_SPLIT}; or set the behaviour without quorum: properties: { no-quorum-policy: stop } ` +
-        "(both sides stop), or, where that does no harm, ignore (both continue) and " +
-        "meta: { harmless-twice: true } for resources that may run twice",
+        `(both sides stop)${mark && `${mark} and write no-quorum-policy: ignore (both continue)`}`,
     },
   ];
 }
@@ -228,7 +230,7 @@ function ignoreFindings(
       code: "SPLIT_BOTH_ACTIVE",
       span: facts.propertySpans.get("no-quorum-policy"),
       message: `with no-quorum-policy: ignore a split makes each side run ${nameSome(harmed)}`,
-      hint: `${DECIDE_SPLIT}; ${MARK_HARMLESS}`,
+      hint: `${DECIDE_SPLIT}${harmlessAdvice(harmed, facts)}`,
     },
   ];
 }
@@ -257,9 +259,7 @@ function fencingFindings(
         message:
           "there is no fencing: a node that hangs without being dead may still run " +
           `${nameSome(holding)} while another node starts it`,
-        hint:
-          "configure fencing devices; or, where that does no harm, write " +
-          "meta: { harmless-twice: true } for resources that may run twice",
+        hint: `configure fencing devices${harmlessAdvice(holding, facts)}`,
       },
     ];
   }
@@ -269,7 +269,7 @@ function fencingFindings(
       code: "FENCING_DISABLED",
       span,
       message: `fencing is switched off: nothing makes sure that ${nameSome(holding)} never ${holding.length === 1 ? "runs" : "run"} twice`,
-      hint: `${hasDevices ? "devices are configured, so set fencing-enabled: true" : "configure fencing devices"}; ${MARK_HARMLESS}`,
+      hint: `${hasDevices ? "devices are configured, so set fencing-enabled: true" : "configure fencing devices"}${harmlessAdvice(holding, facts)}`,
     },
   ];
 }

@@ -20,6 +20,8 @@ export interface SafetyFacts {
   readonly propertySpans: ReadonlyMap<string, Span>;
   readonly resources: readonly ResourceDefinition[];
   readonly templates: readonly PrimitiveDefinition[];
+  readonly resourceDefaults: readonly AttributeSet[];
+  spanOf(resource: string): Span | undefined;
   /** True when simulating a Pacemaker cluster, whose fence devices are resources. */
   readonly simulation: boolean;
 }

@@ -34,7 +34,7 @@ export type GraceReason =
 
 const REASONS: Words<GraceReason> = {
   REQUIRES_FENCING: () => "it requires fencing",
-  EXCLUSIVE: () => "it must not run twice (see harmless-twice)",
+  EXCLUSIVE: () => "it must not run twice",
   TIED: ({ to }) => `a group or a mandatory constraint ties it to ${to}`,
 };
 
