@@ -1,7 +1,9 @@
+import { isHostAddress } from "../../model/definition/harmless-mark.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import { startOrder } from "../ordering/start-order.ts";
 import { ACT } from "../state/action-flags.ts";
 import { actionsExactly } from "../state/action-index.ts";
+import type { Resource } from "../state/entities.ts";
 import { primitivesOf } from "../state/resource-state.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 
@@ -19,10 +21,16 @@ export function copiesToRestart(ws: WorkingSet): string[] {
     const earlier = new Set(before.get(resourceIdOf(baseId)));
     for (const each of earlier) for (const next of before.get(each) ?? []) earlier.add(next);
     const dependencies = [...earlier].flatMap((each) => ws.byBaseId.get(each) ?? []);
-    // The pseudo-start of another retained copy restarts the single copies after it. That must not spread.
+    // The pseudo-start of another retained copy restarts the single copies after it. That need not spread from or
+    // to an address, which is never busy and keeps nothing busy.
     const hasRetained = dependencies.some((each) => each.actions.stopUnexpected);
+    const isIgnored = ({ found, config: { agent } }: Resource): boolean =>
+      hasRetained &&
+      !found.failed &&
+      found.runningOn.length <= 1 &&
+      [agent, config.agent].some(isHostAddress);
     const stops = dependencies
-      .filter(({ found }) => !hasRetained || found.failed || found.runningOn.length > 1)
+      .filter((each) => !isIgnored(each))
       .flatMap((each) => actionsExactly(each.actions, "stop_0", node));
     return stops.some((stop) => !stop.is(ACT.optional) && stop.is(ACT.runnable)) ? id : [];
   });
