@@ -3,6 +3,21 @@
 groups:
   - name: paceline
     rules:
+      # Every error of `paceline status --check`, except a start or a move in progress and a deliberate stop.
+      - alert: PacelineProblem
+        expr: max by (cluster, code, resource) (paceline_problem{severity="error",code!~"UNAVAILABLE|ALL_STOPPED"}) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.cluster }} reports the error {{ $labels.code }}{{ with $labels.resource }} for {{ . }}{{ end }}."
+          runbook: "Run `paceline status` on any node: it shows the cause and the remedy."
+      - alert: PacelineFailoverGap
+        expr: max by (cluster) (max_over_time(paceline_problem{code="FAILOVER_GAP"}[2m])) == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }} would not survive the loss of one of its nodes."
+          runbook: "Run `paceline status`: it says what would stop, and why."
       - alert: PacelineNoQuorum
         expr: max by (cluster) (paceline_quorate) == 0
         for: 30s

@@ -10,6 +10,7 @@ import type { Coordinator } from "./planning/coordinator.ts";
 import type { FailureRetries } from "./retries/failure-retries.ts";
 import { noteReleaseWait } from "./settle-grace.ts";
 import { fenceForPlan } from "./wanted-fencings.ts";
+import { judgeSettled } from "./watch-health.ts";
 
 /** Carries out the outputs of the coordinator. */
 export function fromCoordinator(parts: NodeParts, outputs: readonly CoordinatorOutput[]): void {
@@ -39,9 +40,9 @@ export function fromCoordinator(parts: NodeParts, outputs: readonly CoordinatorO
         node.incidents.planned(output.plan, output.transitionId, node.wall());
         break;
       case "settled":
+        judgeSettled(parts);
         onSettled(
           node,
-          parts.definition.active,
           parts.planning.coordinator,
           parts.planning.failbacks,
           parts.planning.announcing,

@@ -2,7 +2,6 @@ import { note } from "../core/note.ts";
 import type { View } from "../membership/view.ts";
 import type { CibCommand } from "../model/cluster/cib.ts";
 import { quorumWords } from "../model/text/quorum-words.ts";
-import { noteServices } from "./balancing/service-faults.ts";
 import { recordNothingRun } from "./blocks/run-configurations.ts";
 import { actingOf, type NodeFacts } from "./contracts/node-facts.ts";
 import type { Coordination } from "./contracts/node-message.ts";
@@ -23,7 +22,6 @@ import { type FailbackMemory, sendFailbacks } from "./planning/failback-memory.t
 import { noteSettled } from "./planning/left-ahead.ts";
 import type { RetryOutput } from "./retries/retry-ports.ts";
 import type { OrderExecutor } from "./state/order-executor.ts";
-import { leftUndone } from "./state/unfinished-work.ts";
 
 /**
  * Returns the coordinator role that this node should have, if any. With quorum, the Raft leader is
@@ -160,15 +158,10 @@ function foundCluster(node: ThisNode): void {
 
 export function onSettled(
   node: ThisNode,
-  activeDefinition: ActiveDefinition,
   coordinator: Coordinator,
   failbacks: FailbackMemory,
   announcing: Announcing,
 ): void {
-  const { plan } = coordinator;
-  const { policy } = activeDefinition.policy(node.cib, node.wall());
-  const left = plan === undefined ? [] : leftUndone(plan, policy);
-  node.incidents.settled(node.wall(), [...left, ...noteServices(node, coordinator)]);
   node.events.add("retries", { kind: "settled" });
   const by = node.by;
   if (by === undefined) return;

@@ -1,15 +1,15 @@
 import type { Millis } from "../core/units.ts";
+import { warning } from "../health/warning.ts";
 import type { TransitionWait } from "../model/reports/status-codes.ts";
 import type { NodeReport, StatusReport, StatusWarning } from "../model/reports/status-report.ts";
+import { TIMELINE_KEPT } from "../model/reports/timeline-retention.ts";
 import { nodeWords } from "../model/text/status-words.ts";
-import { warning } from "../model/text/warning-words.ts";
 import { quickness } from "../policy/quick-resources.ts";
 import { isDc } from "./contracts/node-facts.ts";
 import { releasedAt } from "./grace/grace.ts";
 import { isSpared, lostAt } from "./grace/silences.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { isResponsibleFor } from "./settle-grace.ts";
-import { TIMELINE_KEPT } from "./timeline/timeline.ts";
 
 /** Status warns for an hour of an interruption that used this share of the grace period. */
 const CLOSE_SHARE = 0.75;
@@ -64,9 +64,9 @@ export function graceWarnings({ node, grace }: NodeParts): StatusWarning[] {
   if (graceMs === 0 || !isDc(node)) return [];
   const found: StatusWarning[] = grace.flapping
     .unresolved(node)
-    .map((excess) => warning("NODE_FLAPPING", "error", excess, { node: excess.node }));
+    .map((excess) => warning("NODE_FLAPPING", excess, { node: excess.node }));
   const nodes = grace.agreement.lagging(node);
-  if (nodes.length > 0) found.push(warning("GRACE_NOT_IN_FORCE", "warn", { nodes }));
+  if (nodes.length > 0) found.push(warning("GRACE_NOT_IN_FORCE", { nodes }));
   const [longest] = node.incidents.timeline
     .last(TIMELINE_KEPT)
     .flatMap(({ at, fact }) =>
@@ -75,7 +75,7 @@ export function graceWarnings({ node, grace }: NodeParts): StatusWarning[] {
     .sort((a, b) => b.ms - a.ms);
   if (longest !== undefined && longest.ms >= CLOSE_SHARE * graceMs) {
     const { node: name, ms } = longest;
-    found.push(warning("GRACE_NEARLY_OVER", "warn", { node: name, ms, graceMs }, { node: name }));
+    found.push(warning("GRACE_NEARLY_OVER", { node: name, ms, graceMs }, { node: name }));
   }
   return found;
 }

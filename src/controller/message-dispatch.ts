@@ -2,6 +2,7 @@ import { parseRaftMessage } from "../consensus/raft-codec.ts";
 import type { RestartInput } from "./contracts/machine-inputs.ts";
 import { isQuorate } from "./contracts/node-facts.ts";
 import type { Coordination, NodeMessage, NodeOrder } from "./contracts/node-message.ts";
+import { concernsHealth } from "./contracts/status-delta.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
 import { keepOwnState } from "./definition/state-conflict.ts";
@@ -300,6 +301,9 @@ function receiveReport(
       break;
     case "delta":
       if (message.delta.node !== from) break;
+      if (concernsHealth(message.delta)) {
+        parts.reports.outages.changed(node.now);
+      }
       node.events.add("coordinator", { kind: "delta", delta: message.delta });
       break;
     case "result":

@@ -1,3 +1,5 @@
+import { withHostWarnings } from "../health/host-warnings.ts";
+import { warning } from "../health/warning.ts";
 import type { Membership } from "../membership/membership.ts";
 import type { SplitArbitration } from "../membership/split-arbitration.ts";
 import { type ClusterStatus, JOINED } from "../model/cluster/cluster-status.ts";
@@ -10,9 +12,9 @@ import type {
   StatusWarning,
   TransitionReport,
 } from "../model/reports/status-report.ts";
+import { TIMELINE_KEPT } from "../model/reports/timeline-retention.ts";
 import { quorumWords } from "../model/text/quorum-words.ts";
 import { transitionWaitWords } from "../model/text/status-words.ts";
-import { warning } from "../model/text/warning-words.ts";
 import type { Question } from "./contracts/coordinator-ports.ts";
 import { coordinatorOf, isQuorate, type NodeFacts } from "./contracts/node-facts.ts";
 import { peersWithNewerDefinition } from "./definition/definition-gossip.ts";
@@ -37,9 +39,8 @@ import { leaveWarnings, leftActiveWarnings, windDownWarnings } from "./reports/l
 import { measuredTimes } from "./reports/measured-times.ts";
 import { buildReport } from "./reports/status-report-builder.ts";
 import type { CollectedStatus } from "./state/collected-status.ts";
-import { placementsByPrimitive } from "./state/unfinished-work.ts";
+import { placementsByPrimitive } from "./state/placed-instances.ts";
 import { savedStateWarnings } from "./takeover/saved-states.ts";
-import { TIMELINE_KEPT } from "./timeline/timeline.ts";
 
 /** Covers all retained entries. */
 const TIMELINE_LOOK_BACK = 500;
@@ -70,8 +71,12 @@ function nodesWithoutStatus({ node, peers, planning }: NodeParts): string[] {
   return [...there].filter(lacksStatus).sort();
 }
 
-/** The status as this node knows it, with a plan where there is one. */
-export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusReport {
+/** The status as this node knows it, with a plan where there is one. Its health does not depend on the figures. */
+export function statusReport(
+  parts: NodeParts,
+  plan: Plan | undefined,
+  { withFigures } = { withFigures: true },
+): StatusReport {
   const { node } = parts;
   const activeDefinition = parts.definition.active;
   const coordinatorName = coordinatorOf(node);
@@ -112,9 +117,9 @@ export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusRe
     nextTry: (primitive) => parts.retries.nextTry(primitive),
     transition: transitionReport(parts),
     timeline: node.incidents.timeline.last(TIMELINE_LOOK_BACK),
-    drills: lastDrills(node.incidents.timeline.last(TIMELINE_KEPT)),
+    ...(withFigures && { drills: lastDrills(node.incidents.timeline.last(TIMELINE_KEPT)) }),
     longest: (resource, operation) => node.incidents.times.longest(resource, operation),
-    ...(active ? failovers(node, parts.planning.coordinator.status) : {}),
+    ...(active && withFigures ? failovers(node, parts.planning.coordinator.status) : {}),
     warnings: [
       ...warnings(parts, coordinatorName),
       ...leaveWarnings(node, parts.planning.coordinator.status, plan),
@@ -127,7 +132,12 @@ export function statusReport(parts: NodeParts, plan: Plan | undefined): StatusRe
     behind: behind(node, parts.peers.membership),
   });
   const { status } = parts.planning.coordinator;
-  return withAbsentNodes(withGrace(parts, report), plan, status, node.incidents.timeline);
+  return withAbsentNodes(
+    withGrace(parts, withHostWarnings(report)),
+    plan,
+    status,
+    node.incidents.timeline,
+  );
 }
 
 function failovers(node: NodeFacts, status: CollectedStatus) {
@@ -259,23 +269,23 @@ function warnings(parts: NodeParts, coordinatorName: string | undefined): Status
   ];
   const here = { node: node.self };
   if (coordinatorName === undefined) {
-    found.push(warning("NO_DC", "error", { quorum: quorumOf(node) }));
+    found.push(warning("NO_DC", { quorum: quorumOf(node) }));
   }
   const { until } = parts.peers.cutOff;
   if (until !== undefined) {
     const at = Math.round(node.wall() + until - node.now);
     found.push(
-      warning(parts.peers.cutOff.isExpelled ? "EXPELLED" : "CUT_OFF", "warn", { until: at }, here),
+      warning(parts.peers.cutOff.isExpelled ? "EXPELLED" : "CUT_OFF", { until: at }, here),
     );
   }
   const { leftOutBy } = parts.definition.active;
   if (leftOutBy !== undefined) {
-    found.push(warning("LEFT_OUT", "error", { version: leftOutBy }, here));
+    found.push(warning("LEFT_OUT", { version: leftOutBy }, here));
   }
   const newer = isQuorate(node)
     ? []
     : peersWithNewerDefinition(node, parts.peers.membership, parts.definition.active);
-  if (newer.length > 0) found.push(warning("OUTDATED", "error", { nodes: newer }, here));
+  if (newer.length > 0) found.push(warning("OUTDATED", { nodes: newer }, here));
   found.push(...trustWarnings(node, parts.peers.trust));
   const namesake = nameConflictWarning(node, parts.peers.links);
   if (namesake !== undefined) found.push(namesake);
@@ -283,7 +293,7 @@ function warnings(parts: NodeParts, coordinatorName: string | undefined): Status
   const { planProblem } = parts.planning.coordinator;
   if (planProblem !== undefined) {
     const { times, message: detail } = planProblem;
-    found.push(warning("PLAN_FAILED", "error", { times, detail }));
+    found.push(warning("PLAN_FAILED", { times, detail }));
   }
   found.push(
     ...fencingWarnings(node, parts.planning.coordinator.status, parts.fencing),

@@ -5,6 +5,7 @@ import type { View } from "../membership/view.ts";
 import type { StartedResource } from "../model/agents/operation.ts";
 import type { Cib } from "../model/cluster/cib.ts";
 import type { MessagingConfig } from "../model/cluster/peer.ts";
+import type { StatusWarning } from "../model/reports/status-report.ts";
 import { configureServices } from "./balancing/node-services.ts";
 import type { MachineInputs } from "./contracts/machine-inputs.ts";
 import { coordinatorOf } from "./contracts/node-facts.ts";
@@ -26,6 +27,7 @@ import { settleAttachment } from "./leadership/coordinator-link.ts";
 import { receive, releaseStarts } from "./message-dispatch.ts";
 import { NodeParts } from "./node-parts.ts";
 import { endCutOff } from "./peers/cut-off.ts";
+import { nameConflictWarning } from "./peers/duplicate-name.ts";
 import { settleTrust, tickTrust } from "./peers/node-trust.ts";
 import { awaitsLost } from "./peers/planning-gate.ts";
 import { settleArbitration } from "./peers/tie-breaker-input.ts";
@@ -42,6 +44,7 @@ import { settleIssued } from "./standing/issued-orders.ts";
 import { takeEvent } from "./take-event.ts";
 import { takeInput } from "./take-input.ts";
 import { fenceForQuorum } from "./wanted-fencings.ts";
+import { reconcileHealth } from "./watch-health.ts";
 
 export type { NodeOptions };
 
@@ -110,6 +113,13 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     return this.#parts.planning.executor.attributes();
   }
 
+  /** The problems that the DC cannot find itself. */
+  localWarnings(): StatusWarning[] {
+    const { node, peers } = this.#parts;
+    const conflict = node.by === undefined && nameConflictWarning(node, peers.links);
+    return conflict ? [conflict] : [];
+  }
+
   /** The reasons why this node should get no clients of a resource; undefined if it is unknown. */
   resourceHealth(question: HealthQuestion): string[] | undefined {
     return resourceHealth(this.#parts, question);
@@ -139,6 +149,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
       parts.retries.nextDeadline(),
       parts.requests.nextDeadline(),
       parts.reports.sharing.nextDeadline(),
+      parts.reports.outages.nextDeadline(),
       parts.host.nextDeadline(),
       parts.balancing.nextDeadline(),
     ]);
@@ -214,6 +225,8 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     this.#takeEvents();
     askForLease(node, executor, parts.standing.held);
     settleIssued(node, parts.peers, coordinator, parts.standing.issued);
+    this.#takeEvents();
+    reconcileHealth(parts);
     this.#takeEvents();
     const isReleased = releaseStarts(parts);
     if (isReleased || this.#isUnsettled || node.toSelf.length > 0) this.#settle();

@@ -5,6 +5,7 @@ import { coordinatorOf, isDc, isQuorate } from "./contracts/node-facts.ts";
 import { ok } from "./contracts/replies.ts";
 import { chooseState } from "./definition/state-conflict.ts";
 import { recover } from "./definition/state-recovery.ts";
+import { forecastKey, liveWorld } from "./live-world.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { statusQuestion, statusReport } from "./node-report.ts";
 import { lastRuns } from "./reports/last-runs.ts";
@@ -19,7 +20,7 @@ import { Requests } from "./requests/node-requests.ts";
 import type { RouterPorts } from "./requests/request-router.ts";
 import { type RunningCluster, refuseSettings } from "./requests/setting-refusals.ts";
 import { staleSenderRefusal } from "./requests/stale-senders.ts";
-import { whatIfQuestion } from "./requests/what-if-requests.ts";
+import { refuseWhatIf, whatIfForecast } from "./requests/what-if-requests.ts";
 import { fencingLimit } from "./settings/fencing-limit.ts";
 import { acknowledgeState } from "./takeover/saved-states.ts";
 
@@ -56,7 +57,7 @@ function routerPorts(parts: NodeParts): RouterPorts {
 
 /** Requests whose answers depend on the members' statuses. */
 const NEED_STATUSES: ReadonlySet<ControlRequest["method"]> = new Set([
-  ...(["status", "explain", "what-if", "config-apply", "config-rollback"] as const),
+  ...(["status", "explain", "what-if", "simulate", "config-apply", "config-rollback"] as const),
   ...(["override-set", "cleanup", "confirm-stopped", "fail", "drill", "ticket", "record"] as const),
 ]);
 
@@ -114,8 +115,7 @@ export function requestPorts(parts: NodeParts): RequestPorts {
     withDefinition: (next, carry) =>
       activeDefinition.withDefinition(carriedOver(node.cib, carry), next, node.wall()),
     olderNodes: () => node.olderNodes(),
-    whatIfQuestion: (request) =>
-      whatIfQuestion(node, activeDefinition, parts.definition.store, coordinator, request),
+    ...forecastPorts(parts),
     refuseSettings: (next) => refuseSettings(runningCluster(parts), next),
     lastRuns: (instances) => lastRuns(coordinator.status, instances),
     nodesWithout: (feature) =>
@@ -144,6 +144,22 @@ export function requestPorts(parts: NodeParts): RequestPorts {
         : undefined,
     attribute: (request, respond) =>
       coordinatorAttribute(node, coordinator.status, parts.planning.executor, request, respond),
+  };
+}
+
+function forecastPorts(
+  parts: NodeParts,
+): Pick<RequestPorts, "whatIfForecast" | "refuseWhatIf" | "forecastWorld" | "forecastKey"> {
+  const {
+    node,
+    definition,
+    planning: { coordinator },
+  } = parts;
+  return {
+    whatIfForecast: (request) => whatIfForecast(node, definition.active, coordinator, request),
+    refuseWhatIf: (request) => refuseWhatIf(node, coordinator.status, request),
+    forecastWorld: (isLoss) => liveWorld(parts, isLoss),
+    forecastKey: () => forecastKey(parts),
   };
 }
 

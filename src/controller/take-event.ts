@@ -24,7 +24,7 @@ import {
   restartNoted,
   tickRestarts,
 } from "./peers/restart-grace.ts";
-import { fromArbitration } from "./peers/tie-breaker-input.ts";
+import { fromArbitration, publishTieBreaker } from "./peers/tie-breaker-input.ts";
 import { stepCoordinator } from "./planning/coordinator-inputs.ts";
 import { saveConfirmedEntries } from "./reports/timeline-rules.ts";
 import { fromFailing } from "./requests/fail-requests.ts";
@@ -39,7 +39,6 @@ import type { TimelineSync } from "./timeline/timeline-sync.ts";
  */
 export function takeEvent(parts: NodeParts, event: NodeEvent): void {
   const { node, peers, requests, fencing, planning } = parts;
-  const { takeovers, cutOff, arbitration } = peers;
   const { coordinator, executor, questions } = planning;
   const { leave } = parts.leadership;
   const { now } = node;
@@ -51,7 +50,7 @@ export function takeEvent(parts: NodeParts, event: NodeEvent): void {
       stepMembership(parts, event.input);
       break;
     case "arbitration":
-      fromArbitration(node, takeovers, cutOff, arbitration.step(now, event.input));
+      stepArbitration(parts, event.input);
       break;
     case "dcRole":
     case "coordinator":
@@ -109,6 +108,15 @@ export function takeEvent(parts: NodeParts, event: NodeEvent): void {
       event.act();
       break;
   }
+}
+
+function stepArbitration(
+  { node, peers, planning }: NodeParts,
+  input: MachineInputs["arbitration"],
+): void {
+  const { takeovers, cutOff, arbitration } = peers;
+  fromArbitration(node, takeovers, cutOff, arbitration.step(node.now, input));
+  publishTieBreaker(node, arbitration, planning.executor);
 }
 
 function stepLrm(parts: NodeParts, input: MachineInputs["lrm"]): void {

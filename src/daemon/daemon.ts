@@ -44,7 +44,7 @@ import { watchFiles } from "./file-changes.ts";
 import { helperAnswers } from "./helper-answers.ts";
 import { kernelForwarder } from "./kernel-forwarding.ts";
 import { withLinkFigures } from "./link-figures.ts";
-import { LocalTroubles } from "./local-troubles.ts";
+import { LocalProblems } from "./local-problems.ts";
 import { localHandler } from "./local-view.ts";
 import { MonitoringLoader } from "./monitoring-loader.ts";
 import { bootOf, nodeOptions } from "./node-options.ts";
@@ -57,6 +57,7 @@ import {
   StartFailure,
 } from "./preparation.ts";
 import { previouslyStarted } from "./previously-started.ts";
+import { publishProblems } from "./problem-publisher.ts";
 import { RealWorld } from "./real-world.ts";
 import { startMessaging } from "./start-messaging.ts";
 import { openTimeline, reportDowntime } from "./stored-timeline.ts";
@@ -129,32 +130,31 @@ async function start(options: DaemonOptions, prepared: Preparation, log: Logger)
   world.executor = makeExecutor(options, prepared.definition, world, driver);
   world.load = new HostLoad((perCore) => driver.push({ kind: "host-load", perCore }));
   world.watchdogDevice = makeWatchdog(options, driver);
-  const troubles = new LocalTroubles(options.node, prepared.keyFile);
-  world.forwarder = kernelForwarder(options, prepared.definition, driver, troubles, log);
+  const localProblems = new LocalProblems(options.node, prepared.keyFile);
+  world.forwarder = kernelForwarder(options, prepared.definition, driver, localProblems, log);
   helperWatch.onNote = (note) => {
-    troubles.handleNote(note, Date.now());
+    localProblems.handleNote(note, Date.now());
     world.note(note);
   };
   await guardian.start();
   memory.own(guardian.token, leftHere);
   await logLeftovers(guardian, options.runDir, remembered, log);
-  world.messenger = startMessaging(options, prepared, { machine, driver, log, troubles });
+  world.messenger = startMessaging(options, prepared, { machine, driver, log, localProblems });
   const traces = traceDirectory(options.stateDir);
-  const handler = localHandler(world, driver, { file: prepared.file, troubles, traces });
+  const handler = localHandler(world, driver, { file: prepared.file, localProblems, traces });
   world.agentFiles = watchAgentFiles(options, handler);
   reportAlertTrouble(world.alerts, handler);
-  const endpointParts = { world, handler, log, troubles };
+  const endpointParts = { world, handler, log, localProblems };
   await openControlEndpoints(options, prepared.definition, endpointParts);
   world.monitoring = makeMonitoring(options.node, machine, endpointParts);
   world.monitoring.configure(prepared.definition);
   listenToHost(driver, world, prepared.definition);
-  watchFiles({ ...options, ...prepared, log, troubles, world });
+  watchFiles({ ...options, ...prepared, log, localProblems, world });
   world.learnFenceAgents(prepared.definition);
   driver.push({ kind: "tick" });
   reportDowntime(driver, kept, leftHere.length > 0, guardian.report);
-  watchDisk(prepared, troubles, driver);
-  troubles.nodes(prepared.definition.nodes);
-  world.troubles = troubles;
+  watchDisk(prepared, localProblems, driver);
+  shareProblems(prepared, machine, endpointParts);
   await reportReady(prepared, notifier, log);
 }
 
@@ -176,9 +176,9 @@ async function reportReady(
   await notifier.notify({ ready: true, status: `node ${node} of ${definition.cluster}` });
 }
 
-function watchDisk({ storage }: Preparation, troubles: LocalTroubles, driver: Driver): void {
+function watchDisk({ storage }: Preparation, localProblems: LocalProblems, driver: Driver): void {
   const tell = (problem: Diagnostic | undefined): void => {
-    troubles.storage(problem);
+    localProblems.storage(problem);
     if (problem === undefined) return;
     driver.push({ kind: "store-failed", token: 0, message: describeDiagnostic(problem) });
   };
@@ -204,17 +204,31 @@ interface EndpointParts {
   readonly world: RealWorld;
   readonly handler: (request: ControlRequest) => Promise<ControlReply>;
   readonly log: Logger;
-  readonly troubles: LocalTroubles;
+  readonly localProblems: LocalProblems;
+}
+
+function shareProblems(
+  { definition, file }: Preparation,
+  machine: NodeMachine,
+  { world, handler, localProblems }: EndpointParts,
+): void {
+  localProblems.nodes(definition.nodes);
+  localProblems.onChange = publishProblems(
+    () =>
+      world.mask.data([...localProblems.warnings(Date.now(), file), ...machine.localWarnings()]),
+    handler,
+  );
+  world.localProblems = localProblems;
 }
 
 /** Opens the control sockets for the CLI and the helper pipe for agents. */
 async function openControlEndpoints(
   options: DaemonOptions,
   { access = {} }: Definition,
-  { world, handler, log, troubles }: EndpointParts,
+  { world, handler, log, localProblems }: EndpointParts,
 ): Promise<void> {
   const warn = (message: string): void => log.warn({ event: "control" }, message);
-  const onMissing = (groups: readonly string[]): void => troubles.groups(groups);
+  const onMissing = (groups: readonly string[]): void => localProblems.groups(groups);
   const { runDir } = options;
   world.server = await ControlSockets.open({
     runDir,
@@ -230,14 +244,14 @@ async function openControlEndpoints(
 function makeMonitoring(
   node: string,
   machine: NodeMachine,
-  { world, handler: ask, log, troubles }: EndpointParts,
+  { world, handler: ask, log, localProblems }: EndpointParts,
 ): MonitoringLoader {
   return new MonitoringLoader({
     ...{ node, version: VERSION, ask },
     health: (question) => machine.resourceHealth(question),
     quality: async () => (await world.messenger?.quality()) ?? [],
     onTrouble: (problem) => {
-      troubles.monitoring(problem);
+      localProblems.monitoring(problem);
       if (problem) log.warn({ event: "monitoring" }, `${problem.message}: ${problem.hint}`);
     },
     onControl: (level, message) => log[level]({ event: "page-control" }, message),

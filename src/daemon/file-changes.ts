@@ -2,7 +2,7 @@ import type { Logger } from "pino";
 import type { ClusterKey } from "../wire/cluster-key.ts";
 import { KeyWatch } from "./common/key-watch.ts";
 import { applyDefinition } from "./definition/reload.ts";
-import type { LocalTroubles } from "./local-troubles.ts";
+import type { LocalProblems } from "./local-problems.ts";
 import type { RealWorld } from "./real-world.ts";
 
 export interface FileChangesOptions {
@@ -11,13 +11,13 @@ export interface FileChangesOptions {
   readonly keyFile: string;
   readonly keys: readonly ClusterKey[];
   readonly world: RealWorld;
-  readonly troubles: LocalTroubles;
+  readonly localProblems: LocalProblems;
   readonly log: Logger;
 }
 
 /** The key file is read again when it changes; the definition only on request. */
 export function watchFiles(options: FileChangesOptions): void {
-  const { config, keyFile, keys, world, troubles, log } = options;
+  const { config, keyFile, keys, world, localProblems, log } = options;
   const watch = new KeyWatch({
     path: keyFile,
     keys,
@@ -27,7 +27,7 @@ export function watchFiles(options: FileChangesOptions): void {
       world.setKeys(all);
     },
     onProblem: (problem) => {
-      troubles.keys(problem);
+      localProblems.keys(problem);
       if (problem !== undefined) log.error({ event: "keys" }, problem.message);
     },
   });

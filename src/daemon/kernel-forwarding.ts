@@ -3,14 +3,14 @@ import { Forwarder } from "../io/forwarding/forwarder.ts";
 import type { Definition } from "../model/definition/definition.ts";
 import { forwardingWords } from "../model/text/forwarding-words.ts";
 import type { Driver } from "./driver.ts";
-import type { LocalTroubles } from "./local-troubles.ts";
+import type { LocalProblems } from "./local-problems.ts";
 
 /** Makes the kernel forward connections for services, and reports problems to the node, status and log. */
 export function kernelForwarder(
   { runDir, node }: { readonly runDir: string; readonly node: string },
   definition: Definition,
   driver: Driver,
-  troubles: LocalTroubles,
+  localProblems: LocalProblems,
   log: Logger,
 ): Forwarder {
   let logged = new Set<string>();
@@ -23,7 +23,7 @@ export function kernelForwarder(
         .map(({ message, hint }) => `${message}; ${hint}`);
       for (const each of problems) if (!logged.has(each)) log.warn({ event: "forwarding" }, each);
       logged = new Set(problems);
-      troubles.forwarding(services);
+      localProblems.forwarding(services);
       driver.push({ kind: "forwarding", services });
     },
     warn: (message) => log.warn({ event: "forwarding" }, message),

@@ -1,15 +1,17 @@
 import type { WallTime } from "../core/units.ts";
+import { HOST_ENTRIES } from "../health/catalogue/host-entries.ts";
+import { overlay, withHostWarnings } from "../health/host-warnings.ts";
 import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
-import type { StatusReport, StatusWarning } from "../model/reports/status-report.ts";
+import type { StatusReport } from "../model/reports/status-report.ts";
 import type { DefinitionFile } from "./definition/definition-file.ts";
 import type { Driver } from "./driver.ts";
-import type { LocalTroubles } from "./local-troubles.ts";
+import type { LocalProblems } from "./local-problems.ts";
 import type { RealWorld } from "./real-world.ts";
 
 /** `traces`: the directory with traces of agents. */
 interface LocalKnowledge {
   readonly file: DefinitionFile;
-  readonly troubles: LocalTroubles;
+  readonly localProblems: LocalProblems;
   readonly traces?: string;
 }
 
@@ -37,43 +39,22 @@ export function localHandler(
 export function withLocalView(
   request: ControlRequest,
   reply: ControlReply,
-  { file, troubles, traces: traceDirectory }: LocalKnowledge,
+  { file, localProblems, traces: traceDirectory }: LocalKnowledge,
   at: WallTime,
 ): ControlReply {
   if (request.method !== "status" || !reply.ok) return reply;
-  const report = reply.result as StatusReport;
-  const definition =
-    report.definition !== null && file.problem === undefined && file.differs()
-      ? { ...report.definition, localFileDiffers: true }
-      : report.definition;
-  const kept = keptWarnings(file, report.node);
-  const own = [...troubles.warnings(at), ...outdatedWarnings(file, report.node), ...kept];
+  // An older DC leaves the members' problems in their attributes.
+  const report = withHostWarnings(reply.result as StatusReport);
+  const found = localProblems.warnings(at, file);
+  const own = found.filter(({ code }) => code !== "LOCAL_FILE_DIFFERS");
+  const definition = report.definition && {
+    ...report.definition,
+    localFileDiffers: own.length < found.length,
+  };
+  // The DC's copy of this node's problems may be outdated.
   const others = report.warnings.filter(
-    ({ code, node }) => !own.some((each) => each.code === code && each.node === node),
+    ({ code, node }) => node !== report.node || !(code in HOST_ENTRIES),
   );
-  const warnings = [...own, ...others];
   const traces = traceDirectory === undefined ? {} : { traceDirectory };
-  return { ok: true, result: { ...report, definition, warnings, ...traces } };
-}
-
-function outdatedWarnings({ path, problem }: DefinitionFile, node: string): StatusWarning[] {
-  if (problem === undefined) return [];
-  const message = `${path} on ${node} is out of date, because it cannot be replaced: ${problem}`;
-  const hint =
-    "make the file and its directory writable (a bind mount must cover the directory); it is then updated automatically";
-  return [{ code: "FILE_NOT_WRITTEN", severity: "warn", message, hint, node }];
-}
-
-/** Warns of a local edit that was superseded by another change of the definition. */
-function keptWarnings({ path, keptAs }: DefinitionFile, node: string): StatusWarning[] {
-  if (keptAs === undefined) return [];
-  return [
-    {
-      code: "EDIT_NOT_APPLIED",
-      severity: "warn",
-      message: `the edited ${path} on ${node} was not applied, and is kept as ${keptAs}`,
-      hint: `see the difference: paceline config diff ${keptAs}; then apply that file, or delete it`,
-      node,
-    },
-  ];
+  return { ok: true, result: { ...report, definition, warnings: overlay(own, others), ...traces } };
 }

@@ -57,7 +57,7 @@ import type { DefinitionFile } from "./definition/definition-file.ts";
 import { DefinitionSync } from "./definition/definition-sync.ts";
 import type { EditedFile } from "./definition/edited-file.ts";
 import type { World } from "./driver.ts";
-import type { LocalTroubles } from "./local-troubles.ts";
+import type { LocalProblems } from "./local-problems.ts";
 import type { MonitoringLoader } from "./monitoring-loader.ts";
 import type { OutputMask } from "./output-mask.ts";
 
@@ -108,7 +108,7 @@ export class RealWorld implements World {
   load: HostLoad | undefined;
   monitoring: MonitoringLoader | undefined;
   forwarder: Forwarder | undefined;
-  troubles: LocalTroubles | undefined;
+  localProblems: LocalProblems | undefined;
 
   constructor(parts: RealParts) {
     this.#parts = parts;
@@ -274,7 +274,7 @@ export class RealWorld implements World {
       this.monitoring?.configure(definition);
       this.forwarder?.configure(definition);
       this.units?.configure(managedUnits(definition.policy));
-      this.troubles?.nodes(definition.nodes);
+      this.localProblems?.nodes(definition.nodes);
     }
     this.definitionSync.update({ ...committed, history: this.#parts.history() });
   }

@@ -5,7 +5,7 @@ import { logNote } from "../io/log/log.ts";
 import { MessagingWorker } from "../io/transport/messaging-worker.ts";
 import { DAEMON_EXIT } from "./common/exit-codes.ts";
 import type { Driver } from "./driver.ts";
-import type { LocalTroubles } from "./local-troubles.ts";
+import type { LocalProblems } from "./local-problems.ts";
 import type { Preparation } from "./preparation.ts";
 
 /** The parts that configure the messaging thread and receive its events. */
@@ -13,13 +13,13 @@ interface MessagingUsers {
   readonly machine: NodeMachine;
   readonly driver: Driver;
   readonly log: Logger;
-  readonly troubles: LocalTroubles;
+  readonly localProblems: LocalProblems;
 }
 
 export function startMessaging(
   options: { readonly runDir: string },
   prepared: Preparation,
-  { machine, driver, log, troubles }: MessagingUsers,
+  { machine, driver, log, localProblems }: MessagingUsers,
 ): MessagingWorker {
   const interim = new InterimHeartbeats(options.runDir);
   return new MessagingWorker({
@@ -29,12 +29,12 @@ export function startMessaging(
     onEvents: (events) => {
       const news = events.filter((event) => event.kind !== "note");
       for (const told of events.filter((event) => event.kind === "note")) {
-        troubles.handleNote(told, Date.now());
+        localProblems.handleNote(told, Date.now());
         logNote(log, told);
       }
       if (news.some(({ kind }) => kind === "peer-up")) {
         interim.heard();
-        troubles.peerHeard();
+        localProblems.peerHeard();
       }
       driver.pushSoon(news.map((event) => ({ kind: "peer", event })));
     },

@@ -1,14 +1,14 @@
 import type { Millis, WallTime } from "../core/units.ts";
+import { findProblems } from "../health/problems.ts";
 import type { LastDrill } from "../model/definition/drill-result.ts";
 import type { TimelineEntry } from "../model/reports/control.ts";
-import type {
-  FencingDeviceReport,
-  ResourceReport,
-  StatusReport,
-} from "../model/reports/status-report.ts";
+import { resourceOf } from "../model/reports/incident-times.ts";
+import type { FencingDeviceReport, StatusReport } from "../model/reports/status-report.ts";
+import { isUnknown } from "../model/text/status-words.ts";
 import { type Incident, type IncidentPhase, incidentsOf } from "./incidents.ts";
 import { type Outage, serviceRecord } from "./outages.ts";
 import { withoutMinorityIncidents } from "./partition-incidents.ts";
+import { combineOutages, recordedOutages } from "./recorded-outages.ts";
 
 /** The output of `paceline report --json`. Fields may be added, but never renamed. */
 export interface AvailabilityReport {
@@ -24,7 +24,7 @@ export interface AvailabilityReport {
   /** Newest first. */
   readonly incidents: readonly IncidentSummary[];
   readonly failovers: number;
-  /** The mean duration of fully recovered incidents; null if there were none. */
+  /** The mean duration of resolved incidents, without those of flapping resources; null if there were none. */
   readonly meanRecoveryMs: Millis | null;
   readonly fencingDevices: readonly FencingDeviceReport[];
 }
@@ -52,6 +52,12 @@ export interface IncidentSummary {
   readonly tookMs: Millis | null;
   /** The incident ended with a resource stopped or blocked. */
   readonly left: boolean;
+  /** The time until no outage remained; null while one does. */
+  readonly resolvedMs: Millis | null;
+  /** The resource that failed first; null for a node or a service. */
+  readonly resource: string | null;
+  /** The further failures of a flapping resource. */
+  readonly repeats: number;
   /** Another node took over. */
   readonly isFailover: boolean;
   /** The message of the first entry. */
@@ -65,23 +71,25 @@ export const WHOLE_TIMELINE = 10_000;
 
 /** Computes each resource's availability and the failover times since `since`. */
 export function availabilityReport(
-  { cluster, at, resources, fencing }: StatusReport,
+  status: StatusReport,
   told: readonly TimelineEntry[],
   since: WallTime,
 ): AvailabilityReport {
+  const { cluster, at, fencing } = status;
   const timeline = withoutMinorityIncidents(withOperations(told));
   const first = timeline.length === 0 ? undefined : Math.min(...timeline.map((each) => each.at));
   const from = first === undefined ? null : Math.min(at, Math.max(first, since));
-  const incidents = incidentsOf(timeline).filter((each) => (each.to ?? at) > since);
-  const recovered = incidents.flatMap(({ from: begun, to, left }) =>
-    to === undefined || left ? [] : [to - begun],
+  const incidents = incidentsOf(timeline).filter((each) => (each.resolvedAt ?? at) > since);
+  const summaries = incidents.map(summaryOf);
+  const recovered = summaries.flatMap(({ resolvedMs, repeats }) =>
+    repeats > 0 ? [] : (resolvedMs ?? []),
   );
   return {
     ...{ cluster, at, from },
     recordedFrom: first ?? null,
     isWhole: first !== undefined && first <= since,
-    resources: from === null ? [] : resourceRows(resources, timeline, from, at),
-    incidents: incidents.map(summaryOf),
+    resources: from === null ? [] : resourceRows(status, timeline, from),
+    incidents: summaries,
     failovers: incidents.filter(({ isFailover }) => isFailover).length,
     meanRecoveryMs: recovered.length === 0 ? null : Math.round(sum(recovered) / recovered.length),
     fencingDevices: fencing.devices,
@@ -103,18 +111,22 @@ function withOperations(timeline: readonly TimelineEntry[]): readonly TimelineEn
 const OF_AGENTS: readonly TimelineEntry["phase"][] = ["fault", "recovery", "change"];
 
 function resourceRows(
-  reports: readonly ResourceReport[],
+  status: StatusReport,
   timeline: readonly TimelineEntry[],
   from: WallTime,
-  now: WallTime,
 ): ResourceAvailability[] {
+  const { resources: reports, at: now } = status;
+  const down = new Set(findProblems(status).flatMap((each) => each.down ?? []));
+  const recorded = recordedOutages(timeline, now);
   const ids = new Set(reports.filter(({ orphan }) => !orphan).map(({ resource }) => resource));
   return [...ids].flatMap((resource) => {
     const rows = reports.filter((row) => row.resource === resource && !row.orphan);
-    const record = serviceRecord(rows, timeline, now);
+    const knownFrom = timeline.findLast(({ omits }) => omits?.includes(resource))?.at;
+    const known = knownFrom === undefined ? timeline : timeline.filter(({ at }) => at >= knownFrom);
+    const record = serviceRecord(rows, known, now, down.has(resource) && !rows.some(isUnknown));
     if (record === undefined) return [];
     const begin = Math.min(now, Math.max(from, record.from));
-    const within = record.outages
+    const within = combineOutages(record.outages, recorded.get(resource) ?? [])
       .map((each) => ({ ...each, from: Math.max(each.from, begin) }))
       .filter((each) => each.to > each.from);
     const faults = within.filter(({ isPlanned }) => !isPlanned);
@@ -140,6 +152,7 @@ export function summaryOf({
   from,
   to,
   left,
+  resolvedAt,
   isFailover,
   phases,
   entries,
@@ -150,6 +163,10 @@ export function summaryOf({
   }
   return {
     ...{ id, from, tookMs: to === undefined ? null : to - from, left, isFailover },
+    resolvedMs: resolvedAt === undefined ? null : resolvedAt - from,
+    resource: resourceOf(entries[0] ?? {}) ?? null,
+    repeats: entries.slice(1).filter(({ phase, isRepeated }) => phase === "fault" && isRepeated)
+      .length,
     fault: entries[0]?.message ?? "",
     phases: [...spans].map(([phase, ms]) => ({ phase, ms })),
   };

@@ -1,6 +1,9 @@
+import { resourcesOf } from "../health/problem.ts";
+import { findProblems } from "../health/problems.ts";
 import type { NodeState, StatusReport } from "../model/reports/status-report.ts";
 import { isUnknown } from "../model/text/status-words.ts";
-import { counter, gauge, type Metric, sample, single } from "./metric.ts";
+import type { Labels } from "./metric.ts";
+import { type Metric, metric, sample, single } from "./metric.ts";
 import { clusterWideReport, healthProblems, type Observed } from "./observed.ts";
 import { replicationMetrics } from "./replication-metrics.ts";
 import { serviceMetrics } from "./service-metrics.ts";
@@ -13,21 +16,33 @@ export function clusterMetrics(observed: Observed): Metric[] {
   const { report, self, version, ageMs = Number.POSITIVE_INFINITY } = observed;
   const whole = clusterWideReport(observed);
   return [
-    gauge("info", "The answering daemon.", [sample({ node: self, version }, 1)]),
-    gauge(
-      "healthy",
-      "1: this node is a working member of a working cluster, as in /healthz.",
-      single(healthProblems(observed).length === 0),
-    ),
-    gauge(
-      "data_age_seconds",
-      "Time since this node received the cluster's status from the DC; +Inf: never.",
-      single(ageMs / 1_000),
-    ),
+    metric("info", [sample({ node: self, version }, 1)]),
+    metric("healthy", single(healthProblems(observed).length === 0)),
+    metric("data_age_seconds", single(ageMs / 1_000)),
     ...peerMetrics(observed),
     ...(report === undefined ? [] : quorumMetrics(report)),
+    ...(report === undefined ? [] : [problemMetric(report, observed)]),
     ...(whole === undefined ? [] : wholeMetrics(whole)),
   ];
+}
+
+/** A node that cannot see the whole cluster names no resources, since they may run on the other side. */
+function problemMetric(report: StatusReport, observed: Observed): Metric {
+  const seesAll = clusterWideReport(observed) !== undefined;
+  const aged = seesAll || report.isOwnView ? report : { ...report, ageMs: observed.ageMs ?? 0 };
+  const series = new Map<string, Labels>();
+  for (const each of findProblems(aged)) {
+    const { code, severity, node = "" } = each;
+    const resources = seesAll ? resourcesOf(each) : [];
+    for (const resource of resources.length === 0 ? [""] : resources) {
+      const labels = { code, severity, resource, node };
+      series.set(JSON.stringify(labels), labels);
+    }
+  }
+  return metric(
+    "problem",
+    [...series.values()].map((labels) => sample(labels, 1)),
+  );
 }
 
 /** Link quality as measured by this node, independent of the DC. */
@@ -41,20 +56,17 @@ function peerMetrics({ peers }: Observed): Metric[] {
     all.map(({ link, up }) => sample({ peer: node, link: String(link) }, up)),
   );
   return [
-    gauge("link_up", "1: this node hears the peer on that link.", links),
-    gauge(
+    metric("link_up", links),
+    metric(
       "peer_round_trip_seconds",
-      "The shortest of the last round trips to the peer.",
       of(({ roundTripMs }) => (roundTripMs === undefined ? undefined : roundTripMs / 1_000)),
     ),
-    gauge(
+    metric(
       "peer_loss_ratio",
-      "Share of the peer's advertisements that were lost recently, from 0 to 1.",
       of(({ lossShare }) => lossShare),
     ),
-    gauge(
+    metric(
       "peer_jitter_seconds",
-      "The longest recent delay of an advertisement from the peer.",
       of(({ latenessMs }) => (latenessMs === undefined ? undefined : latenessMs / 1_000)),
     ),
   ];
@@ -62,20 +74,15 @@ function peerMetrics({ peers }: Observed): Metric[] {
 
 function quorumMetrics({ quorum, dc, term, definition }: StatusReport): Metric[] {
   return [
-    gauge("quorate", "1: this side has quorum.", single(quorum.quorate)),
-    gauge("votes", "Votes that this side has.", single(quorum.votes)),
-    gauge("votes_expected", "Votes of all nodes.", single(quorum.expected)),
-    gauge("votes_needed", "Votes needed for quorum.", single(quorum.needed)),
-    gauge("dc", "The node that is the DC.", dc === null ? [] : [sample({ node: dc }, 1)]),
-    counter(
-      "elections",
-      "Elections of a DC since the cluster was founded (the term).",
-      single(term),
-    ),
-    gauge("definition_version", "The definition in force.", single(definition?.version)),
-    gauge(
+    metric("quorate", single(quorum.quorate)),
+    metric("votes", single(quorum.votes)),
+    metric("votes_expected", single(quorum.expected)),
+    metric("votes_needed", single(quorum.needed)),
+    metric("dc", dc === null ? [] : [sample({ node: dc }, 1)]),
+    metric("elections_total", single(term)),
+    metric("definition_version", single(definition?.version)),
+    metric(
       "tie_breaker_up",
-      "1: the tie-breaker responds.",
       single(quorum.tieBreaker === null ? null : quorum.tieBreaker.state === "ok"),
     ),
   ];
@@ -105,27 +112,18 @@ function wholeMetrics(report: StatusReport): Metric[] {
     return sample({ code, severity }, count);
   });
   return [
-    gauge("node_state", "1 for the state that the node is in.", states),
+    metric("node_state", states),
     ...resourceMetrics(report),
     ...replicationMetrics(report),
     ...serviceMetrics(report),
     ...fencingMetrics(report),
-    gauge(
+    metric(
       "check_ok",
-      "1: the check passes on that node.",
       checks.map(({ name, node, ok }) => sample({ check: name, node }, ok)),
     ),
-    gauge(
-      "definition_nodes_behind",
-      "Nodes that do not run the definition in force yet.",
-      single(definition?.behind.length),
-    ),
-    gauge(
-      "transition_running",
-      "1: changes are under way.",
-      single(transition.state === "running"),
-    ),
-    gauge("warnings", "The number of warnings in `paceline status`, by code.", warned),
+    metric("definition_nodes_behind", single(definition?.behind.length)),
+    metric("transition_running", single(transition.state === "running")),
+    metric("warnings", warned),
   ];
 }
 
@@ -134,64 +132,55 @@ function resourceMetrics({ resources }: StatusReport): Metric[] {
   const flag = (is: (row: (typeof known)[number]) => boolean) =>
     known.map((row) => sample({ resource: row.id }, is(row)));
   return [
-    gauge(
+    metric(
       "resource_active",
-      "The resource is active on that node, in that role.",
       known.flatMap(({ id, role, nodes }) =>
         nodes.map((node) => sample({ resource: id, node, role }, 1)),
       ),
     ),
-    gauge(
+    metric(
       "resource_down",
-      "1: the resource should be running but is not. Absent while its state is unknown.",
       known
         .filter((row) => !isUnknown(row))
         .map(({ id, role, stoppedReason }) =>
           sample({ resource: id }, role === "Stopped" && stoppedReason !== null),
         ),
     ),
-    gauge(
+    metric(
       "resource_failed",
-      "1: the resource's last operation failed.",
       flag(({ failed }) => failed),
     ),
-    gauge(
+    metric(
       "resource_blocked",
-      "1: the resource is blocked until an operator intervenes.",
       flag(({ blocked }) => blocked !== null),
     ),
-    gauge(
+    metric(
       "resource_managed",
-      "0: the resource is unmanaged, so the cluster neither starts nor stops it.",
       flag(({ managed }) => managed),
     ),
-    gauge(
+    metric(
       "resource_failures",
-      "The resource's failcount on that node; 1000000 is INFINITY.",
       known.flatMap(({ id, failcounts }) =>
         failcounts.map(({ node, count }) => sample({ resource: id, node }, count)),
       ),
     ),
-    gauge(
+    metric(
       "expected_failover_seconds",
-      "The expected outage if the resource fails or its node is lost, from measured times.",
       known.flatMap(({ id, failover: { nodeLost, failed } = {} }) => [
         ...(nodeLost ? [sample({ resource: id, cause: "node-lost" }, nodeLost.ms / 1_000)] : []),
         ...(failed ? [sample({ resource: id, cause: "failed" }, failed.ms / 1_000)] : []),
       ]),
     ),
-    gauge(
+    metric(
       "resource_drill_timestamp_seconds",
-      "When the resource was last part of a drill.",
       known.flatMap(({ id, lastDrill }) =>
         lastDrill === undefined
           ? []
           : [sample({ resource: id, outcome: lastDrill.outcome }, lastDrill.at / 1_000)],
       ),
     ),
-    gauge(
+    metric(
       "resource_role_timestamp_seconds",
-      "When the resource entered its current role.",
       known.flatMap(({ id, since }) =>
         since === null ? [] : [sample({ resource: id }, since / 1_000)],
       ),
@@ -205,25 +194,15 @@ function fencingMetrics({ fencing }: StatusReport): Metric[] {
   );
   const pending = fencing.history.filter(({ outcome }) => outcome === "pending");
   return [
-    gauge("fencing_enabled", "1: fencing is enabled.", single(fencing.enabled)),
-    gauge(
-      "fencing_pending",
-      "Fencing actions that are running or waiting.",
-      single(pending.length),
-    ),
-    gauge(
-      "fencing_held",
-      "1: fencing is held back, because a node was fenced too often.",
-      single(fencing.held !== null),
-    ),
-    gauge(
+    metric("fencing_enabled", single(fencing.enabled)),
+    metric("fencing_pending", single(pending.length)),
+    metric("fencing_held", single(fencing.held !== null)),
+    metric(
       "fencing_device_ok",
-      "1: the device answered its last check.",
       checked.map(({ name, ok }) => sample({ device: name }, ok)),
     ),
-    gauge(
+    metric(
       "fencing_device_check_timestamp_seconds",
-      "When the device was last checked.",
       checked.map(({ name, at }) => sample({ device: name }, at / 1_000)),
     ),
   ];

@@ -4,7 +4,7 @@ import type { AgentCommand, AgentOutcome } from "../model/agents/operation.ts";
 import type { TimelineEntry } from "../model/reports/control.ts";
 import type { StatusReport } from "../model/reports/status-report.ts";
 import { incidentsOf } from "./incidents.ts";
-import { Counts, DurationSums, gauge, type Metric, single } from "./metric.ts";
+import { Counts, DurationSums, type Metric, metric, single } from "./metric.ts";
 
 /** Agent actions that are not counted as resource operations. */
 const SILENT: ReadonlySet<string> = new Set(["meta-data", "validate-all", "announce"]);
@@ -77,20 +77,16 @@ export class EventCounts {
 
   metrics(): Metric[] {
     return [
-      this.#operations.metric("operations", "Operations that this node has run, by their results."),
-      this.#durations.metric("operation_duration", "How long the operations of this node took."),
-      this.#incidents.metric("incidents", "Completed incidents; failover: another node took over."),
-      this.#phases.metric("incident_phase_duration", "How long each phase of the incidents took."),
-      gauge(
+      this.#operations.metric("operations_total"),
+      this.#durations.metric("operation_duration_seconds"),
+      this.#incidents.metric("incidents_total"),
+      this.#phases.metric("incident_phase_duration_seconds"),
+      metric(
         "last_failover_timestamp_seconds",
-        "When the last failover ended.",
         single(this.#lastFailover === undefined ? undefined : this.#lastFailover / 1_000),
       ),
-      this.#interruptions.metric(
-        "interruptions",
-        "Losses of quorum that ended within the grace period, by node.",
-      ),
-      this.#fencings.metric("fencings", "Completed fencing actions, by outcome."),
+      this.#interruptions.metric("interruptions_total"),
+      this.#fencings.metric("fencings_total"),
     ];
   }
 

@@ -37,9 +37,12 @@ function neededNothing(id: string, incident: readonly TimelineEntry[]): boolean 
 }
 
 /** The end of an incident names only the first few of the things left undone. */
-function mayBeLeft(id: string, { left, fact }: TimelineEntry): boolean {
+export function mayBeLeft(id: string, { left, fact }: TimelineEntry): boolean {
   if (fact?.code !== "INCOMPLETE") return left === true;
-  return fact.more > 0 || fact.left.some((each) => "resource" in each && each.resource === id);
+  return (
+    fact.more > 0 ||
+    fact.left.some((each) => "resource" in each && resourceIdOf(each.resource ?? "") === id)
+  );
 }
 
 /** Excludes nodes that were also fenced or lost for another reason. */

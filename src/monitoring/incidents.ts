@@ -1,6 +1,11 @@
 import type { WallTime } from "../core/units.ts";
 import type { TimelineEntry } from "../model/reports/control.ts";
-import { onsetOf, type ShownPhase, shownPhase } from "../model/reports/incident-times.ts";
+import {
+  onsetOf,
+  resolutionTimes,
+  type ShownPhase,
+  shownPhase,
+} from "../model/reports/incident-times.ts";
 import { withoutMinorityIncidents } from "./partition-incidents.ts";
 
 /** A phase of an incident, from the previous entry to the phase's own entry. */
@@ -17,6 +22,8 @@ export interface Incident {
   readonly to?: WallTime;
   /** The incident ended with a resource stopped or blocked. */
   readonly left: boolean;
+  /** When no outage remained; undefined while one does. */
+  readonly resolvedAt?: WallTime;
   /** Recovery took place on a node other than the faulty ones. */
   readonly isFailover: boolean;
   /** Contiguous and in order. Adjacent phases of the same kind are merged. */
@@ -33,12 +40,17 @@ export function incidentsOf(timeline: readonly TimelineEntry[]): Incident[] {
     if (entries === undefined) byId.set(entry.incident, [entry]);
     else entries.push(entry);
   }
+  const resolved = resolutionTimes(timeline);
   return [...byId]
-    .flatMap(([id, entries]) => incident(id, entries) ?? [])
+    .flatMap(([id, entries]) => incident(id, entries, resolved.get(id)) ?? [])
     .sort((a, b) => b.from - a.from);
 }
 
-function incident(id: string, unsorted: readonly TimelineEntry[]): Incident | undefined {
+function incident(
+  id: string,
+  unsorted: readonly TimelineEntry[],
+  resolvedAt: WallTime | undefined,
+): Incident | undefined {
   // The sort is stable, so simultaneous entries keep their recorded order.
   const entries = [...unsorted].sort((a, b) => a.at - b.at);
   const [first] = entries;
@@ -50,12 +62,22 @@ function incident(id: string, unsorted: readonly TimelineEntry[]): Incident | un
     from: onsetOf(first),
     ...(end === undefined ? {} : { to: end.at }),
     left: end?.left === true,
+    ...(resolvedAt !== undefined && { resolvedAt }),
     isFailover: entries.some(
       ({ phase, node }) => phase === "recovery" && node !== undefined && !faulty.has(node),
     ),
-    phases: phasesOf(entries),
+    phases: phasesOf(firstRecovery(entries)),
     entries,
   };
+}
+
+/** The steps up to the first rest. The incident of a flapping resource has many. */
+function firstRecovery(entries: readonly TimelineEntry[]): TimelineEntry[] {
+  const steps = entries.filter(({ fact }, index) => index === 0 || fact?.code !== "OUTAGE");
+  const next = steps.findIndex(
+    ({ phase, isRepeated }, index) => index > 0 && phase === "fault" && isRepeated,
+  );
+  return next < 0 ? steps : steps.slice(0, next);
 }
 
 function phasesOf(entries: readonly TimelineEntry[]): IncidentPhase[] {

@@ -1,3 +1,6 @@
+import type { MetricName } from "./metric-table.ts";
+import { METRICS } from "./metric-table.ts";
+
 /** The values of one metric, as they are at one moment. */
 export interface Metric {
   /** Prometheus's conventions: a prefix, base units, `_total` for counters. */
@@ -16,12 +19,9 @@ export interface Sample {
 
 export type Labels = Sample["labels"];
 
-export function gauge(name: string, help: string, samples: Metric["samples"]): Metric {
-  return { name: `paceline_${name}`, help, type: "gauge", samples };
-}
-
-export function counter(name: string, help: string, samples: Metric["samples"]): Metric {
-  return { name: `paceline_${name}_total`, help, type: "counter", samples };
+export function metric(name: MetricName, samples: Metric["samples"]): Metric {
+  const { help, type } = METRICS[name];
+  return { name: `paceline_${name}`, help, type, samples };
 }
 
 /** One value without labels, or none where it is not known. */
@@ -43,12 +43,12 @@ export class DurationSums {
     this.#sums.set(key, { labels, seconds: sum.seconds + ms / 1_000, count: sum.count + 1 });
   }
 
-  metric(name: string, help: string): Metric {
+  metric(name: MetricName): Metric {
     const samples = [...this.#sums.values()].flatMap(({ labels, seconds, count }): Sample[] => [
       { labels, value: seconds, suffix: "_sum" },
       { labels, value: count, suffix: "_count" },
     ]);
-    return { name: `paceline_${name}_seconds`, help, type: "summary", samples };
+    return metric(name, samples);
   }
 }
 
@@ -66,11 +66,10 @@ export class Counts {
     this.#counts.set(key, { labels, count: (this.#counts.get(key)?.count ?? 0) + 1 });
   }
 
-  metric(name: string, help: string): Metric {
+  metric(name: MetricName): Metric {
     const all = [...this.#counts.values()];
-    return counter(
+    return metric(
       name,
-      help,
       all.map(({ labels, count }) => sample(labels, count)),
     );
   }

@@ -3,8 +3,7 @@ import { resourceIdOf } from "../model/definition/instance-id.ts";
 import type { TimelineEntry } from "../model/reports/control.ts";
 import { onsetOf } from "../model/reports/incident-times.ts";
 import type { ResourceReport } from "../model/reports/status-report.ts";
-import { isUnknown } from "../model/text/status-words.ts";
-import { harmlessCrashes } from "./harmless-crashes.ts";
+import { harmlessCrashes, mayBeLeft } from "./harmless-crashes.ts";
 
 /** A period in which a service was unavailable on every node. */
 export interface Outage {
@@ -35,12 +34,13 @@ type ServiceEvent = Pick<TimelineEntry, "at" | "incident"> & {
 /**
  * Derives a resource's outages from the timeline. `rows` are its instances at `now`. A clone is
  * available while any instance runs, and a promotable clone while one is promoted. Returns
- * undefined if the resource never ran and was not meant to.
+ * undefined if the resource never ran and was not meant to. `isMissed` means that status shows an outage.
  */
 export function serviceRecord(
   rows: readonly ResourceReport[],
   timeline: readonly TimelineEntry[],
   now: WallTime,
+  isMissed: boolean,
 ): ServiceRecord | undefined {
   const begin = Math.min(now, ...timeline.map(onsetOf));
   const [first] = rows;
@@ -53,8 +53,6 @@ export function serviceRecord(
   );
   const watch = new ServiceWatch(begin, active, first.clone !== null);
   for (const event of events) watch.take(event);
-  const isMissed =
-    serving.length === 0 && rows.some((row) => row.stoppedReason !== null && !isUnknown(row));
   const since = rows.find((row) => serving.length === 0 || serving.includes(row))?.since ?? null;
   return watch.end({ begin, now, since, isActive: serving.length > 0, isMissed });
 }
@@ -85,7 +83,7 @@ function eventsOf(
     if (entry.fact?.code === "NODE_LEFT") {
       return entry.fact.active.includes(id) ? [] : [{ ...event, kind: "gone" }];
     }
-    if (phase === "stable") return entry.left === true ? [] : [{ ...event, kind: "settled" }];
+    if (isFoundWell(id, entry)) return [{ ...event, kind: "settled" }];
     const isNode = resource === undefined && phase === "fault" && node !== "";
     if (isNode) return harmless.has(entry) ? [] : [{ ...event, kind: "failed" }];
     if (resource === undefined || resourceIdOf(resource) !== id) return [];
@@ -110,6 +108,14 @@ function eventsOf(
     ];
   });
   return events.sort((a, b) => a.at - b.at);
+}
+
+/** Whether the DC found no outage of the resource when it recorded the entry. */
+function isFoundWell(id: string, entry: TimelineEntry): boolean {
+  const { phase, left, fact, lacksQuorum } = entry;
+  if (fact?.code === "RESTORED") return fact.outages.some(({ name }) => name === id);
+  if (phase !== "stable") return fact?.code === "SOLVED";
+  return left !== true || (lacksQuorum !== true && !mayBeLeft(id, entry));
 }
 
 /** The node had fallen silent by that time, but the DC did not know yet. */

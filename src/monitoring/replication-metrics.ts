@@ -1,6 +1,6 @@
 import { REPLICATION_STATES, type Replication } from "../model/agents/agent-report.ts";
 import type { StatusReport } from "../model/reports/status-report.ts";
-import { gauge, type Metric, sample } from "./metric.ts";
+import { type Metric, metric, sample } from "./metric.ts";
 
 /** Instances are labelled by node, because their numbers can change with any plan. */
 export function replicationMetrics({ resources }: StatusReport): Metric[] {
@@ -18,25 +18,21 @@ export function replicationMetrics({ resources }: StatusReport): Metric[] {
     REPLICATION_STATES.map((state) => sample({ ...labels, state }, state === replication.state)),
   );
   return [
-    gauge("replication_state", "1 for the replication state that the agent reports.", states),
-    gauge(
+    metric("replication_state", states),
+    metric(
       "replication_lag_bytes",
-      "The replica's lag as an amount of data.",
       of(({ lagBytes }) => lagBytes),
     ),
-    gauge(
+    metric(
       "replication_lag_seconds",
-      "The replica's lag in time.",
       of(({ lagSeconds }) => lagSeconds),
     ),
-    gauge(
+    metric(
       "replication_copy_ratio",
-      "The progress of a full copy, from 0 to 1.",
       of(({ progress }) => (progress === undefined ? undefined : progress / 100)),
     ),
-    gauge(
+    metric(
       "replication_can_take_over",
-      "1: the agent would allow this replica to be promoted.",
       of(({ canTakeOver }) => canTakeOver),
     ),
   ];

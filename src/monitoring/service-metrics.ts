@@ -1,7 +1,7 @@
 import type { ServerState } from "../model/network/service-health.ts";
 import { hasQuorum, type ServerReport } from "../model/reports/service-report.ts";
 import type { StatusReport } from "../model/reports/status-report.ts";
-import { gauge, type Metric, sample } from "./metric.ts";
+import { type Metric, metric, sample } from "./metric.ts";
 
 const STATES: readonly ServerState[] = ["up", "suspected", "down", "maintenance", "unknown"];
 
@@ -17,22 +17,19 @@ export function serviceMetrics({ services = [] }: StatusReport): Metric[] {
     ),
   );
   return [
-    gauge(
+    metric(
       "service_up",
-      "1: the service has enough working servers, and its address is up.",
       services.map((service) =>
         sample({ service: service.name }, hasQuorum(service) && service.node !== null),
       ),
     ),
-    gauge(
+    metric(
       "service_servers_working",
-      "How many servers of the service work.",
       services.map(({ name, working }) => sample({ service: name }, working)),
     ),
-    gauge("server_state", "1 for the state that the server is in.", states),
-    gauge(
+    metric("server_state", states),
+    metric(
       "server_weight",
-      "The server's share of new connections, as it is now.",
       perServer(({ weight }) => weight),
     ),
   ];

@@ -7,10 +7,10 @@ const { daemon, run } = fakeDaemon();
 const UNKNOWN = { ...STOPPED, whyStopped: { code: "UNKNOWN", nodes: ["node2"] } } as const;
 
 describe("status", () => {
-  test("--json is the report itself", async () => {
+  test("--json is the report with its verdict", async () => {
     const { exit, out } = await run("status --json");
     expect(exit).toBe(0);
-    expect(JSON.parse(out)).toEqual(report());
+    expect(JSON.parse(out)).toEqual({ ...report(), healthy: true, problems: [] });
   });
 
   test("the global options may come before or after the command", async () => {

@@ -141,6 +141,6 @@ describe("paceline explain of a simulation", () => {
   test("the live cluster is not changed on paper", async () => {
     const { exit, err } = await paceline(folder, "explain web --standby node1");
     expect(exit).toBe(2);
-    expect(err).toContain("use them with --cib FILE");
+    expect(err).toContain("with --file FILE or --cib FILE");
   });
 });

@@ -1,9 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { leftUndone } from "../../src/controller/state/unfinished-work.ts";
 import { IncidentRecorder } from "../../src/controller/timeline/incident-recorder.ts";
 import type { OperationResult } from "../../src/model/agents/operation.ts";
 import type { TimelineEntry } from "../../src/model/reports/control.ts";
-import { undoneWords } from "../../src/model/text/timeline-words.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { NOW_SECONDS, SmallCluster } from "../policy/planned-cluster.ts";
 
@@ -144,22 +142,6 @@ test("an incident that ends with something left is not told as settled", () => {
     message: "nothing more can be done 2 ms after the fault: db is blocked",
     left: true,
   });
-});
-
-test.each([
-  [["primitive db", "is db started node1"], []],
-  [["primitive db", "quorum lost"], ["db waits to start (no quorum)"]],
-  [
-    ["primitive db", "location db node1 -INFINITY", "location db node2 -INFINITY"],
-    ["db does not run"],
-  ],
-  [["primitive db target-role=Stopped"], []],
-])("what %j leaves undone: %j", (lines, left) => {
-  const cluster = new SmallCluster();
-  for (const line of ["nodes node1 node2", ...lines]) cluster.line(line);
-  const definition = cluster.definition();
-  const undone = leftUndone(plan(definition, cluster.status(), NOW_SECONDS), definition);
-  expect(undone.map(undoneWords)).toEqual(left);
 });
 
 test.each([

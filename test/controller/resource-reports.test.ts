@@ -4,7 +4,7 @@ import {
   type ResourceSource,
   resourceReports,
 } from "../../src/controller/reports/resource-reports.ts";
-import { placementsByPrimitive } from "../../src/controller/state/unfinished-work.ts";
+import { placementsByPrimitive } from "../../src/controller/state/placed-instances.ts";
 import type { NodeStatus } from "../../src/model/cluster/cluster-status.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 

@@ -125,6 +125,7 @@ test("who waits for a plan is told when the coordinator is another, and there ar
   let dropped = 0;
   const ports = {
     whatIf: () => undefined,
+    forecastKey: () => undefined,
     statusQuestion: () => ({}),
     dropQuestions: () => dropped++,
   };

@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { note } from "../../src/core/note.ts";
 import { DefinitionFile } from "../../src/daemon/definition/definition-file.ts";
-import { LocalTroubles } from "../../src/daemon/local-troubles.ts";
+import { LocalProblems } from "../../src/daemon/local-problems.ts";
 import { withLocalView } from "../../src/daemon/local-view.ts";
 import type { Diagnostic } from "../../src/model/definition/diagnostic.ts";
 import type { ControlReply } from "../../src/model/reports/control.ts";
@@ -23,11 +23,11 @@ import { NOW, report } from "../cli/report-fixture.ts";
 
 let dir: string;
 let file: DefinitionFile;
-let troubles: LocalTroubles;
+let localProblems: LocalProblems;
 
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "paceline-file-"));
-  troubles = new LocalTroubles("node1", "/srv/cluster.key");
+  localProblems = new LocalProblems("node1", "/srv/cluster.key");
   file = new DefinitionFile(join(dir, "cluster.yaml"));
 });
 
@@ -35,7 +35,7 @@ afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 function asked(): StatusReport {
   const reply: ControlReply = { ok: true, result: report() };
-  const seen = withLocalView({ method: "status" }, reply, { file, troubles }, NOW);
+  const seen = withLocalView({ method: "status" }, reply, { file, localProblems }, NOW);
   if (!seen.ok) throw new Error("refused");
   return seen.result as StatusReport;
 }
@@ -66,11 +66,14 @@ test("the file stays where its link leads, and its owner's", () => {
 
 test("a switch that forgets the group for many is one warning", () => {
   for (const node of ["node3", "node2", "node3"]) {
-    troubles.handleNote(note("warn", "group-missed", "", { node, group: "239.255.77.1" }), NOW);
+    localProblems.handleNote(
+      note("warn", "group-missed", "", { node, group: "239.255.77.1" }),
+      NOW,
+    );
   }
   const said = asked().warnings.filter(({ code }) => code === "MULTICAST_MISSED");
   expect(said.map(({ message }) => message)).toEqual([
-    "node2, node3 do not receive what this node sends to the multicast group 239.255.77.1; they also get copies at their own addresses",
+    "node1: node2, node3 do not receive what this node sends to the multicast group 239.255.77.1; they also get copies at their own addresses",
   ]);
 });
 
@@ -196,7 +199,9 @@ test("other answers are passed on as they are", () => {
   file.replace("cluster: a\n", "now");
   rmSync(file.path);
   const reply: ControlReply = { ok: true, result: {} };
-  expect(withLocalView({ method: "config-history" }, reply, { file, troubles }, NOW)).toBe(reply);
+  expect(withLocalView({ method: "config-history" }, reply, { file, localProblems }, NOW)).toBe(
+    reply,
+  );
 });
 
 describe("what is wrong with the node that is asked", () => {
@@ -206,38 +211,38 @@ describe("what is wrong with the node that is asked", () => {
   test("a link that cannot be used is said first, until it can", () => {
     const message = "link 0 (10.0.0.1) does not work: bind EADDRINUSE 10.0.0.1:7700";
     const fields = { ...link, code: "EADDRINUSE", port: 7700 };
-    troubles.handleNote(note("warn", "link-unusable", message, fields), NOW);
+    localProblems.handleNote(note("warn", "link-unusable", message, fields), NOW);
     expect(told()).toEqual([
       `node1 can neither send nor receive on a link: ${message} → another program or daemon is using that port: see \`ss -ulpn\``,
     ]);
-    troubles.handleNote(note("info", "link-usable", "works again", link), NOW);
+    localProblems.handleNote(note("info", "link-usable", "works again", link), NOW);
     expect(told()).toEqual([]);
   });
 
   test("so are frames under another key, while they arrive", () => {
     const fields = { reason: "not-authentic", from: "10.0.0.3", count: 1 };
-    troubles.handleNote(note("warn", "frames-dropped", "…", fields), NOW - 60_000);
+    localProblems.handleNote(note("warn", "frames-dropped", "…", fields), NOW - 60_000);
     expect(told()).toEqual([
       "node1 rejects what 10.0.0.3 sends: it is sealed with another key of the same number → copy /srv/cluster.key from a healthy node to the other, mode 0600",
     ]);
-    troubles.handleNote(note("info", "frames-dropped", "…", { reason: "noise" }), NOW);
-    troubles.handleNote(note("warn", "frames-dropped", "…", fields), NOW - 200_000);
+    localProblems.handleNote(note("info", "frames-dropped", "…", { reason: "noise" }), NOW);
+    localProblems.handleNote(note("warn", "frames-dropped", "…", fields), NOW - 200_000);
     expect(told()).toEqual([]);
   });
 
   test("a node that was no part of the definition, until it is heard", () => {
     const fields = { reason: "unknown-sender", from: "10.0.0.3", count: 1 };
-    troubles.handleNote(note("warn", "frames-dropped", "…", fields), NOW - 1_000);
+    localProblems.handleNote(note("warn", "frames-dropped", "…", fields), NOW - 1_000);
     expect(told()).toHaveLength(1);
-    troubles.peerHeard();
+    localProblems.peerHeard();
     expect(told()).toEqual([]);
   });
 
   test("a node that large datagrams do not reach, until they do", () => {
     const node = { node: "node2" };
-    troubles.handleNote(note("warn", "large-dropped", "Dropped.", node), NOW - 900_000);
+    localProblems.handleNote(note("warn", "large-dropped", "Dropped.", node), NOW - 900_000);
     expect(told()).toEqual([expect.stringContaining("paceline node check node2")]);
-    troubles.handleNote(note("info", "large-pass", "They pass.", node), NOW);
+    localProblems.handleNote(note("info", "large-pass", "They pass.", node), NOW);
     expect(told()).toEqual([]);
   });
 
@@ -248,11 +253,11 @@ describe("what is wrong with the node that is asked", () => {
       message: "it is full.",
       hint: "free some space",
     };
-    troubles.storage(problem as Diagnostic);
+    localProblems.storage(problem as Diagnostic);
     expect(told()).toEqual([
       "node1 cannot write its state, and takes no part in decisions: it is full. → free some space",
     ]);
-    troubles.storage(undefined);
+    localProblems.storage(undefined);
     expect(told()).toEqual([]);
   });
 });

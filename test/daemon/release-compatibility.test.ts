@@ -181,7 +181,9 @@ function surfaceOf(command: Command, path = "paceline"): Set<string> {
   const further = command.commands.flatMap((each) =>
     [each.name(), ...each.aliases()].flatMap((name) => [...surfaceOf(each, `${path} ${name}`)]),
   );
-  return new Set([[path, ...words].join(" "), ...flags, ...further]);
+  // A command still works without its optional last argument.
+  const forms = words.at(-1) === "[WORD]" ? [words, words.slice(0, -1)] : [words];
+  return new Set([...forms.map((each) => [path, ...each].join(" ")), ...flags, ...further]);
 }
 
 /** A port of UDP that nobody has at this moment. */

@@ -1,6 +1,6 @@
 import { readCib } from "../../src/interop/cib/cib-reader.ts";
+import type { ClusterReport } from "../../src/model/reports/simulated-state.ts";
 import { plan } from "../../src/policy/make-plan.ts";
-import type { ClusterReport } from "../../src/policy/outcome/report.ts";
 import { simulate } from "../../src/policy/outcome/simulation.ts";
 import { orderOf, planGraph, withoutNumber } from "./action-order.ts";
 import type { Outcome } from "./crm-simulate.ts";

@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { formatFor, writeMetrics } from "../../src/io/http/metrics-text.ts";
-import { counter, DurationSums, gauge, sample } from "../../src/monitoring/metric.ts";
+import { DurationSums, metric, sample } from "../../src/monitoring/metric.ts";
 
 const SUMS = new DurationSums();
 SUMS.add({ operation: "start" }, 1_500);
 
 const METRICS = [
-  gauge("resource_down", "Says so.", [sample({ resource: 'a"b\\c\n<script>' }, true)]),
-  counter("elections", "Elections.", [sample({}, 3)]),
-  SUMS.metric("operation_duration", "Durations."),
+  metric("resource_down", [sample({ resource: 'a"b\\c\n<script>' }, true)]),
+  metric("elections_total", [sample({}, 3)]),
+  SUMS.metric("operation_duration_seconds"),
 ];
 
 test("Prometheus's text: names of users are escaped, and each sample names its cluster", async () => {

@@ -58,6 +58,7 @@ describe.skipIf(lacks(NAMESPACES, IPMI))(
     const pages = [
       "agents",
       "definition",
+      "health",
       "networks",
       "operation",
       "alerts",

@@ -1,11 +1,11 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
-import { run, until } from "../../src/tools/lab/lab-commands.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { formed } from "../support/formed-cluster.ts";
+import { startPrometheus } from "../support/lab-prometheus.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const definition = (monitoring: string) => `cluster: shop
@@ -18,21 +18,11 @@ constraints:
   location: [{ resource: vip, node: node1, score: 50 }]
 ${monitoring}`;
 
-/** Where the rules wait for minutes the test waits for a second. */
-const QUICK = [
-  [/for: \w+/g, "for: 1s"],
-  ["< 600", "< 12"],
-] as const;
-
-interface Alert {
-  readonly state: string;
-  readonly labels: Readonly<Record<string, string>>;
-}
-
 describe.skipIf(lacks(NAMESPACES, "prometheus"))(
   "a real Prometheus that scrapes a real cluster",
   () => {
     let lab: Lab;
+    let prometheus: ReturnType<typeof startPrometheus>;
 
     beforeAll(async () => {
       lab = new Lab({
@@ -41,79 +31,34 @@ describe.skipIf(lacks(NAMESPACES, "prometheus"))(
       });
       for (const node of lab.nodes) node.start();
       await formed(lab.nodes);
+      prometheus = startPrometheus(lab);
       await until("the address is there", async () => (await holders()).includes("node1"));
-      startPrometheus();
     }, 120_000);
     afterAll(() => lab.close());
 
-    const ask = async (url: string): Promise<string> =>
-      (await run("ip", ["netns", "exec", lab.clientNamespace, "curl", "-fsm5", url])).stdout;
-
     async function holders(): Promise<string> {
-      const text = await ask("http://10.77.0.2:9770/metrics");
+      const text = await prometheus.ask("http://10.77.0.2:9770/metrics");
       return text.split("\n").find((line) => line.startsWith("paceline_resource_active{")) ?? "";
     }
 
-    function startPrometheus(): void {
-      const rules = QUICK.reduce(
-        (text, [from, to]) => text.replaceAll(from, to),
-        readFileSync(join(ROOT, "etc/monitoring/alerts.yml"), "utf8"),
-      );
-      writeFileSync(join(lab.directory, "alerts.yml"), rules);
-      const targets = lab.nodes.map(({ index }) => `10.77.0.${index}:9770`);
-      const config = {
-        global: { scrape_interval: "1s", evaluation_interval: "1s" },
-        rule_files: ["alerts.yml"],
-        scrape_configs: [{ job_name: "paceline", static_configs: [{ targets }] }],
-      };
-      const file = join(lab.directory, "prometheus.yml");
-      writeFileSync(file, JSON.stringify(config));
-      lab.spawn(
-        lab.clientNamespace,
-        "prometheus",
-        [
-          `--config.file=${file}`,
-          `--storage.tsdb.path=${join(lab.directory, "prometheus")}`,
-          "--web.listen-address=127.0.0.1:9090",
-        ],
-        { log: join(lab.directory, "prometheus.log") },
-      );
-    }
-
-    /** What fires now: `NAME LABEL`. */
-    async function firing(): Promise<string[] | undefined> {
-      const text = await ask("http://127.0.0.1:9090/api/v1/alerts");
-      if (text === "") return undefined;
-      const { data } = JSON.parse(text) as { data: { alerts: Alert[] } };
-      return data.alerts
-        .filter(({ state }) => state === "firing")
-        .map(({ labels }) => `${labels["alertname"]} ${labels["node"] ?? labels["cluster"]}`);
-    }
-
-    async function value(query: string): Promise<string | undefined> {
-      const url = `http://127.0.0.1:9090/api/v1/query?query=${encodeURIComponent(query)}`;
-      const text = await ask(url);
-      if (text === "") return undefined;
-      const { data } = JSON.parse(text) as { data: { result: { value: [number, string] }[] } };
-      return data.result[0]?.value[1];
-    }
-
     test("a failover raises the alerts about it, and they end", async () => {
-      await until("all nodes are scraped", async () => (await value("sum(up)")) === "3");
-      expect(await firing()).toEqual([]);
+      await until("all nodes are scraped", async () => (await prometheus.value("sum(up)")) === "3");
+      expect(await prometheus.firing()).toEqual([]);
       const first = lab.node("node1");
       await first.crash();
       const raised = ["PacelineFailover shop", "PacelineNodeDown node1"];
       await until("the failover is told of", async () => {
-        const now = (await firing()) ?? [];
+        const now = (await prometheus.firing()) ?? [];
         return raised.every((each) => now.includes(each));
       });
       await expect
-        .poll(() => value('paceline_resource_active{resource="vip",node="node1"}'))
+        .poll(() => prometheus.value('paceline_resource_active{resource="vip",node="node1"}'))
         .toBeUndefined();
-      await expect.poll(() => value('max(paceline_incidents_total{kind="failover"})')).toBe("1");
+      await expect
+        .poll(() => prometheus.value('max(paceline_incidents_total{kind="failover"})'))
+        .toBe("1");
       first.start();
-      await until("they end", async () => (await firing())?.length === 0, 60_000);
+      await until("they end", async () => (await prometheus.firing())?.length === 0, 60_000);
     }, 120_000);
 
     test("a node that is cut off is not healthy, and says nothing of the others", async () => {

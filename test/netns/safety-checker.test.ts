@@ -46,6 +46,19 @@ describe.skipIf(lacks(...NEEDS))("the safety checker", { timeout: 400_000 }, () 
     return cluster;
   }
 
+  test("an outage behind a failing fence device has an open incident", async () => {
+    const cluster = await started();
+    const lasting = { target: "holder", ms: 21_000, seed: 1 };
+    await cluster.play(
+      [
+        { name: "device-fails", ...lasting },
+        { name: "power-cut", ...lasting },
+      ],
+      0,
+    );
+    expect(cluster.counts["lasting outages"]).toBeGreaterThan(0);
+  });
+
   test("finds two writers behind a fence device that lies", async () => {
     const cluster = await started({ lyingDevices: true });
     const freeze = { name: "frozen-machine", target: "holder", ms: 15_000, seed: 1 } as const;

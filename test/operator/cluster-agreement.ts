@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
+import { findProblems } from "../../src/health/problems.ts";
 import type { StatusReport } from "../../src/model/reports/status-report.ts";
-import { findProblems } from "../../src/views/status/problems.ts";
 import type { ObservedSettings } from "./change-journal.ts";
 import type { Site, Steps } from "./site.ts";
 

@@ -1,5 +1,5 @@
+import { findProblems } from "../../src/health/problems.ts";
 import type { StatusReport } from "../../src/model/reports/status-report.ts";
-import { findProblems } from "../../src/views/status/problems.ts";
 
 /** What the operator knows for certain, independently of the cluster. */
 export interface Facts {
@@ -50,5 +50,5 @@ export function mayStartAlone({ quorum }: StatusReport, node: string): boolean {
 export function nodesSetAside({ warnings }: StatusReport): string[] {
   return warnings
     .filter(({ code }) => code === "STATE_SET_ASIDE")
-    .flatMap(({ hint }) => /paceline node acknowledge (\w+)/.exec(hint ?? "")?.[1] ?? []);
+    .flatMap(({ node }) => node ?? []);
 }

@@ -1,11 +1,11 @@
 import { expect, test, vi } from "vitest";
 import { verifyHealthy } from "../../src/cli/common/health-verdict.ts";
 import { ForeseenPlans } from "../../src/controller/planning/foreseen-plans.ts";
+import { findProblems } from "../../src/health/problems.ts";
 import { LocalRecords } from "../../src/lrm/local-records.ts";
 import type { WhatIfReport } from "../../src/model/reports/control.ts";
 import { replicationMetrics } from "../../src/monitoring/replication-metrics.ts";
 import { createPaint } from "../../src/views/format/paint.ts";
-import { findProblems } from "../../src/views/status/problems.ts";
 import { statusView } from "../../src/views/status/status-view.ts";
 import { asked, profileOf, smallCluster, smallDefinition, statusOf } from "./small-cluster.ts";
 

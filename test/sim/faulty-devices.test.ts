@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
+import { findProblems } from "../../src/health/problems.ts";
+import { warning } from "../../src/health/warning.ts";
 import type { ControlRequest, FenceReport } from "../../src/model/reports/control.ts";
-import { warning } from "../../src/model/text/warning-words.ts";
-import { findProblems } from "../../src/views/status/problems.ts";
 import { graceCluster, holderOf, isolate } from "./grace-cluster.ts";
 import { outletsOf } from "./power-plant.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
@@ -253,7 +253,9 @@ describe("a failed fencing is no longer reported", () => {
     expect(problems(cluster)).toContain("fencing of node1 failed");
     cluster.network.healAll();
     cluster.runFor(90_000);
-    expect(problems(cluster)).toMatch(/^fencing device bmc-node1 does not answer.*$/);
+    expect(problems(cluster)).toMatch(
+      /^fencing device bmc-node1 does not answer.*\nthe loss of node1 would stop ip, r1 .*fails its check\)$/,
+    );
     cluster.power.mendAll();
     cluster.runFor(60_000);
     expect(problems(cluster)).toBe("");
@@ -319,7 +321,7 @@ describe("a failed fencing is no longer reported", () => {
 
   test("if an earlier release still reports it for a node that is online", () => {
     const values = { target: "node1", times: 1, detail: "refused", isSpared: false };
-    const warnings = [warning("FENCING_FAILED", "error", values)];
+    const warnings = [warning("FENCING_FAILED", values)];
     expect(findProblems({ ...statusOf(fencedCluster().cluster), warnings })).toEqual([]);
   });
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { findProblems } from "../../src/health/problems.ts";
 import type { OverrideKind } from "../../src/model/cluster/cib.ts";
-import { findProblems } from "../../src/views/status/problems.ts";
 import { type GraceSetup, graceCluster, holderOf, isolate } from "./grace-cluster.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import { asked, dcOf, statusOf } from "./small-cluster.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { findProblems } from "../../src/health/problems.ts";
 import type { AgentCommand } from "../../src/model/agents/operation.ts";
-import { findProblems } from "../../src/views/status/problems.ts";
 import { type GraceSetup, graceCluster, graceDefinition, isolate } from "./grace-cluster.ts";
 import { asked, dcOf, statusOf } from "./small-cluster.ts";
 

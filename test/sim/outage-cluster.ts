@@ -1,9 +1,9 @@
 import { expect } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { SeededRandom } from "../../src/core/random.ts";
+import { findProblems } from "../../src/health/problems.ts";
 import type { ControlReply, ControlRequest } from "../../src/model/reports/control.ts";
 import type { StatusReport } from "../../src/model/reports/status-report.ts";
-import { findProblems } from "../../src/views/status/problems.ts";
 import { ActiveOnce } from "./checkers/active-once.ts";
 import { CibNeverForks } from "./checkers/cib-never-forks.ts";
 import { FrameOnce } from "./checkers/frame-once.ts";

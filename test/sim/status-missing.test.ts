@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { findProblems } from "../../src/health/problems.ts";
 import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { clusterMetrics } from "../../src/monitoring/cluster-metrics.ts";
-import { findProblems } from "../../src/views/status/problems.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import type { SimulatedHost } from "./simulated-host.ts";
 import { asked, clusterAtHome, dcOf, HOME, statusOf } from "./small-cluster.ts";

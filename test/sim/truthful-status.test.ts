@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { verifyHealthy } from "../../src/cli/common/health-verdict.ts";
 import { pageState } from "../../src/daemon/web/page-state.ts";
+import { findProblems } from "../../src/health/problems.ts";
 import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { summaryOf } from "../../src/monitoring/availability.ts";
 import { incidentsOf } from "../../src/monitoring/incidents.ts";
 import { serviceRecord } from "../../src/monitoring/outages.ts";
 import { createPaint } from "../../src/views/format/paint.ts";
 import { timelineView } from "../../src/views/reports/timeline-view.ts";
-import { findProblems } from "../../src/views/status/problems.ts";
 import { statusView } from "../../src/views/status/status-view.ts";
 import { graceCluster, isolate, timelineOf } from "./grace-cluster.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
@@ -133,6 +133,7 @@ test("an outage counts from the last good monitor", () => {
     rows.filter(({ id }) => id === "web"),
     timeline,
     at,
+    false,
   )!.outages;
   expect(outage!.to - outage!.from).toBeGreaterThan(realMs);
   expect(outage!.to - outage!.from).toBeLessThan(11_000);

@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, vi } from "vitest";
+import { findProblems } from "../../src/health/problems.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab, type LabOptions } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
-import { findProblems } from "../../src/views/status/problems.ts";
 
 /** A file of etc/examples, with the addresses and interfaces of a lab. LABDIR replaces /etc/paceline. */
 export function exampleText(name: string): string {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { clockText } from "../../src/core/time-text.ts";
 import type { ExplainReport } from "../../src/model/reports/control.ts";
 import type { NodeScore, Placement } from "../../src/model/reports/plan.ts";
 import type {
@@ -8,7 +9,6 @@ import type {
 } from "../../src/model/reports/status-report.ts";
 import { explainView } from "../../src/views/explain/explain-view.ts";
 import { createPaint } from "../../src/views/format/paint.ts";
-import { clockText } from "../../src/views/format/time-text.ts";
 import { NOW, node, report, resource, STOPPED } from "../cli/report-fixture.ts";
 
 const WAITS: ExplainReport = {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { verifyHealthy } from "../../src/cli/common/health-verdict.ts";
+import { findProblems } from "../../src/health/problems.ts";
 import type { ResourceReport } from "../../src/model/reports/status-report.ts";
-import { findProblems } from "../../src/views/status/problems.ts";
 import { NOW, report, resource, STOPPED } from "../cli/report-fixture.ts";
 
 const WAITING = { ...STOPPED, stoppedReason: "is to start on node2" };

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { findProblems } from "../../src/health/problems.ts";
 import type { Contact } from "../../src/model/reports/status-codes.ts";
-import { findProblems } from "../../src/views/status/problems.ts";
 import { node, report } from "../cli/report-fixture.ts";
 
 test.each<[Contact, number]>([

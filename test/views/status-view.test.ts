@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, test } from "vitest";
+import { findProblems } from "../../src/health/problems.ts";
 import type { ResourceReport, StatusReport } from "../../src/model/reports/status-report.ts";
 import { nodeWords } from "../../src/model/text/status-words.ts";
 import { createPaint, plain, wantsColor } from "../../src/views/format/paint.ts";
-import { findProblems } from "../../src/views/status/problems.ts";
 import { statusView } from "../../src/views/status/status-view.ts";
 import { badNight, NOW, node, report, resource, STOPPED } from "../cli/report-fixture.ts";
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { findProblems } from "../../src/health/problems.ts";
 import type { ResourceReport, StatusReport } from "../../src/model/reports/status-report.ts";
 import { createPaint } from "../../src/views/format/paint.ts";
-import { findProblems } from "../../src/views/status/problems.ts";
 import { statusView } from "../../src/views/status/status-view.ts";
 import { report, resource, STOPPED } from "../cli/report-fixture.ts";
 

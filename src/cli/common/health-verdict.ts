@@ -1,6 +1,7 @@
+import type { Problem } from "../../health/problem.ts";
+import { findProblems } from "../../health/problems.ts";
+import { canManageResources } from "../../health/report-facts.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
-import { canManageResources, type Problem } from "../../views/status/problem.ts";
-import { findProblems } from "../../views/status/problems.ts";
 import { CliError } from "./cli-error.ts";
 import type { Verify } from "./override-change.ts";
 import { rowsOf } from "./report-names.ts";

@@ -44,6 +44,7 @@ export const TOPIC_GROUPS: Readonly<Record<string, readonly string[]>> = {
   Operate: [
     "operation",
     "maintenance",
+    "health",
     "monitoring",
     "alerts",
     "automation",
@@ -54,7 +55,15 @@ export const TOPIC_GROUPS: Readonly<Record<string, readonly string[]>> = {
     "recovery",
     "guardian",
   ],
-  Reference: ["settings", "guarantees", "measurements", "hacking", "checkers"],
+  Reference: [
+    "settings",
+    "problems",
+    "metrics",
+    "guarantees",
+    "measurements",
+    "hacking",
+    "checkers",
+  ],
 };
 
 /** Maps the names of pages in earlier releases to the pages that now have their contents. */

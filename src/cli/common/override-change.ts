@@ -1,10 +1,12 @@
+import { untilText } from "../../core/time-text.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import type { Override, OverrideKind } from "../../model/cluster/cib.ts";
 import { overrideId } from "../../model/cluster/override-id.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
+import { overrideRemoval } from "../../model/text/override-words.ts";
 import { changesView } from "../../views/explain/changes-view.ts";
-import { untilText } from "../../views/format/time-text.ts";
-import { overrideRemoval, overrideText } from "../../views/status/failures-and-overrides.ts";
+import { plain } from "../../views/format/paint.ts";
+import { overrideText } from "../../views/status/failures-and-overrides.ts";
 import { authorOf, type CliContext, printJson } from "./cli-context.ts";
 import type { CliError } from "./cli-error.ts";
 import { EXIT, type ExitCode } from "./cli-exit-codes.ts";
@@ -63,7 +65,7 @@ export async function setOverride(
     context.out(`${overrideText(result.override)}${until}\n`);
     for (const line of changesView(result.changes, context.paint)) context.out(`${line}\n`);
     const report = kind === "maintenance" ? await client.request({ method: "status" }) : undefined;
-    const removal = overrideRemoval(result.override, report);
+    const removal = plain(overrideRemoval(result.override, report));
     context.out(`${context.paint("cyan", `→ to undo it: ${removal}`)}\n`);
   }
   if (wait !== undefined) await wait.finish({ changes: result.changes, verify });

@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { spanText } from "../../core/span-text.ts";
 import type { Millis } from "../../core/units.ts";
+import type { Problem } from "../../health/problem.ts";
+import { unpromotedProblems } from "../../health/resource-problems.ts";
+import { missingTicket } from "../../health/stopped-problems.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { SummaryRow } from "../../model/reports/plan.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { plain } from "../../views/format/paint.ts";
-import type { Problem } from "../../views/status/problem.ts";
-import { unpromotedProblems } from "../../views/status/resource-problems.ts";
-import { missingTicket } from "../../views/status/stopped-problems.ts";
 import type { CliContext } from "./cli-context.ts";
 import { CliError } from "./cli-error.ts";
 import { settleUntilStable } from "./settle.ts";

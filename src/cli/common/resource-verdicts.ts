@@ -1,6 +1,6 @@
+import { blockedText } from "../../health/resource-problems.ts";
+import { stoppedText } from "../../health/stopped-problems.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
-import { blockedText } from "../../views/status/resource-problems.ts";
-import { stoppedText } from "../../views/status/stopped-problems.ts";
 import { CliError } from "./cli-error.ts";
 import { andVerifyHealthy, verifyHealthy } from "./health-verdict.ts";
 import type { Verify } from "./override-change.ts";

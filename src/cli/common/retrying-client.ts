@@ -14,6 +14,7 @@ const REPEATABLE: ReadonlySet<string> = new Set([
   "override-remove",
   "cleanup",
   "what-if",
+  "simulate",
 ]);
 
 /** Wraps a client so that it retries idempotent requests while there is no DC. */

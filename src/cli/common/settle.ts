@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { spanText } from "../../core/span-text.ts";
 import type { Millis, WallTime } from "../../core/units.ts";
+import { transitionWait } from "../../health/cluster-problems.ts";
+import { findProblems } from "../../health/problems.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
-import { findProblems, transitionWait } from "../../views/status/problems.ts";
 import type { CliContext } from "./cli-context.ts";
 import { CliError, shownError } from "./cli-error.ts";
 

@@ -1,15 +1,16 @@
 import { renderDiagnostics } from "../../config/yaml/render-diagnostics.ts";
 import { worstFailoverTimes } from "../../controller/reports/failover-times.ts";
 import { countText } from "../../core/count-text.ts";
+import { clockText } from "../../core/time-text.ts";
 import type { WallTime } from "../../core/units.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { moveLimits } from "../../model/network/service-limits.ts";
 import { nextHolding } from "../../policy/rules/holding-times.ts";
 import { plain } from "../../views/format/paint.ts";
-import { clockText } from "../../views/format/time-text.ts";
 import { longestFailovers } from "../../views/reports/failover-view.ts";
 import { type CliContext, printJson } from "../common/cli-context.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { definedLosses } from "../common/defined-losses.ts";
 import { type CheckedSource, readDefinition } from "../common/definition-source.ts";
 import { checkWithAgents } from "./agent-checks.ts";
 import { checkWithBoot } from "./boot-checks.ts";
@@ -22,7 +23,13 @@ export async function checkConfig(
   options: { readonly strict?: boolean },
 ): Promise<ExitCode> {
   const checked = await checkWithAgents(await readDefinition(file));
-  const source = checkFailovers(checkWithBoot(checked), context.now());
+  const found = checkFailovers(checkWithBoot(checked), context.now());
+  const {
+    nodeLosses,
+    line: survival,
+    gap,
+  } = definedLosses(found.definition, file ?? found.file, context.now()) ?? {};
+  const source = gap === undefined ? found : { ...found, diagnostics: [...found.diagnostics, gap] };
   const { errors, warnings } = countDiagnostics(source);
   const valid = errors === 0 && (options.strict !== true || warnings === 0);
   const failovers =
@@ -34,6 +41,7 @@ export async function checkConfig(
   if (context.json) {
     const more = {
       drills,
+      nodeLosses,
       ...(notes.length > 0 && { notes }),
       diagnostics: source.diagnostics,
       failovers: Object.fromEntries(failovers),
@@ -47,6 +55,7 @@ export async function checkConfig(
       context.out(`${source.file}: ${summary(source, warnings)}\n`);
       const lines = [
         ...longestFailovers(failovers),
+        ...(survival === undefined || gap ? [] : [plain(survival)]),
         ...notes,
         ...nextDrillLines(drills, context.now()),
       ];

@@ -6,6 +6,7 @@ import { decodeDefinition, loadDefinition } from "../../config/load-definition.t
 import { diffWithRenames } from "../../config/rename/rename-diff.ts";
 import { expandedDefinition } from "../../config/write/expanded-definition.ts";
 import { maskDefinition } from "../../config/yaml/definition-secrets.ts";
+import { clockText } from "../../core/time-text.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import { watchWords } from "../../model/cluster/change-watch.ts";
 import { isRenameWarning } from "../../model/definition/rename.ts";
@@ -16,7 +17,6 @@ import { columns } from "../../views/format/columns.ts";
 import { plain } from "../../views/format/paint.ts";
 import { stepList } from "../../views/format/step-list.ts";
 import { textDiff } from "../../views/format/text-diff.ts";
-import { clockText } from "../../views/format/time-text.ts";
 import {
   authorOf,
   type CliContext,

@@ -1,6 +1,6 @@
+import { findProblems } from "../../health/problems.ts";
 import type { SummaryRow } from "../../model/reports/plan.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
-import { findProblems } from "../../views/status/problems.ts";
 import { CliError } from "../common/cli-error.ts";
 import { verifyHealthy } from "../common/health-verdict.ts";
 import type { OverrideSpec, Verify } from "../common/override-change.ts";

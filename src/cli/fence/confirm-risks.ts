@@ -1,5 +1,5 @@
+import { mustStayOff } from "../../health/node-problems.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
-import { mustStayOff } from "../../views/status/node-problems.ts";
 
 /** The losses that `fence confirm` can cause even if the node is really off. */
 export function confirmRisks(report: StatusReport, node: string): string[] {

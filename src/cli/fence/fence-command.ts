@@ -1,4 +1,6 @@
 import { spanText } from "../../core/span-text.ts";
+import { agoText, clockText } from "../../core/time-text.ts";
+import { mustStayOff } from "../../health/node-problems.ts";
 import type { FencingRecord } from "../../model/cluster/cib.ts";
 import type { FenceReport } from "../../model/reports/control.ts";
 import type {
@@ -9,8 +11,6 @@ import type {
 import { heldBackText } from "../../model/text/status-words.ts";
 import { columns } from "../../views/format/columns.ts";
 import { plain, type Style } from "../../views/format/paint.ts";
-import { agoText, clockText } from "../../views/format/time-text.ts";
-import { mustStayOff } from "../../views/status/node-problems.ts";
 import {
   authorOf,
   type CliContext,

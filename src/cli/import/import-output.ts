@@ -3,8 +3,10 @@ import { loadDefinition } from "../../config/load-definition.ts";
 import { writePlain } from "../../config/write/plain-writer.ts";
 import { countText } from "../../core/count-text.ts";
 import { moveLimits } from "../../model/network/service-limits.ts";
+import { plain } from "../../views/format/paint.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { definedLosses } from "../common/defined-losses.ts";
 import { reportDiagnostics } from "../simulate/cib-diagnostics.ts";
 
 interface OutputOptions {
@@ -27,10 +29,16 @@ export function writeChecked(context: CliContext, text: string, options: OutputO
   // The text may contain device passwords.
   else writeFileSync(output, text, { mode: 0o600 });
   const withNodes = /^nodes:/m.test(text) ? text : `${text}nodes: {}\n`;
-  const { diagnostics } = loadDefinition(withNodes, { simulation });
+  const { definition, diagnostics } = loadDefinition(withNodes, { simulation });
   const all = diagnostics.filter(({ severity }) => severity === "error");
   const errors = all.filter(({ code }) => code !== "NO_ADDRESS" && code !== "NO_NODES");
   if (errors.length < all.length) context.err(INCOMPLETE);
+  if (errors.length === 0 && !simulation) {
+    // The forecast needs no addresses.
+    const loaded = definition ?? loadDefinition(withNodes, { simulation: true }).definition;
+    const gap = definedLosses(loaded, output ?? "FILE", context.now())?.gap;
+    if (gap !== undefined) context.err(`warning: ${plain(gap.message)}\n→ ${gap.hint}\n`);
+  }
   if (errors.length === 0) return EXIT.ok;
   reportDiagnostics(context, output ?? "(output)", errors);
   context.err(

@@ -1,6 +1,6 @@
+import { blockedText } from "../../health/resource-problems.ts";
+import { stoppedText } from "../../health/stopped-problems.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
-import { blockedText } from "../../views/status/resource-problems.ts";
-import { stoppedText } from "../../views/status/stopped-problems.ts";
 import { authorOf, type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { didYouMean } from "../../core/suggestion.ts";
+import { untilText } from "../../core/time-text.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import {
   type AgentTrace,
@@ -10,7 +11,6 @@ import {
 } from "../../model/cluster/agent-trace.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { plain } from "../../views/format/paint.ts";
-import { untilText } from "../../views/format/time-text.ts";
 import { authorOf, type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";

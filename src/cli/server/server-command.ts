@@ -1,11 +1,11 @@
 import { didYouMean } from "../../core/suggestion.ts";
+import { untilText } from "../../core/time-text.ts";
 import { isServerOverride, type ServerOverrideKind } from "../../model/cluster/cib.ts";
 import { serverId } from "../../model/definition/service-definition.ts";
 import type { ServerReport, ServiceReport } from "../../model/reports/service-report.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { columns } from "../../views/format/columns.ts";
 import { plain } from "../../views/format/paint.ts";
-import { untilText } from "../../views/format/time-text.ts";
 import { overrideText } from "../../views/status/failures-and-overrides.ts";
 import { serviceRows } from "../../views/status/service-view.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";

@@ -57,7 +57,7 @@ function guessed(path: string, bytes: Uint8Array, err: (text: string) => void): 
 /** Throws if the file is in another format, and names the command that reads it. */
 export function refuseOtherKind(path: string, text: string, importer: string): void {
   if (isOwnDefinition(text)) {
-    const hint = `paceline config check ${path}`;
+    const hint = `paceline config check ${path}; or: paceline simulate ${path}`;
     throw new CliError("FOREIGN_FILE", `${path} is already a paceline definition`, hint);
   }
   const found = foreignFile(text, importer);

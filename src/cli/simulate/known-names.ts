@@ -1,7 +1,7 @@
 import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { AgentName, PolicyDefinition } from "../../model/definition/policy-definition.ts";
-import type { NodeReport } from "../../policy/outcome/report.ts";
+import type { NodeReport } from "../../model/reports/simulated-state.ts";
 import { reportOf } from "../../policy/outcome/simulation.ts";
 
 /** The names that the what-if flags may refer to. */

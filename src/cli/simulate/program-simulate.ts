@@ -3,8 +3,12 @@ import type { CommandMaker, OptionSpec } from "../common/command-maker.ts";
 import { collect } from "../common/program-options.ts";
 import type { SimulateOptions } from "./simulate.ts";
 
-/** The options that select a CIB and apply what-if changes to it. */
+/** The options that select a cluster and apply what-if changes to it. */
 export const SIMULATED: readonly OptionSpec[] = [
+  [
+    "-f, --file <file>",
+    "a cluster.yaml, taken as a healthy cluster (default: the running cluster)",
+  ],
   ["--cib <file>", "a Pacemaker CIB, status section included"],
   ["--at <time>", "plan for this time (ISO 8601; default: the time in the CIB, or now)"],
   [
@@ -38,10 +42,13 @@ const OPTIONS: readonly OptionSpec[] = [
 export function addSimulateCommands(program: Command, maker: CommandMaker): void {
   maker.add<SimulateOptions>(
     program,
-    "simulate",
+    "simulate [file]",
     "show what a cluster would do, why, and the result; nothing is changed",
-    async (context, _args, options) =>
-      (await import("./simulate.ts")).simulateCommand(context, options),
+    async (context, [file], options) =>
+      (await import("./simulate.ts")).simulateCommand(context, {
+        ...options,
+        ...(file && { file }),
+      }),
     OPTIONS,
   );
 }

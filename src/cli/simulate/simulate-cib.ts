@@ -1,9 +1,12 @@
 import { didYouMean } from "../../core/suggestion.ts";
 import { explainReport } from "../../model/reports/explain-report.ts";
+import type { ShownSimulation } from "../../model/reports/node-loss.ts";
+import type { SimulatedPlan } from "../../model/reports/simulated-state.ts";
 import { plan } from "../../policy/make-plan.ts";
-import { type Simulation, simulate } from "../../policy/outcome/simulation.ts";
+import { simulate } from "../../policy/outcome/simulation.ts";
 import { applyWhatIfs } from "../../policy/outcome/what-if.ts";
 import { explainText } from "../../views/explain/simulate-explain.ts";
+import { lossText } from "../../views/explain/simulate-view.ts";
 import { type CliContext, printJson } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { reportDiagnostics } from "./cib-diagnostics.ts";
@@ -22,7 +25,7 @@ export function simulateCib(
   context: CliContext,
   options: CibOptions,
   explain: boolean,
-): Simulation {
+): SimulatedPlan {
   const input = readSimulationInput(options.cib, options.at, context.now());
   reportDiagnostics(context, options.cib, input.diagnostics);
   const { definition, status, now } = input;
@@ -34,7 +37,7 @@ export function simulateCib(
 /** Explains a resource's placement in a simulated plan, optionally for one node. */
 export function printExplanation(
   context: CliContext,
-  simulation: Simulation,
+  simulation: ShownSimulation,
   resource: string,
   node: string | undefined,
 ): void {
@@ -46,11 +49,14 @@ export function printExplanation(
       simulation.before.nodes.map((each) => each.name),
     );
   }
-  if (context.json) printJson(context, report);
-  else context.out(explainText(simulation, report.placements, node, context.paint));
+  if (context.json) printJson(context, { ...report, nodeLoss: simulation.nodeLoss });
+  else
+    context.out(
+      explainText(simulation, report.placements, node, context.paint) + lossText(simulation),
+    );
 }
 
-function unknownResource({ plan }: Simulation, name: string): CliError {
+function unknownResource({ plan }: SimulatedPlan, name: string): CliError {
   const known = plan.placements.flatMap((each) => [each.resource, each.group, each.collective]);
   const names = [...new Set(known.filter((each) => each !== undefined))];
   const hint = didYouMean(name, names);

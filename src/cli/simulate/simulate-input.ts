@@ -58,9 +58,9 @@ export function readSimulationInput(
 }
 
 /** Dates without an offset are local time, as crm_simulate takes them. */
-const LOCAL = Intl.DateTimeFormat().resolvedOptions().timeZone;
+export const LOCAL = Intl.DateTimeFormat().resolvedOptions().timeZone;
 
-function readTime(text: string): WallTime {
+export function readTime(text: string): WallTime {
   const seconds = parseDateTime(text, LOCAL);
   if (seconds !== undefined) return seconds * 1000;
   const hint = "an ISO 8601 date: 2026-11-21, 2026-11-21T12:30, 2026-325";

@@ -1,10 +1,11 @@
+import type { ShownSimulation } from "../../model/reports/node-loss.ts";
 import type { PlanAction } from "../../model/reports/plan.ts";
-import type { ClusterReport } from "../../policy/outcome/report.ts";
-import type { Simulation } from "../../policy/outcome/simulation.ts";
+import type { ClusterReport } from "../../model/reports/simulated-state.ts";
 
 /** The output of `simulate --json`, a stable format. */
-export function simulationJson({ before, plan, after }: Simulation): unknown {
+export function simulationJson({ before, plan, after, nodeLoss }: ShownSimulation): unknown {
   return {
+    ...(nodeLoss && { nodeLoss }),
     summary: plan.summary,
     actions: plan.actions.map(actionJson),
     revised: reportJson(after),

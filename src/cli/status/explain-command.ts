@@ -1,27 +1,23 @@
 import { explainView } from "../../views/explain/explain-view.ts";
 import { findService, serviceExplanation } from "../../views/explain/service-explanation.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
-import { usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { knownNode, rowsOf, unknownResource } from "../common/report-names.ts";
-import { printExplanation, simulateCib } from "../simulate/simulate-cib.ts";
-import { givenWhatIfs, type WhatIfOptions } from "../simulate/what-if-options.ts";
+import { printExplanation } from "../simulate/simulate-cib.ts";
+import type { SourceOptions } from "../simulate/simulated-source.ts";
+import { isSimulated, simulateSource } from "../simulate/simulated-source.ts";
 
-export interface ExplainOptions extends WhatIfOptions {
-  readonly cib?: string;
-  readonly at?: string;
-}
+export type ExplainOptions = SourceOptions;
 
-/** `paceline explain RESOURCE [NODE]`, for the live cluster or a simulated CIB. */
+/** `paceline explain RESOURCE [NODE]`, for the current state or a simulated one. */
 export async function explainCommand(
   context: CliContext,
   resource: string,
   node: string | undefined,
   options: ExplainOptions,
 ): Promise<ExitCode> {
-  const { cib } = options;
-  if (cib === undefined) return await explainLive(context, resource, node, options);
-  const simulation = simulateCib(context, { ...options, cib }, true);
+  if (!isSimulated(options)) return await explainLive(context, resource, node);
+  const simulation = await simulateSource(context, options, true);
   printExplanation(context, simulation, resource, node);
   return EXIT.ok;
 }
@@ -30,11 +26,7 @@ async function explainLive(
   context: CliContext,
   resource: string,
   node: string | undefined,
-  options: ExplainOptions,
 ): Promise<ExitCode> {
-  if (options.at !== undefined || givenWhatIfs(options)) {
-    throw usageError("what-if flags cannot change the live cluster", "use them with --cib FILE");
-  }
   return await withClient(context, async (client) => {
     const status = await client.request({ method: "status" });
     const only = node === undefined ? {} : { node: knownNode(status, node) };

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { findProblems, isHealthy, withVerdict } from "../../health/problems.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { failoverLines } from "../../views/reports/failover-view.ts";
-import { findProblems } from "../../views/status/problems.ts";
 import { statusView } from "../../views/status/status-view.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { shownError } from "../common/cli-error.ts";
@@ -21,14 +21,13 @@ export async function statusCommand(
 ): Promise<ExitCode> {
   if (options.watch === true) return await watchStatus(context);
   const report = await withClient(context, (client) => client.request({ method: "status" }));
-  if (context.json) printJson(context, report);
+  if (context.json) printJson(context, withVerdict(report));
   else {
     context.out(statusView(report, context.paint));
     const more = options.verbose === true ? failoverLines(report, context.paint) : [];
     for (const line of more) context.out(`${line}\n`);
   }
-  const wrong = findProblems(report).some((each) => each.severity === "error");
-  return options.check === true && wrong ? EXIT.failed : EXIT.ok;
+  return options.check === true && !isHealthy(findProblems(report)) ? EXIT.failed : EXIT.ok;
 }
 
 /** The longest time between redraws, which keeps the displayed ages current. */
@@ -72,7 +71,7 @@ async function watchOne(context: CliContext, client: ControlClient): Promise<voi
 
 function show(context: CliContext, report: StatusReport): void {
   // One report per line, so that a program can stream them.
-  if (context.json) context.out(`${JSON.stringify(report)}\n`);
+  if (context.json) context.out(`${JSON.stringify(withVerdict(report))}\n`);
   else draw(context, statusView(report, context.paint));
 }
 

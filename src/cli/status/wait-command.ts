@@ -1,5 +1,5 @@
 import { parseDuration } from "../../core/written-duration.ts";
-import { findProblems } from "../../views/status/problems.ts";
+import { findProblems } from "../../health/problems.ts";
 import { summaryLine } from "../../views/status/status-view.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";

@@ -3,20 +3,19 @@ import {
   serviceAttribute,
 } from "../../model/definition/service-definition.ts";
 import { hasQuorum, type ServiceReport } from "../../model/reports/service-report.ts";
-import type { Undone } from "../../model/reports/timeline-fact.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
 import { serviceReports } from "../reports/service-reports.ts";
-import { placementsByPrimitive } from "../state/unfinished-work.ts";
+import { placementsByPrimitive } from "../state/placed-instances.ts";
 
 /**
- * Records a fault, once, for each service that has too few servers at the holder of its address, and returns these
- * services. The holder reports that only after the other nodes have had time to notice it too. If one of them
+ * Records a fault, once, for each service that has too few servers at the holder of its address.
+ * The holder reports that only after the other nodes have had time to notice it too. If one of them
  * reaches more servers, the address moves there as part of the same incident.
  */
-export function noteServices(node: ThisNode, coordinator: Coordinator): Undone[] {
-  if ((node.definition.services ?? []).length === 0) return [];
+export function noteServices(node: ThisNode, coordinator: Coordinator): void {
+  if ((node.definition.services ?? []).length === 0) return;
   const down = downServices(node, coordinator);
   for (const { name: service, working, quorum, quorumWeight, servers, isSorry = false } of down) {
     if (node.incidents.timeline.tellsOf(service)) continue;
@@ -28,10 +27,9 @@ export function noteServices(node: ThisNode, coordinator: Coordinator): Undone[]
     const fact = { code: "SERVICE_FAILED", service, ...figures } as const;
     node.incidents.failed(fact, Math.min(wall, changed));
   }
-  return down.map(({ name: service }) => ({ code: "NO_SERVERS", service }));
 }
 
-/** The holder still reports enough servers. If they come back now no plan follows, and nothing would end an incident. */
+/** The holder still reports enough servers, so the address does not move yet. */
 function isWithheld(
   { name, quorum }: ServiceSettings,
   node: string | undefined,

@@ -18,3 +18,7 @@ export function notQuorate(): ControlFailure {
     "restore enough of the missing nodes (see `paceline status`) or their network; if one is permanently off, run `paceline fence confirm NODE`",
   );
 }
+
+export function notReady(): ControlFailure {
+  return fail("NOT_READY", "not all members have reported their status yet", "try again soon");
+}

@@ -1,3 +1,5 @@
+import { HOST_WARNINGS } from "../../health/host-warnings.ts";
+import { reportAttribute } from "../../model/agents/agent-report.ts";
 import type { AgentTimeouts, LocalStatus } from "../../model/agents/operation.ts";
 import type { ResourceHistory, StartedAs } from "../../model/cluster/cluster-status.ts";
 import type { ServiceStatus } from "../../model/network/service-health.ts";
@@ -31,6 +33,13 @@ export function concernsPlan(delta: StatusDelta): boolean {
   const { services, history, forgotten, timeouts } = delta;
   const isOfServers = services !== undefined && timeouts === undefined;
   return !isOfServers || history.length > 0 || forgotten.length > 0;
+}
+
+/** Whether a delta can begin or end an outage without causing a plan. */
+export function concernsHealth({ services, attributes }: StatusDelta): boolean {
+  const isProblem = (name: string): boolean =>
+    name === HOST_WARNINGS || name.startsWith(reportAttribute("problem", ""));
+  return services !== undefined || Object.keys(attributes).some(isProblem);
 }
 
 /** Compares by identity: an LRM keeps the object of a history that did not change. */

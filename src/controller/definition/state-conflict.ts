@@ -1,7 +1,7 @@
 import { note } from "../../core/note.ts";
+import { warning } from "../../health/warning.ts";
 import type { ControlReply } from "../../model/reports/control.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
-import { warning } from "../../model/text/warning-words.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import { fail, ok } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
@@ -26,10 +26,10 @@ export function conflictWarnings(node: ThisNode, store: ReplicatedCib): StatusWa
   const others = [...store.lost.conflicting.keys()].sort();
   if (others.length > 0) {
     const canChoose = node.olderNodes().length === 0;
-    return [warning("STATE_CONFLICT", "error", { node: node.self, others, canChoose })];
+    return [warning("STATE_CONFLICT", { node: node.self, others, canChoose })];
   }
   const nodes = store.stalledPeers(node.now);
-  return nodes.length === 0 ? [] : [warning("STATE_NOT_ACCEPTED", "error", { nodes })];
+  return nodes.length === 0 ? [] : [warning("STATE_NOT_ACCEPTED", { nodes })];
 }
 
 /** Handles `paceline node choose-state`, which needs no DC. */

@@ -1,8 +1,8 @@
 import { note } from "../../core/note.ts";
+import { warning } from "../../health/warning.ts";
 import type { CibCommand } from "../../model/cluster/cib.ts";
 import type { ControlReply } from "../../model/reports/control.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
-import { warning } from "../../model/text/warning-words.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import { fail, ok } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
@@ -30,7 +30,7 @@ export function stateWarnings(node: NodeFacts, store: ReplicatedCib): StatusWarn
   const absent = node.definition.nodes
     .filter(({ name, votes }) => votes > 0 && !node.members().has(name))
     .map(({ name }) => name);
-  return [warning("STATE_LOST", "error", { nodes, absent })];
+  return [warning("STATE_LOST", { nodes, absent })];
 }
 
 /** Handles `paceline node recover` for all members of the view. */

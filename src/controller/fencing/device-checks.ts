@@ -69,6 +69,10 @@ export class DeviceChecks {
     return unclear ?? (typical?.ok ? (partial ?? typical) : typical);
   }
 
+  lastFor(device: string, target: string): DeviceCheck | undefined {
+    return this.#of(device).find(({ use }) => use.target === target)?.last;
+  }
+
   /** The devices whose first answer is outstanding. */
   unanswered(): string[] {
     const names = new Set([...this.#subjects.values()].map(({ use }) => use.device.name));

@@ -1,6 +1,6 @@
 import { note } from "../../core/note.ts";
+import { warning } from "../../health/warning.ts";
 import { DISTRUST_RECORD } from "../../model/definition/grace-period.ts";
-import { warning } from "../../model/text/warning-words.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { RecordWriter, recorded } from "../state/node-records.ts";
@@ -33,7 +33,7 @@ export class DeviceTrust {
     const wasDistrusted = this.isDistrusted(node, device, target);
     this.#unrecorded.set(`${target} ${device}`, { device, target, isDistrusted: true });
     if (wasDistrusted) return;
-    const { message, hint } = warning("FENCE_DEVICE_DISTRUSTED", "error", { device, target });
+    const { message, hint } = warning("FENCE_DEVICE_DISTRUSTED", { device, target });
     node.out.push(note("error", "fencing-lie", message, { node: target, device, hint }));
   }
 

@@ -2,11 +2,11 @@ import { openFencing } from "../../cib/away-nodes.ts";
 import { note } from "../../core/note.ts";
 import type { Millis } from "../../core/units.ts";
 import { type DeviceUse, levelsFor, switchesPower } from "../../fencing/device-use.ts";
+import { warning } from "../../health/warning.ts";
 import type { FencingRecord } from "../../model/cluster/cib.ts";
 import type { ClusterStatus, NodeStatus } from "../../model/cluster/cluster-status.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
-import { warning } from "../../model/text/warning-words.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { NodeMessage } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
@@ -197,9 +197,8 @@ export function overlapWarnings(node: NodeFacts, fencing: FencingState): StatusW
     const severity = state === "over" ? "warn" : "error";
     return warning(
       "FENCING_OVERLAP",
-      severity,
       { target, resources, foundAt, state },
-      { node: target },
+      { node: target, severity },
     );
   });
 }

@@ -1,3 +1,4 @@
+import { warning } from "../../health/warning.ts";
 import {
   type BootServices,
   readStartedAtBoot,
@@ -6,7 +7,6 @@ import {
   writeStartedAtBoot,
 } from "../../model/agents/boot-services.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
-import { warning } from "../../model/text/warning-words.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
@@ -48,7 +48,5 @@ export function bootWarnings(
       units.set(unit, { ...known, nodes: [...known.nodes, name] });
     }
   }
-  return [...units].map(([unit, values]) =>
-    warning("STARTED_AT_BOOT", "warn", { unit, ...values }),
-  );
+  return [...units].map(([unit, values]) => warning("STARTED_AT_BOOT", { unit, ...values }));
 }

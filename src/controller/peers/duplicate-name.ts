@@ -1,8 +1,8 @@
 import { note } from "../../core/note.ts";
 import type { Millis } from "../../core/units.ts";
+import { warning } from "../../health/warning.ts";
 import type { PeerEvent } from "../../model/cluster/peer.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
-import { warning } from "../../model/text/warning-words.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { LinkTable } from "./link-table.ts";
@@ -37,7 +37,7 @@ export function nameConflictWarning(node: NodeFacts, links: LinkTable): StatusWa
   const met = links.namesake;
   if (met === undefined || node.wall() - met.at > WARN_MS) return undefined;
   const values = { node: node.self, address: met.address, agoMs: node.wall() - met.at };
-  return warning("NAME_CONFLICT", "error", values, { node: node.self });
+  return warning("NAME_CONFLICT", values, { node: node.self });
 }
 
 /** Records ignored frames from an unexpected address: a copy of this cluster, or a moved node. */
@@ -47,7 +47,7 @@ export function heardElsewhere(
   { node: name, address }: Extract<PeerEvent, { kind: "elsewhere" }>,
 ): void {
   if (links.elsewhere.get(name)?.address !== address) {
-    const { message, hint } = warning("HEARD_ELSEWHERE", "warn", { node: name, address });
+    const { message, hint } = warning("HEARD_ELSEWHERE", { node: name, address });
     node.out.push(note("warn", "heard-elsewhere", message, { node: name, address, hint }));
   }
   links.elsewhere.set(name, { address, at: node.wall() });
@@ -59,6 +59,6 @@ export function elsewhereWarnings(node: NodeFacts, links: LinkTable): StatusWarn
   return [...links.elsewhere.keys()].flatMap((name) => {
     const address = links.elsewhereNow(name, node.wall());
     if (address === undefined) return [];
-    return warning("HEARD_ELSEWHERE", "warn", { node: name, address }, { node: name });
+    return warning("HEARD_ELSEWHERE", { node: name, address }, { node: name });
   });
 }

@@ -1,5 +1,5 @@
+import { warning } from "../../health/warning.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
-import { warning } from "../../model/text/warning-words.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 
@@ -39,7 +39,7 @@ export class FailingDisks {
       const isCurrent = node.members().has(name) && node.incarnations.get(name) === incarnation;
       if (!isCurrent || failing.includes(name)) continue;
       failing.push(name);
-      found.push(warning("STATE_NOT_WRITTEN", "error", { node: name, detail }, { node: name }));
+      found.push(warning("STATE_NOT_WRITTEN", { node: name, detail }, { node: name }));
     }
     return [...found, ...failoverWarnings(node, failing)];
   }
@@ -60,6 +60,6 @@ function failoverWarnings(node: NodeFacts, failing: readonly string[]): StatusWa
     .filter(({ votes }) => usable - votes < quorum.needed)
     .filter(({ votes }) => !ignoresQuorum || quorum.votes - votes >= quorum.needed)
     .map(({ name }) => name);
-  if (usable < quorum.needed) return [warning("NO_FAILOVER", "error", { nodes, needed: [] })];
-  return needed.length === 0 ? [] : [warning("NO_FAILOVER", "error", { nodes, needed })];
+  if (usable < quorum.needed) return [warning("NO_FAILOVER", { nodes, needed: [] })];
+  return needed.length === 0 ? [] : [warning("NO_FAILOVER", { nodes, needed })];
 }

@@ -1,10 +1,10 @@
 import { note } from "../../core/note.ts";
 import type { Instant, Millis, WallTime } from "../../core/units.ts";
+import { warning } from "../../health/warning.ts";
 import { propertyOf } from "../../model/definition/property-values.ts";
 import type { Distrust } from "../../model/reports/status-codes.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
 import { distrustWords } from "../../model/text/status-words.ts";
-import { warning } from "../../model/text/warning-words.ts";
 import { coordinatorOf, isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { handOver } from "../fencing/dc-handover.ts";
@@ -248,10 +248,10 @@ export function distrustOf(node: NodeFacts, trust: Trust, name: string): Distrus
 export function trustWarnings(node: NodeFacts, trust: Trust): StatusWarning[] {
   const found = [...trust.distrusted].map(([name, why]) => {
     const reason = distrustWords(why) ?? "";
-    return warning("UNTRUSTED", "error", { node: name, reason, why }, { node: name });
+    return warning("UNTRUSTED", { node: name, reason, why }, { node: name });
   });
   for (const [name, offsetMs] of clocks(node, trust).doubtful) {
-    found.push(warning("CLOCK_OFF", "warn", { node: name, offsetMs }, { node: name }));
+    found.push(warning("CLOCK_OFF", { node: name, offsetMs }, { node: name }));
   }
   const disks = [...trust.distrusted].flatMap(([name, { code }]) => (code === "DISK" ? name : []));
   return [...found, ...trust.disks.warnings(node, disks)];

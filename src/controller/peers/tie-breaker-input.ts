@@ -5,10 +5,12 @@ import {
   type Situation,
   type SplitArbitration,
 } from "../../membership/split-arbitration.ts";
+import { reportAttribute } from "../../model/agents/agent-report.ts";
 import type { TieBreakerAsk } from "../../model/cluster/vote-register.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ReplicatedCib } from "../definition/replicated-cib.ts";
 import { arbitrationSettings } from "../settings/quorum-policy.ts";
+import type { OrderExecutor } from "../state/order-executor.ts";
 import { claimDelay } from "./claim-delay.ts";
 import type { CutOff } from "./cut-off.ts";
 import type { Takeovers } from "./release-time.ts";
@@ -121,4 +123,17 @@ function situationOf(node: ThisNode, followed: FollowedDc, store: ReplicatedCib)
   const delayMs = claimDelay(node, electorate, lostDc);
   const split = { electorate, side, mayClaim: store.inSync, delayMs, isPartial };
   return { split, wanted: undefined };
+}
+
+/** Set while the tie-breaker does not answer this node. The forecast reads it; the planner does not. */
+export const TIE_BREAKER_FAILS = reportAttribute("peer", "#tie-breaker-fails");
+
+export function publishTieBreaker(
+  node: ThisNode,
+  arbitration: SplitArbitration,
+  executor: OrderExecutor,
+): void {
+  const value = arbitration.report()?.state === "failing" ? "true" : undefined;
+  if (executor.attributes()[TIE_BREAKER_FAILS] === value) return;
+  node.events.add("lrm", { kind: "set-attribute", name: TIE_BREAKER_FAILS, value });
 }

@@ -1,6 +1,6 @@
 import { type Note, note } from "../../core/note.ts";
+import { warning } from "../../health/warning.ts";
 import type { Plan } from "../../model/reports/plan.ts";
-import { warning } from "../../model/text/warning-words.ts";
 import { foundRunning } from "../../transition/outcome.ts";
 import type { RunnerOutput } from "../../transition/transition-events.ts";
 import type { PlanProblem } from "./plan-run.ts";
@@ -8,7 +8,7 @@ import type { PlanProblem } from "./plan-run.ts";
 /** The log message for failed planning. */
 export function planFailure(problem: PlanProblem): string {
   const { times, message: detail } = problem;
-  return warning("PLAN_FAILED", "error", { times, detail }).message;
+  return warning("PLAN_FAILED", { times, detail }).message;
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { Instant } from "../../core/units.ts";
 import { judgeQuorum } from "../../membership/quorum.ts";
-import { readReplication, reportAttribute } from "../../model/agents/agent-report.ts";
+import { agentReports, readReplication } from "../../model/agents/agent-report.ts";
 import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import { applyWhatIfs } from "../../policy/outcome/what-if.ts";
@@ -118,17 +118,21 @@ export function withoutNode(status: ClusterStatus, lost: string, quorate: boolea
 
 /**
  * Some agents give a replica a positive promotion score only after the primary has gone. A forecast assumes
- * that score for each replica that reports that it could take over.
+ * that score for each replica that reports that it could take over. After a loss, it relies on no other replica.
  */
-export function withSuccessors(status: ClusterStatus, collected: CollectedStatus): ClusterStatus {
-  const prefix = reportAttribute("replication", "");
+export function withSuccessors(
+  status: ClusterStatus,
+  collected: CollectedStatus,
+  isLoss: boolean,
+): ClusterStatus {
   const nodes = status.nodes.map((node) => {
     const attributes = new Map(node.attributes);
-    for (const [name, text] of Object.entries(collected.get(node.name)?.attributes ?? {})) {
-      if (!name.startsWith(prefix) || !readReplication(text).canTakeOver) continue;
-      const score = `master-${name.slice(prefix.length)}`;
+    for (const [id, text] of agentReports("replication", collected.get(node.name)?.attributes)) {
+      const { state, canTakeOver } = readReplication(text);
+      const name = `master-${id}`;
       // -INFINITY is not a number, and remains a veto.
-      if (Number(attributes.get(score)) < 0) attributes.set(score, "1");
+      if (canTakeOver && Number(attributes.get(name)) < 0) attributes.set(name, "1");
+      if (!canTakeOver && state !== "primary" && isLoss) attributes.set(name, "-INFINITY");
     }
     return { ...node, attributes };
   });

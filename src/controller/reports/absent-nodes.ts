@@ -6,10 +6,11 @@ import type {
   ResourceReport,
   StatusReport,
 } from "../../model/reports/status-report.ts";
+import { TIMELINE_KEPT } from "../../model/reports/timeline-retention.ts";
 import { isUnreachable } from "../../model/text/status-words.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
-import { spareInstances } from "../state/unfinished-work.ts";
-import { TIMELINE_KEPT, type Timeline } from "../timeline/timeline.ts";
+import { spareInstances } from "../state/placed-instances.ts";
+import type { Timeline } from "../timeline/timeline.ts";
 
 /** Marks the resources that an absent node may still run, and the clone instances that it lacks. */
 export function withAbsentNodes(

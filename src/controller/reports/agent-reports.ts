@@ -1,3 +1,4 @@
+import { warning } from "../../health/warning.ts";
 import {
   readAgentMessage,
   readReplication,
@@ -6,7 +7,6 @@ import {
 import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import { canTakeOver, isSteadyReplica } from "../../model/reports/replica-state.ts";
 import type { ResourceReport, StatusWarning } from "../../model/reports/status-report.ts";
-import { warning } from "../../model/text/warning-words.ts";
 import type { ReportSource } from "./report-source.ts";
 
 type Source = Pick<ReportSource, "collected" | "members" | "policy" | "definition">;
@@ -43,7 +43,8 @@ function messagesOn(source: Source, node: string, defined: ReadonlySet<string>):
     const kind = MESSAGES.find(({ prefix }) => name.startsWith(prefix));
     const about = { node, resource: name.slice(kind?.prefix.length) };
     if (kind === undefined || value === "" || !defined.has(about.resource)) return [];
-    return warning("AGENT_MESSAGE", kind.severity, { ...about, ...readAgentMessage(value) }, about);
+    const values = { ...about, ...readAgentMessage(value) };
+    return warning("AGENT_MESSAGE", values, { ...about, severity: kind.severity });
   });
 }
 
@@ -55,7 +56,7 @@ function replicationProblems(source: Source, rows: readonly ResourceReport[]): S
   const found = rows.filter(isSteadyReplica).flatMap(({ nodes: [node = ""], replication }) => {
     const state = replication?.state;
     if (state === undefined || ["following", "catching-up", "copying"].includes(state)) return [];
-    return warning("REPLICA_NOT_FOLLOWING", "error", { resource, node, state }, { resource, node });
+    return warning("REPLICA_NOT_FOLLOWING", { resource, node, state }, { resource, node });
   });
   const dataNodes = source.definition.nodes.filter(({ role }) => role !== "witness");
   const needsSuccessor = another === undefined && Math.min(rows.length, dataNodes.length) > 1;
@@ -63,7 +64,7 @@ function replicationProblems(source: Source, rows: readonly ResourceReport[]): S
     return found;
   }
   const values = { resource, primary: primary.nodes[0] ?? "" };
-  return [...found, warning("NO_TAKEOVER", "error", values, { resource })];
+  return [...found, warning("NO_TAKEOVER", values, { resource })];
 }
 
 /** Whether a constraint or an override names the replica's node to keep the promoted role off it. */

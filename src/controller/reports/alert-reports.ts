@@ -1,3 +1,4 @@
+import { warning } from "../../health/warning.ts";
 import { troubleAttribute } from "../../model/definition/alert-selection.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
@@ -9,9 +10,7 @@ export function alertWarnings(facts: NodeFacts, status: CollectedStatus): Status
     status.memberNames().flatMap((node): StatusWarning[] => {
       const trouble = status.get(node)?.attributes[troubleAttribute(name)];
       if (trouble === undefined) return [];
-      const message = `alert ${name} on ${node}: ${trouble}`;
-      const hint = `the log of ${node} lists every lost message; repair the receiver, then on ${node}: paceline alert test ${name}`;
-      return [{ code: "ALERT_NOT_DELIVERED", severity: "warn", message, hint, node }];
+      return [warning("ALERT_NOT_DELIVERED", { alert: name, node, detail: trouble }, { node })];
     }),
   );
 }

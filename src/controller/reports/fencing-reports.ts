@@ -1,12 +1,12 @@
 import { openFencing } from "../../cib/away-nodes.ts";
 import type { Millis } from "../../core/units.ts";
 import { levelsFor, proofOf, switchesPower } from "../../fencing/device-use.ts";
+import { warning } from "../../health/warning.ts";
 import { fenceLoopLimits } from "../../model/definition/fence-loop.ts";
 import { plugProblems } from "../../model/definition/plug-problems.ts";
 import { flawedDevice, flawOf, flawText } from "../../model/definition/stock-fence-agents.ts";
 import type { StatusReport, StatusWarning } from "../../model/reports/status-report.ts";
 import { heldBackText } from "../../model/text/status-words.ts";
-import { warning } from "../../model/text/warning-words.ts";
 import { isDc, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import { recentFencings } from "../fencing/fencing-records.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
@@ -70,12 +70,12 @@ export function fencingWarnings(
   const failed = [...fencing.failures].flatMap(([key, { count, detail }]) => {
     const failure = { times: count, detail };
     if (key.startsWith("on ")) {
-      return [warning("UNFENCING_FAILED", "error", { target: key.slice(3), ...failure })];
+      return [warning("UNFENCING_FAILED", { target: key.slice(3), ...failure })];
     }
     if (held.has(key)) return [];
     // If the cluster needs the target's vote, no device was called.
     const isSpared = reasonNotToFence(node.definition, node.view, key, []) !== undefined;
-    return [warning("FENCING_FAILED", "error", { target: key, ...failure, isSpared })];
+    return [warning("FENCING_FAILED", { target: key, ...failure, isSpared })];
   });
   return [
     ...failed,
@@ -95,8 +95,7 @@ function plugWarnings(node: NodeFacts, fencing: FencingState): StatusWarning[] {
   if (!node.definition.choices.fencingEnabled) return [];
   const problems = plugProblems(withAgentFacts(node, fencing));
   return [...new Map(problems.map((each) => [each.device, each])).values()].map(
-    ({ device, reason, remedy }) =>
-      warning("FENCE_DEVICE_UNSAFE", "error", { device, reason, remedy }),
+    ({ device, reason, remedy }) => warning("FENCE_DEVICE_UNSAFE", { device, reason, remedy }),
   );
 }
 
@@ -112,21 +111,17 @@ function deviceWarnings(node: NodeFacts, { trust, checks }: FencingState): Statu
         reason: flawText(flawed),
         remedy: flawOf(flawed)!.remedy,
       };
-      found.set(flawed.name, warning("FENCE_DEVICE_UNSAFE", "error", values));
+      found.set(flawed.name, warning("FENCE_DEVICE_UNSAFE", values));
     }
     for (const use of level) {
       const [device, target] = [use.device.name, use.target];
       // A device that was changed to report no state could never clear the verdict.
       if (proofOf(use.device) === "none" || !trust.isDistrusted(node, device, target)) continue;
-      found.set(
-        `${target} ${device}`,
-        warning("FENCE_DEVICE_DISTRUSTED", "error", { device, target }),
-      );
+      found.set(`${target} ${device}`, warning("FENCE_DEVICE_DISTRUSTED", { device, target }));
     }
   }
   const devices = checks.unanswered();
-  const unchecked =
-    devices.length === 0 ? [] : [warning("FENCE_DEVICES_UNCHECKED", "warn", { devices })];
+  const unchecked = devices.length === 0 ? [] : [warning("FENCE_DEVICES_UNCHECKED", { devices })];
   return [...found.values(), ...unchecked];
 }
 
@@ -143,14 +138,14 @@ function unguarded(node: NodeFacts, status: CollectedStatus): StatusWarning[] {
   });
   const busy = nodes.filter((name) => status.get(name)?.attributes[WATCHDOG_BUSY] !== undefined);
   const values = { nodes, ...(busy.length > 0 && { busy }) };
-  return nodes.length === 0 ? [] : [warning("WATCHDOG_UNPROVEN", "error", values)];
+  return nodes.length === 0 ? [] : [warning("WATCHDOG_UNPROVEN", values)];
 }
 
 /** Devices that only some nodes can call. Fencing still works. */
 function unreached(node: NodeFacts, { checks }: FencingState): StatusWarning[] {
   return node.definition.fencing.devices.flatMap(({ name: device }) => {
     const { ok, failsFrom: nodes } = checks.last(device) ?? {};
-    return ok && nodes ? warning("FENCE_DEVICE_UNREACHED", "info", { device, nodes }) : [];
+    return ok && nodes ? warning("FENCE_DEVICE_UNREACHED", { device, nodes }) : [];
   });
 }
 
@@ -164,7 +159,7 @@ function maybeOff(node: NodeFacts): StatusWarning[] {
     const hasPower = levelsFor(fencing, target)
       .flat()
       .some(({ device }) => switchesPower(device));
-    return hasPower ? warning("MAYBE_OFF", "warn", { target }) : [];
+    return hasPower ? warning("MAYBE_OFF", { target }) : [];
   });
 }
 
@@ -172,9 +167,7 @@ function leftOff(node: NodeFacts, { reboots }: FencingState): StatusWarning[] {
   return node.definition.nodes.flatMap(({ name: target }) => {
     const record = unfinishedReboot(node.cib, target);
     const detail = record && reboots.failure(record);
-    return detail === undefined
-      ? []
-      : warning("LEFT_OFF", "warn", { target, detail }, { node: target });
+    return detail === undefined ? [] : warning("LEFT_OFF", { target, detail }, { node: target });
   });
 }
 
@@ -195,6 +188,6 @@ function slowLoops(node: NodeFacts, held: ReadonlyMap<string, unknown>): StatusW
     if (decisive === undefined) return [];
     const windowMs = Math.ceil(decisive / 600_000) * 600_000;
     const values = { target, times: all.length, windowMs };
-    return [warning("FENCING_LOOP", "warn", values, { node: target })];
+    return [warning("FENCING_LOOP", values, { node: target })];
   });
 }

@@ -1,7 +1,7 @@
+import { warning } from "../../health/warning.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import { interfaceFaultResource, readInterfaceFault } from "../../model/network/interface-fault.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
-import { warning } from "../../model/text/warning-words.ts";
 import type { ReportSource } from "./report-source.ts";
 
 type Source = Pick<ReportSource, "collected" | "members" | "plan">;
@@ -23,7 +23,7 @@ export function interfaceWarnings(source: Source): StatusWarning[] {
       if (fault === undefined) return [];
       const active = resources.filter((resource) => isActive(source, resource, node));
       const severity = active.length === 0 ? "warn" : "error";
-      return [warning("INTERFACE_FAULT", severity, { node, resources, active, fault }, { node })];
+      return [warning("INTERFACE_FAULT", { node, resources, active, fault }, { node, severity })];
     });
   });
 }

@@ -1,7 +1,7 @@
+import { warning } from "../../health/warning.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import { fencingBefore } from "../../model/reports/plan-waits.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
-import { warning } from "../../model/text/warning-words.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import { LEAVE_TIMEOUT_MS } from "../leadership/leave-sequence.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
@@ -24,7 +24,7 @@ export function leaveWarnings(
     const targets = [...new Set(waits.flatMap((wait) => wait.targets))].sort();
     const resources = [...new Set(waits.map((wait) => wait.resource))].sort();
     const values = { node: name, resources, targets, patienceMs: LEAVE_TIMEOUT_MS };
-    return [warning("LEAVE_WAITS", "warn", values, { node: name })];
+    return [warning("LEAVE_WAITS", values, { node: name })];
   });
 }
 
@@ -33,7 +33,7 @@ export function windDownWarnings(coordinator: Coordinator): StatusWarning[] {
   const { status } = coordinator;
   const nodes = status.memberNames().filter((name) => status.isLeaving(name));
   return coordinator.isWindingDown
-    ? [warning("WINDING_DOWN", "warn", { nodes, patienceMs: LEAVE_TIMEOUT_MS })]
+    ? [warning("WINDING_DOWN", { nodes, patienceMs: LEAVE_TIMEOUT_MS })]
     : [];
 }
 
@@ -44,6 +44,6 @@ export function leftActiveWarnings(node: NodeFacts, status: CollectedStatus): St
     if (resources.length === 0 || node.members().has(name)) return [];
     const isLost = status.departure(name) === "lost";
     const values = { node: name, resources, ...(isLost && { isLost }) };
-    return [warning("LEFT_ACTIVE", isLost ? "error" : "warn", values, { node: name })];
+    return [warning("LEFT_ACTIVE", values, { node: name, severity: isLost ? "error" : "warn" })];
   });
 }

@@ -1,3 +1,4 @@
+import { OutageWatch } from "../../health/outage-watch.ts";
 import type { TimelineEntry } from "../../model/reports/control.ts";
 import type { NodeOptions } from "../contracts/node-start.ts";
 import { IncidentRecorder } from "../timeline/incident-recorder.ts";
@@ -8,6 +9,7 @@ export class Reports {
   readonly version: string;
   readonly incidents: IncidentRecorder;
   readonly sharing: TimelineSync;
+  readonly outages = new OutageWatch();
 
   constructor(
     { self, incarnation, version, timeline = [] }: NodeOptions,

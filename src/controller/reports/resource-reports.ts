@@ -18,7 +18,7 @@ import { stoppedWords } from "../../model/text/status-words.ts";
 import { historyOf } from "../contracts/status-delta.ts";
 import { stopsAllResources } from "../settings/cluster-properties.ts";
 import { chainTo, failcountsOf, metaValue } from "../state/failure-reports.ts";
-import { placementsByPrimitive, spareInstances } from "../state/unfinished-work.ts";
+import { placementsByPrimitive, spareInstances } from "../state/placed-instances.ts";
 import { withBlocks } from "./block-reports.ts";
 import type { ReportSource } from "./report-source.ts";
 import { troubleOf } from "./resource-troubles.ts";

@@ -11,7 +11,7 @@ import type { ResourceReport } from "../../model/reports/status-report.ts";
 /*
  * Problems of a resource that runs in the right place: repeated failures, an ignored monitor failure, a hanging
  * operation. `whyStopped` and `blocked` report why a resource does not run. CHECKS has one entry for each kind of
- * problem, and `views/status/trouble-view.ts` has the messages.
+ * problem, and `health/catalogue` has the messages.
  */
 
 export interface TroubleSource {

@@ -2,6 +2,7 @@ import { leftActive, openFencing } from "../../cib/away-nodes.ts";
 import { applyOverrides } from "../../cib/override-policy.ts";
 import { isTrue } from "../../core/written-boolean.ts";
 import { powerLevels } from "../../fencing/device-use.ts";
+import { warning } from "../../health/warning.ts";
 import { tracesIn } from "../../model/cluster/agent-trace.ts";
 import { checkFaultName } from "../../model/cluster/check-fault.ts";
 import { isServerOverride, type Override } from "../../model/cluster/cib.ts";
@@ -15,7 +16,6 @@ import type {
   StatusWarning,
 } from "../../model/reports/status-report.ts";
 import { distrustWords, nodeWords } from "../../model/text/status-words.ts";
-import { warning } from "../../model/text/warning-words.ts";
 import { awaitedTickets } from "../../policy/resource-ties.ts";
 import { stopsAllResources } from "../settings/cluster-properties.ts";
 import { ticketsKnown } from "../state/collected-status.ts";
@@ -231,9 +231,7 @@ function warningsOf(source: ReportSource, ofAgents: readonly StatusWarning[]): S
     ...(entry.node === undefined ? {} : { node: entry.node }),
     ...(entry.resource === undefined ? {} : { resource: entry.resource }),
   }));
-  const stop = stopsAllResources(source.policy, source.plan)
-    ? [warning("ALL_STOPPED", "error", {})]
-    : [];
+  const stop = stopsAllResources(source.policy, source.plan) ? [warning("ALL_STOPPED", {})] : [];
   const rank = { error: 0, warn: 1, info: 2 };
   return [
     ...stop,

@@ -10,14 +10,16 @@ import type {
   ControlFailure,
   ControlRequest,
   RunReport,
+  WhatIfReport,
   WhatIfRequest,
 } from "../../model/reports/control.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import type { Question } from "../contracts/coordinator-ports.ts";
 import type { Respond } from "../contracts/replies.ts";
+import type { Forecast } from "../forecast/loss-forecast.ts";
+import type { ForecastWorld } from "../forecast/loss-scenario.ts";
 import type { Timeline } from "../timeline/timeline.ts";
-import type { WhatIfQuestion } from "./what-if-requests.ts";
 
 /** The handler's only access to the rest of the node. */
 export interface RequestPorts {
@@ -34,7 +36,10 @@ export interface RequestPorts {
   whatIf(question: Question, answer: (plan: Plan | undefined) => void): void;
   dropQuestions(): void;
   /** Translates a what-if request into a planner query, or refuses it. */
-  whatIfQuestion(request: WhatIfRequest): WhatIfQuestion | ControlFailure;
+  whatIfForecast(request: WhatIfRequest): (world: ForecastWorld) => Forecast<WhatIfReport>;
+  refuseWhatIf(request: WhatIfRequest): ControlFailure | undefined;
+  forecastWorld(isLoss: boolean): ForecastWorld | undefined;
+  forecastKey(): string | undefined;
   withOverride(override: Override): PolicyDefinition;
   withDefinition(definition: Definition, carry?: CarryOver): PolicyDefinition;
   /** The nodes, present or not, that are not known to run this release. */

@@ -7,18 +7,14 @@ import {
   isServerOverride,
   type Override,
 } from "../../model/cluster/cib.ts";
-import type {
-  ControlFailure,
-  ControlReply,
-  ControlRequest,
-  WhatIfRequest,
-} from "../../model/reports/control.ts";
+import type { ControlReply, ControlRequest } from "../../model/reports/control.ts";
 import { explainReport } from "../../model/reports/explain-report.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import type { Question } from "../contracts/coordinator-ports.ts";
 import type { RequestInput } from "../contracts/machine-inputs.ts";
-import { fail, notQuorate, ok, type Respond } from "../contracts/replies.ts";
+import { fail, notQuorate, notReady, ok, type Respond } from "../contracts/replies.ts";
 import { DefinitionRequests } from "./definition-requests.ts";
+import { ForecastRequests } from "./forecast-requests.ts";
 import type { PlannedChanges, RequestPorts } from "./handler-ports.ts";
 import { readLocally } from "./local-reads.ts";
 import { RecordRequests } from "./record-requests.ts";
@@ -40,6 +36,7 @@ export class RequestHandler {
   readonly #definitions: DefinitionRequests;
   readonly #tickets: TicketRequests;
   readonly #records: RecordRequests;
+  readonly #forecasts: ForecastRequests;
   #counter = 0;
 
   constructor(ports: RequestPorts) {
@@ -51,6 +48,7 @@ export class RequestHandler {
     };
     this.#definitions = new DefinitionRequests(requests);
     this.#tickets = new TicketRequests(requests);
+    this.#forecasts = new ForecastRequests(requests);
     this.#records = new RecordRequests(ports);
   }
 
@@ -84,7 +82,7 @@ export class RequestHandler {
     const ports = this.#ports;
     switch (request.method) {
       case "status":
-        this.#whatIf(ports.statusQuestion(), respond, (plan) => respond(ok(ports.report(plan))));
+        this.#forecasts.status(respond);
         break;
       case "config-show":
       case "config-history":
@@ -120,7 +118,10 @@ export class RequestHandler {
         );
         break;
       case "what-if":
-        this.#answerWhatIf(request, respond);
+        this.#forecasts.whatIf(request, respond);
+        break;
+      case "simulate":
+        this.#forecasts.simulate(request.lost, respond);
         break;
       case "wait":
         this.#wait(now, request.timeoutMs, respond);
@@ -142,9 +143,6 @@ export class RequestHandler {
         break;
       case "record":
         this.#records.handle(request, respond);
-        break;
-      case "leave":
-        respond(fail("INTERNAL", "a daemon answers `leave` itself"));
         break;
       default:
         // A node of a later release forwarded this request, and must not be left waiting.
@@ -197,17 +195,6 @@ export class RequestHandler {
     this.#ports.whatIf(question, (plan) => {
       this.#questions.delete(respond);
       then(plan);
-    });
-  }
-
-  #answerWhatIf(request: WhatIfRequest, respond: Respond): void {
-    const asked = this.#ports.whatIfQuestion(request);
-    if ("ok" in asked) {
-      respond(asked);
-      return;
-    }
-    this.#whatIf(asked.question, respond, (plan) => {
-      respond(plan === undefined ? notReady() : ok(asked.report(plan)));
     });
   }
 
@@ -276,8 +263,4 @@ function explanation(
     return ok({ ...report, runs: runsOf(report.placements.map((each) => each.resource)) });
   }
   return fail("UNKNOWN_RESOURCE", `there is no resource ${resource}`, "see `paceline status`");
-}
-
-function notReady(): ControlFailure {
-  return fail("NOT_READY", "not all members have reported their status yet", "try again soon");
 }

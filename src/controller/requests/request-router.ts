@@ -55,7 +55,7 @@ const EARLY_AGAIN_MS: Millis = 20;
 const EARLY = "early";
 
 /** Read-only requests, which are repeated if the DC steps down before it answers. */
-const READ_ONLY: ReadonlySet<string> = new Set(["status", "explain", "what-if"]);
+const READ_ONLY: ReadonlySet<string> = new Set(["status", "explain", "what-if", "simulate"]);
 
 /** The most forwarded requests that may be pending; more are refused. */
 const FORWARDED_MAX = 1_000;

@@ -12,61 +12,49 @@ import type {
 import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import { planDuration } from "../../policy/outcome/plan-duration.ts";
 import { quickness } from "../../policy/quick-resources.ts";
-import type { Question } from "../contracts/coordinator-ports.ts";
 import { isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import { fail } from "../contracts/replies.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
-import type { ReplicatedCib } from "../definition/replicated-cib.ts";
+import type { Forecast } from "../forecast/loss-forecast.ts";
+import { forecastLoss } from "../forecast/loss-forecast.ts";
+import type { ForecastWorld } from "../forecast/loss-scenario.ts";
 import { peerGraceMs } from "../grace/grace-agreement.ts";
 import { releaseMs } from "../peers/release-time.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
-import { isQuorateWithout, withoutNode, withSuccessors } from "../planning/what-if-plans.ts";
 import { actionTimes } from "../reports/action-times.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { withoutFailures } from "../state/forgotten-failures.ts";
 import { findHistories } from "./cleanup-requests.ts";
 
-/** The planner query for a what-if request, and the function that turns the plan into the report. */
-export interface WhatIfQuestion {
-  readonly question: Question;
-  readonly report: (plan: Plan) => WhatIfReport;
-}
-
 /** The silence after which a node is down regardless of other nodes (`BOUND_INTERVALS` of the detector). */
 const DETECTION_INTERVALS = 3;
 
-export function whatIfQuestion(
+/** Returns the forecast that answers a what-if request. */
+export function whatIfForecast(
   node: NodeFacts,
   activeDefinition: ActiveDefinition,
-  store: ReplicatedCib,
   coordinator: Coordinator,
   request: WhatIfRequest,
-): WhatIfQuestion | ControlFailure {
-  const refusal = refuse(node, coordinator.status, request);
-  if (refusal !== undefined) return refusal;
+): (world: ForecastWorld) => Forecast<WhatIfReport> {
   const { lost, override, remove = [], cleanup, attribute } = request;
   const wall = node.wall();
-  const quorate =
-    lost === undefined ? isQuorate(node) : isQuorateWithout(node, store, coordinator.status, lost);
   const wanted = override === undefined ? undefined : { ...override, at: wall };
-  const isSet = wanted !== undefined || remove.length > 0;
-  const otherwise = (current: ClusterStatus): ClusterStatus => {
-    const status = withSuccessors(current, coordinator.status);
-    const given = attribute === undefined ? status : withAttribute(status, attribute);
-    const forgiven =
+  const report = (plan: Plan, quorate: boolean): WhatIfReport => ({
+    ...{ changes: plan.summary, quorate },
+    ...timesOf(node, coordinator.status, plan, lost),
+    ...laterMoves(plan, wall),
+  });
+  return function* (world) {
+    const isSet = wanted !== undefined || remove.length > 0;
+    const policy = isSet
+      ? activeDefinition.withOverride(node.cib, wanted, wall, remove)
+      : world.policy;
+    const given = attribute === undefined ? world.status : withAttribute(world.status, attribute);
+    const status =
       cleanup === undefined ? given : cleanedUp(activeDefinition, coordinator, given, cleanup);
-    return lost === undefined ? forgiven : withoutNode(forgiven, lost, quorate);
-  };
-  return {
-    question: {
-      otherwise,
-      ...(isSet && { policy: activeDefinition.withOverride(node.cib, wanted, wall, remove) }),
-    },
-    report: (plan) => ({
-      ...{ changes: plan.summary, quorate },
-      ...timesOf(node, coordinator.status, plan, lost),
-      ...laterMoves(plan, wall),
-    }),
+    if (lost === undefined) return report(yield { policy, status }, isQuorate(node));
+    const { plan, scenario, nodeLoss } = yield* forecastLoss({ ...world, policy, status }, [lost]);
+    return { ...report(plan, scenario.status.quorate), nodeLoss };
   };
 }
 
@@ -81,7 +69,7 @@ function laterMoves({ placements }: Plan, wall: WallTime): Pick<WhatIfReport, "l
   return later.length === 0 ? {} : { later };
 }
 
-function refuse(
+export function refuseWhatIf(
   node: NodeFacts,
   status: CollectedStatus,
   request: WhatIfRequest,

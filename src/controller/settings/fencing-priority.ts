@@ -97,7 +97,7 @@ function sharesOf(
  */
 export function untilFenced<Policy extends { readonly policy: Definition["policy"] }>(
   definition: Definition,
-  view: View | undefined,
+  view: Pick<View, "quorum"> | undefined,
   inForce: Policy,
 ): Policy {
   const { fencingEnabled, noQuorumPolicyIsDefault } = definition.choices;

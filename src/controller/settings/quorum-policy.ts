@@ -13,7 +13,7 @@ import { withProperty } from "./cluster-properties.ts";
  */
 export function underArbitration<Policy extends { readonly policy: Definition["policy"] }>(
   definition: Definition,
-  view: View | undefined,
+  view: Pick<View, "quorum"> | undefined,
   inForce: Policy,
 ): Policy {
   if (definition.choices.noQuorumPolicy !== "ignore") return inForce;

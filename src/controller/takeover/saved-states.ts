@@ -1,8 +1,8 @@
 import { has, isText, listOf } from "../../core/json-fields.ts";
 import { note } from "../../core/note.ts";
+import { warning } from "../../health/warning.ts";
 import { savedStateDirectory } from "../../model/cluster/saved-state.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
-import { warning } from "../../model/text/warning-words.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import { fail, notQuorate, ok, type Respond } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
@@ -100,7 +100,7 @@ function openNotices(node: NodeFacts, status: CollectedStatus, name: string): No
 }
 
 function noticeWarning(node: string, { directory, changes }: Notice): StatusWarning {
-  return warning("STATE_SET_ASIDE", "error", { node, directory, changes }, { node });
+  return warning("STATE_SET_ASIDE", { node, directory, changes }, { node });
 }
 
 export function savedStateWarnings(node: NodeFacts, status: CollectedStatus): StatusWarning[] {

@@ -1,7 +1,7 @@
 import { openFencing } from "../../cib/away-nodes.ts";
+import { warning } from "../../health/warning.ts";
 import type { SplitArbitration } from "../../membership/split-arbitration.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
-import { warning } from "../../model/text/warning-words.ts";
 import { isDc, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import { hasRegister } from "../settings/voting-rules.ts";
 
@@ -44,6 +44,6 @@ export class TakeoverRecord {
   warnings(node: NodeFacts, excused: readonly string[]): StatusWarning[] {
     if (!isDc(node) || this.#arbitration.report()?.state !== "failing") return [];
     const nodes = excused.filter((name) => this.isPending(node, name));
-    return nodes.length === 0 ? [] : [warning("TAKEOVER_UNRECORDED", "error", { nodes })];
+    return nodes.length === 0 ? [] : [warning("TAKEOVER_UNRECORDED", { nodes })];
   }
 }

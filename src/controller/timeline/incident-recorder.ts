@@ -1,11 +1,15 @@
 import type { Instant, Millis, WallTime } from "../../core/units.ts";
+import type { HealthVerdict } from "../../health/outage-watch.ts";
 import type { View } from "../../membership/view.ts";
+import { isDegradedCode } from "../../model/agents/exit-code.ts";
 import type { OperationResult } from "../../model/agents/operation.ts";
 import type { DrillResult } from "../../model/definition/drill-result.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { TimelineEntry } from "../../model/reports/control.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import type {
   OperatorFact,
+  RecordedOutage,
   ServiceFact,
   TimelineFact,
   Undone,
@@ -174,7 +178,7 @@ export class IncidentRecorder {
       return;
     }
     const isProbe = operation === "monitor" && record.intervalMs === 0;
-    if (isProbe) return;
+    if (isProbe || (isDegradedCode(record.rc) && this.#hasOutage(resource))) return;
     this.#staying?.failed(resource, node);
     this.#decided = undefined;
     const { rc, status, exitReason } = record;
@@ -184,12 +188,40 @@ export class IncidentRecorder {
     this.#publish(this.timeline.fault(wall, fact, where));
   }
 
-  /** Ends the incident. `left` lists the resources that remain stopped or blocked. */
-  settled(wall: WallTime, left: readonly Undone[]): void {
+  #hasOutage(instance: string): boolean {
+    return this.timeline.state().outages.some(({ name }) => name === resourceIdOf(instance));
+  }
+
+  /** Records the outages that have begun or ended, and ends the incident if the cluster is at rest. */
+  judged(wall: WallTime, { begun, ended, left }: HealthVerdict): void {
+    const { timeline } = this;
+    // Without quorum, the other side may be serving the clients.
+    const outages = timeline.lacksQuorum ? [] : begun.map(({ undone: _, ...outage }) => outage);
+    const isKnownFault = left !== undefined && timeline.state().isRecovering;
+    if (begun.length > 0 && !isKnownFault) {
+      const since = Math.min(wall, ...begun.map((each) => each.since));
+      this.#publish(
+        timeline.outage(
+          wall,
+          since,
+          begun.map(({ undone }) => undone),
+          outages,
+        ),
+      );
+    }
+    if (left !== undefined) this.settled(wall, left, isKnownFault ? outages : []);
+    const open = new Set(timeline.state().outages);
+    const restored = ended.filter((each) => open.has(each));
+    if (restored.length > 0)
+      this.#publish(timeline.note(wall, { code: "RESTORED", outages: restored }));
+  }
+
+  /** Ends the recovery. The incident stays unresolved while anything is `left`. */
+  settled(wall: WallTime, left: readonly Undone[], outages: readonly RecordedOutage[] = []): void {
     this.#decided = undefined;
     this.#staying = undefined;
     this.#startedAlone.clear();
-    for (const entry of this.timeline.stable(wall, left)) this.#publish(entry);
+    for (const entry of this.timeline.stable(wall, left, outages)) this.#publish(entry);
   }
 }
 

@@ -1,4 +1,6 @@
 import type { TimelineEntry } from "../../model/reports/control.ts";
+import { isHandled, outageKey } from "../../model/reports/incident-times.ts";
+import type { RecordedOutage } from "../../model/reports/timeline-fact.ts";
 
 /**
  * The incidents whose end is not in the timeline, because recovery was incomplete or the DC changed. An incident
@@ -10,6 +12,9 @@ export class OpenIncidents {
   /** Handled incidents that have not ended; the value is true if this daemon took part. */
   readonly #open = new Map<string, boolean>();
   readonly #over = new Set<string>();
+  /** The outages of the open incidents. */
+  readonly #outages = new Map<string, readonly RecordedOutage[]>();
+  readonly #restored = new Set<string>();
 
   constructor(origin: string, entries: readonly TimelineEntry[] = []) {
     this.#origin = origin;
@@ -17,12 +22,16 @@ export class OpenIncidents {
   }
 
   add(entry: TimelineEntry): void {
-    const { incident, phase, left, ends, origin } = entry;
+    const { incident, phase, left, ends, origin, outages, fact } = entry;
+    if (fact?.code === "RESTORED")
+      for (const each of fact.outages) this.#restored.add(outageKey(each));
     if (ends !== undefined) this.#end(ends);
     if (incident === undefined) return;
     if (phase === "stable" && left !== true) this.#end(incident);
     else if (isHandled(entry) && !this.#over.has(incident)) {
       this.#open.set(incident, this.#open.get(incident) === true || origin === this.#origin);
+      if (outages)
+        this.#outages.set(incident, [...(this.#outages.get(incident) ?? []), ...outages]);
     }
   }
 
@@ -31,13 +40,15 @@ export class OpenIncidents {
     return [...this.#open].filter(([, isOwn]) => isOwn || !own).map(([incident]) => incident);
   }
 
+  outages(): RecordedOutage[] {
+    return [...this.#outages.values()]
+      .flat()
+      .filter((each) => !this.#restored.has(outageKey(each)));
+  }
+
   #end(incident: string): void {
+    this.#outages.delete(incident);
     this.#over.add(incident);
     this.#open.delete(incident);
   }
-}
-
-/** Whether the entry shows that a DC handled its incident, which has therefore been reported. */
-export function isHandled({ incident, phase }: TimelineEntry): boolean {
-  return incident !== undefined && phase !== "fault" && phase !== "detection";
 }

@@ -1,12 +1,11 @@
 import type { WallTime } from "../../core/units.ts";
+import type { IncidentState } from "../../health/outage-watch.ts";
 import type { TimelineEntry } from "../../model/reports/control.ts";
-import { onsetOf } from "../../model/reports/incident-times.ts";
-import type { TimelineFact, Undone } from "../../model/reports/timeline-fact.ts";
+import { isHandled, onsetOf, resourceOf } from "../../model/reports/incident-times.ts";
+import type { RecordedOutage, TimelineFact, Undone } from "../../model/reports/timeline-fact.ts";
+import { retain, TIMELINE_KEPT } from "../../model/reports/timeline-retention.ts";
 import { timelineWords } from "../../model/text/timeline-words.ts";
-import { isHandled, OpenIncidents } from "./open-incidents.ts";
-
-/** Entries kept: enough for months if little happens. The oldest by their time are dropped first. */
-export const TIMELINE_KEPT = 4_000;
+import { OpenIncidents } from "./open-incidents.ts";
 
 /** Excess entries are dropped in batches of this size. */
 const SLACK = 400;
@@ -49,6 +48,10 @@ export class Timeline {
   #arrivals = 0;
   #incident: string | undefined;
   #openedAt: WallTime = 0;
+  /** The resource whose failure began the open incident, and whether that resumed an earlier one. */
+  #cause: { readonly resource: string; readonly isRepeated: boolean } | undefined;
+  /** The unresolved incident of each flapping resource. Its further failures resume it. */
+  readonly #flapping = new Map<string, string>();
   #open: OpenIncidents;
   readonly #newest = new Map<string, number>();
   /** Whether the end of an incident, under this or an earlier DC, may still have to be reported. */
@@ -65,8 +68,38 @@ export class Timeline {
 
   /** Opens an incident, or adds a fault to the open one. */
   fault(at: WallTime, fact: TimelineFact, where: Where = {}): TimelineEntry {
-    const incident = this.#incidentAt(onsetOf({ at, fact }));
-    return this.#certain({ at, incident, phase: "fault", fact, ...where });
+    const incident = this.#incidentAt(onsetOf({ at, fact }), resourceOf(where));
+    const repeated = this.#cause?.isRepeated === true && { isRepeated: true as const };
+    return this.#certain({ at, incident, phase: "fault", fact, ...where, ...repeated });
+  }
+
+  /** Opens an incident for outages that began at `since`, or adds them to the open one. */
+  outage(
+    at: WallTime,
+    since: WallTime,
+    left: readonly Undone[],
+    outages: readonly RecordedOutage[],
+  ): TimelineEntry {
+    const before = this.#incident;
+    const incident = this.#incidentAt(since);
+    const when =
+      incident === before
+        ? ({ at, phase: "detection" } as const)
+        : ({ at: since, phase: "fault" } as const);
+    return this.#certain({
+      ...when,
+      incident,
+      fact: { code: "OUTAGE", ...firstOf(left) },
+      outages,
+    });
+  }
+
+  state(): IncidentState {
+    return {
+      isRecovering: this.#incident !== undefined,
+      hasUnresolved: this.#open.list(false).length > 0,
+      outages: this.#open.outages(),
+    };
   }
 
   /** Whether the open incident had begun by that time. */
@@ -117,18 +150,29 @@ export class Timeline {
     return entry;
   }
 
-  /** The cluster has settled: an open incident is over, even if something is left undone. */
-  stable(at: WallTime, left: readonly Undone[] = []): TimelineEntry[] {
+  /** The cluster has settled: the recovery is over, even if something is left undone. */
+  stable(
+    at: WallTime,
+    left: readonly Undone[] = [],
+    outages: readonly RecordedOutage[] = [],
+  ): TimelineEntry[] {
     const incident = this.#incident;
+    const flapping = left.flatMap((each) =>
+      each.code === "PROBLEM" && each.problem === "FLAPPING" ? each.resource : [],
+    );
+    for (const id of this.#flapping.keys()) if (!flapping.includes(id)) this.#flapping.delete(id);
     if (incident === undefined) return this.#solved(at, left);
+    const { resource = "", isRepeated = false } = this.#cause ?? {};
+    const isFlapping = flapping.includes(resource);
+    if (isFlapping) this.#flapping.set(resource, incident);
     const tookMs = at - this.#openedAt;
-    const isWell = left.length === 0;
-    const more = Math.max(0, left.length - UNDONE_SHOWN);
-    const fact: TimelineFact = isWell
-      ? { code: "SETTLED", tookMs }
-      : { code: "INCOMPLETE", tookMs, left: left.slice(0, UNDONE_SHOWN), more };
-    const rest = isWell ? {} : { left: true as const };
-    const entry = this.#certain({ at, incident, phase: "stable", fact, ...rest });
+    const entry = this.#certain({
+      ...{ at, incident, phase: "stable" },
+      ...(left.length === 0
+        ? { fact: { code: "SETTLED", tookMs } }
+        : { fact: { code: "INCOMPLETE", tookMs, ...firstOf(left) }, left: true }),
+      ...(outages.length > 0 ? { outages } : isRepeated && isFlapping && { isRepeated }),
+    });
     this.#incident = undefined;
     return [entry, ...this.#solved(at, left)];
   }
@@ -234,16 +278,22 @@ export class Timeline {
     }
   }
 
-  /** Returns the open incident, opening one if necessary. */
-  #incidentAt(at: WallTime): string {
-    if (this.#incident === undefined) {
-      this.#incidents += 1;
-      const started = new Date(at).toISOString().slice(0, 19);
-      const [node] = this.#origin.split("/");
-      this.#incident = `${started}Z-${node}-${this.#incidents}`;
-      this.#openedAt = at;
-    }
+  /** Returns the incident for a fault. A resumed one takes no other faults, which must be reported. */
+  #incidentAt(at: WallTime, resource?: string): string {
+    const isUnrelated = this.#cause?.isRepeated === true && this.#cause.resource !== resource;
+    if (this.#incident !== undefined && !isUnrelated) return this.#incident;
+    const earlier = this.#flapping.get(resource ?? "");
+    const isRepeated = earlier !== undefined && this.#open.list(false).includes(earlier);
+    this.#cause = resource === undefined ? undefined : { resource, isRepeated };
+    this.#openedAt = at;
+    this.#incident = isRepeated ? earlier : this.#newId(at);
     return this.#incident;
+  }
+
+  #newId(at: WallTime): string {
+    this.#incidents += 1;
+    const [node] = this.#origin.split("/");
+    return `${new Date(at).toISOString().slice(0, 19)}Z-${node}-${this.#incidents}`;
   }
 
   #certain(entry: NewEntry): TimelineEntry {
@@ -269,7 +319,7 @@ export class Timeline {
     this.#entries.push(arrived);
     this.#open.add(entry);
     if (!this.isOwn(arrived)) this.#count(arrived);
-    if (this.#entries.length > TIMELINE_KEPT + SLACK) this.#dropOldest();
+    if (this.#entries.length > TIMELINE_KEPT + SLACK) this.#dropExcess();
   }
 
   /** Accounts for a confirmed entry. */
@@ -287,16 +337,14 @@ export class Timeline {
     return this.#entries.slice(begin);
   }
 
-  #dropOldest(): void {
-    const times = this.#all()
-      .map(({ at }) => at)
-      .sort((a, b) => a - b);
-    const from = times.at(-TIMELINE_KEPT) ?? this.#from;
-    this.#from = from;
-    this.#entries = this.#entries.filter(({ entry }) => {
-      const isKept = entry.at >= from;
-      if (!isKept) this.#known.delete(keyOf(entry) ?? "");
-      return isKept;
+  #dropExcess(): void {
+    const kept = retain(this.#all(), TIMELINE_KEPT);
+    const [oldest] = kept.keys();
+    this.#from = oldest?.at ?? this.#from;
+    this.#entries = this.#entries.flatMap((each) => {
+      const entry = kept.get(each.entry);
+      if (entry === undefined) this.#known.delete(keyOf(each.entry) ?? "");
+      return entry === undefined ? [] : { ...each, entry };
     });
     this.#open = new OpenIncidents(this.#origin, this.#all());
     this.#newest.clear();
@@ -306,4 +354,8 @@ export class Timeline {
 
 function keyOf(entry: TimelineEntry): string | undefined {
   return entry.origin === undefined ? undefined : `${entry.origin}#${entry.number ?? 0}`;
+}
+
+function firstOf(left: readonly Undone[]): { left: readonly Undone[]; more: number } {
+  return { left: left.slice(0, UNDONE_SHOWN), more: Math.max(0, left.length - UNDONE_SHOWN) };
 }

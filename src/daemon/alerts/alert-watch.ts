@@ -11,6 +11,7 @@ import { isAbout, TURNS } from "../../model/definition/alert-selection.ts";
 import type { AlertSettings } from "../../model/definition/definition.ts";
 import type { DrillResult } from "../../model/definition/drill-result.ts";
 import type { TimelineEntry } from "../../model/reports/control.ts";
+import { resourceOf } from "../../model/reports/incident-times.ts";
 import { ChangedAttributes } from "./changed-attributes.ts";
 import { EndedFencings } from "./ended-fencings.ts";
 import { IncidentBoundaries } from "./incident-boundaries.ts";
@@ -180,7 +181,7 @@ export class AlertWatch implements Machine<NodeInput, NodeOutput> {
 
 /** At the end of an incident `rc` is 0 if all is well again, else 1. */
 function incidentVariables(self: string, entry: TimelineEntry): Record<string, string> {
-  const { phase, message, node = self, resource, incident, left } = entry;
+  const { phase, message, node = self, resource = resourceOf(entry), incident, left } = entry;
   return {
     kind: "incident",
     node,

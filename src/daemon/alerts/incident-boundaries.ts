@@ -1,4 +1,5 @@
 import type { TimelineEntry } from "../../model/reports/control.ts";
+import { isHandled } from "../../model/reports/incident-times.ts";
 
 /**
  * Finds the beginning and the end of each incident in a node's timeline entries. Every member records the loss of
@@ -14,12 +15,12 @@ export class IncidentBoundaries {
   after(entry: TimelineEntry): TimelineEntry[] {
     const { incident, phase, ends } = entry;
     if (ends !== undefined) return [{ ...entry, incident: ends, phase: "stable" }];
-    if (incident === undefined) return [];
+    if (incident === undefined || entry.isRepeated) return [];
     if (phase === "fault" || phase === "detection") {
       const isNew = incident !== this.#reported && incident !== this.#beginning?.incident;
       if (isNew) this.#beginning = entry;
-      return [];
     }
+    if (!isHandled(entry)) return [];
     const beginning = this.#beginning?.incident === incident ? [this.#beginning] : [];
     this.#beginning = undefined;
     this.#reported = incident;

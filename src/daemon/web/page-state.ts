@@ -1,4 +1,7 @@
 import type { WallTime } from "../../core/units.ts";
+import { nodeDetail } from "../../health/node-problems.ts";
+import { findProblems, isHealthy } from "../../health/problems.ts";
+import { isGone } from "../../health/report-facts.ts";
 import type { ExplainReport, TimelineEntry } from "../../model/reports/control.ts";
 import { shownPhase } from "../../model/reports/incident-times.ts";
 import { hasQuorum } from "../../model/reports/service-report.ts";
@@ -11,13 +14,10 @@ import { clusterWideReport, type Observed } from "../../monitoring/observed.ts";
 import { movePlaces, pageOffers } from "../../monitoring/page-commands.ts";
 import type { AddressResource } from "../../policy/address-resources.ts";
 import { stateWords } from "../../views/explain/explain-view.ts";
-import { nodeDetail } from "../../views/status/node-problems.ts";
-import { isGone } from "../../views/status/problem.ts";
-import { findProblems } from "../../views/status/problems.ts";
 import { replicationNotes } from "../../views/status/replication-text.ts";
 import { isStoppedOnPurpose, isUnconfirmed, shownRole } from "../../views/status/resource-view.ts";
 import { listenText, serverWords } from "../../views/status/service-view.ts";
-import { clusterFacts, summaryLine } from "../../views/status/status-view.ts";
+import { clusterFacts, forecastLines, summaryLine } from "../../views/status/status-view.ts";
 
 export interface PageSource extends Observed {
   /** False if the last query failed, as during an election; `report` is then the previous one. */
@@ -48,10 +48,10 @@ export function pageState(source: PageSource, at: WallTime): object {
     ...{ cluster: report.cluster, headline: summaryLine(aged, problems) },
     // An isolated node knows only its own resources.
     seesAll: clusterWideReport(source)?.resources.some(isUnconfirmed) === false,
-    isWell: !problems.some(({ severity }) => severity === "error"),
+    isWell: isHealthy(problems),
     worst: problems[0]?.severity ?? "info",
-    facts: [`seen by ${self}`, ...clusterFacts(report)],
-    problems: problems.map(({ severity, text, help }) => ({ severity, text, help })),
+    facts: [`seen by ${self}`, ...clusterFacts(report), ...forecastLines(report, problems)],
+    problems: problems.map(({ code, severity, text, help }) => ({ code, severity, text, help })),
     nodes: report.nodes.map((node) => ({
       ...{ name: node.name, state: node.state, role: node.role, isDc: node.isDc },
       detail: nodeDetail(node),

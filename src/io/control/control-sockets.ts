@@ -22,6 +22,7 @@ const READING: ReadonlySet<ControlMethod> = new Set([
   "status",
   "explain",
   "what-if",
+  "simulate",
   "timeline",
   "wait",
   "fence-history",

@@ -1,16 +1,17 @@
 import { closeSync, fstatSync, openSync, readFileSync, statSync } from "node:fs";
-import { appendFile, rename, utimes } from "node:fs/promises";
+import { appendFile, rename, rm, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { errorText } from "../../core/error-text.ts";
 import { isFields } from "../../core/json-fields.ts";
 import type { WallTime } from "../../core/units.ts";
 import type { TimelineEntry } from "../../model/reports/control.ts";
 import { isEntry } from "../../model/reports/timeline-reader.ts";
+import { retain, TIMELINE_KEPT } from "../../model/reports/timeline-retention.ts";
 
 /** Raised when an older release could not read the lines any more. */
 const FORMAT = 1;
 
-/** The file is rotated at this size. Both files together hold about ten thousand entries. */
+/** The file is rotated at this size. The previous file is no larger. */
 const BYTES_MAX = 2 * 1024 * 1024;
 
 /** The number of writes that may wait for a hung disk. Further ones are dropped. */
@@ -106,14 +107,14 @@ export class TimelineFile {
   #append(lines: readonly unknown[]): void {
     if (this.#isLater || this.#waiting >= WAITING_MAX) return;
     this.#waiting += 1;
-    const text = lines.map((line) => `${JSON.stringify(line)}\n`).join("");
+    const text = asLines(lines);
     this.#written = this.#written.then(() => this.#write(text));
   }
 
   async #write(text: string): Promise<void> {
     this.#waiting -= 1;
     try {
-      if (this.#size() + text.length > BYTES_MAX) await rename(this.#path, `${this.#path}.prev`);
+      if (this.#size() + text.length > BYTES_MAX) await this.#rotate();
       const begin = this.#size() === 0 ? `${JSON.stringify({ format: FORMAT })}\n` : "";
       const end = begin === "" && this.#isTorn ? "\n" : "";
       this.#isTorn = true;
@@ -125,6 +126,22 @@ export class TimelineFile {
       if (!this.#isFailing) this.#warn(`cannot write the timeline to disk: ${reason}`);
       this.#isFailing = true;
     }
+  }
+
+  /** Moves the entries that are worth keeping from both files into the previous one. */
+  async #rotate(): Promise<void> {
+    const previous = `${this.#path}.prev`;
+    const entries = [previous, this.#path]
+      .flatMap((path) => this.#read(path).lines)
+      .filter(isEntry);
+    let text = "";
+    for (let limit = TIMELINE_KEPT; limit >= 1; limit = Math.floor(0.8 * limit)) {
+      text = asLines([{ format: FORMAT }, ...retain(entries, limit).values()]);
+      if (text.length <= BYTES_MAX) break;
+    }
+    await writeFile(`${previous}.new`, text, { mode: 0o600, flush: true });
+    await rename(`${previous}.new`, previous);
+    await rm(this.#path, { force: true });
   }
 
   #size(): number {
@@ -139,4 +156,8 @@ function parsed(line: string): unknown[] {
   } catch {
     return [];
   }
+}
+
+function asLines(values: readonly unknown[]): string {
+  return values.map((value) => `${JSON.stringify(value)}\n`).join("");
 }

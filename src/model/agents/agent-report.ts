@@ -8,6 +8,17 @@ export function reportAttribute(kind: (typeof REPORT_KINDS)[number], resource: s
   return `paceline-${kind}-${resource}`;
 }
 
+/** The reports of one kind among a node's attributes, each with its resource. */
+export function agentReports(
+  kind: (typeof REPORT_KINDS)[number],
+  attributes: Readonly<Record<string, string>> = {},
+): (readonly [resource: string, text: string])[] {
+  const prefix = reportAttribute(kind, "");
+  return Object.entries(attributes).flatMap(([name, text]) =>
+    name.startsWith(prefix) && text !== "" ? [[name.slice(prefix.length), text] as const] : [],
+  );
+}
+
 const OPTIONS = ["delay", "private"] as const;
 
 /** Holds an option that `attrd_updater` was given for an attribute. The delay is in milliseconds. */
@@ -44,6 +55,8 @@ export interface Replication {
   readonly canTakeOver: boolean;
   /** The replica may confirm commits. */
   readonly isSync?: true;
+  /** The primary commits only with a replica, and is `blocked` while it has none. */
+  readonly commits?: "confirmed" | "blocked";
 }
 
 /** Parses `state=following lag-bytes=0`. Unknown keys and invalid numbers are ignored. */
@@ -54,6 +67,7 @@ export function readReplication(text: string): Replication {
     return /^\d{1,20}(\.\d+)?$/.test(value) ? Number(value) : undefined;
   });
   const state = REPLICATION_STATES.find((each) => each === fields.get("state")) ?? "unknown";
+  const commits = fields.get("commits");
   const takeover = fields.get("takeover");
   return {
     state,
@@ -62,6 +76,7 @@ export function readReplication(text: string): Replication {
     ...(progress !== undefined && { progress: Math.min(100, progress) }),
     canTakeOver: takeover === undefined ? state === "following" : takeover === "yes",
     ...(fields.get("sync") === "yes" && { isSync: true }),
+    ...((commits === "confirmed" || commits === "blocked") && { commits }),
   };
 }
 

@@ -25,6 +25,7 @@
  * - `local-servers`: read a server that is another port of its service's address.
  * - `check-resources`: check the resources of a definition before it is committed.
  * - `set-offline`: use a port or key file that was set while it was stopped, and refuse a live change of these.
+ * - `simulate`: return the whole plan for the loss of nodes.
  */
 export type Feature = (typeof FEATURES)[number];
 
@@ -52,6 +53,7 @@ export const FEATURES = [
   "rename",
   "check-resources",
   "set-offline",
+  "simulate",
 ] as const;
 
 /** The part of a status report that lists features. */

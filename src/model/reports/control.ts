@@ -5,10 +5,11 @@ import type { ChangeWatch } from "../cluster/change-watch.ts";
 import type { DefinitionVersion, FencingRecord, Override, TicketRecord } from "../cluster/cib.ts";
 import type { Diagnostic } from "../definition/diagnostic.ts";
 import type { DrillRequest, DrillResult } from "../definition/drill-result.ts";
+import type { LossSimulation, NodeLoss } from "./node-loss.ts";
 import type { Placement, PlanNotice, SummaryRow } from "./plan.ts";
 import type { ActionWait } from "./plan-waits.ts";
 import type { StatusReport } from "./status-report.ts";
-import type { TimelineFact } from "./timeline-fact.ts";
+import type { RecordedOutage, TimelineFact } from "./timeline-fact.ts";
 
 /** A request on the control socket. Both directions carry one JSON object per line. */
 export type ControlRequest =
@@ -54,6 +55,8 @@ export type ControlRequest =
   /** Explains every resource if none is named. */
   | { readonly method: "explain"; readonly resource?: string; readonly node?: string }
   | WhatIfRequest
+  /** Plans the loss of these members, and changes nothing. It needs the feature `simulate`. */
+  | { readonly method: "simulate"; readonly lost: readonly string[] }
   /** Answers once the cluster is settled: no transition running, none wanted. */
   | { readonly method: "wait"; readonly timeoutMs: number }
   | { readonly method: "timeline"; readonly limit?: number }
@@ -177,6 +180,7 @@ export interface ControlResults {
   readonly drill: Readonly<Record<string, never>>;
   readonly explain: ExplainReport;
   readonly "what-if": WhatIfReport;
+  readonly simulate: LossSimulation;
   readonly wait: { readonly settled: true };
   readonly timeline: readonly TimelineEntry[];
   readonly "fence-history": readonly FencingRecord[];
@@ -216,6 +220,8 @@ export interface OverrideReport {
 }
 
 export interface WhatIfReport {
+  /** The forecast for the loss of a node, as in the status. Absent from an older DC. */
+  readonly nodeLoss?: NodeLoss;
   /** The resulting moves, starts and stops. */
   readonly changes: readonly SummaryRow[];
   /** Moves that `failback: after` would cause later, if any. */
@@ -317,6 +323,12 @@ export interface TimelineEntry {
   readonly operation?: string;
   /** In phase `stable`: a resource that should run is stopped or blocked. */
   readonly left?: true;
+  /** The outages that this entry adds to its incident. */
+  readonly outages?: readonly RecordedOutage[];
+  /** A flapping resource has failed or recovered again, within its open incident. */
+  readonly isRepeated?: true;
+  /** Earlier entries about these resources were dropped, although older history is kept. */
+  readonly omits?: readonly string[];
   /** The incomplete incident that this entry resolves. */
   readonly ends?: string;
   /** Recorded without quorum. Entries of a quorate partition take precedence. */

@@ -6,6 +6,7 @@ import type { Feature } from "../cluster/feature.ts";
 import type { TieBreakerFinding } from "../cluster/tie-breaker-finding.ts";
 import type { LastDrill } from "../definition/drill-result.ts";
 import type { GraceReason } from "../definition/grace-period.ts";
+import type { NodeLoss } from "./node-loss.ts";
 import type { BlockedReason, PlanNotice, Role } from "./plan.ts";
 import type { ServiceReport } from "./service-report.ts";
 import type {
@@ -15,7 +16,6 @@ import type {
   ResourceTrouble,
   StoppedReason,
   TransitionWait,
-  WarningValues,
 } from "./status-codes.ts";
 
 export interface ListedOverride extends Override {
@@ -71,6 +71,8 @@ export interface StatusReport {
   readonly checks: readonly CheckReport[];
   /** Absent if there are none, or the DC is older. */
   readonly services?: readonly ServiceReport[];
+  /** The forecast for the loss of each member. Absent while changes are under way, or if the DC is older. */
+  readonly nodeLosses?: readonly NodeLoss[];
   /** The most severe come first. */
   readonly warnings: readonly StatusWarning[];
 }
@@ -342,5 +344,5 @@ export interface StatusWarning {
   readonly node?: string;
   readonly resource?: string;
   /** Absent for warnings from the definition or from a plan. */
-  readonly values?: WarningValues[keyof WarningValues];
+  readonly values?: object;
 }

@@ -1,4 +1,4 @@
-import type { Millis } from "../../core/units.ts";
+import type { Millis, WallTime } from "../../core/units.ts";
 import type { AgentTrace } from "../cluster/agent-trace.ts";
 import type { DefinitionVersion, Override, TicketRecord } from "../cluster/cib.ts";
 import type { DrillResult } from "../definition/drill-result.ts";
@@ -87,6 +87,10 @@ export type TimelineFact =
     }
   /** The work that an incident left unfinished is now done. */
   | { readonly code: "SOLVED" }
+  /** Status shows an outage that no other entry has reported. */
+  | { readonly code: "OUTAGE"; readonly left: readonly Undone[]; readonly more: number }
+  /** These outages have ended, while their incident continues. */
+  | { readonly code: "RESTORED"; readonly outages: readonly RecordedOutage[] }
   | OperatorFact
   | AddressFact
   | CheckFact
@@ -173,9 +177,25 @@ export interface FirstChanges {
 export type Undone =
   | Coded<"BLOCKED" | "NOT_RUNNING", { readonly resource: string }>
   | { readonly code: "NO_SERVERS"; readonly service: string }
+  /** Any other problem, with its code and message. */
+  | {
+      readonly code: "PROBLEM";
+      readonly problem: string;
+      readonly text: string;
+      readonly resource?: string;
+    }
   | {
       readonly code: "WAITING";
       readonly resource: string;
       readonly action: string;
       readonly reason?: string;
     };
+
+/** An unplanned outage. It lasts until a `RESTORED` entry names it, or until its incident is resolved. */
+export interface RecordedOutage {
+  /** A primitive, `service NAME`, or `the cluster`. */
+  readonly name: string;
+  readonly since: WallTime;
+  /** The code of the problem with which it began. */
+  readonly problem: string;
+}

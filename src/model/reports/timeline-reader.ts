@@ -27,12 +27,15 @@ export function isEntry(value: unknown): value is TimelineEntry {
   if (!isFields(value)) return false;
   const texts = [value["message"], value["origin"]];
   const further = [value["incident"], value["node"], value["resource"], value["operation"]];
-  const { downSince, drill, fact } = value;
+  const { downSince, drill, fact, outages = [], omits = [] } = value;
   return (
     Number.isFinite(value["at"]) &&
     (downSince === undefined || Number.isFinite(downSince)) &&
     (drill === undefined || isDrill(drill)) &&
     (fact === undefined || (isFields(fact) && isText(fact["code"]))) &&
+    Array.isArray(outages) &&
+    outages.every(isFields) &&
+    Array.isArray(omits) &&
     Number.isSafeInteger(value["number"]) &&
     PHASES.has(value["phase"]) &&
     texts.every(isText) &&

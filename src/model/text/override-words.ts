@@ -1,4 +1,5 @@
 import type { Override } from "../cluster/cib.ts";
+import type { StatusReport } from "../reports/status-report.ts";
 
 /** Turns `web/web1` into `web1 of web`. */
 function serverWords(target: string): string {
@@ -28,5 +29,29 @@ export function overrideWords({ kind, target, node = "?", role }: Override): str
       return `server ${serverWords(target)} is disabled`;
     case "unmanage":
       return `${target} is unmanaged`;
+  }
+}
+
+/** The command that removes an override. */
+export function overrideRemoval(override: Override, report?: StatusReport): string {
+  const { target } = override;
+  const isNode = report?.nodes.some((node) => node.name === override.target) ?? false;
+  switch (override.kind) {
+    case "standby":
+      return `paceline node online ${target}`;
+    case "maintenance":
+      return isNode ? `paceline node ready ${target}` : `paceline resource manage ${target}`;
+    case "unmanage":
+      return `paceline resource manage ${target}`;
+    case "stop":
+      return `paceline resource start ${target}`;
+    case "start":
+      return `paceline resource stop ${target}`;
+    case "drain":
+    case "disable":
+      return `paceline server enable ${target}`;
+    case "migrate":
+    case "ban":
+      return `paceline resource clear ${target}`;
   }
 }

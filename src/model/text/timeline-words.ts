@@ -8,6 +8,7 @@ import type { Override, TicketRecord } from "../cluster/cib.ts";
 import { quorumText } from "../reports/service-report.ts";
 import type { TimelineFact, Undone } from "../reports/timeline-fact.ts";
 import { changesWords } from "./change-words.ts";
+import { listed } from "./obstacles.ts";
 import { doneWords } from "./operation-words.ts";
 import { overrideWords } from "./override-words.ts";
 
@@ -15,12 +16,14 @@ const UNDONE: Words<Undone> = {
   BLOCKED: ({ resource }) => `${resource} is blocked`,
   NOT_RUNNING: ({ resource }) => `${resource} does not run`,
   NO_SERVERS: ({ service }) => `service ${service} does not work`,
+  PROBLEM: ({ text }) => text,
   WAITING: ({ resource, action, reason }) =>
     `${resource} waits to ${action}${reason === undefined ? "" : ` (${reason})`}`,
 };
 
-export function undoneWords(undone: Undone): string {
-  return wordsFrom(UNDONE, undone) ?? undone.code;
+function undoneWords(left: readonly Undone[], more: number): string {
+  const named = new Set(left.map((each) => wordsFrom(UNDONE, each) ?? each.code));
+  return [...named, ...(more > 0 ? [`${more} more`] : [])].join(", ");
 }
 
 const WORDS: Words<TimelineFact> = {
@@ -60,11 +63,10 @@ const WORDS: Words<TimelineFact> = {
   FENCING_FAILED: ({ node, detail }) => `fencing of ${node} failed: ${detail}`,
   UNFENCING_FAILED: ({ node, detail }) => `unfencing of ${node} failed: ${detail}`,
   SETTLED: ({ tookMs }) => `all is settled${sinceFault(tookMs)}`,
-  INCOMPLETE: ({ tookMs, left, more }) => {
-    const rest = more > 0 ? [`${more} more`] : [];
-    const words = [...left.map(undoneWords), ...rest].join(", ");
-    return `nothing more can be done${sinceFault(tookMs)}: ${words}`;
-  },
+  INCOMPLETE: ({ tookMs, left, more }) =>
+    `nothing more can be done${sinceFault(tookMs)}: ${undoneWords(left, more)}`,
+  OUTAGE: ({ left, more }) => undoneWords(left, more),
+  RESTORED: ({ outages }) => `the outage of ${listed(outages.map(({ name }) => name))} is over`,
   SOLVED: () => "all is well again",
   OVERRIDE_SET: ({ override }) =>
     `${overrideWords(override)}, by ${override.author}${remarks(override)}`,

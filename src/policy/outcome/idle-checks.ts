@@ -76,7 +76,7 @@ function whatStays(before: Plan, after: Plan, node: string): IdleCheck["stays"] 
   };
 }
 
-function allWell(
+export function allWell(
   { nodes }: PolicyDefinition,
   attributes: ReadonlyMap<string, string>,
 ): ClusterStatus {

@@ -1,42 +1,13 @@
 import type { Role } from "../../model/reports/plan.ts";
+import type {
+  ClusterReport,
+  NodeReport,
+  ResourceReport,
+} from "../../model/reports/simulated-state.ts";
 import type { Node, Resource } from "../state/entities.ts";
 import { topOf } from "../state/resource-state.ts";
 import { ROLE, roleName } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
-
-/** The state of all nodes and resource instances, for display and tests. */
-export interface ClusterReport {
-  readonly nodes: readonly NodeReport[];
-  readonly resources: readonly ResourceReport[];
-}
-
-export interface NodeReport {
-  readonly name: string;
-  readonly kind: Node["kind"];
-  readonly online: boolean;
-  readonly standby: boolean;
-  readonly maintenance: boolean;
-  readonly unclean: boolean;
-  readonly pending: boolean;
-}
-
-export interface ResourceReport {
-  readonly id: string;
-  readonly clone: string | null;
-  /** False for an anonymous clone, whose instance numbers are arbitrary. */
-  readonly unique: boolean;
-  readonly bundle?: string;
-  readonly group?: string;
-  readonly role: Role;
-  readonly nodes: readonly string[];
-  readonly agent: string;
-  readonly failed: boolean;
-  readonly blocked: boolean;
-  readonly managed: boolean;
-  readonly maintenance: boolean;
-  readonly orphan: boolean;
-  readonly pending?: string;
-}
 
 /** Reads the state before the plan out of a working set that has been unpacked. */
 export function reportStatus(ws: WorkingSet): ClusterReport {

@@ -2,17 +2,19 @@ import type { WallTime } from "../../core/units.ts";
 import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { Plan } from "../../model/reports/plan.ts";
+import type {
+  ClusterReport,
+  NodeReport,
+  SimulatedPlan,
+} from "../../model/reports/simulated-state.ts";
 import { finish } from "../state/work.ts";
 import { WorkingSet } from "../state/working-set.ts";
 import { unpack } from "../unpack/unpack.ts";
 import { applyPlan } from "./apply-plan.ts";
-import { type ClusterReport, type NodeReport, reportStatus } from "./report.ts";
+import { reportStatus } from "./report.ts";
 
 /** One run of the engine: the initial state, the plan and the resulting state. */
-export interface Simulation {
-  readonly before: ClusterReport;
-  readonly plan: Plan;
-  readonly after: ClusterReport;
+export interface Simulation extends SimulatedPlan {
   /** The status after the plan, usable as the input of another run. */
   readonly outcome: ClusterStatus;
 }

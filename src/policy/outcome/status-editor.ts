@@ -101,6 +101,7 @@ export class StatusEditor {
     delete node.memberSince;
     delete node.joinedAt;
     delete node.unclean;
+    delete node.leftActive;
     node.attributes = new Map();
     node.history = [];
     node.fencedRemotely = true;

@@ -1,4 +1,8 @@
 import { spanText } from "../../core/span-text.ts";
+import { agoText, clockText, remainingText } from "../../core/time-text.ts";
+import { nodeDetail } from "../../health/node-problems.ts";
+import { stoppedText } from "../../health/stopped-problems.ts";
+import { warningText } from "../../health/warning.ts";
 import { graceReasonWords } from "../../model/definition/grace-period.ts";
 import type { ExplainReport } from "../../model/reports/control.ts";
 import type { Placement } from "../../model/reports/plan.ts";
@@ -8,14 +12,12 @@ import type {
   ResourceReport,
   StatusReport,
 } from "../../model/reports/status-report.ts";
+import { failureResult } from "../../model/text/operation-words.ts";
+import { overrideRemoval } from "../../model/text/override-words.ts";
 import { placementWords } from "../../model/text/placement-words.ts";
 import { blockedWords, heldBackText, transitionWaitWords } from "../../model/text/status-words.ts";
-import { warningText } from "../../model/text/warning-words.ts";
 import { type Paint, plain } from "../format/paint.ts";
-import { agoText, clockText, remainingText } from "../format/time-text.ts";
-import { failureResult, overrideRemoval, overrideText } from "../status/failures-and-overrides.ts";
-import { nodeDetail } from "../status/node-problems.ts";
-import { stoppedText } from "../status/stopped-problems.ts";
+import { overrideText } from "../status/failures-and-overrides.ts";
 import { changesView } from "./changes-view.ts";
 import { runLines } from "./run-lines.ts";
 import { scoreLines } from "./score-lines.ts";
@@ -149,7 +151,7 @@ function overrideLines({ status, rows }: Explained, paint: Paint): string[] {
     .filter((each) => names.has(each.target))
     .map(
       (each) =>
-        `  ${overrideText(each)} (by ${plain(each.author)})  ${paint("cyan", `→ ${overrideRemoval(each, status)}`)}`,
+        `  ${overrideText(each)} (by ${plain(each.author)})  ${paint("cyan", `→ ${plain(overrideRemoval(each, status))}`)}`,
     );
 }
 

@@ -1,8 +1,8 @@
 import { spanText } from "../../core/span-text.ts";
+import { agoText, clockText } from "../../core/time-text.ts";
 import type { WallTime } from "../../core/units.ts";
 import type { RunReport } from "../../model/reports/control.ts";
 import { type Paint, plain } from "../format/paint.ts";
-import { agoText, clockText } from "../format/time-text.ts";
 
 /**
  * Renders a resource's latest operation results and agent output. `briefly` omits silent successes.

@@ -1,9 +1,8 @@
 import type { Placement, Plan, SummaryRow } from "../../model/reports/plan.ts";
 import { actionWaits } from "../../model/reports/plan-waits.ts";
+import type { NodeReport, SimulatedPlan } from "../../model/reports/simulated-state.ts";
 import type { StateOf } from "../../model/text/obstacles.ts";
 import { placementWords } from "../../model/text/placement-words.ts";
-import type { NodeReport } from "../../policy/outcome/report.ts";
-import type { Simulation } from "../../policy/outcome/simulation.ts";
 import { type Paint, plain } from "../format/paint.ts";
 import { scoreLines } from "./score-lines.ts";
 import { nodeState } from "./simulate-view.ts";
@@ -14,7 +13,7 @@ import { waitLines } from "./wait-lines.ts";
  * with scores.
  */
 export function explainText(
-  { plan, before }: Simulation,
+  { plan, before }: SimulatedPlan,
   placements: readonly Placement[],
   node: string | undefined,
   paint: Paint,

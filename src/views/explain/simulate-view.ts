@@ -1,13 +1,19 @@
 import { countText } from "../../core/count-text.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import type { LossSimulation } from "../../model/reports/node-loss.ts";
 import type { Plan, PlanAction, SummaryRow } from "../../model/reports/plan.ts";
-import type { ClusterReport, NodeReport, ResourceReport } from "../../policy/outcome/report.ts";
-import type { Simulation } from "../../policy/outcome/simulation.ts";
+import type {
+  ClusterReport,
+  NodeReport,
+  ResourceReport,
+  SimulatedPlan,
+} from "../../model/reports/simulated-state.ts";
+import { nodeLossWords } from "../../model/text/loss-words.ts";
 import { columns } from "../format/columns.ts";
 import { type Paint, plain } from "../format/paint.ts";
 
 /** Renders a simulation: the current state, the plan with its reasons, and the outcome. */
-export function simulationText(simulation: Simulation, paint: Paint): string {
+export function simulationText(simulation: SimulatedPlan, paint: Paint): string {
   const { before, plan, after } = simulation;
   const parts = [
     section(paint, "Now", reportLines(before, paint)),
@@ -20,6 +26,11 @@ export function simulationText(simulation: Simulation, paint: Paint): string {
     parts.push(section(paint, "Notices", [...new Set(lines)]));
   }
   return `${parts.join("\n\n")}\n`;
+}
+
+/** The verdict that ends a simulated loss. */
+export function lossText({ nodeLoss }: Partial<LossSimulation>): string {
+  return nodeLoss === undefined ? "" : `\n${plain(nodeLossWords([nodeLoss]))}\n`;
 }
 
 function section(paint: Paint, title: string, lines: readonly string[]): string {

@@ -1,13 +1,21 @@
 import { spanText } from "../../core/span-text.ts";
 import type { WhatIfReport } from "../../model/reports/control.ts";
+import { nodeLossWords } from "../../model/text/loss-words.ts";
 import { plain } from "../format/paint.ts";
 
 /** The maximum number of unmeasured operations to list. */
 const NAMED_MAX = 5;
 
 /** Renders the quorum and the predicted duration of a what-if report. */
-export function whatIfLines({ changes, quorate, phases, unmeasured }: WhatIfReport): string[] {
+export function whatIfLines({
+  changes,
+  quorate,
+  phases,
+  unmeasured,
+  nodeLoss,
+}: WhatIfReport): string[] {
   const lines = changes.length === 0 ? ["nothing would move, start or stop"] : [];
+  if (nodeLoss !== undefined) lines.push(plain(nodeLossWords([nodeLoss])));
   if (!quorate) lines.push("the remaining nodes would have no quorum: no-quorum-policy decides");
   if (phases.length > 0) {
     const total = phases.reduce((sum, { ms }) => sum + ms, 0);

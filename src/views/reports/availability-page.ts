@@ -1,6 +1,6 @@
 import { escapeMarkup } from "../../core/markup-text.ts";
+import { clockText } from "../../core/time-text.ts";
 import type { AvailabilityReport } from "../../monitoring/availability.ts";
-import { clockText } from "../format/time-text.ts";
 import { coverage, sectionsOf } from "./availability-view.ts";
 
 /** A printable style: one column, and no page break inside a table row. */

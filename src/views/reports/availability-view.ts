@@ -1,5 +1,6 @@
 import { countText } from "../../core/count-text.ts";
 import { spanText } from "../../core/span-text.ts";
+import { agoText, clockText } from "../../core/time-text.ts";
 import type { Millis, WallTime } from "../../core/units.ts";
 import type {
   AvailabilityReport,
@@ -8,7 +9,6 @@ import type {
 } from "../../monitoring/availability.ts";
 import { columns } from "../format/columns.ts";
 import { type Paint, plain } from "../format/paint.ts";
-import { agoText, clockText } from "../format/time-text.ts";
 
 /** A heading with its rows, for a terminal and for a page alike. */
 export interface ReportSection {
@@ -46,7 +46,7 @@ export function sectionsOf(report: AvailabilityReport): ReportSection[] {
       title: "Availability",
       rows: resources.map((row) => resourceRow(row, at, from ?? at, missing)),
     },
-    { title: incidentTitle(report), rows: incidents.map((each) => incidentRow(each, at)) },
+    { title: incidentTitle(report), rows: incidentRows(incidents, at) },
     {
       title: "Fence devices",
       rows: fencingDevices.map(({ name, agent, lastCheck }) => [
@@ -109,16 +109,34 @@ function incidentTitle({ incidents, failovers, meanRecoveryMs }: AvailabilityRep
   return `${counts.join(", ")}${mean}`;
 }
 
+/** The incidents that are listed for one resource or node. One row counts the earlier ones. */
+const ALIKE_SHOWN = 5;
+
+function incidentRows(incidents: readonly IncidentSummary[], at: WallTime): string[][] {
+  const causeOf = ({ resource, fault }: IncidentSummary): string => resource ?? fault;
+  const counts = new Map<string, number>();
+  return incidents.flatMap((incident) => {
+    const cause = causeOf(incident);
+    const count = (counts.get(cause) ?? 0) + 1;
+    counts.set(cause, count);
+    if (count <= ALIKE_SHOWN) return [incidentRow(incident, at)];
+    if (count > ALIKE_SHOWN + 1) return [];
+    const rest = incidents.filter((each) => causeOf(each) === cause).slice(ALIKE_SHOWN);
+    const text = `${plain(cause)}: ${countText(rest.length, "more incident")} since ${clockText(rest.at(-1)!.from, at)}`;
+    return [[clockText(incident.from, at), "", "", text, ""]];
+  });
+}
+
 function incidentRow(
-  { from, tookMs, left, isFailover, fault, phases }: IncidentSummary,
+  { from, tookMs, resolvedMs, repeats, isFailover, fault, phases }: IncidentSummary,
   at: WallTime,
-) {
-  const end = tookMs === null ? "not over yet" : spanText(tookMs);
+): string[] {
+  const open = tookMs === null ? "not over yet" : "not over yet, recovery incomplete";
   return [
     clockText(from, at),
-    left ? `${end}, recovery incomplete` : end,
+    resolvedMs === null ? open : spanText(resolvedMs),
     isFailover ? "failover" : "in place",
-    plain(fault),
+    `${plain(fault)}${repeats === 0 ? "" : `, and ${countText(repeats, "more failure")}`}`,
     phasesText(phases),
   ];
 }

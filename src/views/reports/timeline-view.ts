@@ -1,10 +1,10 @@
 import { spanText } from "../../core/span-text.ts";
+import { clockText } from "../../core/time-text.ts";
 import type { WallTime } from "../../core/units.ts";
 import type { TimelineEntry } from "../../model/reports/control.ts";
 import { onsetOf, shownPhase } from "../../model/reports/incident-times.ts";
 import { columns } from "../format/columns.ts";
 import { type Paint, plain, type Style } from "../format/paint.ts";
-import { clockText } from "../format/time-text.ts";
 
 /**
  * Incidents and changes, oldest first, as one reads a log. An incident is one block: fault,

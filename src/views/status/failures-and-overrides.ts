@@ -1,14 +1,11 @@
+import { agoText, clockText, untilText } from "../../core/time-text.ts";
 import type { WallTime } from "../../core/units.ts";
 import { traceWords } from "../../model/cluster/agent-trace.ts";
 import type { Override } from "../../model/cluster/cib.ts";
-import type {
-  FailureReport,
-  ListedOverride,
-  StatusReport,
-} from "../../model/reports/status-report.ts";
-import { overrideWords } from "../../model/text/override-words.ts";
+import type { ListedOverride, StatusReport } from "../../model/reports/status-report.ts";
+import { failureResult } from "../../model/text/operation-words.ts";
+import { overrideRemoval, overrideWords } from "../../model/text/override-words.ts";
 import { type Paint, plain } from "../format/paint.ts";
-import { agoText, clockText, untilText } from "../format/time-text.ts";
 
 /** One row per override: effect, author, reason, expiry, and the command that removes it. */
 export function overrideRows(report: StatusReport, paint: Paint): string[][] {
@@ -19,7 +16,7 @@ export function overrideRows(report: StatusReport, paint: Paint): string[][] {
     [overrideProgress(override, report), expiryText(override, report.at)]
       .filter((part) => part !== "")
       .join(", "),
-    paint("cyan", `→ ${overrideRemoval(override, report)}`),
+    paint("cyan", `→ ${plain(overrideRemoval(override, report))}`),
   ]);
 }
 
@@ -39,30 +36,6 @@ export function overrideText(override: Override): string {
   return plain(overrideWords(override));
 }
 
-/** The command that removes an override. */
-export function overrideRemoval(override: Override, report?: StatusReport): string {
-  const target = plain(override.target);
-  const isNode = report?.nodes.some((node) => node.name === override.target) ?? false;
-  switch (override.kind) {
-    case "standby":
-      return `paceline node online ${target}`;
-    case "maintenance":
-      return isNode ? `paceline node ready ${target}` : `paceline resource manage ${target}`;
-    case "unmanage":
-      return `paceline resource manage ${target}`;
-    case "stop":
-      return `paceline resource start ${target}`;
-    case "start":
-      return `paceline resource stop ${target}`;
-    case "drain":
-    case "disable":
-      return `paceline server enable ${target}`;
-    case "migrate":
-    case "ban":
-      return `paceline resource clear ${target}`;
-  }
-}
-
 /** Says whether an override is stale, or whether a requested move has completed. */
 function overrideProgress(override: ListedOverride, report: StatusReport): string {
   if (override.isStale) return "has no effect: its target is no longer defined";
@@ -78,12 +51,6 @@ function overrideProgress(override: ListedOverride, report: StatusReport): strin
 
 function expiryText(override: Override, now: WallTime): string {
   return override.expires === undefined ? "" : untilText(override.expires, now);
-}
-
-/** A successful monitor is a failure if the resource should not have been active. */
-export function failureResult(failure: FailureReport): string {
-  const { rc, operation, result } = failure;
-  return rc === 0 && operation === "monitor" ? "was active where it should not be" : result;
 }
 
 /** One row per recent failure, with its exit reason and expiry. */

@@ -1,12 +1,12 @@
 import { countText } from "../../core/count-text.ts";
 import { spanText } from "../../core/span-text.ts";
+import { remainingText } from "../../core/time-text.ts";
+import { isGone } from "../../health/report-facts.ts";
 import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { isUnknown } from "../../model/text/status-words.ts";
 import { columns } from "../format/columns.ts";
 import { type Paint, plain, type Style } from "../format/paint.ts";
-import { remainingText } from "../format/time-text.ts";
-import { isGone } from "./problem.ts";
 import { replicationNotes } from "./replication-text.ts";
 
 /** Renders the resources as a tree of clones, groups and their members. */

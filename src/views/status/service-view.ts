@@ -1,3 +1,4 @@
+import { agoText } from "../../core/time-text.ts";
 import type { ServerState } from "../../model/network/service-health.ts";
 import {
   hasQuorum,
@@ -6,7 +7,6 @@ import {
 } from "../../model/reports/service-report.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { type Paint, plain, type Style } from "../format/paint.ts";
-import { agoText } from "../format/time-text.ts";
 
 const STYLES: Readonly<Record<ServerState, Style>> = {
   unknown: "dim",

@@ -1,14 +1,16 @@
 import { countText } from "../../core/count-text.ts";
 import { spanText } from "../../core/span-text.ts";
+import { clockText } from "../../core/time-text.ts";
+import { nodeDetail } from "../../health/node-problems.ts";
+import type { Problem } from "../../health/problem.ts";
+import { findProblems } from "../../health/problems.ts";
+import { isGone } from "../../health/report-facts.ts";
 import { isServing } from "../../model/reports/serving-instances.ts";
 import type { NodeReport, NodeState, StatusReport } from "../../model/reports/status-report.ts";
+import { nodeLossWords } from "../../model/text/loss-words.ts";
 import { columns } from "../format/columns.ts";
 import { type Paint, plain, type Style } from "../format/paint.ts";
-import { clockText } from "../format/time-text.ts";
 import { failureRows, overrideRows, traceRows } from "./failures-and-overrides.ts";
-import { nodeDetail } from "./node-problems.ts";
-import { isGone, type Problem } from "./problem.ts";
-import { findProblems } from "./problems.ts";
 import { isStoppedOnPurpose, isUnconfirmed, resourceLines } from "./resource-view.ts";
 import { serviceRows } from "./service-view.ts";
 import { ticketRows } from "./ticket-rows.ts";
@@ -82,7 +84,17 @@ function headline(report: StatusReport, problems: readonly Problem[], paint: Pai
   return [
     `${paint("bold", plain(report.cluster))}: ${paint(style, summaryLine(report, problems))}`,
     paint("dim", facts.map(plain).join(" · ")),
+    ...forecastLines(report, problems).map(plain),
   ];
+}
+
+/** Says whether the loss of a node would be survived, unless a problem already does. */
+export function forecastLines(
+  { nodeLosses }: StatusReport,
+  problems: readonly Problem[],
+): string[] {
+  const isReported = problems.some(({ code }) => code === "FAILOVER_GAP");
+  return nodeLosses === undefined || isReported ? [] : [nodeLossWords(nodeLosses)];
 }
 
 /** The DC, the quorum and the definition version. */

@@ -1,6 +1,6 @@
+import { agoText } from "../../core/time-text.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { type Paint, plain } from "../format/paint.ts";
-import { agoText } from "../format/time-text.ts";
 
 /** The tickets of a cluster: name, state, and how long ago it was granted. */
 export function ticketRows({ tickets = [], at }: StatusReport, paint: Paint): string[][] {

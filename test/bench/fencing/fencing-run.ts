@@ -26,9 +26,13 @@ const STEP_MS = 250;
 
 export async function measureFencing(
   cluster: FencedCluster,
-  runs: number,
+  { runs, grace, fromMs }: { runs: number; grace: string; fromMs: number },
 ): Promise<FencingResults> {
-  const lab = new IpmiLab({ nodes: 3, intervalMs: 100 });
+  const lab = new IpmiLab({
+    nodes: 3,
+    intervalMs: 100,
+    more: `properties: { grace-period: ${grace} }\n`,
+  });
   const results = { cutCableMs: [] as number[], powerLossMs: [] as number[] };
   try {
     await cluster.start(lab);
@@ -38,9 +42,9 @@ export async function measureFencing(
       );
       results.powerLossMs.push(await outage(lab, cluster, (node) => lab.losePower(node)));
     }
-    let ms = 3_000;
+    let ms = fromMs;
     while (await survives(lab, cluster, ms)) ms += STEP_MS;
-    return { ...results, survivedMs: ms === 3_000 ? Number.NaN : ms - STEP_MS };
+    return { ...results, survivedMs: ms === fromMs ? Number.NaN : ms - STEP_MS };
   } finally {
     lab.close();
   }

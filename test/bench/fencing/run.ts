@@ -10,11 +10,15 @@ import { type FencingResults, measureFencing } from "./fencing-run.ts";
 
 /**
  * Outages with IPMI fencing, and the longest interruption that causes none: three nodes with an ipmi_sim
- * each, beside Corosync and Pacemaker with fence_ipmilan. Both have their default timing.
+ * each, beside Corosync and Pacemaker with fence_ipmilan. Both have their default timing, except for `--grace`.
  */
 const { values } = parseArgs({
   options: {
     runs: { type: "string", default: "5" },
+    /** The grace-period of paceline. */
+    grace: { type: "string", default: "4s" },
+    /** The shortest interruption to try, in milliseconds. */
+    from: { type: "string", default: "3000" },
     "no-peer": { type: "boolean", default: false },
   },
 });
@@ -25,8 +29,9 @@ if (!canMakeNamespaces() || !haveIpmi()) {
 }
 const runs = Number(values.runs);
 const hasPeer = !values["no-peer"] && havePacemaker("fence_ipmilan");
-const ours = await measureFencing(PACELINE, runs);
-const theirs = hasPeer ? await measureFencing(PACEMAKER, runs) : undefined;
+const options = { runs, grace: values.grace, fromMs: Number(values.from) };
+const ours = await measureFencing(PACELINE, options);
+const theirs = hasPeer ? await measureFencing(PACEMAKER, options) : undefined;
 
 function row(title: string, pick: (results: FencingResults) => number[]): string[] {
   const own = summarize(pick(ours));

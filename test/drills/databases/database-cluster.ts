@@ -205,7 +205,7 @@ export class DatabaseCluster implements DrilledCluster {
       else if (lost !== undefined) throw new Error(`${node.name} has lost ${lost}`);
     }
     // Status correctly reports repeated kills for minutes after the last one.
-    return behind ?? (await failedCheck(this.#room, /keeps failing/));
+    return behind ?? (await failedCheck(this.#room, "FLAPPING"));
   }
 }
 

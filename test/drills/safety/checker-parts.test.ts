@@ -3,6 +3,7 @@ import { loadDefinition } from "../../../src/config/load-definition.ts";
 import { SeededRandom } from "../../../src/core/random.ts";
 import { OPERATOR_KINDS, SAFETY_KINDS } from "../drill-kinds.ts";
 import { findSecondWriter, parseLedger } from "./ledger.ts";
+import { isPaged, lastingOutages } from "./pager.ts";
 import { RememberedSetting } from "./remembered-setting.ts";
 import { safetyDefinition } from "./safety-definition.ts";
 import { FAULTS } from "./safety-faults.ts";
@@ -47,4 +48,13 @@ test("a seed determines the rounds, and every fault is timed to hit every operat
 test.each([...SAFETY_KINDS, ...OPERATOR_KINDS])("the definition of $name is valid", (kind) => {
   const { diagnostics } = loadDefinition(safetyDefinition(kind, "/srv/lab", "0"));
   expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
+});
+
+test.each([
+  ["", false],
+  ["3000 fault:\n5000 stable:0\n", false],
+  ["3000 fault:\n5000 stable:1\n30900 stable:0\n", true],
+])("a lasting outage with the pages %j has an open incident: %s", (pages, expected) => {
+  const gaps = lastingOutages([{ at: 900 }, { at: 1_000 }, { at: 31_000 }], 0, 0);
+  expect(gaps.map((gap) => isPaged(gap, pages))).toEqual([expected]);
 });

@@ -56,6 +56,8 @@ export class Machine {
   daemonHolds = 0;
   /** After `systemctl stop`, the daemon stays down until the next boot. */
   isDaemonStopped = false;
+  /** The last time at which no daemon was running. */
+  daemonDownAt = 0;
   onHalt: (() => void) | undefined;
   readonly #installation: Installation | undefined;
   readonly #watchdog: number;
@@ -83,6 +85,7 @@ export class Machine {
 
   /** Boots the machine if it has power, and restarts a daemon that has ended. */
   supervise(): void {
+    if (!this.node.isRunning) this.daemonDownAt = Date.now();
     if (!this.isSwitchedOn || this.outages > 0 || this.node.isRunning) return;
     if (!this.isUp) this.#boot();
     else if (this.node.exitCode === DAEMON_EXIT.stayDown) return;

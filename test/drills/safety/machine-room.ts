@@ -60,6 +60,7 @@ export class MachineRoom {
     copyFileSync(join(SCRIPTS, "ledger-agent"), join(agentDir, "ledger"));
     copyFileSync(join(SCRIPTS, "call-checker"), join(directory, "call-checker"));
     for (const name of WRITERS) writeFileSync(join(directory, `ledger-${name}`), "");
+    writeFileSync(join(directory, "pages"), "");
     const definition = define(directory);
     this.machines = this.lab.nodes.map((node) => {
       const isOld = kind.oldNodes?.includes(node.name);
@@ -81,6 +82,11 @@ export class MachineRoom {
 
   ledger(resource: string): LedgerEntry[] {
     return parseLedger(readFileSync(join(this.lab.directory, `ledger-${resource}`), "utf8"));
+  }
+
+  /** The messages that the pager has received. */
+  pages(): string {
+    return readFileSync(join(this.lab.directory, "pages"), "utf8");
   }
 
   note(text: string): void {

@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
+import type { ProblemCode } from "../../../src/health/catalogue/catalogue.ts";
+import type { JudgedStatus } from "../../../src/health/problems.ts";
 import { type Operator, type Settings, settingsIn } from "./lab-operator.ts";
 import { findSecondWriter } from "./ledger.ts";
 import type { MachineRoom } from "./machine-room.ts";
@@ -77,15 +79,18 @@ async function serviceTrouble(room: MachineRoom, settings: Settings): Promise<st
   return undefined;
 }
 
-/** Describes a failing `status --check`, unless all of its problems match `expected`. */
+/** Describes a failing `status --check`, unless all of its errors have the code `expected`. */
 export async function failedCheck(
   room: MachineRoom,
-  expected?: RegExp,
+  expected?: ProblemCode,
 ): Promise<string | undefined> {
   for (const { node, name } of room.machines) {
-    const { code, stdout } = await node.paceline("status", "--check");
-    if (stdout.match(/✗.*/g)?.every((problem) => expected?.test(problem))) continue;
-    if (code !== 0) return `status --check exits ${code} on ${name}:\n${stdout}`;
+    const { code, stdout } = await node.paceline("status", "--check", "--json");
+    const { problems = [] }: Partial<JudgedStatus> = JSON.parse(stdout || "{}");
+    const errors = problems.filter(({ severity }) => severity === "error");
+    if (errors.length > 0 && errors.every((each) => each.code === expected)) continue;
+    if (code !== 0)
+      return `status --check exits ${code} on ${name}:\n${JSON.stringify(errors, null, 2)}`;
   }
   return undefined;
 }

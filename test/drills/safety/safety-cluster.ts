@@ -8,12 +8,16 @@ import type { DrillKind } from "../drill-kinds.ts";
 import type { Machine } from "./lab-machine.ts";
 import { FIRST_SETTINGS, Operator } from "./lab-operator.ts";
 import { MachineRoom } from "./machine-room.ts";
+import { isPaged, lastingOutages } from "./pager.ts";
 import { awaitRecovery } from "./recovery.ts";
 import { GRACE_MS, safetyDefinition } from "./safety-definition.ts";
 import { FAULTS } from "./safety-faults.ts";
 import { describePlanned, drawRound, type Operation, type PlannedFault } from "./safety-rounds.ts";
 
 const COMMANDS_PER_ROUND = 3;
+
+/** The operator never stops these. */
+const ALWAYS_WANTED = ["db", "replica"];
 
 /** The state of one round that its faults share. */
 interface RoundState {
@@ -63,6 +67,7 @@ export class SafetyCluster implements DrilledCluster {
     const room = this.#room;
     const opening = faults[0]!;
     const operator = new Operator(room, this.#kind, this.#settings);
+    const lastWrite = Math.min(...ALWAYS_WANTED.map((name) => room.ledger(name).at(-1)!.at));
     const jobWrites = room.ledger("job").length;
     const roles = {
       holder: room.machine(room.ledger("db").at(-1)?.node),
@@ -88,6 +93,8 @@ export class SafetyCluster implements DrilledCluster {
     if (!operator.settings.job.mayHaveBeen("start") && room.ledger("job").length > jobWrites) {
       throw new Error("an acknowledged change was ignored: job ran although it was stopped");
     }
+    // A DC of release 0.3 is known to resolve pages too early.
+    if (this.#kind.oldNodes === undefined) this.#checkPages(lastWrite);
     return { served: Date.now() - healed };
   }
 
@@ -97,6 +104,20 @@ export class SafetyCluster implements DrilledCluster {
 
   close(): void {
     this.#room.close();
+  }
+
+  #checkPages(since: number): void {
+    const room = this.#room;
+    const watchedFrom = Math.min(...room.machines.map(({ daemonDownAt }) => daemonDownAt));
+    for (const name of ALWAYS_WANTED) {
+      for (const gap of lastingOutages(room.ledger(name), since, watchedFrom)) {
+        room.count("lasting outages");
+        if (isPaged(gap, room.pages())) continue;
+        throw new Error(
+          `no open incident for the outage of ${name} from ${gap.from} to ${gap.to}:\n${room.pages()}`,
+        );
+      }
+    }
   }
 
   async #inject(fault: PlannedFault, { roles, damaged, deadline }: RoundState): Promise<void> {

@@ -32,6 +32,7 @@ messaging: { key-file: ${lab}/key, advert-interval: 200ms }
 quorum: { ${kind.quorum?.replace("KEYFILE", `${lab}/key`) ?? ""} }
 properties: { ${properties.join(", ")} }
 defaults: { resource: { failure-timeout: 5s }, operation: { timeout: 10s } }
+alerts: { page: { command: 'echo "$(date +%s%3N) $CRM_alert_task:$CRM_alert_rc" >>${lab}/pages', on: incidents } }
 resources:
   db: { agent: ocf:paceline:ledger, params: { lab: ${lab} }, operations: { monitor: { interval: 3s } } }
   job: { agent: ocf:paceline:ledger, params: { lab: ${lab} }, operations: { monitor: { interval: 3s } } }

@@ -1,37 +1,37 @@
-import type { Contact, NodeReason } from "../../model/reports/status-codes.ts";
-import type { NodeReport, StatusReport } from "../../model/reports/status-report.ts";
-import { contactAdvice } from "../../model/text/contact-words.ts";
-import { nodeWords } from "../../model/text/status-words.ts";
-import { type Problem, problem } from "./problem.ts";
+import type { Contact, NodeReason } from "../model/reports/status-codes.ts";
+import type { NodeReport, StatusReport } from "../model/reports/status-report.ts";
+import { contactAdvice } from "../model/text/contact-words.ts";
+import { nodeWords } from "../model/text/status-words.ts";
+import type { Problem } from "./problem.ts";
+import { problem } from "./problem.ts";
 
 /** Reasons for a deliberate absence, which needs no warning. */
 const ON_PURPOSE: ReadonlySet<NodeReason["code"]> = new Set(["LEFT"]);
 
-export function nodeProblems(node: NodeReport, report: StatusReport): Problem[] {
-  const words = nodeDetail(node);
-  const detail = words === null ? "" : `: ${words}`;
-  switch (node.state) {
-    case "unclean":
-      return [
-        problem(
-          "error",
-          node.why?.code === "LOST"
-            ? `node ${node.name} is ${words}`
-            : `node ${node.name} is unclean${detail || ": it may still run resources"}`,
-          report.fencing.enabled && !isAlive(node) && !mayBeStarting(node)
-            ? `if you know that it is off${confirmAdvice(report, node.name)}`
-            : adviceFor(node),
-        ),
-      ];
+export function nodeProblems(row: NodeReport, report: StatusReport): Problem[] {
+  const { name: node, why } = row;
+  const detail = nodeDetail(row);
+  switch (row.state) {
+    case "unclean": {
+      const state =
+        why?.code === "LOST" ? `${detail}` : `unclean: ${detail ?? "it may still run resources"}`;
+      const advice =
+        report.fencing.enabled && !isAlive(row) && !mayBeStarting(row)
+          ? `if you know that it is off${confirmAdvice(report, node)}`
+          : adviceFor(row);
+      return [problem("NODE_UNCLEAN", { node, state, advice }, { node })];
+    }
     case "offline": {
-      const text = `node ${node.name} is offline${detail}`;
-      if (node.why !== undefined && ON_PURPOSE.has(node.why.code)) return [problem("info", text)];
-      return [problem("warn", text, powerAdvice(node) ?? adviceFor(node))];
+      if (why !== undefined && ON_PURPOSE.has(why.code)) {
+        return [problem("NODE_OFFLINE", { node, detail }, { node, severity: "info" })];
+      }
+      const advice = powerAdvice(row) ?? adviceFor(row);
+      return [problem("NODE_OFFLINE", { node, detail, advice }, { node })];
     }
     case "pending":
-      return [problem("warn", `node ${node.name} is joining${detail}`)];
+      return [problem("NODE_JOINING", { node, detail }, { node })];
     default:
-      return linkProblems(node);
+      return linkProblems(row);
   }
 }
 
@@ -104,7 +104,6 @@ export function nodeDetail({ why, detail }: NodeReport): string | null {
 function linkProblems(node: NodeReport): Problem[] {
   const down = node.links.filter((link) => !link.up);
   if (down.length === 0 || down.length === node.links.length) return [];
-  const names = down.map((link) => `${link.link} (${link.address})`).join(", ");
-  const help = `the node is reached over its other links; find out why: paceline node check ${node.name}`;
-  return [problem("warn", `node ${node.name}: link ${names} is down`, help)];
+  const links = down.map((link) => `${link.link} (${link.address})`);
+  return [problem("LINK_DOWN", { node: node.name, links }, { node: node.name })];
 }

@@ -1,37 +1,5 @@
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
-import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { NodeScore, Placement, Plan } from "../../model/reports/plan.ts";
-import type { Undone } from "../../model/reports/timeline-fact.ts";
-import { metaValue } from "./failure-reports.ts";
-
-/** Lists the resources that a plan leaves blocked, unplaced, or waiting (for quorum, for example). */
-export function leftUndone(plan: Plan, policy: PolicyDefinition): Undone[] {
-  const left = new Map<string, Undone>();
-  const add = (undone: Undone) => left.set(JSON.stringify(undone), undone);
-  const spare = spareInstances(plan);
-  for (const [resource, placements] of placementsByPrimitive(plan)) {
-    const isWanted = metaValue(policy, resource, "target-role")?.toLowerCase() !== "stopped";
-    for (const placement of placements) {
-      if (placement.orphan) continue;
-      if (placement.blocked) add({ code: "BLOCKED", resource });
-      else if (placement.managed && isWanted && isNowhere(placement) && !spare.has(placement)) {
-        add({ code: "NOT_RUNNING", resource });
-      }
-    }
-  }
-  for (const { resource, action, reason, blocked } of plan.summary) {
-    if (blocked !== true || resource === undefined) continue;
-    const id = resourceIdOf(resource);
-    if ([...left.values()].some((undone) => "resource" in undone && undone.resource === id))
-      continue;
-    add({ code: "WAITING", resource, action, ...(reason === undefined ? {} : { reason }) });
-  }
-  return [...left.values()];
-}
-
-function isNowhere({ current, next }: Placement): boolean {
-  return next.nodes.length === 0 && current.nodes.length === 0;
-}
 
 /** Every primitive with its instances; in the order of the plan. */
 export function placementsByPrimitive(plan: Plan | undefined): Map<string, Placement[]> {

@@ -1,27 +1,7 @@
-import type { Millis } from "../../core/units.ts";
-import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
-import { overrideRemoval } from "./failures-and-overrides.ts";
-
-/** An error, warning or notice in the status, with its remedy. */
-export interface Problem {
-  readonly severity: "error" | "warn" | "info";
-  readonly text: string;
-  readonly help?: string;
-  /** The cluster is working on it, or the definition asks for it. `--wait` does not fail for it. */
-  readonly isExpected?: boolean;
-  /** The affected resources. */
-  readonly rows?: readonly ResourceReport[];
-  /** The stopped resource and the reason. Problems with the same reason are merged. */
-  readonly stopped?: { readonly row: ResourceReport; readonly reason: string };
-}
-
-export function problem(
-  severity: Problem["severity"],
-  text: string,
-  help?: string | null,
-): Problem {
-  return help === undefined || help === null ? { severity, text } : { severity, text, help };
-}
+import type { Millis } from "../core/units.ts";
+import { isServing } from "../model/reports/serving-instances.ts";
+import type { ResourceReport, StatusReport } from "../model/reports/status-report.ts";
+import { overrideRemoval } from "../model/text/override-words.ts";
 
 /** The command that removes the unmanage or maintenance override affecting a resource. */
 export function manageCommand(row: ResourceReport, report: StatusReport): string | undefined {
@@ -55,4 +35,28 @@ export function isTransitionRecent({ transition, at }: StatusReport): boolean {
  */
 export function canManageResources(report: StatusReport): boolean {
   return report.dc !== null || (report.acting !== null && report.quorum.policy === "ignore");
+}
+
+export function isPrimary(row: ResourceReport): boolean {
+  const isChanging = ["promote", "demote"].includes(row.pending?.operation ?? "");
+  return row.role === "Promoted" && !isChanging && isServing(row);
+}
+
+const served = new WeakMap<StatusReport, ReadonlySet<string>>();
+
+/** The primitives of `rows` that no instance serves. A promotable one needs a promoted instance. */
+export function unserved(rows: readonly ResourceReport[], report: StatusReport): string[] {
+  const ids =
+    served.get(report) ??
+    new Set(report.resources.filter(servesClients).map(({ resource }) => resource));
+  served.set(report, ids);
+  const wanted = rows.filter(({ orphan, targetRole }) => !orphan && targetRole !== "Stopped");
+  return [...new Set(wanted.map(({ resource }) => resource))].filter((id) => !ids.has(id));
+}
+
+function servesClients(row: ResourceReport): boolean {
+  if (row.replication?.commits === "blocked") return false;
+  if (["ADDRESS_CONFLICT", "STRAY_ADDRESS", "FAILING"].includes(row.trouble?.code ?? ""))
+    return false;
+  return row.promotable && row.targetRole !== "Unpromoted" ? isPrimary(row) : isServing(row);
 }

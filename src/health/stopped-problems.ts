@@ -1,8 +1,9 @@
-import type { ScoreCause } from "../../model/reports/plan.ts";
-import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
-import { listed } from "../../model/text/obstacles.ts";
-import { stoppedWords } from "../../model/text/status-words.ts";
-import { isGone, type Problem } from "./problem.ts";
+import type { ScoreCause } from "../model/reports/plan.ts";
+import type { ResourceReport, StatusReport } from "../model/reports/status-report.ts";
+import { stoppedWords } from "../model/text/status-words.ts";
+import type { Problem } from "./problem.ts";
+import { problem } from "./problem.ts";
+import { isGone } from "./report-facts.ts";
 
 /** Why a resource is stopped although it should run; null if it runs, or is meant not to. */
 export function stoppedText({ whyStopped, stoppedReason }: ResourceReport): string | null {
@@ -57,8 +58,7 @@ export function mergeByReason(found: readonly Problem[], report: StatusReport): 
 
 function theyDoNotRun(rows: readonly ResourceReport[], reason: string, report: StatusReport) {
   const names = [...new Set(rows.map((row) => (isWhole(row, rows, report) ? row.clone : row.id)))];
-  const verb = names.length === 1 ? "does" : "do";
-  return `${listed(names.map(String))} ${verb} not run: ${reason}`;
+  return problem("NOT_RUNNING", { names: names.map(String), reason, advice: "" }).text;
 }
 
 /** Whether `rows` includes every instance of the clone, so that the clone can be named instead. */

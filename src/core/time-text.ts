@@ -1,5 +1,5 @@
-import { spanText } from "../../core/span-text.ts";
-import type { WallTime } from "../../core/units.ts";
+import { spanText } from "./span-text.ts";
+import type { WallTime } from "./units.ts";
 
 const SECOND = 1000;
 

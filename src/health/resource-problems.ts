@@ -1,26 +1,27 @@
-import { spanText } from "../../core/span-text.ts";
-import { INFINITY_SCORE } from "../../model/definition/score.ts";
-import { isServing } from "../../model/reports/serving-instances.ts";
+import { spanText } from "../core/span-text.ts";
+import { clockText } from "../core/time-text.ts";
+import { INFINITY_SCORE } from "../model/definition/score.ts";
+import { isServing } from "../model/reports/serving-instances.ts";
 import type {
   FailcountReport,
   ResourceReport,
   StatusReport,
-} from "../../model/reports/status-report.ts";
-import { listed } from "../../model/text/obstacles.ts";
-import { blockedWords, isUnknown } from "../../model/text/status-words.ts";
-import { clockText } from "../format/time-text.ts";
-import { failureResult } from "./failures-and-overrides.ts";
+} from "../model/reports/status-report.ts";
+import { listed } from "../model/text/obstacles.ts";
+import { failureResult } from "../model/text/operation-words.ts";
+import { blockedWords, isUnknown } from "../model/text/status-words.ts";
+import { entryOf } from "./catalogue/catalogue.ts";
+import type { Problem } from "./problem.ts";
+import { problem } from "./problem.ts";
 import {
   canManageResources,
   isGone,
+  isPrimary,
   isTransitionRecent,
   manageCommand,
-  type Problem,
-  problem,
   TRANSIENT_MAX_MS,
-} from "./problem.ts";
+} from "./report-facts.ts";
 import { banCauses, mergeByReason, missingTicket, stoppedText } from "./stopped-problems.ts";
-import { troubleProblem } from "./trouble-view.ts";
 
 /**
  * Lists the resources' problems. `status`, `status --check` and `--wait` all use this list, so they
@@ -43,25 +44,21 @@ function unknownProblems(report: StatusReport): Problem[] {
   const unknown = report.resources.filter((row) => isUnknown(row) && !isGone(row));
   return [...new Set(unknown.map(stoppedText))].map((reason) => {
     const rows = unknown.filter((row) => stoppedText(row) === reason);
-    const text = `nothing is known of ${listed(rows.map(({ id }) => id))}: ${reason}`;
-    return { ...problem("error", text, "ask again, or ask on that node"), rows };
+    const values = { names: rows.map(({ id }) => id), reason: reason ?? "" };
+    return problem("STATE_UNKNOWN", values, { rows });
   });
 }
 
 function problemsOf(resource: ResourceReport, report: StatusReport): Problem[] {
-  const { id, nodes } = resource;
   if (resource.blocked?.why?.code === "NEVER_RAN") {
     const first = resource.orphan ? "" : "correct the definition if you have not yet, ";
     const check = `check that nothing of it runs on ${listed(resource.blocked.why.nodes)}`;
-    const help = `${first}${check}, then: ${resource.blocked.command}`;
-    return [problem("error", blockedText(resource)!, help)];
+    const advice = `${first}${check}, then: ${resource.blocked.command}`;
+    return [problem("BLOCKED", { description: blockedText(resource)!, advice })];
   }
   const found: Problem[] = [];
   const cause = causeOf(resource, report);
-  if (nodes.length > 1) {
-    const help = `make sure that only one instance is active, then: paceline resource cleanup ${resource.resource}`;
-    found.push(problem("error", `${id} is active on ${nodes.join(" and ")} at once`, help));
-  }
+  if (resource.nodes.length > 1) found.push(problem("ACTIVE_TWICE", resource));
   const state = stateProblem(resource, report, cause);
   if (state !== undefined) found.push(state);
   if (resource.orphan && resource.clone === null) found.push(orphanProblem(resource, report));
@@ -78,49 +75,62 @@ function stateProblem(
   // One warning covers everything that a node left running.
   if (blocked?.why?.code === "LEFT_ACTIVE") return undefined;
   if (blocked !== null) {
-    const text = `${blockedText(resource)}${cause && `; ${cause}`}`;
-    const isTriedAgain = resource.nextTry !== undefined;
-    const help = isTriedAgain ? cleanupHelp(resource, report) : blocked.command;
-    return { ...problem("error", text, help), isExpected: blocked.why?.code === "TICKET_FROZEN" };
+    const description = `${blockedText(resource)}${cause && `; ${cause}`}`;
+    const advice = resource.nextTry === undefined ? blocked.command : cleanupHelp(resource, report);
+    const isExpected = blocked.why?.code === "TICKET_FROZEN";
+    return problem("BLOCKED", { description, advice }, { isExpected });
   }
-  const trouble = troubleProblem(resource, report, cause);
-  if (trouble !== undefined) return trouble;
+  const observed = observedProblem(resource, report);
+  if (observed !== undefined)
+    return { ...observed, text: `${observed.text}${cause && `; ${cause}`}` };
   if (failed) {
-    const text = `${id} has failed${cause && `: ${cause}`}`;
-    const isRecovered =
+    const isRecovering =
       resource.managed && !resource.failcounts.some(isBarred) && isTransitionRecent(report);
-    return isRecovered
-      ? transient(resource, report, `${text}; it is being recovered`)
-      : problem("error", text, cleanupHelp(resource, report));
+    return isRecovering
+      ? problem("FAILED", { id, cause, isRecovering }, transient(resource, report))
+      : problem("FAILED", { id, cause, advice: cleanupHelp(resource, report) });
   }
   if (!canManageResources(report)) return undefined;
   if (resource.mayRunOn !== undefined && !resource.failcounts.some(isBarred)) {
-    const text = `the state of ${id} is unknown: ${listed(resource.mayRunOn)} cannot be reached`;
-    return { ...transient(resource, report, text), isExpected: false };
+    const { severity } = transient(resource, report);
+    return problem("UNREACHABLE", { id, nodes: resource.mayRunOn }, { severity });
   }
   const stopped = stoppedText(resource);
   if (stopped === null || resource.role !== "Stopped") return pendingProblem(resource, report);
   return isUnknown(resource) ? undefined : stoppedProblem(resource, stopped, cause, report);
 }
 
+/** The problem that the DC reports in the row. A newer DC may send an unknown code. */
+function observedProblem(row: ResourceReport, report: StatusReport): Problem | undefined {
+  const { id, resource, nodes, trouble } = row;
+  if (trouble === undefined) return undefined;
+  const values = {
+    id,
+    resource,
+    nodes,
+    at: report.at,
+    manage: manageCommand(row, report),
+    ...trouble,
+  };
+  const code = entryOf(trouble.code) === undefined ? "UNRECOGNIZED" : trouble.code;
+  return problem(code, values, "node" in trouble ? { node: trouble.node } : {});
+}
+
 /** An outage is an error even during recovery. A clone has no outage while another instance serves. */
 function transient(
   row: ResourceReport,
   report: StatusReport,
-  text: string,
-  help?: string,
-): Problem {
+): Pick<Problem, "severity" | "isExpected"> {
   const isCovered = report.resources.some(
     (each) => each.resource === row.resource && isServing(each),
   );
-  return { ...problem(isCovered ? "warn" : "error", text, help), isExpected: true };
+  return { severity: isCovered ? "warn" : "error", isExpected: true };
 }
 
 function pendingProblem(row: ResourceReport, report: StatusReport): Problem | undefined {
   const { id, pending, orphan, targetRole } = row;
   if (pending === null || orphan || targetRole === "Stopped" || isServing(row)) return undefined;
-  const text = `${id} is unavailable: its ${pending.operation} on ${pending.node} is in progress`;
-  return transient(row, report, text);
+  return problem("UNAVAILABLE", { id, ...pending }, transient(row, report));
 }
 
 function cleanupHelp({ resource, nextTry }: ResourceReport, { at }: StatusReport): string {
@@ -139,15 +149,15 @@ function stoppedProblem(
   const isBanned = banCauses(resource).some(({ code }) => code === "FAILED");
   const barred = isBanned || resource.failcounts.some(isBarred);
   const ticketHelp = barred ? undefined : missingTicket(resource, report);
-  const help = barred
+  const advice = barred
     ? cleanupHelp(resource, report)
     : (ticketHelp ?? `paceline explain ${resource.resource}`);
   // During a transition, most stopped resources are only waiting to be started.
   const waits = isTransitionRecent(report) && !barred;
   const reason = `${stopped}${barred && cause !== "" ? `; ${cause}` : ""}`;
-  const text = `${resource.id} does not run: ${reason}`;
   return {
-    ...(waits ? transient(resource, report, text, help) : problem("error", text, help)),
+    ...problem("NOT_RUNNING", { names: [resource.id], reason, advice }),
+    ...(waits && transient(resource, report)),
     isExpected: waits || ticketHelp !== undefined,
     stopped: { row: resource, reason },
   };
@@ -163,21 +173,17 @@ export function blockedText({ id, blocked }: ResourceReport): string | null {
 }
 
 function orphanProblem(resource: ResourceReport, report: StatusReport): Problem {
-  const { id, nodes, managed, blocked } = resource;
-  const cleanup = `paceline resource cleanup ${resource.resource}`;
-  const help = (managed ? undefined : manageCommand(resource, report)) ?? cleanup;
-  if (nodes.length === 0) {
-    return problem("warn", `${id} is no longer defined, and still known to a node`, help);
-  }
-  const text = `${id} is no longer defined, and still active on ${nodes.join(", ")}`;
+  const { nodes, managed, blocked } = resource;
+  const manage = managed ? undefined : manageCommand(resource, report);
   // With stop-orphan-resources: false it is left alone on purpose.
   const isMeant = !managed && blocked === null;
-  return problem(isMeant || isTransitionRecent(report) ? "warn" : "error", text, help);
+  const severity = nodes.length === 0 || isMeant || isTransitionRecent(report) ? "warn" : "error";
+  return problem("ORPHANED", { ...resource, manage }, { severity });
 }
 
 /** Promotable clones that run without a promoted instance. */
 export function unpromotedProblems(report: StatusReport): Problem[] {
-  if (!canManageResources(report) || !report.quorum.quorate) return [];
+  if (!canManageResources(report)) return [];
   const clones = new Map<string, ResourceReport[]>();
   for (const row of report.resources) {
     if (row.clone === null || !row.promotable || isGone(row)) continue;
@@ -196,20 +202,10 @@ export function unpromotedProblems(report: StatusReport): Problem[] {
       const isNew = rows.some(
         ({ since }) => since !== null && report.at - since < TRANSIENT_MAX_MS,
       );
-      const text = `no instance of ${id} is promoted`;
-      const ticketHelp = missingTicket(rows[0]!, report);
-      const isExpected = isNew || isTransitionRecent(report) || ticketHelp !== undefined;
-      return {
-        ...problem("error", text, ticketHelp ?? `paceline explain ${id}`),
-        rows,
-        isExpected,
-      };
+      const advice = missingTicket(rows[0]!, report);
+      const isExpected = isNew || isTransitionRecent(report) || advice !== undefined;
+      return problem("NO_PRIMARY", { resource: id, advice }, { resource: id, rows, isExpected });
     });
-}
-
-function isPrimary(row: ResourceReport): boolean {
-  const isChanging = ["promote", "demote"].includes(row.pending?.operation ?? "");
-  return row.role === "Promoted" && !isChanging && isServing(row);
 }
 
 /** Describes the resource's last failure; empty if there is none. */
@@ -224,7 +220,7 @@ function causeOf({ id, resource, nodes }: ResourceReport, report: StatusReport):
   return `${failure.operation} on ${failure.node}: ${failureText(failure)}`;
 }
 
-function isBarred(count: FailcountReport): boolean {
+export function isBarred(count: FailcountReport): boolean {
   return count.count >= Math.min(count.threshold ?? INFINITY_SCORE, INFINITY_SCORE);
 }
 
@@ -236,25 +232,17 @@ function countProblems(resource: ResourceReport, said: boolean, report: StatusRe
   const barred = resource.failcounts.filter(isBarred);
   const [first] = barred;
   if (first === undefined) return [];
-  const nodes = barred.map((count) => count.node).join(", ");
+  const nodes = barred.map((count) => count.node);
   const ends = barred.map((count) => count.clearsAt).filter((at) => at !== null);
   const isForGood = ends.length < barred.length;
   // The preceding problem already gives the remedy.
   if (said && isForGood) return [];
-  const until = isForGood
-    ? "until it is cleaned up"
-    : `until ${clockText(Math.min(...ends), report.at)}`;
-  const times = barred.some((count) => count.count >= INFINITY_SCORE)
+  const until = isForGood ? "it is cleaned up" : clockText(Math.min(...ends), report.at);
+  const failures = barred.some((count) => count.count >= INFINITY_SCORE)
     ? "a fatal failure"
     : `${first.count} failures`;
-  const where = barred.length === 1 ? ` --node ${first.node}` : "";
-  return [
-    problem(
-      said ? "info" : "warn",
-      `${resource.id} is kept off ${nodes} after ${times}, ${until}`,
-      `to allow it there again now: paceline resource cleanup ${resource.resource}${where}`,
-    ),
-  ];
+  const severity = said ? "info" : "warn";
+  return [problem("KEPT_OFF", { ...resource, nodes, failures, until }, { severity })];
 }
 
 function failureText(failure: StatusReport["failures"][number]): string {

@@ -1,0 +1,98 @@
+import { definedWorld } from "../../controller/forecast/defined-world.ts";
+import { completeForecast } from "../../controller/forecast/forecast-runner.ts";
+import { simulateLoss } from "../../controller/forecast/loss-forecast.ts";
+import type { ShownSimulation } from "../../model/reports/node-loss.ts";
+import { plan } from "../../policy/make-plan.ts";
+import { simulate } from "../../policy/outcome/simulation.ts";
+import { applyWhatIfs } from "../../policy/outcome/what-if.ts";
+import type { CliContext } from "../common/cli-context.ts";
+import { withClient } from "../common/cli-context.ts";
+import { CliError, usageError } from "../common/cli-error.ts";
+import { readDefinition } from "../common/definition-source.ts";
+import { requireFeature } from "../common/report-names.ts";
+import { knownNames } from "./known-names.ts";
+import { simulateCib } from "./simulate-cib.ts";
+import { LOCAL, readTime } from "./simulate-input.ts";
+import type { WhatIfOptions } from "./what-if-options.ts";
+import { givenWhatIfs, parseWhatIfs } from "./what-if-options.ts";
+
+/** Selects the cluster to simulate. By default it is the running one. */
+export interface SourceOptions extends WhatIfOptions {
+  readonly cib?: string;
+  readonly file?: string;
+  readonly at?: string;
+}
+
+export function isSimulated(options: SourceOptions): boolean {
+  return (options.cib ?? options.file ?? options.at) !== undefined || givenWhatIfs(options);
+}
+
+/** Simulates a Pacemaker CIB, a definition or the running cluster. */
+export async function simulateSource(
+  context: CliContext,
+  options: SourceOptions,
+  explain: boolean,
+): Promise<ShownSimulation> {
+  const { cib, file } = options;
+  if (cib !== undefined && file !== undefined) {
+    throw usageError("two clusters were given", "name either a definition or --cib FILE");
+  }
+  if (cib !== undefined) return simulateCib(context, { ...options, cib }, explain);
+  return file === undefined
+    ? await simulateLive(context, options)
+    : await simulateFile(context, file, options);
+}
+
+async function simulateLive(
+  context: CliContext,
+  { nodeFail = [], ...others }: SourceOptions,
+): Promise<ShownSimulation> {
+  if (isSimulated(others)) {
+    throw usageError(
+      "only --node-fail applies to the running cluster",
+      "use the other what-if flags with --file FILE or --cib FILE",
+    );
+  }
+  if (nodeFail.length === 0) {
+    throw usageError(
+      "no cluster was given",
+      "paceline simulate --node-fail NODE asks the running one; or name a cluster.yaml, or --cib FILE",
+    );
+  }
+  return await withClient(context, async (client) => {
+    const status = await client.request({ method: "status" });
+    requireFeature(status, status.dc ?? "", "simulate");
+    return await client.request({ method: "simulate", lost: [...new Set(nodeFail)] });
+  });
+}
+
+async function simulateFile(
+  context: CliContext,
+  file: string,
+  options: SourceOptions,
+): Promise<ShownSimulation> {
+  const source = await readDefinition(file);
+  if (source.definition === undefined) {
+    const error = new CliError(
+      "INVALID_DEFINITION",
+      `${source.file} is not a usable definition`,
+      `paceline config check ${file}`,
+    );
+    throw Object.assign(error, { details: source.diagnostics });
+  }
+  const now = options.at === undefined ? context.now() : readTime(options.at);
+  const seconds = Math.floor(now / 1_000);
+  const world = definedWorld(source.definition, now, LOCAL);
+  const changes = parseWhatIfs(options, () => knownNames(world.policy, world.status, seconds));
+  const status = applyWhatIfs(
+    world.status,
+    changes.filter(({ kind }) => kind !== "node-fail"),
+    seconds,
+  );
+  const lost = [...new Set(options.nodeFail)];
+  if (lost.length === 0) return simulate(plan, world.policy, status, now, true);
+  if (options.quorum !== undefined) {
+    throw usageError("the definition decides whether quorum survives a node", "omit --quorum");
+  }
+  return completeForecast(simulateLoss({ ...world, status }, lost), now);
+}

@@ -1,0 +1,87 @@
+import type { ValuesOf } from "../health/catalogue/catalogue.ts";
+import { agentReports, readAgentMessage, readReplication } from "../model/agents/agent-report.ts";
+import { isDc } from "./contracts/node-facts.ts";
+import type { ForecastFacts, ForecastWorld } from "./forecast/loss-scenario.ts";
+import { reasonUnfenceable } from "./forecast/loss-scenario.ts";
+import type { NodeParts } from "./node-parts.ts";
+import { trustWarnings } from "./peers/node-trust.ts";
+import { TIE_BREAKER_FAILS } from "./peers/tie-breaker-input.ts";
+import { leftActiveOn } from "./planning/left-active.ts";
+import { withSuccessors } from "./planning/what-if-plans.ts";
+import { watchdogTargets, withAgentFacts } from "./settings/fencer-settings.ts";
+
+/** The running cluster as the input of a forecast; undefined while the DC cannot plan. */
+export function liveWorld(parts: NodeParts, isLoss: boolean): ForecastWorld | undefined {
+  const { coordinator } = parts.planning;
+  const { plan } = coordinator;
+  const input = coordinator.inputFor({});
+  if (input === undefined || plan === undefined) return undefined;
+  const [policy, current, wall] = input;
+  const status = withSuccessors(current, coordinator.status, isLoss);
+  return { definition: parts.node.definition, policy, status, plan, wall, facts: liveFacts(parts) };
+}
+
+/** Changes with every input of the forecast in the status; undefined while that would be a guess. */
+export function forecastKey(parts: NodeParts): string | undefined {
+  const { settled, foreseen, status } = parts.planning.coordinator;
+  const isUnchecked =
+    parts.fencing.checks.unanswered().length > 0 ||
+    parts.peers.arbitration.report()?.state === "unknown";
+  if (!isDc(parts.node) || !settled || isUnchecked) return undefined;
+  const successors = status
+    .memberNames()
+    .map((name) =>
+      agentReports("replication", status.get(name)?.attributes).map(([id, text]) => [
+        id,
+        readReplication(text).canTakeOver,
+      ]),
+    );
+  return JSON.stringify([foreseen.state, successors, liveFacts(parts)]);
+}
+
+function liveFacts(parts: NodeParts): ForecastFacts {
+  const { node, fencing, peers } = parts;
+  const { status } = parts.planning.coordinator;
+  const settings = withAgentFacts(node, fencing);
+  const held = fencing.fencer.held(node.now);
+  const guarded = watchdogTargets(node);
+  const disks = trustWarnings(node, peers.trust).find(({ code }) => code === "NO_FAILOVER");
+  const needed = (disks?.values as ValuesOf<"NO_FAILOVER"> | undefined)?.needed;
+  const members = [...node.members().keys()].sort().map((name) => ({
+    name,
+    unfenceable: held.has(name)
+      ? "it has reached fencing-loop-limit"
+      : reasonUnfenceable(settings, name, (device) => deviceFault(parts, device, name)),
+    hasWatchdog: guarded.includes(name) && !held.has(name),
+    isNeededToCommit: needed !== undefined && (needed.length === 0 || needed.includes(name)),
+    lacksTieBreaker: status.get(name)?.attributes[TIE_BREAKER_FAILS] !== undefined,
+    leftActive: leftActiveOn(node, status, name),
+    agentErrors: agentReports("problem", status.get(name)?.attributes).map(
+      ([id, text]) => [id, readAgentMessage(text).text] as const,
+    ),
+  }));
+  const isDismissed = (name: string): boolean =>
+    !node.members().has(name) && ["left", "fenced"].includes(status.departure(name) ?? "");
+  return {
+    members,
+    needReplica: members
+      .flatMap(({ name }) => agentReports("replication", status.get(name)?.attributes))
+      .flatMap(([id, text]) => (readReplication(text).commits ? id : [])),
+    excused: [...parts.definition.store.excused()],
+    dismissed: node.definition.nodes.map(({ name }) => name).filter(isDismissed),
+  };
+}
+
+function deviceFault(
+  { node, fencing }: NodeParts,
+  device: string,
+  target: string,
+): string | undefined {
+  if (fencing.trust.isDistrusted(node, device, target)) return `${device} is not trusted`;
+  const { ok = true, failsFrom } = fencing.checks.lastFor(device, target) ?? {};
+  if (!ok) return `${device} fails its check`;
+  const isUnreached =
+    failsFrom &&
+    [...node.members().keys()].every((name) => name === target || failsFrom.includes(name));
+  return isUnreached ? `no other node reaches ${device}` : undefined;
+}

@@ -1,0 +1,97 @@
+import type { WhatIfRequest } from "../../model/reports/control.ts";
+import type { NodeLoss } from "../../model/reports/node-loss.ts";
+import type { Respond } from "../contracts/replies.ts";
+import { notReady, ok } from "../contracts/replies.ts";
+import type { AskPlan } from "../forecast/forecast-runner.ts";
+import { runForecast } from "../forecast/forecast-runner.ts";
+import type { Forecast } from "../forecast/loss-forecast.ts";
+import { forecastLosses, simulateLoss } from "../forecast/loss-forecast.ts";
+import type { ForecastWorld } from "../forecast/loss-scenario.ts";
+import type { PlannedChanges } from "./handler-ports.ts";
+
+/** A status waits for a forecast of up to this many instances times members. A larger one appears when it is ready. */
+const AWAITED_SIZE_MAX = 300;
+
+/** Answers the requests that need a forecast. Nothing is computed until somebody asks. */
+export class ForecastRequests {
+  readonly #requests: PlannedChanges;
+  #known: { readonly key: string; readonly losses?: readonly NodeLoss[] | undefined } | undefined;
+
+  constructor(requests: PlannedChanges) {
+    this.#requests = requests;
+  }
+
+  status(respond: Respond): void {
+    const { ports, whatIf } = this.#requests;
+    this.#refresh(respond, () =>
+      whatIf(ports.statusQuestion(), respond, (plan) => {
+        const nodeLosses =
+          this.#known?.key === ports.forecastKey() ? this.#known?.losses : undefined;
+        respond(ok({ ...ports.report(plan), ...(nodeLosses && { nodeLosses }) }));
+      }),
+    );
+  }
+
+  whatIf(request: WhatIfRequest, respond: Respond): void {
+    const { ports } = this.#requests;
+    const refusal = ports.refuseWhatIf(request);
+    if (refusal !== undefined) respond(refusal);
+    else
+      this.#answer(
+        ports.forecastWorld(request.lost !== undefined),
+        ports.whatIfForecast(request),
+        respond,
+      );
+  }
+
+  simulate(nodes: readonly string[], respond: Respond): void {
+    const { ports } = this.#requests;
+    const refusal = nodes
+      .map((lost) => ports.refuseWhatIf({ method: "what-if", lost }))
+      .find(Boolean);
+    if (refusal !== undefined) respond(refusal);
+    else this.#answer(ports.forecastWorld(true), (world) => simulateLoss(world, nodes), respond);
+  }
+
+  #answer(
+    world: ForecastWorld | undefined,
+    forecast: (world: ForecastWorld) => Forecast<object>,
+    respond: Respond,
+  ): void {
+    if (world === undefined) respond(notReady());
+    else
+      runForecast(forecast(world), this.#askFor(respond), (result) =>
+        respond(result === undefined ? notReady() : ok(result)),
+      );
+  }
+
+  #refresh(respond: Respond, then: () => void): void {
+    const { ports } = this.#requests;
+    const key = ports.forecastKey();
+    const world =
+      key === undefined || key === this.#known?.key ? undefined : ports.forecastWorld(true);
+    if (key === undefined || world === undefined) {
+      then();
+      return;
+    }
+    const isAwaited = world.plan.placements.length * world.facts.members.length <= AWAITED_SIZE_MAX;
+    const ask = isAwaited ? this.#askFor(respond) : ports.whatIf;
+    if (!isAwaited) {
+      this.#known = { key };
+      then();
+    }
+    // Any change ends the forecast, so that it never competes with a recovery.
+    const isCurrent = (): boolean => ports.forecastKey() === key;
+    const askIfCurrent: AskPlan = (question, answer) =>
+      ask(question, (plan) => answer(isCurrent() ? plan : undefined));
+    runForecast(forecastLosses(world), askIfCurrent, (losses) => {
+      if (isCurrent()) this.#known = { key, losses };
+      else if (this.#known?.key === key) this.#known = undefined;
+      if (isAwaited) then();
+    });
+  }
+
+  #askFor(respond: Respond): AskPlan {
+    return (question, answer) => this.#requests.whatIf(question, respond, answer);
+  }
+}

@@ -1,0 +1,71 @@
+import { errorText } from "../core/error-text.ts";
+import { note } from "../core/note.ts";
+import type { Plan } from "../model/reports/plan.ts";
+import { noteServices } from "./balancing/service-faults.ts";
+import { coordinatorOf } from "./contracts/node-facts.ts";
+import type { NodeParts } from "./node-parts.ts";
+import { statusQuestion, statusReport } from "./node-report.ts";
+import { requestPorts } from "./request-ports.ts";
+
+/*
+ * Opens and resolves incidents according to the status. This only writes to the timeline: nothing that
+ * plans, fences or counts votes depends on it.
+ */
+
+/** To be called when the cluster has settled. Its plan then describes the current state. */
+export function judgeSettled(parts: NodeParts): void {
+  const { coordinator } = parts.planning;
+  noteServices(parts.node, coordinator);
+  judge(parts, coordinator.plan, true);
+}
+
+/** Judges the health when a wait has ended, or when the cluster does not settle. */
+export function reconcileHealth(parts: NodeParts): void {
+  const { node, reports } = parts;
+  const { coordinator } = parts.planning;
+  if (!isResponsible(parts)) {
+    reports.outages.reset();
+    return;
+  }
+  if (!reports.outages.takeDue(node.now, coordinator.settled)) return;
+  if (coordinator.settled) judgeSettled(parts);
+  else if (node.by === undefined) judge(parts, undefined, false);
+  // The resources of a daemon that restarts keep running.
+  else if (parts.peers.restarts.awaited.size === 0) {
+    requestPorts(parts).whatIf(statusQuestion(parts), (plan) => {
+      if ((plan ?? coordinator.planProblem) !== undefined && !coordinator.settled)
+        judge(parts, plan, false);
+    });
+  }
+}
+
+/** If no DC can be elected, the first member reports that. */
+function isResponsible({ node, definition }: NodeParts): boolean {
+  if (definition.active.leftOutBy !== undefined) return false;
+  return (
+    node.by !== undefined ||
+    (coordinatorOf(node) === undefined && node.view?.members[0] === node.self)
+  );
+}
+
+function judge(parts: NodeParts, plan: Plan | undefined, isSettled: boolean): void {
+  const { node, reports } = parts;
+  try {
+    const report = statusReport(parts, plan, { withFigures: false });
+    const incidents = node.incidents.timeline.state();
+    node.incidents.judged(
+      node.wall(),
+      reports.outages.judge(node.now, report, incidents, isSettled),
+    );
+  } catch (error) {
+    // A defect in an observer must not end one DC after the other.
+    node.out.push(
+      note(
+        "error",
+        "health-failed",
+        `incidents are not updated, because of a defect: ${errorText(error)}`,
+      ),
+    );
+  }
+  reports.sharing.observe(node.now);
+}

@@ -1,0 +1,230 @@
+import { earliest } from "../core/timers.ts";
+import type { Instant, Millis, WallTime } from "../core/units.ts";
+import type { ResourceReport, StatusReport } from "../model/reports/status-report.ts";
+import type { RecordedOutage, Undone } from "../model/reports/timeline-fact.ts";
+import { isUnknown } from "../model/text/status-words.ts";
+import type { Disruption } from "./disruptions.ts";
+import { findDisruptions, stillDown } from "./disruptions.ts";
+import { MovedConflicts, unverifiedConflict } from "./moved-conflicts.ts";
+import type { Problem } from "./problem.ts";
+import { canManageResources, TRANSIENT_MAX_MS } from "./report-facts.ts";
+import { isBarred } from "./resource-problems.ts";
+
+/** The time for agents to elect a primary, and for the cluster to react to a stray address or lost servers. */
+const REACTION_MS: Millis = 10_000;
+
+/** A cluster that does not settle is judged at this interval. A failover is over sooner. */
+const BUSY_MS: Millis = 15_000;
+
+/** Combines the reports that change the health without causing a plan. */
+const REPORTS_MS: Millis = 1_000;
+
+/** The state of the incidents in the timeline. */
+export interface IncidentState {
+  /** A fault has occurred, and the cluster has not settled since. */
+  readonly isRecovering: boolean;
+  readonly hasUnresolved: boolean;
+  readonly outages: readonly RecordedOutage[];
+}
+
+export interface HealthVerdict {
+  /** The outages to record now. */
+  readonly begun: readonly (RecordedOutage & { readonly undone: Undone })[];
+  /** The recorded outages that are over. */
+  readonly ended: readonly RecordedOutage[];
+  /** Everything that keeps incidents open; undefined while the recovery continues. */
+  readonly left: readonly Undone[] | undefined;
+}
+
+interface Sighting {
+  readonly at: Instant;
+  readonly since: WallTime;
+  /** It followed a change of the settings or the members, or this node has only just become the DC. */
+  readonly isPrompted: boolean;
+  /** For a planned outage, what the operator took out of service to cause it. */
+  readonly plannedBy?: readonly string[];
+  isRecorded: boolean;
+}
+
+/**
+ * Decides from successive status reports when an outage is an incident.
+ *
+ * - A resource that stops because an operator took something out of service is down on purpose.
+ * - After any other change, the cluster has 30 s to reach the new state.
+ * - An outage without such a cause counts at once, unless a reaction is to be expected.
+ */
+export class OutageWatch {
+  #sightings = new Map<string, Sighting>();
+  /** The state when the cluster last settled. */
+  #baseline: { readonly circumstances: string; readonly takenOut: readonly string[] } | undefined;
+  readonly #conflicts = new MovedConflicts();
+  #wasQuorate = false;
+  #dueAt: Instant | undefined;
+  #busyUntil: Instant | undefined;
+
+  nextDeadline(): Instant | undefined {
+    return this.#busyUntil ?? this.#dueAt;
+  }
+
+  /** Another node is responsible. */
+  reset(): void {
+    if (this.#sightings.size > 0) this.#sightings.clear();
+    this.#conflicts.reset();
+    this.#baseline = undefined;
+    this.#dueAt = undefined;
+    this.#busyUntil = undefined;
+  }
+
+  /** Schedules a judgement, because a member has reported news. */
+  changed(now: Instant): void {
+    this.#dueAt = earliest([this.#dueAt, now + REPORTS_MS]);
+  }
+
+  /** Whether a judgement is due, apart from the one whenever the cluster settles. */
+  takeDue(now: Instant, isSettled: boolean): boolean {
+    this.#busyUntil = isSettled ? undefined : (this.#busyUntil ?? now + BUSY_MS);
+    if (now < (this.nextDeadline() ?? Number.POSITIVE_INFINITY)) return false;
+    this.#dueAt = undefined;
+    if (!isSettled) this.#busyUntil = now + BUSY_MS;
+    return true;
+  }
+
+  judge(
+    now: Instant,
+    report: StatusReport,
+    incidents: IncidentState,
+    isSettled: boolean,
+  ): HealthVerdict {
+    const all = findDisruptions(report);
+    const down = all.filter(({ problem }) => problem.impact === "outage");
+    const watched = down.filter(
+      (each) => this.#sightings.has(each.name) || !isUnderWay(each.problem, report),
+    );
+    this.#follow(now, report, incidents, watched);
+    const recorded = new Set(incidents.outages.map(({ name }) => name));
+    const isElecting = down.some(({ problem }) => isElection(problem));
+    const waits: Instant[] = [];
+    const begun = watched.flatMap(({ name, problem, undone }) => {
+      const seen = this.#sightings.get(name)!;
+      // Only the outages of a side with quorum are listed in the timeline.
+      const isKnown = recorded.has(name) || (seen.isRecorded && !report.quorum.quorate);
+      if (seen.plannedBy || isKnown || isUnderWay(problem, report)) return [];
+      const dueAt =
+        seen.at + Math.max(isElecting ? REACTION_MS : 0, patience(seen, problem, incidents));
+      seen.isRecorded = now >= dueAt;
+      if (!seen.isRecorded) waits.push(dueAt);
+      return seen.isRecorded ? { name, since: seen.since, problem: problem.code, undone } : [];
+    });
+    const unverified = this.#conflicts.unverified(now, report, incidents.outages);
+    this.#dueAt = earliest([...waits, ...unverified.values(), ...flappingEnds(now, report)]);
+    if (isSettled) {
+      this.#baseline = { circumstances: circumstances(report), takenOut: takenOut(report) };
+      this.#busyUntil = undefined;
+    }
+    const isAtRest = isSettled && !(incidents.isRecovering && waits.length > 0);
+    const names = new Set([...down.map(({ name }) => name), ...unverified.keys()]);
+    const unreported = incidents.outages.filter(({ name }) => !names.has(name));
+    const left = [
+      ...all.flatMap(({ name, undone }) => (this.#sightings.get(name)?.plannedBy ? [] : undone)),
+      ...[...unverified.keys()].map(unverifiedConflict),
+      ...unreported.flatMap(({ name }) => stillDown(name, report) ?? []),
+    ];
+    const seesAll = canManageResources(report) && !report.resources.some(isUnknown);
+    return {
+      begun,
+      ended: seesAll ? unreported.filter(({ name }) => !stillDown(name, report)) : [],
+      left: isAtRest ? left : undefined,
+    };
+  }
+
+  /** Keeps the sighting of each outage that continues, and classifies the new ones. */
+  #follow(
+    now: Instant,
+    report: StatusReport,
+    incidents: IncidentState,
+    down: readonly Disruption[],
+  ): void {
+    const [before, baseline] = [this.#sightings, this.#baseline];
+    const isSameSide = report.quorum.quorate === this.#wasQuorate;
+    this.#wasQuorate = report.quorum.quorate;
+    this.#sightings = new Map();
+    if (down.length === 0) return;
+    const out = takenOut(report);
+    const plannedBy = out.filter((each) => !baseline?.takenOut.includes(each));
+    // Without an earlier report to compare with, an open incident may be about this outage.
+    const isInherited = incidents.hasUnresolved && !(isSameSide && baseline);
+    // No operator asks for a database without a primary, and other resources may be waiting for it.
+    const lacksPrimary = down.some(({ problem }) => problem.code === "NO_PRIMARY");
+    const isRequested =
+      plannedBy.length > 0 && !incidents.isRecovering && !isInherited && !lacksPrimary;
+    const isPrompted = baseline?.circumstances !== circumstances(report);
+    for (const { name, problem } of down) {
+      const seen = before.get(name);
+      const first = { at: now, since: report.at, isPrompted, isRecorded: false };
+      const mayBePlanned =
+        isCleanStop(problem) &&
+        !seen?.isRecorded &&
+        !incidents.outages.some((each) => each.name === name);
+      const continues = seen?.plannedBy
+        ? mayBePlanned && seen.plannedBy.some((each) => out.includes(each))
+        : isSameSide;
+      const next = seen !== undefined && continues ? seen : first;
+      this.#sightings.set(name, isRequested && mayBePlanned ? { plannedBy, ...next } : next);
+    }
+  }
+}
+
+function patience(
+  { isPrompted }: Sighting,
+  { code }: Problem,
+  { isRecovering }: IncidentState,
+): Millis {
+  if (isRecovering) return 0;
+  // After a switchover, the new primary waits for its replicas.
+  if (isPrompted || code === "AGENT_MESSAGE") return TRANSIENT_MAX_MS;
+  return code === "STRAY_ADDRESS" || code === "NO_SERVERS" ? REACTION_MS : 0;
+}
+
+/** Agents that report their replication choose the next primary after the transition has ended. */
+function isElection({ code, rows = [] }: Problem): boolean {
+  return code === "NO_PRIMARY" && rows.some(({ replication }) => replication !== undefined);
+}
+
+/** Whether the running transition is about to end the outage. If it fails, that is a fault of its own. */
+function isUnderWay({ code, rows = [] }: Problem, { transition }: StatusReport): boolean {
+  if (transition.state !== "running") return false;
+  const isChanging = ({ pending, whyStopped }: ResourceReport): boolean =>
+    pending !== null || whyStopped?.code === "STARTS";
+  return rows.some(isChanging) && code !== "UNREACHABLE";
+}
+
+function isCleanStop({ code, rows = [] }: Problem): boolean {
+  const hasFailed = rows.some(({ failcounts }) => failcounts.some(isBarred));
+  return (code === "NOT_RUNNING" || code === "NO_QUORUM") && !hasFailed;
+}
+
+/** Keys for everything that operators have taken out of service. */
+function takenOut({ overrides, nodes, resources }: StatusReport): string[] {
+  return [
+    ...overrides.map(({ id }) => id),
+    ...nodes.flatMap(({ name, why }) => {
+      // A node stops its resources while it is leaving, and may end the quorum once it has left.
+      if (why?.code === "LEFT") return [`node ${name}`, `vote ${name}`];
+      return why?.code === "LEAVING" || why?.code === "ATTRIBUTE" ? `node ${name}` : [];
+    }),
+    ...resources.flatMap(({ resource, targetRole }) =>
+      targetRole === "Stopped" || targetRole === "Unpromoted" ? `${targetRole} ${resource}` : [],
+    ),
+  ];
+}
+
+/** Changes when an operator acts, or when a node comes or goes. */
+function circumstances({ definition, overrides, tickets, nodes }: StatusReport): string {
+  return JSON.stringify([definition?.version, overrides, tickets, nodes.map(({ state }) => state)]);
+}
+
+function flappingEnds(now: Instant, { resources, at }: StatusReport): Instant[] {
+  return resources.flatMap(({ trouble }) =>
+    trouble?.code === "FLAPPING" ? now + Math.max(trouble.calmAt - at, REPORTS_MS) : [],
+  );
+}

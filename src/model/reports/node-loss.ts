@@ -1,0 +1,33 @@
+import type { SimulatedPlan } from "./simulated-state.ts";
+
+/** The forecast for the loss of a node. Fields and causes may be added, but never renamed. */
+export interface NodeLoss {
+  /** Several nodes are joined by " and ". */
+  readonly node: string;
+  /** Every resource that serves clients now would do so again, except those in `pinned`. */
+  readonly survives: boolean;
+  readonly gaps: readonly FailoverGap[];
+  /** The resources that the definition does not allow to run without the node. */
+  readonly pinned: readonly string[];
+}
+
+/** Primitives that would stay down for the same reason. */
+export interface FailoverGap {
+  readonly resources: readonly string[];
+  readonly cause:
+    | "QUORUM"
+    | "FENCING"
+    | "STATE"
+    | "UNMANAGED"
+    | "AGENT"
+    | "PROMOTION"
+    | "PLACEMENT";
+  readonly reason: string;
+}
+
+export interface LossSimulation extends SimulatedPlan {
+  readonly nodeLoss: NodeLoss;
+}
+
+/** `nodeLoss` is present if nodes of a paceline cluster are assumed to fail. */
+export type ShownSimulation = SimulatedPlan & Partial<LossSimulation>;

@@ -1,0 +1,65 @@
+import { entryOf } from "../health/catalogue/catalogue.ts";
+import { CLUSTER_ENTRIES } from "../health/catalogue/cluster-entries.ts";
+import { DEFINITION_ENTRIES } from "../health/catalogue/definition-entries.ts";
+import { FENCING_ENTRIES } from "../health/catalogue/fencing-entries.ts";
+import { HOST_ENTRIES } from "../health/catalogue/host-entries.ts";
+import { NODE_ENTRIES } from "../health/catalogue/node-entries.ts";
+import { RESOURCE_ENTRIES } from "../health/catalogue/resource-entries.ts";
+import { SERVICE_ENTRIES } from "../health/catalogue/service-entries.ts";
+import { METRICS } from "../monitoring/metric-table.ts";
+
+const PROBLEMS = `# Problems
+
+These codes appear in \`paceline status --json\` and in the metric \`paceline_problem\`. [Health](health.md) explains severity
+and impact; the tables give the worst case of both. The remedies are examples: \`paceline status\` shows the one that applies.
+
+Warnings about the definition keep their codes from \`paceline config check\`, such as \`FENCING_DISABLED\`. Codes in lower case,
+such as \`order-loop\`, are the planner's notices about a constraint or an option that it cannot use.
+`;
+
+const SECTIONS = {
+  Resources: RESOURCE_ENTRIES,
+  Services: SERVICE_ENTRIES,
+  Cluster: CLUSTER_ENTRIES,
+  Nodes: NODE_ENTRIES,
+  Hosts: HOST_ENTRIES,
+  Fencing: FENCING_ENTRIES,
+  Definition: DEFINITION_ENTRIES,
+};
+
+/** The text of the manual page `problems`. */
+export function problemsPage(): string {
+  const sections = Object.entries(SECTIONS).map(([title, entries]) => {
+    const rows = Object.keys(entries)
+      .sort()
+      .map((code) => {
+        const { severity, impact, meaning, remedy, example } = entryOf(code)!;
+        return [`\`${code}\``, severity, impact, meaning, remedy?.(example) ?? ""];
+      });
+    return `## ${title}\n\n${table(["code", "severity", "impact", "meaning", "remedy"], rows)}`;
+  });
+  return [PROBLEMS, ...sections].join("\n");
+}
+
+/** The text of the manual page `metrics`. */
+export function metricsPage(): string {
+  const rows = Object.entries(METRICS)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([name, { type, labels, help }]) => [
+      `\`paceline_${name}\``,
+      type,
+      labels.join(", "),
+      help,
+    ]);
+  return `# Metrics
+
+Every metric also has the label \`cluster\`. A summary consists of \`_sum\` and \`_count\`.
+[Monitoring](monitoring.md) shows how to enable and query the metrics.
+
+${table(["metric", "type", "labels", "meaning"], rows)}`;
+}
+
+function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |\n`;
+  return `${line(head)}|${"---|".repeat(head.length)}\n${rows.map(line).join("")}`;
+}
