@@ -59,6 +59,8 @@ test.skipIf(lacks(NAMESPACES)).each(["multicast", "unicast"])(
 
     // Put back while a fourth one comes, of which it has never heard.
     expect(await apply(node1, definition(4))).toMatchObject({ code: 0 });
+    // A follower updates its file after the commit.
+    await expect.poll(() => readFileSync(node1.configFile, "utf8")).toContain("node4");
     writeFileSync(node4.configFile, readFileSync(node1.configFile, "utf8"));
     node4.start();
     await formed(lab.nodes);
