@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { findProblems } from "../../src/health/problems.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import {
   DEBIAN_PROGRAMS,
@@ -22,8 +23,12 @@ async function twoDataNodes(choice: string) {
 describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TEST_MS }, () => {
   test("with `wait`, confirms nothing without its replica", async () => {
     const { db, pair, primary, replica } = await twoDataNodes("wait");
+    await db.problem(primary, "commits would wait for a replica");
     await replica.crash();
     await db.problem(primary, "commits wait");
+    expect(findProblems((await primary.report())!)).toContainEqual(
+      expect.objectContaining({ code: "AGENT_MESSAGE", impact: "outage" }),
+    );
     expect(await insert(primary, "alone")).toBe(false);
     replica.start();
     await db.verify("second", pair);
