@@ -121,7 +121,7 @@ async function runCommands(node: LabNode, page: string): Promise<void> {
     const words = command.match(/"[^"]*"|\S+/g)!.map((word) => word.replaceAll('"', ""));
     // The second time, `haresources` is the file and not the command.
     const args = words.map((word, index) =>
-      index > 1 && (/^cluster\.(yaml|tar\.gz)$/.test(word) || FILES[word] !== undefined)
+      /^cluster\.(yaml|tar\.gz)$/.test(word) || (index > 1 && FILES[word] !== undefined)
         ? join(node.directory, word)
         : word,
     );
