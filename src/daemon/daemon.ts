@@ -210,13 +210,14 @@ interface EndpointParts {
 function shareProblems(
   { definition, file }: Preparation,
   machine: NodeMachine,
-  { world, handler, localProblems }: EndpointParts,
+  { world, handler, log, localProblems }: EndpointParts,
 ): void {
   localProblems.nodes(definition.nodes);
   localProblems.onChange = publishProblems(
     () =>
       world.mask.data([...localProblems.warnings(Date.now(), file), ...machine.localWarnings()]),
     handler,
+    (message) => log.warn({ event: "local-problems" }, message),
   );
   world.localProblems = localProblems;
 }

@@ -1,3 +1,4 @@
+import { errorText } from "../core/error-text.ts";
 import type { Millis } from "../core/units.ts";
 import { HOST_WARNINGS, writeHostWarnings } from "../health/host-warnings.ts";
 import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
@@ -13,11 +14,18 @@ const DELAY_MS: Millis = 50;
 export function publishProblems(
   find: () => readonly StatusWarning[],
   ask: (request: ControlRequest) => Promise<ControlReply>,
+  warn: (message: string) => void,
 ): () => void {
   const request = { method: "attribute", scope: "transient", name: HOST_WARNINGS } as const;
   let published: string | undefined;
   const publish = (): void => {
-    const value = writeHostWarnings(find());
+    let value = published;
+    try {
+      value = writeHostWarnings(find());
+    } catch (error) {
+      // Listing the interfaces fails on a host that is out of descriptors or memory.
+      warn(`cannot check this host for problems: ${errorText(error)}`);
+    }
     if (value === published) return;
     published = value;
     void ask(

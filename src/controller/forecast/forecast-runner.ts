@@ -1,3 +1,4 @@
+import { errorText } from "../../core/error-text.ts";
 import type { WallTime } from "../../core/units.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import { plan } from "../../policy/make-plan.ts";
@@ -20,17 +21,19 @@ export function completeForecast<Result>(forecast: Forecast<Result>, wall: WallT
 export function runForecast<Result>(
   forecast: Forecast<Result>,
   ask: AskPlan,
-  done: (result: Result | undefined) => void,
+  done: (result: Result | undefined, defect?: string) => void,
 ): void {
   const proceed = (...answer: [] | [Plan]): void => {
-    let state: IteratorResult<PlanRequest, Result> | undefined;
+    let state: IteratorResult<PlanRequest, Result>;
     try {
       state = forecast.next(...answer);
-    } catch {
+    } catch (error) {
       // As in `PlanRun`: a defect of the engine must not end the daemon.
+      done(undefined, errorText(error));
+      return;
     }
-    if (state === undefined || state.done) {
-      done(state?.value);
+    if (state.done) {
+      done(state.value);
       return;
     }
     const { status, ...question } = state.value;

@@ -1,7 +1,7 @@
 import type { WhatIfRequest } from "../../model/reports/control.ts";
 import type { NodeLoss } from "../../model/reports/node-loss.ts";
 import type { Respond } from "../contracts/replies.ts";
-import { notReady, ok } from "../contracts/replies.ts";
+import { fail, notReady, ok } from "../contracts/replies.ts";
 import type { AskPlan } from "../forecast/forecast-runner.ts";
 import { runForecast } from "../forecast/forecast-runner.ts";
 import type { Forecast } from "../forecast/loss-forecast.ts";
@@ -58,11 +58,14 @@ export class ForecastRequests {
     forecast: (world: ForecastWorld) => Forecast<object>,
     respond: Respond,
   ): void {
-    if (world === undefined) respond(notReady());
-    else
-      runForecast(forecast(world), this.#askFor(respond), (result) =>
-        respond(result === undefined ? notReady() : ok(result)),
-      );
+    if (world === undefined) {
+      respond(notReady());
+      return;
+    }
+    runForecast(forecast(world), this.#askFor(respond), (result, defect) => {
+      if (defect === undefined) respond(result === undefined ? notReady() : ok(result));
+      else respond(fail("INTERNAL", `the forecast failed: ${defect}`, "please report this defect"));
+    });
   }
 
   #refresh(respond: Respond, then: () => void): void {
