@@ -237,11 +237,14 @@ export class DeviceTask {
     if (outcome.permanent === true) this.#finish(false, outcome.detail);
     else if (outcome.ok && (proof === "none" || this.#runsOnTarget()))
       this.#finish(true, this.#unverified(outcome));
-    else if (outcome.ok || proof === "state") this.#run(now, "look");
+    else if (outcome.ok || (proof === "state" && !this.#runsOnTarget())) this.#run(now, "look");
     else this.#retry(now);
   }
 
-  /** The target runs the order itself. Other nodes may see a different device state, so they cannot verify it. */
+  /**
+   * The target runs the order itself, and only its answer counts. The key of fence_scsi outlasts a reboot, so the
+   * state is "on", but the node cannot fence others until it has run `on` again.
+   */
   #runsOnTarget(): boolean {
     return this.#goal === "on" && isOnTarget(this.#use.device);
   }

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { FencingSettings } from "../../src/model/definition/definition.ts";
+import { changesWords } from "../../src/model/text/change-words.ts";
 import { type Behaviour, device, FenceLab } from "./fence-lab.ts";
 
 const GATE = { provides: "unfencing" };
@@ -86,6 +87,28 @@ describe("letting a node in", () => {
     lab.run();
     expect(lab.order()).toEqual(["gate on"]);
     expect(lab.results()).toMatchObject([{ ok: true, detail: "gate: done on a" }]);
+  });
+
+  test("on the node itself: a key from before its reboot does not excuse a failed order", () => {
+    const gate: Behaviour = ({ action }) => ({
+      after: 5,
+      outcome:
+        action === "status"
+          ? { ok: true, power: "on", detail: "on" }
+          : { ok: false, detail: "not ready" },
+    });
+    const lab = new FenceLab(settings([device("gate", ["a"], { ...GATE, "on-target": "true" })]), {
+      gate,
+    });
+    lab.fence("a", "on", { unfence: true });
+    lab.run();
+    expect(lab.results()).toMatchObject([{ ok: false, detail: "gate: not ready" }]);
+  });
+
+  test("is logged as an unfencing", () => {
+    expect(changesWords({ changes: [{ action: "fence", node: "a", method: "on" }], more: 0 })).toBe(
+      "unfence a",
+    );
   });
 });
 

@@ -117,6 +117,7 @@ describe.skipIf(lacks("/usr/sbin/fence_scsi", ROOT_USER))("fence_scsi without co
     writeFileSync(keys, "  PR generation=0x2, 1 registered reservation key follows:\n    0xabc\n");
     expect(await ask("node1")).toMatchObject({ ok: true, power: "off" });
     expect(await ask("node1", { key: "abc" })).toMatchObject({ ok: true, power: "on" });
+    expect((await ask("node1", { devices: keys })).detail).toContain("is not a block device");
     // node1's own: it must never change, for the disks remember it.
     writeFileSync(keys, "    0x1ca12f31b8cbf5f2\n");
     expect(await ask("node1")).toMatchObject({ ok: true, power: "on" });

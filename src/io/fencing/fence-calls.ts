@@ -350,9 +350,10 @@ function codeOf(error: unknown): string {
   return (error as NodeJS.ErrnoException).code ?? String(error);
 }
 
-/** The last non-empty line, truncated and without the prefix of Python's logging. */
+/** The last line other than the agents' hint at their usage, truncated and without the prefix of Python's logging. */
 function lastLine(text: string): string {
   const lines = text.split("\n").map((line) => line.trim());
-  const last = lines.filter((line) => line !== "").at(-1) ?? "";
+  const last =
+    lines.filter((line) => line !== "" && !line.endsWith("Please use '-h' for usage")).at(-1) ?? "";
   return last.replace(/^\d{4}-\d\d-\d\d [\d:,]+ (ERROR|WARNING|INFO): /, "").slice(0, 300);
 }

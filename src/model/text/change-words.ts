@@ -13,7 +13,9 @@ export function changesWords({ changes, more }: FirstChanges): string {
   return [...changes.map(changeWords), ...(more > 0 ? [`${more} more`] : [])].join(", ");
 }
 
-function changeWords({ action, resource, node, from, to, reason, blocked }: SummaryRow): string {
+function changeWords(row: SummaryRow): string {
+  const { resource, node, from, to, reason, blocked } = row;
+  const action = row.action === "fence" && row.method === "on" ? "unfence" : row.action;
   const isMove = from !== undefined && to !== undefined && from !== to;
   const place = isMove ? `${from} -> ${to}` : (to ?? node ?? from);
   const change = [action, resource, place].filter((word) => word !== undefined).join(" ");
