@@ -114,12 +114,19 @@ export interface ArbitrationReport {
 /** A node no longer counts as a writer once its slot is unchanged in this many answers. */
 const BEATS_MISSED = 3;
 
+interface Asked {
+  readonly ask: TieBreakerAsk;
+  readonly at: Instant;
+}
+
 export class SplitArbitration implements Machine<ArbitrationInput, ArbitrationOutput> {
   #settings: ArbitrationSettings;
   #situation = NOTHING;
   #situationKey = "[null,null,null,false]";
   #since: Instant = 0;
-  #asked: { readonly ask: TieBreakerAsk; readonly at: Instant } | undefined;
+  #asked: Asked | undefined;
+  /** A disk serves one request at a time, so a slow one would never decide if its late answer did not count. */
+  #overdue: Asked | undefined;
   #lastAsk = 0;
   #nextAt: Instant | undefined;
   #register: { readonly state: RegisterState | undefined; readonly askedAt: Instant } | undefined;
@@ -219,6 +226,7 @@ export class SplitArbitration implements Machine<ArbitrationInput, ArbitrationOu
     this.#pingsFailed = 0;
     this.#reached = [];
     this.#asked = undefined;
+    this.#overdue = undefined;
     this.#nextAt = settings.means === undefined ? undefined : now;
     this.#outputs.push({ kind: "changed" });
   }
@@ -230,6 +238,7 @@ export class SplitArbitration implements Machine<ArbitrationInput, ArbitrationOu
     if (key === this.#situationKey) return;
     this.#situationKey = key;
     this.#since = now;
+    this.#overdue = undefined;
     this.#failedSince = false;
     this.#pingsFailed = 0;
     if (this.#settings.means === undefined) return;
@@ -241,7 +250,8 @@ export class SplitArbitration implements Machine<ArbitrationInput, ArbitrationOu
   }
 
   #onAnswer(now: Instant, id: number, answer: TieBreakerAnswer): void {
-    const asked = this.#asked;
+    const isLate = answer.kind === "register" && this.#overdue?.ask.id === id;
+    const asked = isLate ? this.#overdue : this.#asked;
     if (asked === undefined || asked.ask.id !== id) return;
     this.#asked = undefined;
     this.#nextAt = now + this.#settings.pollMs;
@@ -257,6 +267,7 @@ export class SplitArbitration implements Machine<ArbitrationInput, ArbitrationOu
       this.#outputs.push({ kind: "changed" });
     }
     this.#failure = undefined;
+    this.#overdue = undefined;
     this.#answeredAt = now;
     if (answer.kind === "register") {
       this.#register = { state: answer.state, askedAt: asked.at };
@@ -359,6 +370,7 @@ export class SplitArbitration implements Machine<ArbitrationInput, ArbitrationOu
         this.#nextAt = late;
         return;
       }
+      if (means === "disk") this.#overdue = this.#asked;
       this.#failed("no answer");
       this.#pinged([]);
       this.#decide(now);

@@ -64,6 +64,23 @@ class Side {
     return after;
   }
 
+  /** Lets the latest question time out. A busy disk refuses the next one. Returns the late answer's delivery. */
+  stall(): (state: RegisterState) => RegisterState {
+    const ask = this.asks.splice(0).at(-1)!;
+    this.now += 1_000;
+    this.#take({ kind: "tick" });
+    this.#take({
+      kind: "answer",
+      id: this.asks.pop()!.id,
+      answer: { kind: "failed", detail: "busy" },
+    });
+    return (state) => {
+      const after = applyToRegister(state, ask.request!)!;
+      this.#take({ kind: "answer", id: ask.id, answer: { kind: "register", state: after } });
+      return after;
+    };
+  }
+
   answerAll(state: RegisterState | undefined): RegisterState | undefined {
     let after = state;
     for (let i = 0; i < 5 && this.asks.length > 0; i++) after = this.answer(after);
@@ -258,5 +275,24 @@ describe("ping targets", () => {
     a.pass(2_100);
     a.pinged();
     expect(a.verdicts).toEqual(["refused"]);
+  });
+});
+
+describe("a disk that always answers late", () => {
+  test("decides a split", () => {
+    const side = new Side("disk");
+    side.split("a b", "a");
+    const read = side.stall()({ number: 1, electorate: ["a", "b"] });
+    side.stall()(read);
+    expect(side.verdicts).toEqual(["granted"]);
+  });
+
+  test("decides nothing with an answer from before the split", () => {
+    const side = new Side("disk");
+    side.lead("a b");
+    const deliver = side.stall();
+    side.split("a b", "a");
+    deliver({ number: 1, electorate: ["a"] });
+    expect(side.verdicts).toEqual([]);
   });
 });

@@ -23,6 +23,7 @@ export interface SharedDiskOptions {
 }
 
 const LENGTH_BYTES = 4;
+const EMPTY_SLOT = Buffer.alloc(SLOT_BYTES);
 
 /** The attempts for a contended request, and the back-off per position in name order. */
 const ATTEMPTS_MAX = 5;
@@ -133,7 +134,7 @@ export class SharedDisk {
     const found = new Map<string, DiskSlot>();
     const all = (await this.#slots?.readAll()) ?? [];
     for (const [index, bytes] of all.entries()) {
-      if (bytes[0] === 0 && bytes.every((byte) => byte === 0)) continue;
+      if (EMPTY_SLOT.equals(bytes)) continue;
       const content = this.#decode(bytes);
       // An unreadable slot may contain a promise, so no decision is safe.
       if (content === undefined || slotOf(content.node) !== index) {
