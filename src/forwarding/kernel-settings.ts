@@ -91,4 +91,8 @@ const IPVS_SETTINGS: readonly KernelSetting[] = [
   { file: "net/ipv4/vs/sloppy_tcp", value: "1" },
   { file: "net/ipv4/vs/expire_nodest_conn", value: "1" },
   { file: "net/ipv4/vs/expire_quiescent_template", value: "1" },
+  // By default only every 50th packet replicates its connection, so a rebooted node would not learn of a quiet one.
+  // With these, the first packet after 10 s does.
+  { file: "net/ipv4/vs/sync_refresh_period", value: "10" },
+  { file: "net/ipv4/vs/sync_threshold", value: "0 0" },
 ];

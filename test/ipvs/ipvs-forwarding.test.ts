@@ -10,7 +10,7 @@ import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { BalanceLab, VIP, VIP6 } from "../support/balance-lab.ts";
 import { lacks, optional } from "../support/prerequisites.ts";
 
-/** A kernel in user mode is ten times slower. */
+/** An emulated guest is ten times slower. */
 const PATIENCE = { timeout: 600_000 };
 const SOON = 100_000;
 
@@ -152,8 +152,13 @@ describe.skipIf(lacks(optional("ipvsadm and a kernel with ip_vs", hasIpvs)))(
       await lab.apply(first, "release");
       expect(await saved(first)).toBe("-A -t 10.0.0.9:80 -s rr");
       expect((await first.exec("ipvsadm", "--list", "--daemon")).stdout.trim()).toBe("");
-      const { stdout } = await first.exec("sysctl", "-n", "net.ipv4.vs.sloppy_tcp");
-      expect(stdout.trim()).toBe("0");
+      const { stdout } = await first.exec(
+        "sysctl",
+        "-n",
+        "net.ipv4.vs.sloppy_tcp",
+        "net.ipv4.vs.sync_threshold",
+      );
+      expect(stdout.trim()).toBe("0\n3\t50");
     });
   },
 );

@@ -14,7 +14,7 @@ export class SysctlOverrides {
   /** `undo` contains the undo commands of a previous instance, which may not have been run. */
   constructor(undo: readonly string[]) {
     const lines = undo.map((line) =>
-      /^echo (\S+) >\/proc\/sys\/(\S+)$/.exec(line.replace(/\\(.)/g, "$1")),
+      /^echo ([^>]+) >\/proc\/sys\/(\S+)$/.exec(line.replace(/\\(.)/g, "$1")),
     );
     const found = lines.filter((match) => match !== null).reverse();
     this.#before = new Map(found.map(([, value, file]) => [file!, value!]));
@@ -68,7 +68,9 @@ export class SysctlOverrides {
 /** Reads a file below /proc/sys. Returns undefined if this kernel does not have it. */
 export function readSetting(file: string): string | undefined {
   try {
-    return readFileSync(ROOT + file, "utf8").trim();
+    return readFileSync(ROOT + file, "utf8")
+      .trim()
+      .replaceAll("\t", " ");
   } catch {
     return undefined;
   }
