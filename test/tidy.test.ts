@@ -18,6 +18,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   membership: ["core", "model"],
   consensus: ["core", "model"],
   cib: ["core", "model"],
+  drbd: ["core", "model", "cib"],
   policy: ["core", "model"],
   transition: ["core", "model"],
   balancing: ["core", "model"],
@@ -31,6 +32,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   controller: [
     "core",
     "model",
+    "drbd",
     "health",
     "balancing",
     "cib",
@@ -45,6 +47,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   io: [
     "core",
     "model",
+    "drbd",
     "wire",
     "messaging",
     "monitoring",
@@ -56,6 +59,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   daemon: [
     "core",
     "model",
+    "drbd",
     "health",
     "balancing",
     "cib",
@@ -75,6 +79,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   cli: [
     "core",
     "model",
+    "drbd",
     "health",
     "cib",
     "config",

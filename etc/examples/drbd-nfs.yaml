@@ -1,11 +1,8 @@
 # An NFS server on a disk that DRBD mirrors between two nodes. The file system, server, export and address
-# follow the DRBD primary. Install drbd-utils, which provides the agent, and create the directories data
-# and state on the file system.
+# follow the DRBD primary. Enter your own BMCs below.
 #
-# Fencing prevents two primaries. Enter your own BMCs below, and add this to the DRBD resource `nfs`:
-#   net { fencing resource-and-stonith; }
-#   handlers { fence-peer "paceline fence reboot $DRBD_PEERS --yes --unless-off && exit 7"; }
-# Exit code 7 tells DRBD that the peer was fenced.
+# Prepare the nodes as in `paceline help drbd`, then run `paceline node check`. Without DRBD's handlers a failover
+# can lose data, and without the drop-in for nfsdcld every stop fails.
 cluster: files
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2 }
 
@@ -16,7 +13,12 @@ resources:
     operations: { monitor: [ { interval: 29s, role: Promoted }, { interval: 31s, role: Unpromoted } ] }
   disk-set: { clone: disk, meta: { promotable: true, notify: true } }
   nfs-files: { agent: ocf:heartbeat:Filesystem, params: { device: /dev/drbd0, directory: /srv/nfs, fstype: ext4 } }
-  nfs-server: { agent: ocf:heartbeat:nfsserver, params: { nfs_shared_infodir: /srv/nfs/state } }
+  nfs-server:
+    agent: ocf:heartbeat:nfsserver
+    # With the same scope on both nodes, NFSv4 clients reclaim their locks after a failover.
+    params: { nfs_shared_infodir: /srv/nfs/state, nfs_server_scope: files }
+    # The agent suggests 20 s for a stop, but waits for several systemd jobs. A timeout would fence the node.
+    operations: { monitor: { interval: 30s }, start: { timeout: 100s }, stop: { timeout: 100s } }
   nfs-export: { agent: ocf:heartbeat:exportfs, params: { clientspec: 10.77.0.0/24, directory: /srv/nfs/data, fsid: "1", options: rw } }
   nfs-ip: { agent: vip, params: { ip: 10.77.0.100/24 } }
   nfs: { group: [nfs-files, nfs-server, nfs-export, nfs-ip] }

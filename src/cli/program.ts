@@ -7,6 +7,7 @@ import { addCheckCommands } from "./check/program-check.ts";
 import { EXIT_CODE_HELP } from "./common/cli-exit-codes.ts";
 import { commandMaker, type ProgramHost, prepareCommand } from "./common/command-maker.ts";
 import { addConfigCommands } from "./config/program-config.ts";
+import { addDrbdCommands } from "./drbd/program-drbd.ts";
 import { addDrillCommand } from "./drill/program-drill.ts";
 import { addEditCommands } from "./edit/program-edit.ts";
 import { addFenceCommands } from "./fence/program-fence.ts";
@@ -39,6 +40,7 @@ export function buildProgram(programHost: ProgramHost): Command {
   addConfigCommands(program, maker);
   addEditCommands(program, maker);
   addFenceCommands(program, maker);
+  addDrbdCommands(program, maker);
   addServerCommands(program, maker);
   addTicketCommands(program, maker);
   addDrillCommand(program, maker);

@@ -1,6 +1,7 @@
 import { HAVE_RUN_RECORD } from "../cib/block-records.ts";
 import { compareEpochs } from "../consensus/epoch.ts";
 import { note } from "../core/note.ts";
+import { DRBD_RECORD } from "../drbd/copy-record.ts";
 import { RECORD_PREFIX } from "../model/agents/agent-record.ts";
 import { isGraceAttribute } from "../model/definition/grace-period.ts";
 import { configureServices, takeOutServers } from "./balancing/node-services.ts";
@@ -140,7 +141,8 @@ function cibChanged(
     (command?.kind === "set-attribute" &&
       (isGraceAttribute(command.name) ||
         command.name === HAVE_RUN_RECORD ||
-        command.name.startsWith(RECORD_PREFIX))) ||
+        (command.name.startsWith(RECORD_PREFIX) &&
+          !command.name.startsWith(RECORD_PREFIX + DRBD_RECORD)))) ||
     (command?.kind === "remove-overrides" && command.ids.length === 0);
   if (isBookkeeping && parts.planning.coordinator.runner.isWalking) return;
   node.events.add("coordinator", { kind: "replan", reason: changeReason(command) });

@@ -10,6 +10,7 @@ import { settleOrphans, withUnfinishedRuns } from "../io/agents/agent-orphans.ts
 import { traceDirectory } from "../io/agents/agent-traces.ts";
 import { HelperPipe } from "../io/agents/helper-pipe.ts";
 import { ControlSockets } from "../io/control/control-sockets.ts";
+import { pollDrbdState } from "../io/drbd/drbd-tools.ts";
 import { WatchdogDevice } from "../io/fencing/watchdog-device.ts";
 import { describeGuardianReport, type Guardian } from "../io/guardian/guardian.ts";
 import { removeInterim } from "../io/guardian/interim-heartbeats.ts";
@@ -39,9 +40,10 @@ import { TieBreakers } from "./arbiter/tie-breakers.ts";
 import { BootWatch } from "./boot-watch.ts";
 import { DAEMON_EXIT } from "./common/exit-codes.ts";
 import { EditedFile } from "./definition/edited-file.ts";
+import { DrbdWatch } from "./drbd/drbd-watch.ts";
 import { Driver } from "./driver.ts";
 import { watchFiles } from "./file-changes.ts";
-import { helperAnswers } from "./helper-answers.ts";
+import { helperAnswers, requester } from "./helper-answers.ts";
 import { kernelForwarder } from "./kernel-forwarding.ts";
 import { withLinkFigures } from "./link-figures.ts";
 import { LocalProblems } from "./local-problems.ts";
@@ -208,11 +210,12 @@ interface EndpointParts {
 }
 
 function shareProblems(
-  { definition, file }: Preparation,
+  { node, definition, file }: Preparation,
   machine: NodeMachine,
   { world, handler, log, localProblems }: EndpointParts,
 ): void {
   localProblems.nodes(definition.nodes);
+  localProblems.disks(definition);
   localProblems.onChange = publishProblems(
     () =>
       world.mask.data([...localProblems.warnings(Date.now(), file), ...machine.localWarnings()]),
@@ -220,6 +223,8 @@ function shareProblems(
     (message) => log.warn({ event: "local-problems" }, message),
   );
   world.localProblems = localProblems;
+  const ports = { self: node, request: requester(handler), readState: pollDrbdState };
+  world.drbd = new DrbdWatch(ports, log, definition);
 }
 
 /** Opens the control sockets for the CLI and the helper pipe for agents. */

@@ -12,11 +12,7 @@ export function helperAnswers(
   node: string,
   handle: (request: ControlRequest) => Promise<ControlReply>,
 ): (call: HelperCall) => Promise<HelperAnswer> {
-  const ask = async (request: ControlRequest): Promise<unknown> => {
-    const reply = await withTimeout(handle(request));
-    if (reply.ok) return reply.result;
-    throw Object.assign(new Error(reply.message), { code: reply.code });
-  };
+  const ask = requester(handle);
   return async ({ command, resource, args }) => {
     const output = { stdout: "", stderr: "" };
     const context: HelperContext = {
@@ -31,10 +27,22 @@ export function helperAnswers(
       err: (text) => {
         output.stderr += text;
       },
-      ask: ask as HelperContext["ask"],
+      ask,
     };
     return { code: await runHelper(context, args), ...output };
   };
+}
+
+/** Makes requests from within the daemon. Like a client's, they reject on an error or a timeout. */
+export function requester(
+  handle: (request: ControlRequest) => Promise<ControlReply>,
+): HelperContext["ask"] {
+  const ask = async (request: ControlRequest): Promise<unknown> => {
+    const reply = await withTimeout(handle(request));
+    if (reply.ok) return reply.result;
+    throw Object.assign(new Error(reply.message), { code: reply.code });
+  };
+  return ask as HelperContext["ask"];
 }
 
 async function withTimeout(reply: Promise<ControlReply>): Promise<ControlReply> {

@@ -1,12 +1,15 @@
 import { takenForOwn, takenForOwnWords } from "../config/checks/own-network.ts";
+import { watchdogWait } from "../controller/settings/fencer-settings.ts";
 import type { Note } from "../core/note.ts";
 import type { Millis, WallTime } from "../core/units.ts";
+import { disksWithoutDevice } from "../fencing/watchdog-only-disks.ts";
 import type { ValuesOf } from "../health/catalogue/catalogue.ts";
 import { DROPPED_FRAMES, type HOST_ENTRIES } from "../health/catalogue/host-entries.ts";
 import { warning } from "../health/warning.ts";
 import { ownInterfaces } from "../io/host/own-node.ts";
+import { isVirtualMachine } from "../io/host/virtual-machine.ts";
 import { HELPER_LOST, HELPER_RESTORED } from "../io/process/helper-watch.ts";
-import type { NodeSettings } from "../model/definition/definition.ts";
+import type { Definition, NodeSettings } from "../model/definition/definition.ts";
 import type { Diagnostic } from "../model/definition/diagnostic.ts";
 import type { ServiceForwarding } from "../model/network/forwarding.ts";
 import type { StatusWarning } from "../model/reports/status-report.ts";
@@ -35,6 +38,7 @@ export class LocalProblems {
   readonly #frames = new Map<unknown, { readonly warning: StatusWarning; readonly at: WallTime }>();
   /** For each multicast group, the nodes that do not receive it and when that was noticed. */
   readonly #groupless = new Map<string, Map<string, WallTime>>();
+  #isVirtual: Promise<boolean> | undefined;
   #forwarding: readonly StatusWarning[] = [];
   #others: ReadonlyMap<string, readonly string[]> = new Map();
   /** Called when the problems may have changed. */
@@ -89,6 +93,16 @@ export class LocalProblems {
     const others = nodes.filter(({ name }) => name !== this.#node);
     this.#others = new Map(others.map(({ name, addresses }) => [name, addresses]));
     this.onChange();
+  }
+
+  /** Sets or clears the warning that only a virtual machine's watchdog protects a shared disk. */
+  disks(definition: Definition, detect = isVirtualMachine): void {
+    const resources =
+      watchdogWait(definition) > 0 ? disksWithoutDevice(definition, this.#node) : [];
+    if (resources.length > 0) this.#isVirtual ??= detect();
+    void this.#isVirtual?.then((isVirtual) =>
+      this.#set("WATCHDOG_CAN_PAUSE", isVirtual && resources.length > 0 && { resources }),
+    );
   }
 
   /** Sets or clears the warning that metrics cannot be served at the configured address. */

@@ -56,6 +56,7 @@ import { DAEMON_EXIT } from "./common/exit-codes.ts";
 import type { DefinitionFile } from "./definition/definition-file.ts";
 import { DefinitionSync } from "./definition/definition-sync.ts";
 import type { EditedFile } from "./definition/edited-file.ts";
+import type { DrbdWatch } from "./drbd/drbd-watch.ts";
 import type { World } from "./driver.ts";
 import type { LocalProblems } from "./local-problems.ts";
 import type { MonitoringLoader } from "./monitoring-loader.ts";
@@ -104,6 +105,7 @@ export class RealWorld implements World {
   watchdogDevice: WatchdogDevice | undefined;
   network: NetworkWatch | undefined;
   agentFiles: AgentFileWatch | undefined;
+  drbd: DrbdWatch | undefined;
   units: UnitWatch | undefined;
   load: HostLoad | undefined;
   monitoring: MonitoringLoader | undefined;
@@ -275,6 +277,8 @@ export class RealWorld implements World {
       this.forwarder?.configure(definition);
       this.units?.configure(managedUnits(definition.policy));
       this.localProblems?.nodes(definition.nodes);
+      this.localProblems?.disks(definition);
+      this.drbd?.configure(definition);
     }
     this.definitionSync.update({ ...committed, history: this.#parts.history() });
   }

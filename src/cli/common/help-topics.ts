@@ -16,6 +16,8 @@ export const TOPIC_GROUPS: Readonly<Record<string, readonly string[]>> = {
     "database",
     "postgresql",
     "redis",
+    "drbd",
+    "shared-disks",
     "importing",
     "keepalived",
     "pacemaker",

@@ -7,7 +7,7 @@ const load = () => import("./fence-command.ts");
 
 const UNLESS_OFF: OptionSpec = [
   "--unless-off",
-  "do nothing if the node was already fenced after it was lost, or left cleanly (for DRBD's fence-peer)",
+  "do nothing if the node was already fenced after it was lost, or left cleanly",
 ];
 
 const STAYS_OFF: OptionSpec = [

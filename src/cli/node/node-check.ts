@@ -18,6 +18,7 @@ import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { checkBytes, readDefinition } from "../common/definition-source.ts";
 import { hostFindings } from "./host-findings.ts";
 import { type CheckedLink, type Finding, findingsOf } from "./network-findings.ts";
+import { storageFindings } from "./storage-findings.ts";
 
 export interface NodeCheckOptions {
   readonly config?: string;
@@ -78,8 +79,9 @@ export async function checkNodes(
     const until = performance.now() + (options.wait ?? (answers === undefined ? 0 : MEETING_MS));
     const side = { here, config, keys: read.keys };
     const results = await tryAll(context, side, wanted, until);
-    const isWell = results.every(({ findings }) => findings.every(isHarmless));
-    show(context, results, config, await hostFindings());
+    const host = [...(await hostFindings()), ...(await storageFindings(definition, self))];
+    const isWell = [...results.flatMap(({ findings }) => findings), ...host].every(isHarmless);
+    show(context, results, config, host);
     await answers?.quiet();
     return isWell ? EXIT.ok : EXIT.failed;
   } finally {
@@ -234,7 +236,12 @@ function show(
     const links = results.map(({ node, link, address, port, findings }) => {
       return { node, link, address, port, ok: findings.every(isHarmless), findings };
     });
-    printJson(context, { node: config.self, ok: links.every(({ ok }) => ok), links, host });
+    printJson(context, {
+      node: config.self,
+      ok: links.every(({ ok }) => ok) && host.every(isHarmless),
+      links,
+      host,
+    });
     return;
   }
   const tried = ["name", "key", "clock", "port", `datagrams of ${config.maxDatagram} bytes`];

@@ -4,6 +4,7 @@ import { applyOverrides } from "../../cib/override-policy.ts";
 import { type LoadResult, loadDefinition } from "../../config/load-definition.ts";
 import { type Note, note } from "../../core/note.ts";
 import type { WallTime } from "../../core/units.ts";
+import { withPromotionBans } from "../../drbd/promotion-bans.ts";
 import type { Cib, DefinitionVersion, Override } from "../../model/cluster/cib.ts";
 import type { MessagingConfig } from "../../model/cluster/peer.ts";
 import type { Definition, NodeSettings } from "../../model/definition/definition.ts";
@@ -187,7 +188,7 @@ export class ActiveDefinition {
     const attributes = (cib.attributes ?? []).filter(({ name }) => !isGraceAttribute(name));
     const policy = withPermanentAttributes(withUnsupportedBlocked(definition.policy), attributes);
     return {
-      ...policy,
+      ...withPromotionBans(policy, cib),
       resourceDefaults: [...policy.resourceDefaults, LIVE_DEFAULTS],
       keepsMonitoredCopy: true,
       keepsPromotedGroup: true,

@@ -34,8 +34,8 @@ interface Waiting {
 }
 
 /**
- * Carries fence commands across a change of the DC, on the node where they were typed. Scripts such as DRBD's
- * handler act on the exit code. The next DC's history shows whether an interrupted command has succeeded. Only
+ * Carries fence commands across a change of the DC, on the node where they were typed. Scripts
+ * act on the exit code. The next DC's history shows whether an interrupted command has succeeded. Only
  * otherwise is it repeated, so that a node is not rebooted twice.
  */
 export class FenceRepeats {

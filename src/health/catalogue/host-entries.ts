@@ -36,6 +36,15 @@ const LINK_HINT = "look at the interface and its address: `ip addr`";
 
 /** Problems that only the daemon of the affected node can find. */
 export const HOST_ENTRIES = {
+  WATCHDOG_CAN_PAUSE: entry<{ node: string; resources: readonly string[] }>({
+    severity: "warn",
+    impact: "at-risk",
+    meaning: "A virtual machine's watchdog is the only fencing for a shared disk.",
+    message: ({ node, resources }) =>
+      `${node} is a virtual machine that only its watchdog fences: after a pause, it can still write to the disk of ${resources.join(", ")}`,
+    remedy: () => "fence it through the hypervisor or with fence_scsi: paceline help shared-disks",
+    example: { node: "node1", resources: ["data"] },
+  }),
   FORWARDING: entry({
     severity: "error",
     impact: "outage",

@@ -57,6 +57,10 @@ export interface Replication {
   readonly isSync?: true;
   /** The primary commits only with a replica, and is `blocked` while it has none. */
   readonly commits?: "confirmed" | "blocked";
+  /** For a mirrored disk: the states of the link and of both disks, in the terms of its own tools. */
+  readonly connection?: string;
+  readonly disk?: string;
+  readonly peerDisk?: string;
 }
 
 /** Parses `state=following lag-bytes=0`. Unknown keys and invalid numbers are ignored. */
@@ -68,6 +72,9 @@ export function readReplication(text: string): Replication {
   });
   const state = REPLICATION_STATES.find((each) => each === fields.get("state")) ?? "unknown";
   const commits = fields.get("commits");
+  const [connection, disk, peerDisk] = ["connection", "disk", "peer-disk"].map(
+    (key) => /^\w{1,30}$/.exec(fields.get(key) ?? "")?.[0],
+  );
   const takeover = fields.get("takeover");
   return {
     state,
@@ -77,6 +84,9 @@ export function readReplication(text: string): Replication {
     canTakeOver: takeover === undefined ? state === "following" : takeover === "yes",
     ...(fields.get("sync") === "yes" && { isSync: true }),
     ...((commits === "confirmed" || commits === "blocked") && { commits }),
+    ...(connection && { connection }),
+    ...(disk && { disk }),
+    ...(peerDisk && { peerDisk }),
   };
 }
 

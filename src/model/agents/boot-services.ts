@@ -1,8 +1,5 @@
-import {
-  type AgentName,
-  type PolicyDefinition,
-  primitivesIn,
-} from "../definition/policy-definition.ts";
+import type { AgentName, PolicyDefinition } from "../definition/policy-definition.ts";
+import { resolvedPrimitives } from "../definition/resolved-primitives.ts";
 import type { AttributeSet } from "../definition/rule.ts";
 
 /**
@@ -70,7 +67,7 @@ export interface UnitReport {
 /** The units that a definition manages, each with the ids of its resources. */
 export function managedUnits(policy: PolicyDefinition): Map<string, string[]> {
   const units = new Map<string, string[]>();
-  for (const { id, agent, params } of primitives(policy)) {
+  for (const { id, agent, params } of resolvedPrimitives(policy)) {
     for (const unit of servicesOf(agent, params).map(unitName)) {
       units.set(unit, [...(units.get(unit) ?? []), id]);
     }
@@ -82,19 +79,4 @@ function servicesOf(agent: AgentName, params: readonly AttributeSet[]): string[]
   if (["systemd", "lsb", "service"].includes(agent.class)) return [agent.type];
   const isOurs = agent.provider === "paceline" && agent.type === "service";
   return isOurs ? params.flatMap(({ values }) => values.get("unit") ?? []) : [];
-}
-
-interface Primitive {
-  readonly id: string;
-  readonly agent: AgentName;
-  readonly params: readonly AttributeSet[];
-}
-
-function primitives({ resources, templates }: PolicyDefinition): Primitive[] {
-  return resources.flatMap(primitivesIn).flatMap((resource) => {
-    const template = templates.find(({ id }) => id === resource.template);
-    const agent = resource.agent ?? template?.agent;
-    const params = [...resource.params, ...(template?.params ?? [])];
-    return agent === undefined ? [] : [{ id: resource.id, agent, params }];
-  });
 }

@@ -26,6 +26,7 @@
  * - `check-resources`: check the resources of a definition before it is committed.
  * - `set-offline`: use a port or key file that was set while it was stopped, and refuse a live change of these.
  * - `simulate`: return the whole plan for the loss of nodes.
+ * - `drbd`: keep the record of outdated DRBD copies, and promote none of them.
  */
 export type Feature = (typeof FEATURES)[number];
 
@@ -54,6 +55,7 @@ export const FEATURES = [
   "check-resources",
   "set-offline",
   "simulate",
+  "drbd",
 ] as const;
 
 /** The part of a status report that lists features. */

@@ -19,6 +19,7 @@ import { blockedWords, heldBackText, transitionWaitWords } from "../../model/tex
 import { type Paint, plain } from "../format/paint.ts";
 import { overrideText } from "../status/failures-and-overrides.ts";
 import { changesView } from "./changes-view.ts";
+import { promotionLines } from "./promotion-lines.ts";
 import { runLines } from "./run-lines.ts";
 import { scoreLines } from "./score-lines.ts";
 import { waitLines } from "./wait-lines.ts";
@@ -36,7 +37,7 @@ export function explainView(explained: Explained, paint: Paint): string {
   const { report, status, rows } = explained;
   const lines: string[] = [];
   for (const row of rows) lines.push(...rowLines(row, status, paint));
-  lines.push(...overrideLines(explained, paint));
+  lines.push(...overrideLines(explained, paint), ...promotionLines(rows, status, paint));
   for (const placement of report.placements) {
     lines.push("", ...placementLines(placement, explained, paint));
   }

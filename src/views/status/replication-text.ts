@@ -1,9 +1,16 @@
 import { spanText } from "../../core/span-text.ts";
 import type { ResourceReport } from "../../model/reports/status-report.ts";
 
-/** Describes a replica: "following", "synchronous", "lag 16 MiB". Empty for the primary. */
+/** Describes a replica: "following", "synchronous", "lag 16 MiB". A primary shows only its disks. */
 export function replicationNotes({ replication, role }: ResourceReport): string[] {
-  if (replication === undefined || role === "Promoted") return [];
+  if (replication === undefined) return [];
+  const { connection, disk, peerDisk } = replication;
+  const disks = [
+    connection,
+    disk && `disk ${disk}`,
+    role === "Promoted" && peerDisk && `peer ${peerDisk}`,
+  ].flatMap((each) => each || []);
+  if (role === "Promoted") return disks;
   const { state, progress, lagBytes, lagSeconds, isSync, canTakeOver } = replication;
   const lags = [
     ...(lagBytes === undefined ? [] : [sizeText(lagBytes)]),
@@ -11,6 +18,7 @@ export function replicationNotes({ replication, role }: ResourceReport): string[
   ];
   return [
     `${state.replace("-", " ")}${progress === undefined ? "" : ` ${Math.floor(progress)}%`}`,
+    ...disks,
     ...(isSync ? ["synchronous"] : []),
     ...(lags.length === 0 ? [] : [`lag ${lags.join(" / ")}`]),
     ...(state === "following" && !canTakeOver ? ["cannot take over"] : []),

@@ -1,0 +1,143 @@
+import type { Logger } from "pino";
+import { errorText } from "../../core/error-text.ts";
+import type { Millis } from "../../core/units.ts";
+import { mayPeerBeActive } from "../../drbd/awaited-peers.ts";
+import type { CopyFacts } from "../../drbd/copy-report.ts";
+import { type CopyReport, NO_REPORT, reportCopy } from "../../drbd/copy-report.ts";
+import type { DrbdResource } from "../../drbd/drbd-resources.ts";
+import type { DrbdSettings } from "../../drbd/drbd-settings.ts";
+import { type DrbdState, hasSplitBrain } from "../../drbd/drbd-state.ts";
+import { type KeeperPorts, type Observation, RecordKeeper } from "../../drbd/record-keeper.ts";
+import { forceUpToDate, readDrbdSettings, readKernelLog } from "../../io/drbd/drbd-tools.ts";
+import { readReplication, reportAttribute } from "../../model/agents/agent-report.ts";
+import type { Definition } from "../../model/definition/definition.ts";
+
+/** How often the configuration and the kernel's log are read while the state does not change. */
+const RECHECK_MS: Millis = 30_000;
+
+/** Keeps the record of one DRBD resource, and reports on this node's copy as an agent would. */
+export class CopyWatch {
+  readonly #ports: KeeperPorts;
+  readonly #log: Logger;
+  readonly #resource: DrbdResource;
+  readonly #keeper: RecordKeeper;
+  readonly #published = new Map<string, string>();
+  #settings: DrbdSettings = { usesOwnHandler: false, faults: [] };
+  #isSplitBrain = false;
+  #summary = "";
+  #changedAt = 0;
+  #checkedAt = 0;
+  #polledAt = performance.now();
+
+  constructor(ports: KeeperPorts, log: Logger, resource: DrbdResource) {
+    this.#ports = ports;
+    this.#log = log.child({ event: "drbd", resource: resource.id });
+    this.#resource = resource;
+    this.#keeper = new RecordKeeper(ports, resource.name);
+  }
+
+  /** Never rejects. Single failures are normal, as during an election. */
+  async poll(definition: Definition): Promise<void> {
+    try {
+      await this.#update(definition);
+      this.#polledAt = performance.now();
+    } catch (error) {
+      if (performance.now() - this.#polledAt < 10_000) return;
+      const warning = `${errorText(error)} | drbdsetup status ${this.#resource.name}`;
+      await this.#publish({
+        ...NO_REPORT,
+        replication: "state=unknown",
+        warning: this.#summary && warning,
+      });
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.#publish(NO_REPORT);
+  }
+
+  async #update(definition: Definition): Promise<void> {
+    const seen = await this.#keeper.observe(reportAttribute("replication", this.#resource.id));
+    if (seen === undefined) {
+      this.#summary = "";
+      return await this.#publish(NO_REPORT);
+    }
+    await this.#inspect(seen.state, definition);
+    const others = seen.answer.nodes.filter(
+      ({ name, value }) => name !== seen.self && value !== "",
+    );
+    const facts: CopyFacts = {
+      ...seen,
+      resource: this.#resource,
+      settings: this.#settings,
+      peers: new Map(others.map(({ name, value }) => [name, readReplication(value)])),
+      isSplitBrain: this.#isSplitBrain,
+      steadyMs: performance.now() - this.#changedAt,
+      mayPeerBeActive: false,
+    };
+    let report = reportCopy(facts);
+    // A status is expensive, and matters only for this offer.
+    if (
+      report.choice !== "" &&
+      mayPeerBeActive(await this.#ports.request({ method: "status" }), this.#resource.id)
+    ) {
+      report = reportCopy({ ...facts, mayPeerBeActive: true });
+    }
+    await this.#publish(report);
+    if (report.choice !== "") await this.#takeChoice(seen, report.choice);
+    if (this.#settings.usesOwnHandler || seen.record.serial > 0) {
+      // The next poll repeats a change that fails, as for lack of quorum.
+      await this.#keeper.reconcile(seen).catch(() => undefined);
+    }
+  }
+
+  async #inspect(state: DrbdState, definition: Definition): Promise<void> {
+    const now = performance.now();
+    const summary = `${state.connection}, disk ${state.disk}${state.isSuspended ? ", I/O suspended" : ""}`;
+    if (summary !== this.#summary) {
+      this.#log.info(`DRBD resource ${this.#resource.name}: ${summary}`);
+      this.#summary = summary;
+      this.#changedAt = now;
+    } else if (now - this.#checkedAt < RECHECK_MS) return;
+    this.#checkedAt = now;
+    this.#settings = (await readDrbdSettings(this.#resource, definition)) ?? this.#settings;
+    this.#isSplitBrain =
+      state.connection === "StandAlone" && hasSplitBrain(await readKernelLog(), state);
+  }
+
+  /** Carries out `resource choose-data`, whose answer repeats the offer. */
+  async #takeChoice(seen: Observation, offer: string): Promise<void> {
+    const chosen = {
+      method: "attribute",
+      scope: "transient",
+      name: `paceline-chosen-${this.#resource.id}`,
+    } as const;
+    const { value } = await this.#ports.request({ ...chosen, action: "get" });
+    if (value !== `${offer} ${seen.self}`) return;
+    await this.#keeper.write(seen, seen.self);
+    this.#log.warn(
+      `an operator chose this copy of ${this.#resource.name}; the peer's later writes are lost`,
+    );
+    try {
+      if (seen.state.disk === "Outdated") await forceUpToDate(this.#resource);
+      await this.#ports.request({ ...chosen, action: "set", value: "done" });
+    } catch (error) {
+      this.#log.error(`DRBD does not accept the chosen copy: ${errorText(error)}`);
+    }
+  }
+
+  async #publish(report: CopyReport): Promise<void> {
+    for (const [kind, value] of Object.entries(report)) {
+      // `resource cleanup` deletes messages, so they are always set again.
+      const isMessage = value !== "" && (kind === "problem" || kind === "warning");
+      if (this.#published.get(kind) === value && !isMessage) continue;
+      const name = `paceline-${kind}-${this.#resource.id}`;
+      const change =
+        value === "" ? ({ action: "delete" } as const) : ({ action: "set", value } as const);
+      await this.#ports.request({ method: "attribute", scope: "transient", name, ...change }).then(
+        () => this.#published.set(kind, value),
+        () => this.#published.delete(kind),
+      );
+    }
+  }
+}

@@ -1,0 +1,123 @@
+import type { Millis } from "../core/units.ts";
+import type { Replication } from "../model/agents/agent-report.ts";
+import { type Copy, reasonNotCurrent } from "./copy-record.ts";
+import type { DrbdResource } from "./drbd-resources.ts";
+import type { DrbdSettings, SettingFault } from "./drbd-settings.ts";
+import { isConnected } from "./drbd-state.ts";
+
+export interface CopyFacts extends Copy {
+  readonly resource: DrbdResource;
+  readonly settings: DrbdSettings;
+  /** The reports of the other members on which the resource is up, by node. */
+  readonly peers: ReadonlyMap<string, Replication>;
+  /** A node without a report may still be the primary. */
+  readonly mayPeerBeActive: boolean;
+  readonly isSplitBrain: boolean;
+  /** For how long the connection, the disk and the suspension have been as they are. */
+  readonly steadyMs: Millis;
+}
+
+/** The values of the attributes through which agents report. An empty one is deleted. */
+export type CopyReport = Readonly<Record<"replication" | "problem" | "warning" | "choice", string>>;
+
+export const NO_REPORT: CopyReport = { replication: "", problem: "", warning: "", choice: "" };
+
+/** Starts, stops and the handler pass through states that are problems only if they last. */
+const TRANSIENT_MS: Millis = 5_000;
+
+export function reportCopy(facts: CopyFacts): CopyReport {
+  const { faults } = facts.settings;
+  const text = (fault: SettingFault | undefined): string =>
+    fault ? `${fault.message} | ${fault.hint}` : "";
+  return {
+    replication: replicationOf(facts),
+    problem: problemOf(facts) ?? text(faults.find((each) => each.preventsFailover)),
+    warning: text(faults.find((each) => !each.preventsFailover)),
+    choice: needsChoice(facts) ? `loss ${facts.record.serial}` : "",
+  };
+}
+
+function replicationOf(facts: CopyFacts): string {
+  const { isPrimary, isSuspended, connection, disk, peerDisk, progress } = facts.state;
+  const connected =
+    progress !== undefined ? "catching-up" : disk === "UpToDate" ? "following" : "waiting";
+  const state = isPrimary ? "primary" : isConnected(facts.state) ? connected : "disconnected";
+  const canTakeOver =
+    state === "following" &&
+    !isHeldBack(facts) &&
+    !facts.settings.faults.some((each) => each.preventsFailover);
+  return [
+    `state=${state} takeover=${canTakeOver ? "yes" : "no"}`,
+    `connection=${connection} disk=${disk} peer-disk=${peerDisk}`,
+    ...(progress === undefined ? [] : [`progress=${progress}`]),
+    ...(isPrimary && isSuspended && facts.steadyMs >= TRANSIENT_MS ? ["commits=blocked"] : []),
+  ].join(" ");
+}
+
+/** With another handler there is no record, and nothing depends on one. */
+function isHeldBack(facts: CopyFacts): boolean {
+  const isRecorded = facts.settings.usesOwnHandler || facts.record.serial > 0;
+  return facts.state.disk === "Outdated" || (isRecorded && reasonNotCurrent(facts) !== undefined);
+}
+
+/** Whether this copy is usable but may lack writes, and no better one is available. */
+function needsChoice(facts: CopyFacts): boolean {
+  const { state, record, peers } = facts;
+  const isBetter = ([node, peer]: [string, Replication]): boolean =>
+    peer.state === "primary" ||
+    peer.state === "unknown" ||
+    (peer.disk === "UpToDate" && peer.peerDisk !== "DUnknown" && node === (record.sole ?? node));
+  const isUsable = ["UpToDate", "Consistent", "Outdated"].includes(state.disk);
+  const isWaiting = !state.isPrimary || reasonNotCurrent(facts) === "unproven";
+  return (
+    isUsable &&
+    isWaiting &&
+    isHeldBack(facts) &&
+    !facts.mayPeerBeActive &&
+    ![...peers].some(isBetter)
+  );
+}
+
+function problemOf(facts: CopyFacts): string | undefined {
+  const { resource, state, peers, record } = facts;
+  const { name } = resource;
+  if (state.isSuspended && reasonNotCurrent(facts) === "marked") {
+    return `DRBD has suspended I/O for good, because ${record.sole} has taken over | reset this machine, which cannot unmount; do not run drbdadm resume-io`;
+  }
+  if (facts.isSplitBrain)
+    return `split brain: both copies have changed, and DRBD does not connect them | ${splitBrainRemedy(facts)}`;
+  if (needsChoice(facts)) return choiceProblem(facts);
+  if (facts.steadyMs < TRANSIENT_MS) return undefined;
+  if (state.isSuspended) {
+    return `DRBD has suspended I/O | restore the replication link, or the quorum and the fencing of the peer; see journalctl -t paceline-drbd, and paceline help drbd`;
+  }
+  if (state.disk === "Diskless" || state.disk === "Failed") {
+    return `DRBD has detached its disk | see dmesg; when the disk is repaired: drbdadm attach ${name}`;
+  }
+  if (state.disk === "Inconsistent" && state.peerDisk !== "UpToDate") {
+    return `this copy is incomplete, and cannot be promoted | connect it to ${record.sole ?? "the current copy"}; for new disks, see: paceline help drbd`;
+  }
+  if (state.connection === "StandAlone") {
+    return `DRBD is disconnected, and does not try to connect | see dmesg for the cause, then: drbdadm connect ${name}`;
+  }
+  // The secondary reports a broken link. An absent peer is a problem of its own.
+  if (isConnected(state) || state.isPrimary || peers.size === 0) return undefined;
+  return `DRBD is disconnected${isHeldBack(facts) ? ", and this copy is outdated" : ""} | repair the replication link or its firewall; the copies then resynchronise`;
+}
+
+function choiceProblem(facts: CopyFacts): string {
+  const { self, resource, record, state } = facts;
+  const isMarked = reasonNotCurrent(facts) === "marked";
+  const peer = isMarked ? record.sole : "its peer";
+  const doubt = record.standing === "doubtful" ? "after the forced takeover" : "without a record";
+  const cause =
+    isMarked || state.disk === "Outdated"
+      ? `this copy is outdated, because ${peer} continued without it`
+      : `${doubt}, it is unknown whether the peer continued without this copy`;
+  return `${cause}, so ${state.isPrimary ? "its I/O stays suspended" : "it is not promoted"} | bring ${peer} back; only if its writes may be lost: paceline resource choose-data ${resource.id} ${self} --accept-loss`;
+}
+
+function splitBrainRemedy({ resource: { name }, record: { sole } }: CopyFacts): string {
+  const keeper = sole ?? "one node";
+  return `to keep the data of ${keeper} and discard the other's changes, run on the other: drbdadm disconnect ${name}; drbdadm connect --discard-my-data ${name}; then on ${keeper}: drbdadm adjust ${name}`;
+}

@@ -1,0 +1,27 @@
+import { plainValue } from "../model/definition/plain-value.ts";
+import type { PolicyDefinition } from "../model/definition/policy-definition.ts";
+import { resolvedPrimitives } from "../model/definition/resolved-primitives.ts";
+
+/** A primitive with LINBIT's agent. */
+export interface DrbdResource {
+  readonly id: string;
+  readonly clone: string;
+  /** Its name in DRBD's configuration. */
+  readonly name: string;
+  readonly configFile: string;
+  /** The agent's promotion score for an up-to-date copy that is primary, or knows the state of its peer. */
+  readonly certainScore: string;
+}
+
+export function drbdResources(policy: PolicyDefinition): DrbdResource[] {
+  return resolvedPrimitives(policy).flatMap(({ id, top, agent, params }) => {
+    const name =
+      agent.provider === "linbit" && agent.type === "drbd" && plainValue(params, "drbd_resource");
+    if (!name) return [];
+    const scores = /^\s*(?:\d+\s+){3}(\d+)\s*$/.exec(
+      plainValue(params, "adjust_master_score") ?? "",
+    );
+    const configFile = plainValue(params, "drbdconf") || "/etc/drbd.conf";
+    return { id, clone: top, name, configFile, certainScore: scores?.[1] ?? "10000" };
+  });
+}

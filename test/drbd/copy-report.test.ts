@@ -1,0 +1,113 @@
+import { expect, test } from "vitest";
+import { readCopyRecord } from "../../src/drbd/copy-record.ts";
+import { type CopyFacts, reportCopy } from "../../src/drbd/copy-report.ts";
+import { hasSplitBrain, parseDrbdStates } from "../../src/drbd/drbd-state.ts";
+import { readReplication } from "../../src/model/agents/agent-report.ts";
+import { events, RESOURCE } from "./drbd-samples.ts";
+
+const IN_SYNC = events("Secondary Connected UpToDate UpToDate");
+const CUT = events("Secondary Connecting UpToDate DUnknown");
+const stateOf = (text: string) => parseDrbdStates(text)!.get("nfs")!;
+
+function reportOnNode2(value: string, kernel: string, more: Partial<CopyFacts> = {}) {
+  return reportCopy({
+    self: "node2",
+    resource: RESOURCE,
+    record: readCopyRecord(value),
+    state: stateOf(kernel),
+    settings: { usesOwnHandler: true, faults: [] },
+    peers: new Map([["node1", readReplication("state=primary disk=UpToDate")]]),
+    mayPeerBeActive: false,
+    isSplitBrain: false,
+    steadyMs: 60_000,
+    ...more,
+  });
+}
+
+test("a copy in sync can take over only once its mark is cleared", () => {
+  expect(reportOnNode2("2", IN_SYNC)).toMatchObject({
+    replication: expect.stringContaining("takeover=yes"),
+    problem: "",
+  });
+  expect(reportOnNode2("1 node1", IN_SYNC).replication).toContain("takeover=no");
+});
+
+test("a resynchronisation shows its progress", () => {
+  const kernel = events("Secondary Connected Inconsistent UpToDate", {
+    replication: "SyncTarget",
+    outOfSync: 8182,
+  });
+  const { replication, problem } = reportOnNode2("1 node1", kernel);
+  expect(readReplication(replication)).toMatchObject({
+    state: "catching-up",
+    progress: 75,
+    disk: "Inconsistent",
+  });
+  expect(problem).toBe("");
+});
+
+test.each([
+  [/disconnected, and this copy is outdated \| repair/, CUT],
+  [/\| .*drbdadm connect nfs/, events("Secondary StandAlone Outdated DUnknown")],
+  [/\| .*drbdadm attach nfs/, events("Secondary Connected Diskless UpToDate")],
+  [/incomplete.*connect it to node1/, events("Secondary Connecting Inconsistent DUnknown")],
+])("reports %s if it lasts", (pattern, kernel) => {
+  expect(reportOnNode2("1 node1", kernel)).toMatchObject({
+    problem: expect.stringMatching(pattern),
+    choice: "",
+  });
+  expect(reportOnNode2("1 node1", kernel, { steadyMs: 0 }).problem).toBe("");
+});
+
+test("only a complete copy that is held back is offered as a choice", () => {
+  const offer = (value: string, kernel: string) =>
+    reportOnNode2(value, kernel, { peers: new Map() }).choice;
+  expect(offer("7 node1", CUT)).toBe("loss 7");
+  expect(offer("7", CUT)).toBe("");
+  expect(reportOnNode2("7 node1", CUT, { peers: new Map(), mayPeerBeActive: true }).choice).toBe(
+    "",
+  );
+  expect(offer("7 node1", events("Secondary Connecting Inconsistent DUnknown"))).toBe("");
+});
+
+test.each([
+  ["2", false, /suspended I\/O \| restore/],
+  ["2", true, /stays suspended.*choose-data/],
+  ["3 node1", false, /node1 has taken over \| reset/],
+])(
+  "a frozen primary with the record %j (doubtful: %s) is an outage",
+  (value, isDoubtful, pattern) => {
+    const frozen = events("Primary Connecting UpToDate DUnknown", { suspended: "fencing" });
+    const report = reportOnNode2("", frozen, {
+      record: readCopyRecord(value, isDoubtful),
+      peers: new Map(),
+    });
+    expect(report.problem).toMatch(pattern);
+    expect(report.replication).toContain("commits=blocked");
+  },
+);
+
+test("the worst volume counts, and other resources do not", () => {
+  const broken = events("Secondary Connected Diskless UpToDate").replace("exists -\n", "");
+  expect(stateOf(broken.replaceAll("volume:0", "volume:1") + IN_SYNC).disk).toBe("Diskless");
+  expect(stateOf(broken.replaceAll("name:nfs", "name:nfs2") + IN_SYNC).disk).toBe("UpToDate");
+});
+
+test("a diskless client has no copy", () => {
+  expect(stateOf(IN_SYNC.replace(" disk:UpToDate", " disk:Diskless client:yes"))).toBeUndefined();
+});
+
+test("truncated output is unknown, not down", () => {
+  expect(parseDrbdStates(IN_SYNC.slice(0, 200))).toBeUndefined();
+  expect(parseDrbdStates("exists -\n")).toEqual(new Map());
+});
+
+test("a split brain lasts until the next handshake of that device", () => {
+  const split = "[ 47.6] block drbd0: Split-Brain detected but unresolved, dropping connection!\n";
+  expect(hasSplitBrain(`${split}[ 48.0] block drbd01: drbd_sync_handshake:\n`, stateOf(CUT))).toBe(
+    true,
+  );
+  expect(hasSplitBrain(`${split}[ 48.0] block drbd0: drbd_sync_handshake:\n`, stateOf(CUT))).toBe(
+    false,
+  );
+});
