@@ -1,3 +1,4 @@
+import { availableParallelism, totalmem } from "node:os";
 import { defineConfig } from "vitest/config";
 import { PURE_SUITES, SUITES, type SuiteName, TIERS } from "./test/tiers.ts";
 
@@ -8,6 +9,13 @@ if (suites === undefined) throw new Error(`test/tiers.ts has no tier "${tier}"`)
 const NAMES = Object.keys(SUITES) as SuiteName[];
 const WITH_LABS: readonly SuiteName[] = ["smoke", "cluster", "release"];
 const filesOf = (suite: SuiteName): string[] => SUITES[suite].map((glob) => `test/${glob}.test.ts`);
+
+/** A pair of emulated guests keeps about one core busy. */
+const MACHINES = {
+  maxWorkers: Math.min(availableParallelism(), Math.floor(totalmem() / 2 ** 32) || 1),
+  globalSetup: ["test/machines/lab/guest-image.ts"],
+  testTimeout: 3_600_000,
+};
 
 export default defineConfig({
   test: {
@@ -32,6 +40,7 @@ export default defineConfig({
         testTimeout: 60_000,
         hookTimeout: 60_000,
         expect: { poll: { timeout: 30_000 } },
+        ...(name === "machines" && MACHINES),
       },
     })),
   },

@@ -2,6 +2,8 @@
 
 /** Globs below `test`, without `.test.ts`. A file belongs to the first suite that matches it. */
 export const SUITES = {
+  /** Virtual machines with Debian's kernel: DRBD, shared disks, watchdogs, IPVS, bonds. */
+  machines: ["machines/*"],
   /** Databases and other large programs, IPVS, stress, the life cycle of packages, fresh seeds. */
   release: [
     "{databases,integrations,ipvs,stress}/*",
@@ -51,5 +53,6 @@ export const TIERS: Readonly<Record<string, readonly SuiteName[]>> = {
   /** For CI, which has run the quick tier on the oldest Node.js. */
   rest: FULL.filter((suite) => !PURE_SUITES.includes(suite)),
   release: ["release"],
+  machines: ["machines"],
   all: [...FULL, "release"],
 };

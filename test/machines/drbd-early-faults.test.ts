@@ -1,0 +1,3 @@
+import { testFaults } from "./drbd-faults.ts";
+
+testFaults(1, 15);

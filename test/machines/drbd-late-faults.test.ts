@@ -1,0 +1,3 @@
+import { testFaults } from "./drbd-faults.ts";
+
+testFaults(16, 30);
