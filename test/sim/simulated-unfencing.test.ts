@@ -19,6 +19,8 @@ interface Gates {
   readonly first?: readonly string[];
   readonly agent?: string;
   readonly options?: string;
+  /** Fence without cutting the power. */
+  readonly isGateOnly?: boolean;
   readonly broken?: readonly string[];
   readonly facts?: ReadonlyMap<string, FenceAgentFacts>;
 }
@@ -34,7 +36,9 @@ function gatedCluster(gates: Gates) {
     (name) =>
       `    ${gateOf(name)}: { agent: ${agent}, targets: [${name}], ${params}, options: { ${options} } }\n`,
   );
-  const levels = NAMES.map((name) => `${name}: [[${bmcOf(name)}, ${gateOf(name)}]]`).join(", ");
+  const levels = NAMES.map(
+    (name) => `${name}: [[${gates.isGateOnly ? "" : `${bmcOf(name)}, `}${gateOf(name)}]]`,
+  ).join(", ");
   const devices = `${gateLines.join("")}${powerControllers(NAMES)}`;
   const fencing = `  topology: { ${levels} }\n  devices:\n${devices}`;
   const { cluster, settles, expected } = smallCluster(5, profileOf("fencing", 3), (names) =>
@@ -118,6 +122,19 @@ describe("unfencing", () => {
     expect(shut).toEqual([]);
     const since = cluster.power.opened.slice(before).map((line) => line.split(" ")[0]);
     expect(since).toEqual([lost.name]);
+  });
+
+  test("an idle node that returns without a reboot is unfenced, although nothing is to start on it", () => {
+    const { cluster, settles } = gatedCluster({ isGateOnly: true });
+    expect(settles(30_000)).toBe(true);
+    const idle = cluster.hosts.find((host) => host.world.active().size === 0)!;
+    const before = cluster.power.opened.length;
+    idle.pause(30_000);
+    expect(cluster.runUntil(() => !cluster.power.isOpen(idle.name), 30_000)).toBe(true);
+    cluster.runFor(60_000);
+    expect(cluster.power.opened.slice(before).map((line) => line.split(" ")[0])).toEqual([
+      idle.name,
+    ]);
   });
 
   test("a gate that does not open: nothing starts there, status says why, and it is mended by itself", () => {

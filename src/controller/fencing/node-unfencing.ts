@@ -1,4 +1,4 @@
-import { lastFencing } from "../../cib/away-nodes.ts";
+import { lastFencing, openFencing } from "../../cib/away-nodes.ts";
 import { namesOf, unfencingLevels } from "../../fencing/device-use.ts";
 import type { DeviceCommand, DeviceOutcome, FenceAgentFacts } from "../../fencing/fence-types.ts";
 import type { FencingDevice } from "../../model/definition/definition.ts";
@@ -36,6 +36,8 @@ const BOOT = "#boot";
 const UNFENCED = "#node-unfenced";
 /** Lists the devices that were added or changed since, and require another unfencing. */
 const CHANGED = "#devices-changed";
+/** Marks a node that has rejoined after a fencing, without a reboot. No probe would cause its unfencing. */
+const STILL_FENCED = "#still-fenced";
 
 const DONE = "unfence:";
 
@@ -86,7 +88,13 @@ export function unfencedAttributes(
   const now = circumstancesOf(node, status, fencing, name);
   if (seconds === undefined || now === undefined) return {};
   const [boot, lastId, ...devices] = now;
-  if (then[0] !== boot || then[1] !== lastId) return {};
+  if (then[0] !== boot) return {};
+  if (then[1] !== lastId) {
+    // While the record is open, the node may still have the disk mounted.
+    const hasRejoined =
+      node.members().has(name) && openFencing(node.cib.fencing, name) === undefined;
+    return hasRejoined && devices.length > 0 ? { [STILL_FENCED]: "true" } : {};
+  }
   const changed = devices.filter((device) => !then.includes(device));
   const names = changed.map((device) => device.replace(/:[^:]*$/, ""));
   const again = names.length === 0 ? {} : { [CHANGED]: names.join(", ") };

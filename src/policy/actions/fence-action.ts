@@ -7,6 +7,8 @@ import type { WorkingSet } from "../state/working-set.ts";
 
 /** The node attribute that lists the devices changed since a member was unfenced. */
 const DEVICES_CHANGED = "#devices-changed";
+/** Marks a member that is still cut off. With SCSI reservations it cannot fence others, even if it runs nothing. */
+const STILL_FENCED = "#still-fenced";
 
 /** Delay in favour of the node with the more important resources, in an even split. */
 function priorityDelayMs(ws: WorkingSet, node: Node): number {
@@ -51,9 +53,16 @@ export function fenceAction(
 function noteDevices(ws: WorkingSet, action: Action, node: Node): void {
   if (node.kind === "member") {
     const devices = node.attributes.get(DEVICES_CHANGED);
-    if (devices === undefined || action.fenceOperation !== "on" || !canFence(ws, node)) return;
+    const isBack =
+      node.attributes.has(STILL_FENCED) &&
+      !node.attributes.has("#node-unfenced") &&
+      node.online &&
+      !node.unclean &&
+      !node.shutdown;
+    if ((devices === undefined && !isBack) || action.fenceOperation !== "on" || !canFence(ws, node))
+      return;
     action.clear(ACT.optional);
-    action.because(`definition of ${devices} changed`);
+    action.because(isBack ? "it has rejoined" : `definition of ${devices} changed`);
     return;
   }
   const { all, secure, changed } = deviceDigests(ws, node);
