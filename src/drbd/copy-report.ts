@@ -68,11 +68,15 @@ function needsChoice(facts: CopyFacts): boolean {
     peer.state === "unknown" ||
     (peer.disk === "UpToDate" && peer.peerDisk !== "DUnknown" && node === (record.sole ?? node));
   const isUsable = ["UpToDate", "Consistent", "Outdated"].includes(state.disk);
+  const lacksScore =
+    state.disk === "Consistent" &&
+    !facts.resource.promotesConsistent &&
+    facts.steadyMs >= TRANSIENT_MS;
   const isWaiting = !state.isPrimary || reasonNotCurrent(facts) === "unproven";
   return (
     isUsable &&
     isWaiting &&
-    isHeldBack(facts) &&
+    (isHeldBack(facts) || lacksScore) &&
     !facts.mayPeerBeActive &&
     ![...peers].some(isBetter)
   );
@@ -109,12 +113,13 @@ function choiceProblem(facts: CopyFacts): string {
   const { self, resource, record, state } = facts;
   const isMarked = reasonNotCurrent(facts) === "marked";
   const peer = isMarked ? record.sole : "its peer";
-  const doubt = record.standing === "doubtful" ? "after the forced takeover" : "without a record";
+  const doubt =
+    record.standing === "doubtful" ? "after the forced takeover" : "while DRBD is disconnected";
   const cause =
     isMarked || state.disk === "Outdated"
       ? `this copy is outdated, because ${peer} continued without it`
       : `${doubt}, it is unknown whether the peer continued without this copy`;
-  return `${cause}, so ${state.isPrimary ? "its I/O stays suspended" : "it is not promoted"} | bring ${peer} back; only if its writes may be lost: paceline resource choose-data ${resource.id} ${self} --accept-loss`;
+  return `${cause}, so ${state.isPrimary ? "its I/O stays suspended" : "it is not promoted"} | bring ${peer} or the replication link back; only if its writes may be lost: paceline resource choose-data ${resource.id} ${self} --accept-loss`;
 }
 
 function splitBrainRemedy({ resource: { name }, record: { sole } }: CopyFacts): string {

@@ -11,6 +11,8 @@ export interface DrbdResource {
   readonly configFile: string;
   /** The agent's promotion score for an up-to-date copy that is primary, or knows the state of its peer. */
   readonly certainScore: string;
+  /** Whether the agent gives a score to a copy that is merely Consistent. By default it does not. */
+  readonly promotesConsistent: boolean;
 }
 
 export function drbdResources(policy: PolicyDefinition): DrbdResource[] {
@@ -18,10 +20,17 @@ export function drbdResources(policy: PolicyDefinition): DrbdResource[] {
     const name =
       agent.provider === "linbit" && agent.type === "drbd" && plainValue(params, "drbd_resource");
     if (!name) return [];
-    const scores = /^\s*(?:\d+\s+){3}(\d+)\s*$/.exec(
+    const scores = /^\s*(\d+)\s+(?:\d+\s+){2}(\d+)\s*$/.exec(
       plainValue(params, "adjust_master_score") ?? "",
     );
     const configFile = plainValue(params, "drbdconf") || "/etc/drbd.conf";
-    return { id, clone: top, name, configFile, certainScore: scores?.[1] ?? "10000" };
+    return {
+      id,
+      clone: top,
+      name,
+      configFile,
+      certainScore: scores?.[2] ?? "10000",
+      promotesConsistent: Number(scores?.[1]) > 0,
+    };
   });
 }

@@ -64,6 +64,7 @@ test("only a complete copy that is held back is offered as a choice", () => {
     reportOnNode2(value, kernel, { peers: new Map() }).choice;
   expect(offer("7 node1", CUT)).toBe("loss 7");
   expect(offer("7", CUT)).toBe("");
+  expect(offer("7", events("Secondary Connecting Consistent DUnknown"))).toBe("loss 7");
   expect(reportOnNode2("7 node1", CUT, { peers: new Map(), mayPeerBeActive: true }).choice).toBe(
     "",
   );

@@ -37,4 +37,5 @@ export const RESOURCE = {
   name: "nfs",
   configFile: "/etc/drbd.conf",
   certainScore: "10000",
+  promotesConsistent: false,
 };

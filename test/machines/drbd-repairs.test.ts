@@ -69,7 +69,7 @@ test("after a forced takeover, a copy that missed writes waits for its peer", as
   await pair.serves(primary);
   primary.cutPower();
   stale.powerOn();
-  await eventually(() => pair.status(stale));
+  await eventually(async () => expect((await pair.status(stale)).acting).toBe(stale.name));
   await pair.paceline(stale, `fence confirm ${primary.name} --yes`);
   await refusesPromotion(pair, stale, /after the forced takeover, it is unknown/);
   await expect(stale.sh("drbdadm primary nfs")).rejects.toThrow(/UpToDate/);

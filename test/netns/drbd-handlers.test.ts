@@ -1,4 +1,4 @@
-import { mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { ROOT } from "../../src/tools/build/checkout.ts";
@@ -32,7 +32,11 @@ function install(node: LabNode, path: string, script: string) {
 const setKernel = (node: LabNode, words: string) =>
   install(node, "/usr/local/sbin/drbdsetup", `printf '${events(words)}'`);
 const setDump = (node: LabNode, text: string) =>
-  install(node, "/usr/local/sbin/drbdadm", `printf '${text}'`);
+  install(
+    node,
+    "/usr/local/sbin/drbdadm",
+    `echo "$*" >>'${node.directory}/drbdadm.log'; printf '${text}'`,
+  );
 
 function paceline(node: LabNode, line: string) {
   const environment = ["env", "-i", "DRBD_RESOURCE=nfs", `DRBD_PEERS=node${3 - node.index}`];
@@ -117,6 +121,11 @@ describe.skipIf(lacks(NAMESPACES, AGENTS))("DRBD's handlers", { timeout: 120_000
     await paceline(node2, "wait");
     expect(await primaries(node2)).toEqual([]);
     expect((await paceline(node2, "drbd fence-peer")).code).toBe(1);
+    await paceline(node2, "resource choose-data disk node2 --accept-loss");
+    expect(readFileSync(`${node2.directory}/drbdadm.log`, "utf8")).toMatch(
+      /primary --force nfs\n.* secondary nfs/,
+    );
+    await expect.poll(() => primaries(node2)).toEqual(["node2"]);
   });
 
   test("the handler outlasts a restart of the daemon, and node check names a foreign one", async () => {

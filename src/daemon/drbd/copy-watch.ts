@@ -119,7 +119,7 @@ export class CopyWatch {
       `an operator chose this copy of ${this.#resource.name}; the peer's later writes are lost`,
     );
     try {
-      if (seen.state.disk === "Outdated") await forceUpToDate(this.#resource);
+      if (seen.state.disk !== "UpToDate") await forceUpToDate(this.#resource);
       await this.#ports.request({ ...chosen, action: "set", value: "done" });
     } catch (error) {
       this.#log.error(`DRBD does not accept the chosen copy: ${errorText(error)}`);

@@ -82,7 +82,7 @@ export async function readKernelLog(): Promise<string> {
   return (await run(["dmesg"])).stdout;
 }
 
-/** Makes DRBD accept an Outdated disk. The cluster promotes it afterwards. */
+/** Makes DRBD accept an Outdated or Consistent disk as UpToDate. The cluster promotes it afterwards. */
 export async function forceUpToDate({ name, configFile }: DrbdResource): Promise<void> {
   for (const verb of [["primary", "--force"], ["secondary"]]) {
     const { ok, errors } = await run(["drbdadm", "-c", configFile, ...verb, name], 90_000);

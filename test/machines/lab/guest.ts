@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { shellWord } from "../../../src/core/shell-word.ts";
@@ -33,7 +33,6 @@ export class Guest {
   readonly name: string;
   readonly number: number;
   readonly #lab: MachineLab;
-  #forwardedBoot = 0;
 
   /** Creates the machine and switches it on. */
   constructor(lab: MachineLab, number: number, devices: readonly string[] = [], slow = SLOW) {
@@ -120,13 +119,14 @@ export class Guest {
 
   /** Returns a directory of the host whose control socket leads to the guest's daemon. */
   async runDir(): Promise<string> {
-    const { boots } = this;
-    if (this.#forwardedBoot !== boots) {
-      await this.sh("true");
-      const sockets = `${this.file("run")}/control.sock:/run/paceline/control.sock`;
-      await this.#ssh("-O", "forward", "-L", sockets);
-      this.#forwardedBoot = boots;
-    }
+    // The shared connection also ends during a long pause.
+    if (!existsSync(this.file(`ssh${this.boots}`))) await this.sh("true");
+    await this.#ssh(
+      "-O",
+      "forward",
+      "-L",
+      `${this.file("run")}/control.sock:/run/paceline/control.sock`,
+    );
     return this.file("run");
   }
 
