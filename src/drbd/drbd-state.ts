@@ -68,6 +68,27 @@ function stateOf(objects: readonly Fields[]): DrbdState {
   };
 }
 
+/** The states from Connected onwards in drivers/block/drbd/drbd_strings.c. */
+const CONNECTED =
+  /^(Connected|(StartingSync|WFBitMap|PausedSync|Verify)[ST]|WFSyncUUID|Sync(Source|Target)|Ahead|Behind)$/;
+
+/** Parses the /proc/drbd of DRBD 8.4. Returns undefined if none of the devices is configured. */
+export function parseProcDrbd(text: string, minors: readonly string[]): DrbdState | undefined {
+  const devices = [
+    ...text.matchAll(/^ *(\d+): cs:(\w+) ro:(\w+)\/\w+ ds:(\w+)\/(\w+) . (.)/gm),
+  ].filter(([, minor]) => minors.includes(minor!));
+  if (devices.length === 0) return undefined;
+  const column = (index: number): string[] => devices.map((each) => each[index]!);
+  return {
+    isPrimary: column(3).includes("Primary"),
+    isSuspended: column(6).includes("s"),
+    connection: column(2).find((each) => !CONNECTED.test(each)) ?? "Connected",
+    disk: worst(column(4))!,
+    peerDisk: worst(column(5))!,
+    minors: column(1),
+  };
+}
+
 function worst(disks: readonly string[]): string | undefined {
   return disks.toSorted((a, b) => DISKS_WORST_FIRST.indexOf(a) - DISKS_WORST_FIRST.indexOf(b))[0];
 }

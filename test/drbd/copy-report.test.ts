@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { readCopyRecord } from "../../src/drbd/copy-record.ts";
 import { type CopyFacts, reportCopy } from "../../src/drbd/copy-report.ts";
-import { hasSplitBrain, parseDrbdStates } from "../../src/drbd/drbd-state.ts";
+import { hasSplitBrain, parseDrbdStates, parseProcDrbd } from "../../src/drbd/drbd-state.ts";
 import { readReplication } from "../../src/model/agents/agent-report.ts";
 import { events, RESOURCE } from "./drbd-samples.ts";
 
@@ -111,4 +111,24 @@ test("a split brain lasts until the next handshake of that device", () => {
   expect(hasSplitBrain(`${split}[ 48.0] block drbd0: drbd_sync_handshake:\n`, stateOf(CUT))).toBe(
     false,
   );
+});
+
+test("handlers read the state from /proc/drbd", () => {
+  const text = `version: 8.4.11 (api:1/proto:86-101)
+ 0: cs:SyncSource ro:Secondary/Secondary ds:UpToDate/Inconsistent C r-----
+    ns:470 nr:0 dw:940 dr:17157 al:4 bm:0 lo:1 pe:0 ua:0 ap:0 ep:1 wo:f oos:0
+ 1: cs:Unconfigured
+10: cs:StandAlone ro:Primary/Unknown ds:UpToDate/DUnknown   s-----
+`;
+  expect(parseProcDrbd(text, ["0"])).toMatchObject({
+    isPrimary: false,
+    connection: "Connected",
+    peerDisk: "Inconsistent",
+  });
+  expect(parseProcDrbd(text, ["1"])).toBeUndefined();
+  expect(parseProcDrbd(text, ["10"])).toMatchObject({
+    isPrimary: true,
+    isSuspended: true,
+    connection: "StandAlone",
+  });
 });

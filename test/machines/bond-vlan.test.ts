@@ -56,6 +56,7 @@ test("the address stays when one port fails, and moves when both do", async () =
   await pair.healthy();
 });
 
+// With auto-tie-breaker, the cluster has no quorum while node1 is down.
 test.each(Object.entries(PLANNED_WORK))("survives %s", async (_, event) => {
-  await survive(pair, event, await pair.healthy());
+  await survive(pair, event, event === PLANNED_WORK.poweroff ? pair.nodes[1] : pair.active);
 });

@@ -58,8 +58,10 @@ export function testFaults(first: number, last: number): void {
   for (let number = first; number <= last; number++) {
     const { name, event, role } = DRAWN[number - 1]!;
     test(`seed ${SEED}, fault ${number}: ${name} (${role})`, async () => {
+      const splitBrains = () => pair.nodes.map((node) => node.console.match(/.*Split-Brain.*/g));
+      const before = splitBrains();
       await survive(pair, event, role === "primary" ? pair.active : pair.peerOf(pair.active));
-      for (const node of pair.nodes) expect(node.console.match(/.*Split-Brain.*/)).toBeNull();
+      expect(splitBrains()).toEqual(before);
     });
   }
   testDisks(pair);

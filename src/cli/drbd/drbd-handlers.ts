@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorText } from "../../core/error-text.ts";
 import type { Millis } from "../../core/units.ts";
-import { isConnected } from "../../drbd/drbd-state.ts";
+import { type DrbdState, isConnected } from "../../drbd/drbd-state.ts";
 import { type FenceVerdict, type KeeperPorts, RecordKeeper } from "../../drbd/record-keeper.ts";
-import { logFromHandler, readDrbdState } from "../../io/drbd/drbd-tools.ts";
+import { logFromHandler, readStateInHandler } from "../../io/drbd/drbd-tools.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { usageError } from "../common/cli-error.ts";
@@ -38,7 +38,7 @@ export async function fencePeer(context: CliContext): Promise<ExitCode> {
     if (outcome === "marked") return PEER_IS_OUTDATED;
     if (outcome === "refused") return EXIT.failed;
     try {
-      const state = await readDrbdState(name);
+      const state = await readState(context, name);
       if (state === undefined || isConnected(state)) return EXIT.failed;
       deadline = state.isPrimary ? Number.POSITIVE_INFINITY : startedAt + PROMOTION_MS;
     } catch {
@@ -48,13 +48,17 @@ export async function fencePeer(context: CliContext): Promise<ExitCode> {
   }
 }
 
-/** `paceline drbd unfence-peer`. It tries once, because it blocks DRBD's worker; the daemon catches up on a failure. */
+/** `paceline drbd unfence-peer`. It tries once, because it blocks replication; the daemon catches up on a failure. */
 export async function unfencePeer(context: CliContext): Promise<ExitCode> {
   await withKeeper(context, resourceName(context), async (keeper) => {
     const seen = await keeper.observe();
     if (seen !== undefined) await keeper.reconcile(seen);
   });
   return EXIT.ok;
+}
+
+function readState({ env }: CliContext, name: string): Promise<DrbdState | undefined> {
+  return readStateInHandler(name, env["DRBD_MINOR"]);
 }
 
 function resourceName({ env }: CliContext): string {
@@ -77,7 +81,10 @@ async function withKeeper<Result>(
       client.request(asked, { timeoutMs: REQUEST_MS });
     const status = await request({ method: "status" });
     return await use(
-      new RecordKeeper({ self: status.node, request, readState: readDrbdState }, name),
+      new RecordKeeper(
+        { self: status.node, request, readState: () => readState(context, name) },
+        name,
+      ),
       status,
     );
   } finally {

@@ -1,9 +1,9 @@
-import { accessSync, constants, existsSync } from "node:fs";
+import { accessSync, constants, existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { DrbdResource } from "../../drbd/drbd-resources.ts";
 import { drbdResources } from "../../drbd/drbd-resources.ts";
 import { checkDrbdSettings, type DrbdSettings } from "../../drbd/drbd-settings.ts";
-import { type DrbdState, parseDrbdStates } from "../../drbd/drbd-state.ts";
+import { type DrbdState, parseDrbdStates, parseProcDrbd } from "../../drbd/drbd-state.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { runTool, type ToolResult } from "../process/run-tool.ts";
 import { type Program, STANDARD_PATH } from "../process/start-process.ts";
@@ -16,7 +16,7 @@ function run(program: Program, timeoutMs = 10_000): Promise<ToolResult> {
 }
 
 /** Returns undefined if the resource is down, and rejects if its state is unknown. */
-export async function readDrbdState(name: string): Promise<DrbdState | undefined> {
+async function readDrbdState(name: string): Promise<DrbdState | undefined> {
   const { isMissing, stdout, errors } = await run([
     "drbdsetup",
     "events2",
@@ -28,6 +28,19 @@ export async function readDrbdState(name: string): Promise<DrbdState | undefined
   const states = parseDrbdStates(stdout);
   if (states === undefined) throw new Error(`cannot read DRBD's state: ${errors.split("\n")[0]}`);
   return states.get(name);
+}
+
+/**
+ * The same for a handler. In DRBD 8.4, a command such as `detach` can hold the netlink lock while it waits for the
+ * thread that runs the handler. drbdsetup would then deadlock, beyond the reach of any signal.
+ */
+export async function readStateInHandler(
+  name: string,
+  minors: string | undefined,
+): Promise<DrbdState | undefined> {
+  const text = existsSync("/proc/drbd") ? readFileSync("/proc/drbd", "utf8") : "";
+  if (!text.startsWith("version: 8.") || !minors) return await readDrbdState(name);
+  return parseProcDrbd(text, minors.split(" "));
 }
 
 /** The same for routine use. drbdsetup would load the module, even after an operator has removed it for an upgrade. */
