@@ -50,11 +50,15 @@ export async function fencePeer(context: CliContext): Promise<ExitCode> {
 
 /** `paceline drbd unfence-peer`. It tries once, because it blocks replication; the daemon catches up on a failure. */
 export async function unfencePeer(context: CliContext): Promise<ExitCode> {
-  await withKeeper(context, resourceName(context), async (keeper) => {
+  return await withKeeper(context, resourceName(context), async (keeper) => {
     const seen = await keeper.observe();
     if (seen !== undefined) await keeper.reconcile(seen);
+    return EXIT.ok;
+  }).catch((error: unknown) => {
+    // If this command is mistyped as the fence-peer handler, the usual exit codes would let DRBD continue.
+    context.err(`${errorText(error)}\n`);
+    return EXIT.failed;
   });
-  return EXIT.ok;
 }
 
 function readState({ env }: CliContext, name: string): Promise<DrbdState | undefined> {

@@ -93,7 +93,8 @@ export function unfencedAttributes(
     // While the record is open, the node may still have the disk mounted.
     const hasRejoined =
       node.members().has(name) && openFencing(node.cib.fencing, name) === undefined;
-    return hasRejoined && devices.length > 0 ? { [STILL_FENCED]: "true" } : {};
+    // A fencing that has merely dropped out of the history must not restart the resources.
+    return hasRejoined && lastId !== "-" && devices.length > 0 ? { [STILL_FENCED]: "true" } : {};
   }
   const changed = devices.filter((device) => !then.includes(device));
   const names = changed.map((device) => device.replace(/:[^:]*$/, ""));
