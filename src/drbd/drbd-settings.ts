@@ -19,6 +19,8 @@ export interface HandlerHost {
   readonly survivesLoss: boolean;
   /** Whether another primitive uses the same name in DRBD, and therefore the same record. */
   readonly isNameShared?: boolean;
+  /** Whether the agent gives a promotion score to a copy that starts without its peer. */
+  readonly promotesConsistent?: boolean;
 }
 
 const USE_HANDLER = 'set fence-peer "paceline drbd fence-peer"; see: paceline help drbd';
@@ -36,8 +38,6 @@ export function checkDrbdSettings(dump: string, host: HandlerHost): DrbdSettings
   const [program = ""] = handler.split(/\s+/).filter((word) => !/^(\w+=.*|exec|)$/.test(word));
   const broken = (message: string, hint = USE_HANDLER): void =>
     add("DRBD_HANDLER", fencing !== "dont-care", message, hint);
-  // DRBD 9 can use its own quorum instead of a handler.
-  const hasQuorum = (setting("quorum") ?? "off") !== "off";
 
   if (handler === "") {
     if (fencing !== "dont-care") broken("DRBD has no fence-peer handler");
@@ -68,12 +68,24 @@ export function checkDrbdSettings(dump: string, host: HandlerHost): DrbdSettings
   if (usesOwnHandler && host.isNameShared) {
     broken("the handler cannot tell two DRBD resources of one name apart", "rename one in DRBD");
   }
+  return { usesOwnHandler, faults: [...faults, ...lossRisks(setting, host)] };
+}
+
+/** The settings with which a failover works, but can lose writes. */
+function lossRisks(
+  setting: (name: string) => string | undefined,
+  host: HandlerHost,
+): SettingFault[] {
+  const faults: SettingFault[] = [];
+  const add = (code: string, message: string, hint: string): void =>
+    void faults.push({ code, message, hint, preventsFailover: false });
+  const fencing = setting("fencing") ?? "dont-care";
+  // DRBD 9 can use its own quorum instead of a handler.
+  const hasQuorum = (setting("quorum") ?? "off") !== "off";
   if (fencing !== "resource-and-stonith" && !hasQuorum) {
-    const message = `with "fencing ${fencing}", DRBD confirms writes before the peer is marked as outdated`;
     add(
       "DRBD_FENCING",
-      false,
-      message,
+      `with "fencing ${fencing}", DRBD confirms writes before the peer is marked as outdated`,
       'set "fencing resource-and-stonith;" and a handler: paceline help drbd',
     );
   }
@@ -81,10 +93,16 @@ export function checkDrbdSettings(dump: string, host: HandlerHost): DrbdSettings
   if (protocol !== "C") {
     add(
       "DRBD_PROTOCOL",
-      false,
       `with DRBD's protocol ${protocol}, a failover can lose synced writes`,
       'set "protocol C;"',
     );
   }
-  return { usesOwnHandler, faults };
+  if (host.promotesConsistent) {
+    add(
+      "DRBD_SCORE",
+      "a copy that starts without its peer can be promoted, which loses writes if its disk failed just before the peer was lost",
+      "make the first number of adjust_master_score 0",
+    );
+  }
+  return faults;
 }

@@ -44,3 +44,9 @@ test("the handler cannot work if the survivor has no quorum", () => {
     "needs quorum",
   );
 });
+
+test("a promotion score for Consistent copies is reported", () => {
+  expect(checkDrbdSettings(DUMP, { ...HOST, promotesConsistent: true }).faults).toMatchObject([
+    { code: "DRBD_SCORE", preventsFailover: false },
+  ]);
+});

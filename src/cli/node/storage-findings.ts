@@ -14,8 +14,9 @@ export async function storageFindings(definition: Definition, self: string): Pro
   for (const resource of drbdResources(definition.policy)) {
     for (const { code, message, hint } of (await readDrbdSettings(resource, definition))?.faults ??
       []) {
-      // Asynchronous replication can be intended.
-      const severity = code === "DRBD_PROTOCOL" && ({ severity: "info" } as const);
+      // An operator may accept these risks for speed or availability.
+      const severity =
+        ["DRBD_PROTOCOL", "DRBD_SCORE"].includes(code) && ({ severity: "info" } as const);
       findings.push({ code, message: `${resource.id}: ${message}`, hint, ...severity });
     }
   }

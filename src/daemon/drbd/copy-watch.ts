@@ -14,6 +14,7 @@ import type { Definition } from "../../model/definition/definition.ts";
 
 /** How often the configuration and the kernel's log are read while the state does not change. */
 const RECHECK_MS: Millis = 30_000;
+const FAILURES_BEFORE_WARNING = 3;
 
 /** Keeps the record of one DRBD resource, and reports on this node's copy as an agent would. */
 export class CopyWatch {
@@ -25,6 +26,7 @@ export class CopyWatch {
   #settings: DrbdSettings = { usesOwnHandler: false, faults: [] };
   #isSplitBrain = false;
   #summary = "";
+  #failedChanges = 0;
   #changedAt = 0;
   #checkedAt = 0;
   #polledAt = performance.now();
@@ -85,9 +87,19 @@ export class CopyWatch {
     }
     await this.#publish(report);
     if (report.choice !== "") await this.#takeChoice(seen, report.choice);
-    if (this.#settings.usesOwnHandler || seen.record.serial > 0) {
-      // The next poll repeats a change that fails, as for lack of quorum.
-      await this.#keeper.reconcile(seen).catch(() => undefined);
+    if (this.#settings.usesOwnHandler || seen.record.serial > 0) await this.#reconcile(seen);
+  }
+
+  /** The next poll repeats a change that fails. A single failure is normal, because both nodes may try at once. */
+  async #reconcile(seen: Observation): Promise<void> {
+    try {
+      await this.#keeper.reconcile(seen);
+      this.#failedChanges = 0;
+    } catch (error) {
+      if (++this.#failedChanges !== FAILURES_BEFORE_WARNING) return;
+      this.#log.warn(
+        `cannot record which copy of ${this.#resource.name} is current, still trying: ${errorText(error)}`,
+      );
     }
   }
 

@@ -50,7 +50,7 @@ export async function pollDrbdState(name: string): Promise<DrbdState | undefined
 
 /** Returns undefined if DRBD's tools are not installed. */
 export async function readDrbdSettings(
-  { name, configFile }: DrbdResource,
+  { name, configFile, promotesConsistent }: DrbdResource,
   definition: Definition,
 ): Promise<DrbdSettings | undefined> {
   const own = await run(["drbdadm", "-c", configFile, "dump", name]);
@@ -68,6 +68,7 @@ export async function readDrbdSettings(
   const common = /^common \{$.*?^\}/ms.exec(all.stdout)?.[0] ?? "";
   return checkDrbdSettings(`${common}\n${own.stdout}`, {
     canRun,
+    promotesConsistent,
     survivesLoss: survivesLoss(definition),
     isNameShared: drbdResources(definition.policy).filter((each) => each.name === name).length > 1,
   });
