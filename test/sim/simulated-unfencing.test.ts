@@ -137,6 +137,22 @@ describe("unfencing", () => {
     ]);
   });
 
+  test("a device that is added to a running cluster unfences every node, the idle ones last", () => {
+    const { cluster, settles } = gatedCluster({ options: "on-target: true" });
+    expect(settles(30_000)).toBe(true);
+    expect(cluster.power.opened).toEqual([]);
+    const idle = cluster.hosts.find((host) => host.world.active().size === 0)!;
+    const text = dcOf(cluster).definitionText!.replaceAll("on-target", "provides: unfencing, $&");
+    dcOf(cluster).request({ method: "config-apply", text, author: "t" }, (reply) => {
+      expect(reply.ok).toBe(true);
+    });
+    cluster.runFor(30_000);
+    expect(settles(30_000)).toBe(true);
+    const unfenced = cluster.power.opened.map((line) => line.split(" ")[0]);
+    expect(unfenced.toSorted()).toEqual(NAMES);
+    expect(unfenced.at(-1)).toBe(idle.name);
+  });
+
   test("a gate that does not open: nothing starts there, status says why, and it is mended by itself", () => {
     const { cluster, settles, shut } = gatedCluster({ broken: ["node1", "node2"] });
     cluster.runFor(30_000);

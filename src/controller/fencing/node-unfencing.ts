@@ -36,7 +36,7 @@ const BOOT = "#boot";
 const UNFENCED = "#node-unfenced";
 /** Lists the devices that were added or changed since, and require another unfencing. */
 const CHANGED = "#devices-changed";
-/** Marks a node that has rejoined after a fencing, without a reboot. No probe would cause its unfencing. */
+/** Marks a node that no probe would unfence: it has rejoined without a reboot, or the device is new. */
 const STILL_FENCED = "#still-fenced";
 
 const DONE = "unfence:";
@@ -86,20 +86,28 @@ export function unfencedAttributes(
   const kept = attributes.find((each) => each.node === name && each.name === RECORD)?.value;
   const [seconds, ...then] = kept?.split(" ") ?? [];
   const now = circumstancesOf(node, status, fencing, name);
-  if (seconds === undefined || now === undefined) return {};
+  if (now === undefined) return {};
   const [boot, lastId, ...devices] = now;
-  if (then[0] !== boot) return {};
-  if (then[1] !== lastId) {
-    // While the record is open, the node may still have the disk mounted.
-    const hasRejoined =
-      node.members().has(name) && openFencing(node.cib.fencing, name) === undefined;
-    // A fencing that has merely dropped out of the history must not restart the resources.
-    return hasRejoined && lastId !== "-" && devices.length > 0 ? { [STILL_FENCED]: "true" } : {};
+  if (seconds === undefined || then[0] !== boot || then[1] !== lastId) {
+    return devices.length > 0 && isStillFenced(node, status, name)
+      ? { [STILL_FENCED]: "true" }
+      : {};
   }
   const changed = devices.filter((device) => !then.includes(device));
   const names = changed.map((device) => device.replace(/:[^:]*$/, ""));
   const again = names.length === 0 ? {} : { [CHANGED]: names.join(", ") };
   return { [UNFENCED]: seconds, ...again };
+}
+
+/** Whether a node without a valid record must be unfenced, even if nothing is to start there. */
+function isStillFenced(node: NodeFacts, status: CollectedStatus, name: string): boolean {
+  const { attributes = [], fencing } = node.cib;
+  // While its fencing is open, the node may still have the disk mounted.
+  const hasJoined = node.members().has(name) && openFencing(fencing, name) === undefined;
+  const isProbed = (status.get(name)?.history.length ?? 0) > 0;
+  // The first `on` of a new device reserves the disk, so it must be that of the node that uses it.
+  const isReserved = attributes.some((each) => each.name === RECORD);
+  return hasJoined && isProbed && isReserved;
 }
 
 /** The facts that an unfencing depends on; undefined if the node's boot id is unknown. */

@@ -53,16 +53,20 @@ export function fenceAction(
 function noteDevices(ws: WorkingSet, action: Action, node: Node): void {
   if (node.kind === "member") {
     const devices = node.attributes.get(DEVICES_CHANGED);
-    const isBack =
+    const isCutOff =
       node.attributes.has(STILL_FENCED) &&
       !node.attributes.has("#node-unfenced") &&
       node.online &&
       !node.unclean &&
       !node.shutdown;
-    if ((devices === undefined && !isBack) || action.fenceOperation !== "on" || !canFence(ws, node))
+    if (
+      (devices === undefined && !isCutOff) ||
+      action.fenceOperation !== "on" ||
+      !canFence(ws, node)
+    )
       return;
     action.clear(ACT.optional);
-    action.because(isBack ? "it has rejoined" : `definition of ${devices} changed`);
+    action.because(isCutOff ? "it is still cut off" : `definition of ${devices} changed`);
     return;
   }
   const { all, secure, changed } = deviceDigests(ws, node);
