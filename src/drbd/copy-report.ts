@@ -92,14 +92,12 @@ function problemOf(facts: CopyFacts): string | undefined {
     return `split brain: both copies have changed, and DRBD does not connect them | ${splitBrainRemedy(facts)}`;
   if (needsChoice(facts)) return choiceProblem(facts);
   if (facts.steadyMs < TRANSIENT_MS) return undefined;
-  if (state.isSuspended) {
-    return `DRBD has suspended I/O | restore the replication link, or the quorum and the fencing of the peer; see journalctl -t paceline-drbd, and paceline help drbd`;
-  }
+  if (state.isSuspended) return suspensionProblem(facts);
   if (state.disk === "Diskless" || state.disk === "Failed") {
-    return `DRBD has detached its disk | see dmesg; when the disk is repaired: drbdadm attach ${name}`;
+    return `DRBD has detached its disk | see dmesg; when the disk is repaired: drbdadm attach ${name}; for a new one, see "Replace a disk" in: paceline help drbd`;
   }
   if (state.disk === "Inconsistent" && state.peerDisk !== "UpToDate") {
-    return `this copy is incomplete, and cannot be promoted | connect it to ${record.sole ?? "the current copy"}; for new disks, see: paceline help drbd`;
+    return `this copy is incomplete, and cannot be promoted | connect it to ${record.sole ?? "the current copy"}; if both disks are new, see: paceline help drbd`;
   }
   if (state.connection === "StandAlone") {
     return `DRBD is disconnected, and does not try to connect | see dmesg for the cause, then: drbdadm connect ${name}`;
@@ -109,8 +107,19 @@ function problemOf(facts: CopyFacts): string | undefined {
   return `DRBD is disconnected${isHeldBack(facts) ? ", and this copy is outdated" : ""} | repair the replication link or its firewall; the copies then resynchronise`;
 }
 
+function suspensionProblem({ resource: { name }, settings }: CopyFacts): string {
+  const rerun = `drbdadm fence-peer ${name}; [ $? = 4 ] && drbdadm resume-io ${name}`;
+  const fault = settings.faults.find((each) => each.preventsFailover);
+  if (fault) return `DRBD has suspended I/O, and ${fault.message} | ${fault.hint}; then: ${rerun}`;
+  return `DRBD has suspended I/O | restore the replication link, or the quorum and the fencing of the peer; see journalctl -t paceline-drbd; if the handler was killed: ${rerun}`;
+}
+
 function choiceProblem(facts: CopyFacts): string {
   const { self, resource, record, state } = facts;
+  const choose = `paceline resource choose-data ${resource.id} ${self} --accept-loss`;
+  if (record.standing === "reliable" && record.sole === self && state.disk === "Consistent") {
+    return `this copy started without its peer, so the agent does not promote it | it is recorded as the only current copy, so choose it: ${choose}`;
+  }
   const isMarked = reasonNotCurrent(facts) === "marked";
   const peer = isMarked ? record.sole : "its peer";
   const doubt =
@@ -119,7 +128,7 @@ function choiceProblem(facts: CopyFacts): string {
     isMarked || state.disk === "Outdated"
       ? `this copy is outdated, because ${peer} continued without it`
       : `${doubt}, it is unknown whether the peer continued without this copy`;
-  return `${cause}, so ${state.isPrimary ? "its I/O stays suspended" : "it is not promoted"} | bring ${peer} or the replication link back; only if its writes may be lost: paceline resource choose-data ${resource.id} ${self} --accept-loss`;
+  return `${cause}, so ${state.isPrimary ? "its I/O stays suspended" : "it is not promoted"} | bring ${peer} or the replication link back; only if its writes may be lost: ${choose}`;
 }
 
 function splitBrainRemedy({ resource: { name }, record: { sole } }: CopyFacts): string {

@@ -88,6 +88,32 @@ test.each([
   },
 );
 
+test("suspended I/O names a handler that cannot work, and how to run it again", () => {
+  const frozen = events("Primary Connecting UpToDate DUnknown", { suspended: "fencing" });
+  const fault = {
+    code: "DRBD_HANDLER",
+    message: "no handler",
+    hint: "set one",
+    preventsFailover: true,
+  };
+  const { problem } = reportOnNode2("2", frozen, {
+    settings: { usesOwnHandler: false, faults: [fault] },
+  });
+  expect(problem).toMatch(
+    /suspended I\/O, and no handler \| set one; then: drbdadm fence-peer nfs/,
+  );
+});
+
+test.each([
+  [false, /recorded as the only current copy/],
+  [true, /only if its writes may be lost/],
+])("the sole copy starts alone (doubtful record: %s)", (isDoubtful, pattern) => {
+  const facts = { record: readCopyRecord("7 node2", isDoubtful), peers: new Map() };
+  expect(
+    reportOnNode2("", events("Secondary Connecting Consistent DUnknown"), facts).problem,
+  ).toMatch(pattern);
+});
+
 test("the worst volume counts, and other resources do not", () => {
   const broken = events("Secondary Connected Diskless UpToDate").replace("exists -\n", "");
   expect(stateOf(broken.replaceAll("volume:0", "volume:1") + IN_SYNC).disk).toBe("Diskless");

@@ -28,6 +28,14 @@ test("status shows the progress of a resynchronisation", async () => {
   await pair.healthy();
 });
 
+test("the manual replaces a disk", async () => {
+  const [node1, node2] = pair.nodes;
+  await node1.sh("drbdadm detach nfs; dd if=/dev/zero of=/dev/vdb bs=1M count=32 oflag=direct");
+  await pair.reports(node2, /detached its disk.*Replace a disk/);
+  await pair.runManual("drbd", "Replace a disk");
+  expect(await pair.healthy()).toBe(node2);
+});
+
 test("node check names settings that cannot work", async () => {
   const [node] = pair.nodes;
   const checkWith = (edit: string) =>
@@ -55,6 +63,12 @@ test("I/O stays suspended while a lost peer cannot be fenced", async () => {
   peer.cutPower();
   await pair.reports(primary, /DRBD has suspended I\/O/);
   expect(await primary.sh("journalctl -t paceline-drbd -n 1")).toContain("waiting");
+  // Long enough for each monitor on the suspended disk to run and to time out.
+  const { at } = await pair.status(primary);
+  await eventually(async () =>
+    expect((await pair.status(primary)).at).toBeGreaterThan(at + 65_000),
+  );
+  expect((await pair.status(primary)).failures).toEqual([]);
   await pair.paceline(primary, `fence confirm ${peer.name} --yes`);
   await pair.serves(primary);
   pair.lab.ip(`address add ${bmc}`);
