@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Guest } from "./lab/guest.ts";
 import { GuestPair, installApp } from "./lab/guest-pair.ts";
-import { PLANNED_WORK, survive } from "./lab/machine-events.ts";
+import { pauseUntilReset, testEvents } from "./lab/machine-events.ts";
 import { eventually } from "./lab/machine-lab.ts";
 
 const pair = new GuestPair({ address: "vip" });
@@ -56,7 +56,10 @@ test("the address stays when one port fails, and moves when both do", async () =
   await pair.healthy();
 });
 
-// With auto-tie-breaker, the cluster has no quorum while node1 is down.
-test.each(Object.entries(PLANNED_WORK))("survives %s", async (_, event) => {
-  await survive(pair, event, event === PLANNED_WORK.poweroff ? pair.nodes[1] : pair.active);
+// With auto-tie-breaker, the cluster has no quorum while node1 is down. So the events happen to node2.
+test("the address moves to node2", async () => {
+  await pair.paceline(pair.active, "resource migrate vip node2 --wait 10min");
+  expect(await pair.healthy()).toBe(pair.nodes[1]);
 });
+
+testEvents(pair, { "a pause": pauseUntilReset });

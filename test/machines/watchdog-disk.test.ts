@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { GuestPair, installApp } from "./lab/guest-pair.ts";
-import { FAULTS, shutDown, testEvents } from "./lab/machine-events.ts";
+import { pauseUntilReset, shutDown, testEvents } from "./lab/machine-events.ts";
 import { eventually } from "./lab/machine-lab.ts";
 import { diskArguments } from "./lab/qemu-arguments.ts";
 
@@ -22,12 +22,8 @@ testEvents(pair, {
   // The manual's limit: a guest that is paused in a write completes it when it resumes, and can destroy later ones.
   // So this one is paused between two writes.
   "a pause": async (_, node, peer) => {
-    const { resets } = node;
     await node.sh("fsfreeze --freeze /srv/data");
-    await FAULTS["a pause"](pair, node, peer);
-    await eventually(() => expect(node.resets).toBe(resets + 1));
-    await pair.reports(peer, /resource cleanup --node/);
-    await pair.paceline(peer, `resource cleanup --node ${node.name}`);
+    await pauseUntilReset(pair, node, peer);
   },
 });
 

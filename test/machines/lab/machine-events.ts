@@ -65,6 +65,15 @@ export const FAULTS = {
   },
 } satisfies Record<string, MachineEvent>;
 
+/** A pause that outlasts the watchdog's timeout. The node resets itself when it resumes, and status reports the overlap. */
+export const pauseUntilReset: MachineEvent = async (pair, node, peer) => {
+  const { resets } = node;
+  await FAULTS["a pause"](pair, node, peer);
+  await eventually(() => expect(node.resets).toBe(resets + 1));
+  await pair.reports(peer, /resource cleanup --node/);
+  await pair.paceline(peer, `resource cleanup --node ${node.name}`);
+};
+
 export async function shutDown(node: Guest): Promise<void> {
   await node.sh("systemctl poweroff --no-block");
   await eventually(() => expect(node.isOn).toBe(false));
