@@ -18,6 +18,8 @@ test("the manual sets up a file system that both nodes write", async () => {
   await pair.runManual("shared-disks", "One file system on all nodes");
   pair.startClient("10.77.0.100");
   await pair.healthy();
+  // On OCFS2, one of two nodes that create a file at once can get EEXIST, even without O_EXCL.
+  await pair.active.sh("touch /srv/data/names");
   await pair.onBoth("hostname >>/srv/data/names");
   expect(await pair.onBoth("sort /srv/data/names")).toEqual(["node1\nnode2", "node1\nnode2"]);
 });
