@@ -66,7 +66,7 @@ export class Guest {
 
   /** How often its BMC cut the power, or its kernel reset it without a shutdown. */
   get resets(): number {
-    const own = /softdog: Initiating|sysrq: Resetting|Kernel panic|ocfs2 is very sorry/g;
+    const own = /softdog: Initiating|sysrq: Resetting|Kernel panic/g;
     const cuts = readFileSync(this.file("orders"), "utf8").match(/off/g) ?? [];
     return cuts.length + (this.console.match(own)?.length ?? 0);
   }
