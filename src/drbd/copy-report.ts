@@ -117,7 +117,9 @@ function suspensionProblem({ resource: { name }, settings }: CopyFacts): string 
 function choiceProblem(facts: CopyFacts): string {
   const { self, resource, record, state } = facts;
   const choose = `paceline resource choose-data ${resource.id} ${self} --accept-loss`;
-  if (record.standing === "reliable" && record.sole === self && state.disk === "Consistent") {
+  // With another handler, the peer can continue without a change of the record.
+  const isBinding = record.standing === "reliable" && facts.settings.usesOwnHandler;
+  if (isBinding && record.sole === self && state.disk === "Consistent") {
     return `this copy started without its peer, so the agent does not promote it | it is recorded as the only current copy, so choose it: ${choose}`;
   }
   const isMarked = reasonNotCurrent(facts) === "marked";

@@ -105,14 +105,22 @@ test("suspended I/O names a handler that cannot work, and how to run it again", 
 });
 
 test.each([
-  [false, /recorded as the only current copy/],
-  [true, /only if its writes may be lost/],
-])("the sole copy starts alone (doubtful record: %s)", (isDoubtful, pattern) => {
-  const facts = { record: readCopyRecord("7 node2", isDoubtful), peers: new Map() };
-  expect(
-    reportOnNode2("", events("Secondary Connecting Consistent DUnknown"), facts).problem,
-  ).toMatch(pattern);
-});
+  [false, true, /recorded as the only current copy/],
+  [true, true, /only if its writes may be lost/],
+  [false, false, /only if its writes may be lost/],
+])(
+  "the sole copy starts alone (doubtful: %s, own handler: %s)",
+  (isDoubtful, usesOwnHandler, pattern) => {
+    const facts = {
+      settings: { usesOwnHandler, faults: [] },
+      record: readCopyRecord("7 node2", isDoubtful),
+      peers: new Map(),
+    };
+    expect(
+      reportOnNode2("", events("Secondary Connecting Consistent DUnknown"), facts).problem,
+    ).toMatch(pattern);
+  },
+);
 
 test("the worst volume counts, and other resources do not", () => {
   const broken = events("Secondary Connected Diskless UpToDate").replace("exists -\n", "");
