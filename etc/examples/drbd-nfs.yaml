@@ -21,7 +21,7 @@ resources:
     operations: { monitor: { interval: 30s }, start: { timeout: 100s }, stop: { timeout: 100s } }
   nfs-export:
     agent: ocf:heartbeat:exportfs
-    # rmtab is already on the mirror. Each monitor would write its backup, and time out while DRBD suspends I/O.
+    # rmtab is already on the mirror, so the monitor need not write a backup.
     params: { clientspec: 10.77.0.0/24, directory: /srv/nfs/data, fsid: "1", options: rw, rmtab_backup: none }
   nfs-ip: { agent: vip, params: { ip: 10.77.0.100/24 } }
   nfs: { group: [nfs-files, nfs-server, nfs-export, nfs-ip] }

@@ -37,13 +37,21 @@ export interface Copy {
 /** Why a copy must not continue without its peer; undefined if it may. */
 export function reasonNotCurrent({ self, record, state }: Copy): "marked" | "unproven" | undefined {
   if ((record.sole ?? self) !== self) return "marked";
-  // A disconnected copy stays UpToDate, however much it misses. Even a frozen primary may have been superseded.
-  const isFirstPrimary = state.isPrimary && record.standing === "missing";
-  const isCertain = state.disk === "UpToDate" && (state.peerDisk !== "DUnknown" || isFirstPrimary);
-  return record.standing === "reliable" || isCertain ? undefined : "unproven";
+  return record.standing === "reliable" || isProvenByDrbd(record, state) ? undefined : "unproven";
 }
 
 const STALE_DISKS = ["Diskless", "Failed", "Inconsistent", "Outdated"];
+const READABLE_DISKS = ["Inconsistent", "Outdated", "Consistent", "UpToDate"];
+
+/** UpToDate alone proves nothing: a disconnected copy keeps that state, however much it misses. */
+function isProvenByDrbd({ standing }: CopyRecord, state: DrbdState): boolean {
+  if (state.disk !== "UpToDate") return false;
+  const isMissing = standing === "missing";
+  // A frozen primary may have been superseded.
+  if (state.isPrimary) return isMissing || state.peerDisk !== "DUnknown";
+  // Without a connection, the peer's state is only remembered. An operator may have chosen the peer since.
+  return (isMissing || isConnected(state)) && READABLE_DISKS.includes(state.peerDisk);
+}
 
 /** The change of the record that the kernel's state calls for. DRBD runs no handler if only the peer's disk fails. */
 export function dueChange(copy: Copy): { readonly sole?: string } | undefined {
@@ -54,7 +62,7 @@ export function dueChange(copy: Copy): { readonly sole?: string } | undefined {
   if (isInSync(state)) return isReliable && record.sole === undefined ? undefined : {};
   const isAhead = state.disk === "UpToDate" && STALE_DISKS.includes(state.peerDisk);
   const isRecorded = isReliable && record.sole !== undefined;
-  return isAhead && (isConnected(state) || state.isPrimary) && !isRecorded
+  return isAhead && (isConnected(state) || state.isPrimary || !isReliable) && !isRecorded
     ? { sole: self }
     : undefined;
 }

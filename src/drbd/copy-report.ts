@@ -15,21 +15,39 @@ export interface CopyFacts extends Copy {
   readonly isSplitBrain: boolean;
   /** For how long the connection, the disk and the suspension have been as they are. */
   readonly steadyMs: Millis;
+  /** The time since I/O was last seen suspended. */
+  readonly sinceSuspensionMs: Millis;
+  /** The primitives that may use the disk. */
+  readonly users: () => readonly string[];
 }
 
 /** The values of the attributes through which agents report. An empty one is deleted. */
-export type CopyReport = Readonly<Record<"replication" | "problem" | "warning" | "choice", string>>;
+export type CopyReport = Readonly<
+  Record<"suspended" | "replication" | "problem" | "warning" | "choice", string>
+>;
 
-export const NO_REPORT: CopyReport = { replication: "", problem: "", warning: "", choice: "" };
+export const NO_REPORT: CopyReport = {
+  suspended: "",
+  replication: "",
+  problem: "",
+  warning: "",
+  choice: "",
+};
 
 /** Starts, stops and the handler pass through states that are problems only if they last. */
 const TRANSIENT_MS: Millis = 5_000;
+
+/** The time that services get to answer again after I/O has resumed. */
+const CATCH_UP_MS: Millis = 10_000;
 
 export function reportCopy(facts: CopyFacts): CopyReport {
   const { faults } = facts.settings;
   const text = (fault: SettingFault | undefined): string =>
     fault ? `${fault.message} | ${fault.hint}` : "";
+  // A superseded primary never resumes, so its services have failed.
+  const isPaused = facts.sinceSuspensionMs < CATCH_UP_MS && reasonNotCurrent(facts) !== "marked";
   return {
+    suspended: isPaused ? facts.users().join(" ") : "",
     replication: replicationOf(facts),
     problem: problemOf(facts) ?? text(faults.find((each) => each.preventsFailover)),
     warning: text(faults.find((each) => !each.preventsFailover)),
@@ -123,9 +141,14 @@ function choiceProblem(facts: CopyFacts): string {
     return `this copy started without its peer, so the agent does not promote it | it is recorded as the only current copy, so choose it: ${choose}`;
   }
   const isMarked = reasonNotCurrent(facts) === "marked";
+  if (!isMarked && state.disk === "UpToDate" && state.peerDisk === "Outdated") {
+    return `this copy was ahead of its peer, but after the forced takeover it is unknown whether an operator chose the peer since | bring the peer back; if nobody chose it, this loses nothing: ${choose}`;
+  }
   const peer = isMarked ? record.sole : "its peer";
   const doubt =
-    record.standing === "doubtful" ? "after the forced takeover" : "while DRBD is disconnected";
+    record.standing === "doubtful"
+      ? "after the forced takeover"
+      : "while DRBD cannot compare the copies";
   const cause =
     isMarked || state.disk === "Outdated"
       ? `this copy is outdated, because ${peer} continued without it`

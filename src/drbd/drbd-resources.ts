@@ -9,8 +9,6 @@ export interface DrbdResource {
   /** Its name in DRBD's configuration. */
   readonly name: string;
   readonly configFile: string;
-  /** The agent's promotion score for an up-to-date copy that is primary, or knows the state of its peer. */
-  readonly certainScore: string;
   /** Whether the agent gives a score to a copy that is merely Consistent. By default it does not. */
   readonly promotesConsistent: boolean;
 }
@@ -20,7 +18,7 @@ export function drbdResources(policy: PolicyDefinition): DrbdResource[] {
     const name =
       agent.provider === "linbit" && agent.type === "drbd" && plainValue(params, "drbd_resource");
     if (!name) return [];
-    const scores = /^\s*(\d+)\s+(?:\d+\s+){2}(\d+)\s*$/.exec(
+    const scores = /^\s*(\d+)(?:\s+\d+){3}\s*$/.exec(
       plainValue(params, "adjust_master_score") ?? "",
     );
     const configFile = plainValue(params, "drbdconf") || "/etc/drbd.conf";
@@ -29,7 +27,6 @@ export function drbdResources(policy: PolicyDefinition): DrbdResource[] {
       clone: top,
       name,
       configFile,
-      certainScore: scores?.[2] ?? "10000",
       promotesConsistent: Number(scores?.[1]) > 0,
     };
   });

@@ -26,16 +26,15 @@ export function withPromotionBans(policy: PolicyDefinition, cib: Cib): PolicyDef
     const { sole, standing } = readCopyRecord(value, outdatedRecords(cib).has(name));
     if (sole !== undefined) {
       const others = { attribute: "#uname", operation: "ne", value: sole };
-      bans.push(ban(resource, "outdated", `only ${sole} has current data`, [others]));
+      bans.push(ban(resource, "outdated", `only ${sole} has current data`, others));
     }
     if (standing !== "reliable") {
-      const attribute = `master-${resource.id}`;
-      bans.push(
-        ban(resource, "unproven", "its data may be outdated", [
-          { attribute, operation: "defined" },
-          { attribute, operation: "lt", type: "integer", value: resource.certainScore },
-        ]),
-      );
+      // The daemon of a copy that DRBD proves current renews the record, which ends this ban.
+      const all = { attribute: "#uname", operation: "defined" };
+      bans.push({
+        ...ban(resource, "unproven", "its data may be outdated", all),
+        sparesPromoted: true,
+      });
     }
   }
   return bans.length === 0 ? policy : { ...policy, constraints: [...policy.constraints, ...bans] };
@@ -45,10 +44,10 @@ function ban(
   resource: DrbdResource,
   kind: string,
   says: string,
-  all: readonly Condition[],
+  nodes: Condition,
 ): LocationConstraint {
   const id = `drbd:${kind}:${resource.id}`;
-  const conditions = all.map((each): AttributeExpression => ({ kind: "attribute", id, ...each }));
+  const conditions: AttributeExpression[] = [{ kind: "attribute", id, ...nodes }];
   const rule = {
     id,
     booleanOp: "and",

@@ -45,7 +45,8 @@ export class RecordKeeper {
   }
 
   /**
-   * Reads the record before the kernel's state (rule 4), optionally with an attribute of each node.
+   * Reads the record before the kernel's state, so that a handler that runs in between makes a later write fail.
+   * Optionally reads an attribute of each node.
    * Returns undefined if the resource is down.
    */
   async observe(attribute?: string): Promise<Observation | undefined> {

@@ -59,6 +59,7 @@ export class LocalProbes {
     { watchesLinks }: AgentEnvironment,
   ): Doubt | undefined {
     if (this.#isShared(instance, request)) return "shared";
+    if (this.#records.isSuspended(request.resource)) return "suspended";
     return watchesLinks?.() === true && missesAddress(request, outcome) ? "address" : undefined;
   }
 

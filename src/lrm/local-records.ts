@@ -1,6 +1,6 @@
 import { type Note, note } from "../core/note.ts";
 import type { WallTime } from "../core/units.ts";
-import { isReportAttribute, reportAttribute } from "../model/agents/agent-report.ts";
+import { agentReports, isReportAttribute, reportAttribute } from "../model/agents/agent-report.ts";
 import type {
   AgentOutcome,
   LocalStatus,
@@ -155,6 +155,13 @@ export class LocalRecords {
     for (const kind of ["problem", "warning"] as const) {
       this.setAttribute(reportAttribute(kind, resourceIdOf(resource)), undefined);
     }
+  }
+
+  /** Whether another resource reports that it has suspended the I/O of this one. */
+  isSuspended(resource: string): boolean {
+    return agentReports("suspended", this.#sortedAttributes()).some(([, users]) =>
+      users.split(" ").includes(resourceIdOf(resource)),
+    );
   }
 
   knows(resource: string): boolean {

@@ -15,6 +15,8 @@ const REPEAT_DELAY_MS: Millis = 1_000;
 export type Doubt =
   /** The run may only have seen the stop of another resource with the same address or parameters. */
   | "shared"
+  /** Its disk has suspended I/O. The stop of a recovery would hang too, and get the node fenced. */
+  | "suspended"
   /** An address is missing. The node restores it, but may notice the loss later than the monitor. */
   | "address";
 
@@ -95,7 +97,7 @@ export class RecurringMonitors {
     return true;
   }
 
-  /** False if the result does not count, and the operation runs again soon. */
+  /** False if the result does not count, and the operation runs again. */
   finish(
     now: Instant,
     instance: LocalInstance,
@@ -113,6 +115,11 @@ export class RecurringMonitors {
       return false;
     }
     const doubt = hasFailed(request, outcome) ? doubtOf() : undefined;
+    // The DC awaits the result of a first run.
+    if (doubt === "suspended" && monitor.last !== undefined) {
+      monitor.nextAt = now + request.intervalMs;
+      return false;
+    }
     const isRepeated = doubt === "shared" || (doubt === "address" && monitor.hasMissed !== true);
     monitor.hasMissed = doubt === "address";
     if (isRepeated) {

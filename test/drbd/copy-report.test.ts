@@ -20,6 +20,8 @@ function reportOnNode2(value: string, kernel: string, more: Partial<CopyFacts> =
     mayPeerBeActive: false,
     isSplitBrain: false,
     steadyMs: 60_000,
+    sinceSuspensionMs: Number.POSITIVE_INFINITY,
+    users: () => ["files", "server"],
     ...more,
   });
 }
@@ -119,6 +121,27 @@ test.each([
     expect(
       reportOnNode2("", events("Secondary Connecting Consistent DUnknown"), facts).problem,
     ).toMatch(pattern);
+  },
+);
+
+test("after a forced takeover, a copy that was ahead is offered as a choice", () => {
+  const facts = { record: readCopyRecord("7 node2", true), peers: new Map() };
+  expect(reportOnNode2("", events("Secondary Connecting UpToDate Outdated"), facts)).toMatchObject({
+    choice: "loss 7",
+    problem: expect.stringMatching(/if nobody chose it, this loses nothing: .*choose-data/),
+  });
+});
+
+test.each([
+  ["2", 0, "files server"],
+  ["3 node2", 5_000, "files server"],
+  ["3 node2", 15_000, ""],
+  ["3 node1", 0, ""],
+])(
+  "with the record %j, %i ms after a suspension, %j may hang",
+  (value, sinceSuspensionMs, users) => {
+    const kernel = events("Primary Connecting UpToDate DUnknown");
+    expect(reportOnNode2(value, kernel, { sinceSuspensionMs }).suspended).toBe(users);
   },
 );
 

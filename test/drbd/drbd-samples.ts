@@ -36,6 +36,5 @@ export const RESOURCE = {
   clone: "disks",
   name: "nfs",
   configFile: "/etc/drbd.conf",
-  certainScore: "10000",
   promotesConsistent: false,
 };

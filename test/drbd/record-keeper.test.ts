@@ -95,6 +95,12 @@ test.each([
   ["3", "Primary StandAlone UpToDate Outdated", "4 node1"],
   ["3", "Secondary Connecting UpToDate DUnknown", "3"],
   ["3", ALONE, "3"],
+  ["3 node1!", "Secondary Connecting UpToDate Outdated", "3 node1!"],
+  ["3!", "Secondary Connected UpToDate Diskless", "3!"],
+  ["3!", "Secondary Connected UpToDate Inconsistent", "4 node1"],
+  ["3 node1!", "Primary Connecting UpToDate Outdated", "4 node1"],
+  ["1 ?", "Secondary Connecting UpToDate Outdated", "2 node1"],
+  ["1 ?", "Secondary Connected UpToDate Diskless", "1 ?"],
 ])('the record "%s" with %s is reconciled to "%s"', async (record, kernel, next) => {
   const { world, keeper } = node1(record, kernel);
   await keeper.reconcile((await keeper.observe())!);

@@ -55,24 +55,27 @@ test("node check names settings that cannot work", async () => {
   await pair.paceline(node, "node online node1");
 });
 
-test("I/O stays suspended while a lost peer cannot be fenced", async () => {
+test("I/O stays suspended while a lost peer cannot be fenced, and a monitor that writes does not fail", async () => {
   const primary = await pair.healthy();
+  await primary.sh(`cp /etc/paceline/cluster.yaml /root/example.yaml
+    sed 's/fstype: ext4 }/&, operations: { monitor: { interval: 10s, timeout: 20s, params: { OCF_CHECK_LEVEL: "20" } } }/' /root/example.yaml >/root/writing.yaml`);
+  await pair.paceline(primary, "config apply /root/writing.yaml --yes --wait 10min");
   const peer = pair.peerOf(primary);
   const bmc = `10.79.0.${peer.number}/32 dev lo`;
   pair.lab.ip(`address del ${bmc}`);
   peer.cutPower();
   await pair.reports(primary, /DRBD has suspended I\/O/);
   expect(await primary.sh("journalctl -t paceline-drbd -n 1")).toContain("waiting");
-  // Long enough for each monitor on the suspended disk to run and to time out.
-  const { at } = await pair.status(primary);
-  await eventually(async () =>
-    expect((await pair.status(primary)).at).toBeGreaterThan(at + 65_000),
-  );
-  expect((await pair.status(primary)).failures).toEqual([]);
+  await eventually(async () => {
+    const repeats = await primary.sh("journalctl -u paceline | grep -c 'nfs-files is repeated'");
+    expect(Number(repeats)).toBeGreaterThanOrEqual(2);
+  });
   await pair.paceline(primary, `fence confirm ${peer.name} --yes`);
   await pair.serves(primary);
   pair.lab.ip(`address add ${bmc}`);
   peer.powerOn();
+  expect(await pair.healthy()).toBe(primary);
+  expect((await pair.status(primary)).failures).toEqual([]);
 });
 
 test("after a forced takeover, a copy that missed writes waits for its peer", async () => {
@@ -89,6 +92,25 @@ test("after a forced takeover, a copy that missed writes waits for its peer", as
   await expect(stale.sh("drbdadm primary nfs")).rejects.toThrow(/UpToDate/);
   pair.setSplit(false);
   primary.powerOn();
+  await pair.healthy();
+});
+
+test("after a forced takeover, the copy that was ahead is promoted by choice, and has every write", async () => {
+  const primary = await pair.healthy();
+  const peer = pair.peerOf(primary);
+  await pair.paceline(primary, `node standby ${peer.name} --wait 10min`);
+  await pair.serves(primary);
+  for (const node of pair.nodes) node.cutPower();
+  pair.setSplit(true);
+  primary.powerOn();
+  await eventually(async () => expect((await pair.status(primary)).acting).toBe(primary.name));
+  await pair.paceline(primary, `fence confirm ${peer.name} --yes`);
+  await refusesPromotion(pair, primary, /whether an operator chose the peer/);
+  await pair.paceline(primary, `resource choose-data disk ${primary.name} --accept-loss`);
+  await pair.serves(primary);
+  await pair.paceline(primary, `node online ${peer.name}`);
+  pair.setSplit(false);
+  peer.powerOn();
   await pair.healthy();
 });
 

@@ -128,6 +128,20 @@ describe.skipIf(lacks(NAMESPACES, AGENTS))("DRBD's handlers", { timeout: 120_000
     await expect.poll(() => primaries(node2)).toEqual(["node2"]);
   });
 
+  test("after a forced takeover, a copy that remembers being ahead is not promoted", async () => {
+    await node2.stop();
+    await node1.crash();
+    setKernel(node2, "Secondary Connecting UpToDate Outdated");
+    node2.start();
+    await shown(node2, "status").toContain("fence confirm node1");
+    await paceline(node2, "fence confirm node1 --yes");
+    await shown(node2, "explain disk").toContain("whether an operator chose the peer");
+    await paceline(node2, "wait");
+    expect(await primaries(node2)).toEqual([]);
+    await paceline(node2, "resource choose-data disk node2 --accept-loss");
+    await expect.poll(() => primaries(node2)).toEqual(["node2"]);
+  });
+
   test("the handler outlasts a restart of the daemon, and node check names a foreign one", async () => {
     setDump(node1, DUMP.replace("paceline drbd fence-peer", "/usr/lib/drbd/crm-fence-peer.sh"));
     expect(await paceline(node1, "node check")).toMatchObject({

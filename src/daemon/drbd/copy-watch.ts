@@ -11,6 +11,7 @@ import { type KeeperPorts, type Observation, RecordKeeper } from "../../drbd/rec
 import { forceUpToDate, readDrbdSettings, readKernelLog } from "../../io/drbd/drbd-tools.ts";
 import { readReplication, reportAttribute } from "../../model/agents/agent-report.ts";
 import type { Definition } from "../../model/definition/definition.ts";
+import { diskUsers } from "./disk-users.ts";
 
 /** How often the configuration and the kernel's log are read while the state does not change. */
 const RECHECK_MS: Millis = 30_000;
@@ -29,6 +30,7 @@ export class CopyWatch {
   #failedChanges = 0;
   #changedAt = 0;
   #checkedAt = 0;
+  #suspendedAt = Number.NEGATIVE_INFINITY;
   #polledAt = performance.now();
 
   constructor(ports: KeeperPorts, log: Logger, resource: DrbdResource) {
@@ -65,6 +67,7 @@ export class CopyWatch {
       return await this.#publish(NO_REPORT);
     }
     await this.#inspect(seen.state, definition);
+    if (seen.state.isSuspended) this.#suspendedAt = performance.now();
     const others = seen.answer.nodes.filter(
       ({ name, value }) => name !== seen.self && value !== "",
     );
@@ -75,6 +78,8 @@ export class CopyWatch {
       peers: new Map(others.map(({ name, value }) => [name, readReplication(value)])),
       isSplitBrain: this.#isSplitBrain,
       steadyMs: performance.now() - this.#changedAt,
+      sinceSuspensionMs: performance.now() - this.#suspendedAt,
+      users: () => diskUsers(definition.policy, this.#resource),
       mayPeerBeActive: false,
     };
     let report = reportCopy(facts);

@@ -1,8 +1,9 @@
 /**
  * Agents report on a resource through the transient node attributes `paceline-KIND-RESOURCE`. Reports may change
- * with every monitor, so the planner never sees them. `peer` is for the agent's other instances; the rest is displayed.
+ * with every monitor, so the planner never sees them. `peer` is for the agent's other instances. `suspended` lists
+ * the primitives whose I/O the resource holds up on this node. The rest is displayed.
  */
-const REPORT_KINDS = ["replication", "problem", "warning", "peer"] as const;
+const REPORT_KINDS = ["replication", "problem", "warning", "peer", "suspended"] as const;
 
 export function reportAttribute(kind: (typeof REPORT_KINDS)[number], resource: string): string {
   return `paceline-${kind}-${resource}`;

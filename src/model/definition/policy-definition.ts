@@ -147,6 +147,8 @@ export interface LocationConstraint {
   readonly setting?: "prefer" | "requires" | "service";
   /** The score favours nodes, but never outweighs a negative score. */
   readonly isBonus?: true;
+  /** The rules skip nodes on which the resource is already promoted. */
+  readonly sparesPromoted?: true;
   /** The attribute that a node sets once it can forward the service. */
   readonly readyAttribute?: string;
 }

@@ -14,7 +14,7 @@ import {
   namedMembers,
 } from "../state/constraint-lookup.ts";
 import type { Assignment, Node, Resource } from "../state/entities.ts";
-import { isColocatedGroup, topOf } from "../state/resource-state.ts";
+import { isColocatedGroup, primitivesOf, roleOf, topOf } from "../state/resource-state.ts";
 import { parseRole, ROLE, type RoleRank } from "../state/roles.ts";
 import { failedBan } from "../state/score-table.ts";
 import { DISCOVERY, type Discovery, type LocationUse } from "../state/working-parts.ts";
@@ -98,6 +98,7 @@ function unpackRule(
   const scores: { node: Node; score: number }[] = [];
   const meta = metaForRules(resource);
   for (const node of ws.nodes) {
+    if (constraint.sparesPromoted && isPromotedOn(resource, node)) continue;
     // A node that is not ready gets no bonus, and is banned by `below-quorum: withdraw`.
     const holds = isNotReady(constraint, resource, node)
       ? !constraint.isBonus
@@ -117,6 +118,12 @@ function unpackRule(
   const { id, says: source, isBonus = false } = constraint;
   const says = ws.explain && source === undefined ? `rule: ${writeRule(rule)}` : undefined;
   addUse(ws, { id, resource, roleFilter: role, discovery, scores, source, says, isBonus });
+}
+
+function isPromotedOn(resource: Resource, node: Node): boolean {
+  return primitivesOf(resource).some(
+    (each) => roleOf(each, true) === ROLE.promoted && each.found.runningOn.includes(node),
+  );
 }
 
 /**
