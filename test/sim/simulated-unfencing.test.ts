@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { MAX_FENCING } from "../../src/cib/apply-command.ts";
 import type { FenceAgentFacts } from "../../src/fencing/fence-types.ts";
 import { bmcOf, gateOf } from "./power-plant.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
@@ -135,6 +136,28 @@ describe("unfencing", () => {
     expect(cluster.power.opened.slice(before).map((line) => line.split(" ")[0])).toEqual([
       idle.name,
     ]);
+  });
+
+  test("a node stays unfenced when its last fencing drops out of the history", () => {
+    const { cluster, settles } = gatedCluster({});
+    expect(settles(30_000)).toBe(true);
+    const fence = (action: "reboot" | "on", target: string) => {
+      let isDone = false;
+      dcOf(cluster).request({ method: "fence", action, target, author: "t" }, (reply) => {
+        isDone = reply.ok;
+      });
+      expect(cluster.runUntil(() => isDone, 60_000)).toBe(true);
+    };
+    const [first = "", second = ""] = NAMES.filter((name) => name !== dcOf(cluster).name);
+    fence("reboot", first);
+    expect(cluster.runUntil(() => cluster.power.isOpen(first), 60_000)).toBe(true);
+    expect(settles(60_000)).toBe(true);
+    const before = cluster.power.opened.length;
+    for (let count = 0; count < MAX_FENCING; count++) fence("on", second);
+    expect(settles(60_000)).toBe(true);
+    expect(reportOf(cluster)).not.toContain(`"target":"${first}"`);
+    expect(reportOf(cluster)).toMatch(/("#node-unfenced":"\d+".*){3}/);
+    expect(cluster.power.opened.slice(before).filter((line) => line.startsWith(first))).toEqual([]);
   });
 
   test("a device that is added to a running cluster unfences every node, the idle ones last", () => {

@@ -39,6 +39,7 @@ const CHANGED = "#devices-changed";
 /** Marks a node that no probe would unfence: it has rejoined without a reboot, or the device is new. */
 const STILL_FENCED = "#still-fenced";
 
+const NO_FENCING = "-";
 const DONE = "unfence:";
 
 /** Applies newly read metadata of the fence agents. */
@@ -88,7 +89,9 @@ export function unfencedAttributes(
   const now = circumstancesOf(node, status, fencing, name);
   if (now === undefined) return {};
   const [boot, lastId, ...devices] = now;
-  if (seconds === undefined || then[0] !== boot || then[1] !== lastId) {
+  // Old records drop out of the fencing history.
+  const isFencedSince = lastId !== NO_FENCING && lastId !== then[1];
+  if (seconds === undefined || then[0] !== boot || isFencedSince) {
     return devices.length > 0 && isStillFenced(node, status, name)
       ? { [STILL_FENCED]: "true" }
       : {};
@@ -119,7 +122,7 @@ function circumstancesOf(
 ): readonly string[] | undefined {
   const boot = status.get(name)?.attributes[BOOT];
   if (boot === undefined) return undefined;
-  const lastId = lastFencing(node.cib.fencing, name)?.id ?? "-";
+  const lastId = lastFencing(node.cib.fencing, name)?.id ?? NO_FENCING;
   const devices = unfencingLevels(withAgentFacts(node, fencing), name).flat();
   const digests = devices.map(({ device }) =>
     digestOfDevice(device, mappedPlug(device, name) ?? name),
