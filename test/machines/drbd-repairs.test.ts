@@ -1,3 +1,4 @@
+import { writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { refusesPromotion, setUpDrbd, testDisks } from "./drbd-pair.ts";
 import { PLANNED_WORK, shutDown, survive } from "./lab/machine-events.ts";
@@ -57,9 +58,11 @@ test("node check names settings that cannot work", async () => {
 
 test("I/O stays suspended while a lost peer cannot be fenced, and a monitor that writes does not fail", async () => {
   const primary = await pair.healthy();
-  await primary.sh(`cp /etc/paceline/cluster.yaml /root/example.yaml
-    sed 's/fstype: ext4 }/&, operations: { monitor: { interval: 10s, timeout: 20s, params: { OCF_CHECK_LEVEL: "20" } } }/' /root/example.yaml >/root/writing.yaml`);
-  await pair.paceline(primary, "config apply /root/writing.yaml --yes --wait 10min");
+  const monitor = "{ interval: 10s, timeout: 20s, params: { OCF_CHECK_LEVEL: 20 } }";
+  const example = await primary.sh("cat /usr/share/doc/paceline/examples/drbd-nfs.yaml");
+  const file = primary.file("yaml");
+  writeFileSync(file, example.replace("fstype: ext4 }", `$&, operations: { monitor: ${monitor} }`));
+  await pair.paceline(primary, `config apply ${file} --yes --wait 10min`);
   const peer = pair.peerOf(primary);
   const bmc = `10.79.0.${peer.number}/32 dev lo`;
   pair.lab.ip(`address del ${bmc}`);
