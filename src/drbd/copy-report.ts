@@ -81,10 +81,15 @@ function isHeldBack(facts: CopyFacts): boolean {
 /** Whether this copy is usable but may lack writes, and no better one is available. */
 function needsChoice(facts: CopyFacts): boolean {
   const { state, record, peers } = facts;
+  // If both copies remember being ahead, neither is better.
+  const isAhead = state.peerDisk === "Outdated" && record.sole === undefined;
   const isBetter = ([node, peer]: [string, Replication]): boolean =>
     peer.state === "primary" ||
     peer.state === "unknown" ||
-    (peer.disk === "UpToDate" && peer.peerDisk !== "DUnknown" && node === (record.sole ?? node));
+    (!isAhead &&
+      peer.disk === "UpToDate" &&
+      peer.peerDisk !== "DUnknown" &&
+      node === (record.sole ?? node));
   const isUsable = ["UpToDate", "Consistent", "Outdated"].includes(state.disk);
   const lacksScore =
     state.disk === "Consistent" &&
@@ -141,8 +146,12 @@ function choiceProblem(facts: CopyFacts): string {
     return `this copy started without its peer, so the agent does not promote it | it is recorded as the only current copy, so choose it: ${choose}`;
   }
   const isMarked = reasonNotCurrent(facts) === "marked";
-  if (!isMarked && state.disk === "UpToDate" && state.peerDisk === "Outdated") {
+  const wasAhead = !isMarked && state.disk === "UpToDate" && state.peerDisk === "Outdated";
+  if (wasAhead && facts.peers.size === 0) {
     return `this copy was ahead of its peer, but after the forced takeover it is unknown whether an operator chose the peer since | bring the peer back; if nobody chose it, this loses nothing: ${choose}`;
+  }
+  if (isConnected(state) && ["Diskless", "Failed"].includes(state.peerDisk)) {
+    return `the peer's disk is detached, and may have later writes, so this copy is not promoted | on the peer: drbdadm attach ${resource.name}; only if its writes may be lost: ${choose}`;
   }
   const peer = isMarked ? record.sole : "its peer";
   const doubt =

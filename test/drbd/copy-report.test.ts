@@ -145,6 +145,26 @@ test.each([
   },
 );
 
+test.each([
+  [
+    "Connecting UpToDate Outdated",
+    "disk=UpToDate peer-disk=Outdated",
+    /link back; only if its writes may be lost/,
+  ],
+  [
+    "Connected UpToDate Diskless",
+    "disk=Diskless peer-disk=UpToDate",
+    /on the peer: drbdadm attach nfs/,
+  ],
+])("a doubtful copy that is %s, beside a peer with %s, has a remedy", (kernel, peer, remedy) => {
+  const peers = new Map([["node1", readReplication(`state=disconnected ${peer}`)]]);
+  const report = reportOnNode2("", events(`Secondary ${kernel}`), {
+    record: readCopyRecord("7", true),
+    peers,
+  });
+  expect(report).toMatchObject({ choice: "loss 7", problem: expect.stringMatching(remedy) });
+});
+
 test("the worst volume counts, and other resources do not", () => {
   const broken = events("Secondary Connected Diskless UpToDate").replace("exists -\n", "");
   expect(stateOf(broken.replaceAll("volume:0", "volume:1") + IN_SYNC).disk).toBe("Diskless");

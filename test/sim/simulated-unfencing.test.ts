@@ -160,6 +160,28 @@ describe("unfencing", () => {
     expect(cluster.power.opened.slice(before).filter((line) => line.startsWith(first))).toEqual([]);
   });
 
+  test("a node stays fenced when failed unfencings push its fencing out of the history", () => {
+    const { cluster, settles } = gatedCluster({ isGateOnly: true });
+    expect(settles(30_000)).toBe(true);
+    const idle = cluster.hosts.find((host) => host.world.active().size === 0)!;
+    idle.pause(30_000);
+    expect(cluster.runUntil(() => !cluster.power.isOpen(idle.name), 30_000)).toBe(true);
+    cluster.runFor(10_000);
+    cluster.power.setMood(gateOf(idle.name), "fails");
+    cluster.runFor(30_000);
+    for (let count = 0; count < MAX_FENCING; count++) {
+      let isDone = false;
+      dcOf(cluster).request(
+        { method: "fence", action: "on", target: idle.name, author: "t" },
+        () => {
+          isDone = true;
+        },
+      );
+      expect(cluster.runUntil(() => isDone, 120_000)).toBe(true);
+    }
+    expect(reportOf(cluster).match(/"#node-unfenced"/g)).toHaveLength(2);
+  });
+
   test("a device that is added to a running cluster unfences every node, the idle ones last", () => {
     const { cluster, settles } = gatedCluster({ options: "on-target: true" });
     expect(settles(30_000)).toBe(true);

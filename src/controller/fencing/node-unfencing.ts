@@ -1,3 +1,4 @@
+import { MAX_FENCING } from "../../cib/apply-command.ts";
 import { lastFencing, openFencing } from "../../cib/away-nodes.ts";
 import { namesOf, unfencingLevels } from "../../fencing/device-use.ts";
 import type { DeviceCommand, DeviceOutcome, FenceAgentFacts } from "../../fencing/fence-types.ts";
@@ -89,8 +90,7 @@ export function unfencedAttributes(
   const now = circumstancesOf(node, status, fencing, name);
   if (now === undefined) return {};
   const [boot, lastId, ...devices] = now;
-  // Old records drop out of the fencing history.
-  const isFencedSince = lastId !== NO_FENCING && lastId !== then[1];
+  const isFencedSince = lastId === NO_FENCING ? mayHideFencing(node, name) : lastId !== then[1];
   if (seconds === undefined || then[0] !== boot || isFencedSince) {
     return devices.length > 0 && isStillFenced(node, status, name)
       ? { [STILL_FENCED]: "true" }
@@ -100,6 +100,15 @@ export function unfencedAttributes(
   const names = changed.map((device) => device.replace(/:[^:]*$/, ""));
   const again = names.length === 0 ? {} : { [CHANGED]: names.join(", ") };
   return { [UNFENCED]: seconds, ...again };
+}
+
+/** Old records drop out of the history. That includes a fencing whose reversal keeps failing. */
+function mayHideFencing({ cib: { fencing } }: NodeFacts, name: string): boolean {
+  if (fencing.length < MAX_FENCING) return false;
+  const last = fencing.findLast(
+    ({ target, action, outcome }) => target === name && action === "on" && outcome !== "pending",
+  );
+  return last?.outcome === "failed";
 }
 
 /** Whether a node without a valid record must be unfenced, even if nothing is to start there. */

@@ -50,6 +50,8 @@ export class CopyWatch {
       const warning = `${errorText(error)} | drbdsetup status ${this.#resource.name}`;
       await this.#publish({
         ...NO_REPORT,
+        // drbdsetup can hang for as long as I/O is suspended.
+        suspended: this.#published.get("suspended") ?? "",
         replication: "state=unknown",
         warning: this.#summary && warning,
       });
