@@ -19,6 +19,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   consensus: ["core", "model"],
   cib: ["core", "model"],
   drbd: ["core", "model", "cib"],
+  replication: ["core", "model"],
+  drivers: ["core", "model", "io", "replication"],
   policy: ["core", "model"],
   transition: ["core", "model"],
   balancing: ["core", "model"],
@@ -97,7 +99,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Only these may touch the outside; of the rest, single files may do single things. */
-const OUTER: readonly string[] = ["io", "daemon", "cli", "tools"];
+const OUTER: readonly string[] = ["io", "daemon", "drivers", "cli", "tools"];
 const NODE_EXCEPTIONS: Readonly<Record<string, string>> = {
   "node:crypto": "wire/ consensus/ cib/ policy/ lrm/ io/ config/",
   "node:util": "views/",
@@ -159,7 +161,7 @@ test("only io/process starts processes in the product", () => {
 });
 
 test("file names are in kebab-case and unique, so that a log line points to one place", () => {
-  // `main.ts` are the two programs, `run.ts` the benchmarks and the like, each in a folder of its own.
+  // `main.ts` are the programs, `run.ts` the benchmarks and the like, each in a folder of its own.
   const files = [...SOURCES, ...TESTS].map((file) => basename(file));
   const names = files.filter((name) => name !== "main.ts" && name !== "run.ts");
   const twice = names.filter((name, index) => names.indexOf(name) !== index);

@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished } from "vitest";
+import { RuntimeFiles } from "../../src/drivers/common/runtime-files.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { run, until } from "../../src/tools/lab/lab-commands.ts";
@@ -156,6 +157,10 @@ export async function keysOn(node: LabNode): Promise<string[]> {
 
 export function serverPid(node: LabNode): number {
   return Number.parseInt(readFileSync(pathOn(node, `${DATA}/postmaster.pid`), "utf8"), 10);
+}
+
+export function driverPid(node: LabNode): number | undefined {
+  return new RuntimeFiles(join(node.agentRunDir, "postgresql-db-server")).livePid("driver");
 }
 
 export function serverLog(node: LabNode): string {

@@ -27,9 +27,16 @@ export function thirdPartyLicenses(): string {
     const texts = readdirSync(join(ROOT, path))
       .filter((file) => /^(licen[cs]e|notice)/i.test(file))
       .map((file) => readFileSync(join(ROOT, path, file), "utf8").trimEnd());
-    if (texts.length === 0) throw new Error(`${path} has no license file`);
+    if (texts.length === 0) texts.push(licenseInReadme(path));
     const name = path.split("node_modules/").at(-1);
     return `==== ${name} ${version} (${license}) ====\n\n${texts.join("\n\n")}\n`;
   });
   return ["paceline includes the following npm packages.\n", ...sections].join("\n");
+}
+
+function licenseInReadme(path: string): string {
+  const readme = readFileSync(join(ROOT, path, "README.md"), "utf8");
+  const text = /^#+ licen[cs]e\s+(.*Copyright.*)/ims.exec(readme)?.[1];
+  if (text === undefined) throw new Error(`${path} has no license text`);
+  return text.trimEnd();
 }

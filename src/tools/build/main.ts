@@ -3,6 +3,7 @@ import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { currentCommit, ROOT } from "./checkout.ts";
 import { bundleDaemon, precompileDaemon } from "./daemon-bundle.ts";
+import { bundleDrivers } from "./driver-bundles.ts";
 import { thirdPartyLicenses } from "./licenses.ts";
 import { transpile } from "./transpile.ts";
 
@@ -13,6 +14,7 @@ process.chdir(ROOT);
 rmSync("dist", { recursive: true, force: true });
 await transpile("src", "dist", define);
 await bundleDaemon(define);
+await bundleDrivers();
 precompileDaemon(process.execPath, ROOT);
 cpSync("src/manual", "dist/manual", { recursive: true });
 cpSync("src/cli/setup/completion.bash", "dist/cli/setup/completion.bash");

@@ -1,0 +1,128 @@
+import {
+  chmodSync,
+  closeSync,
+  existsSync,
+  fsyncSync,
+  openSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  statfsSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname } from "node:path";
+import { runTool, type ToolOptions } from "../../io/process/run-tool.ts";
+import { type Program, runBlocking } from "../../io/process/start-process.ts";
+
+export interface UnixAccount {
+  readonly name: string;
+  readonly uid: number;
+  readonly gid: number;
+  readonly home: string;
+}
+
+/** Looks a user up, and gives this process that user's supplementary groups. */
+export function joinAccount(user: string): UnixAccount {
+  try {
+    const entry = runBlocking(["getent", "passwd", user]).toString();
+    const [name = "", , uid, gid, , home = ""] = entry.split(":");
+    // Node.js has this function, but its type declarations do not.
+    (process as unknown as { initgroups(user: string, group: number): void }).initgroups(
+      name,
+      Number(gid),
+    );
+    return { name, uid: Number(uid), gid: Number(gid), home };
+  } catch (cause) {
+    throw new Error(`the user ${user} does not exist, or the agent does not run as root`, {
+      cause,
+    });
+  }
+}
+
+export function syncPath(path: string): void {
+  const file = openSync(path, "r");
+  try {
+    fsyncSync(file);
+  } finally {
+    closeSync(file);
+  }
+}
+
+export function freeMegabytes(path: string): number {
+  try {
+    const { bavail, bsize } = statfsSync(path);
+    return Math.floor((bavail * bsize) / 2 ** 20);
+  } catch {
+    return 0;
+  }
+}
+
+/** Acts as the user of a database, who could otherwise redirect root with a symbolic link. */
+export class DataOwner {
+  readonly account: UnixAccount;
+  readonly env: NodeJS.ProcessEnv;
+  readonly #guard: () => void;
+
+  /** `guard` runs before every act. */
+  constructor(account: UnixAccount, env: NodeJS.ProcessEnv, guard: () => void) {
+    this.account = account;
+    this.env = { ...env, HOME: account.home };
+    this.#guard = guard;
+  }
+
+  /** The effective user applies to all threads, so drivers use only synchronous file operations. */
+  act<Result>(work: () => Result): Result {
+    this.#guard();
+    try {
+      process.setegid!(this.account.gid);
+      process.seteuid!(this.account.uid);
+      return work();
+    } finally {
+      process.seteuid!(process.getuid!());
+      process.setegid!(process.getgid!());
+    }
+  }
+
+  command(program: Program): Program {
+    this.#guard();
+    const { name, gid } = this.account;
+    return ["setpriv", "--reuid", name, "--regid", String(gid), "--init-groups", ...program];
+  }
+
+  /** Returns the output without its last newline, or rejects with the program's errors. */
+  async run(program: Program, options: ToolOptions = {}): Promise<string> {
+    const env = { ...this.env, ...options.env };
+    const result = await runTool(this.command(program), {
+      fastPath: true,
+      killSignal: "SIGKILL",
+      ...options,
+      env,
+    });
+    if (!result.ok) throw new Error(result.errors);
+    return result.stdout.replace(/\n$/, "");
+  }
+
+  /** One character per byte, so that `store` preserves any encoding. */
+  read(path: string): string {
+    return this.act(() => readFileSync(path, "latin1")).replace(/\n+$/, "");
+  }
+
+  touch(path: string): void {
+    this.act(() => closeSync(openSync(path, "a")));
+  }
+
+  /** Atomic and durable. An unchanged file needs no free space. */
+  store(link: string, text: string): void {
+    const exists = existsSync(link);
+    if (exists && this.read(link) === text) return;
+    const path = exists ? realpathSync(link) : link;
+    this.act(() => {
+      writeFileSync(`${path}.new`, `${text}\n`, "latin1");
+      if (exists) chmodSync(`${path}.new`, statSync(path).mode);
+      syncPath(`${path}.new`);
+      renameSync(`${path}.new`, path);
+    });
+    syncPath(dirname(path));
+  }
+}

@@ -1,0 +1,50 @@
+/** The driver of agents/postgresql. With the arguments `--job ORDER`, it runs that job instead. */
+import { type ActionResult, runAction } from "../../replication/database-actions.ts";
+import { DatabaseInstance } from "../../replication/database-instance.ts";
+import { type AgentCall, carryOut, serveCalls } from "../common/agent-calls.ts";
+import { joinAccount } from "../common/data-owner.ts";
+import { DaemonLink, hostSteps } from "../common/host-steps.ts";
+import { type JobOrder, runJob } from "./data-jobs.ts";
+import { dataSteps } from "./data-steps.ts";
+import { PostgresqlHost } from "./postgresql-host.ts";
+import { CheckpointWait, primarySteps } from "./primary-steps.ts";
+import { ServerObserver } from "./server-observer.ts";
+import { serverSteps } from "./server-steps.ts";
+import { SqlSession } from "./sql-session.ts";
+import { standbySteps } from "./standby-steps.ts";
+import { POSTGRESQL } from "./wal-position.ts";
+
+// A change of the user restarts the resource, and with it the driver.
+const account = joinAccount(process.env["OCF_RESKEY_user"] || "postgres");
+const session = new SqlSession();
+const checkpoints = new CheckpointWait();
+
+async function handle(call: AgentCall): Promise<ActionResult> {
+  const host = new PostgresqlHost(call, account);
+  const server = new ServerObserver(host, session);
+  const daemon = new DaemonLink(call.env);
+  const steps = {
+    ...hostSteps(daemon, host.files),
+    ...serverSteps(server),
+    ...standbySteps(server),
+    ...primarySteps(server, checkpoints),
+    ...dataSteps(host),
+  };
+  try {
+    return await carryOut(
+      runAction(new DatabaseInstance(POSTGRESQL, host.settings), call.action),
+      steps,
+      call.guard,
+    );
+  } finally {
+    daemon.close();
+  }
+}
+
+if (process.argv[2] === "--job") {
+  const order = JSON.parse(process.argv[3]!) as JobOrder;
+  void runJob(
+    new PostgresqlHost({ args: order.args, env: process.env, guard: () => undefined }, account),
+    order,
+  );
+} else void serveCalls(handle);

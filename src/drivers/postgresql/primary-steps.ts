@@ -1,0 +1,112 @@
+import pg from "pg";
+import type { PrimarySteps } from "../../replication/replication-steps.ts";
+import type { Driven } from "../common/agent-calls.ts";
+import { succeeds } from "../common/driver-attempts.ts";
+import { setRole } from "./managed-settings.ts";
+import { applicationOf, DROP_IDLE_SLOTS, slotOf, standbyNames } from "./replication-names.ts";
+import type { ServerObserver } from "./server-observer.ts";
+import { localTarget } from "./sql-session.ts";
+import { bytesOf, parseLsn } from "./wal-position.ts";
+
+const CHECKPOINT_MS = 3_600_000;
+
+/** Waits for one checkpoint at a time, between calls. */
+export class CheckpointWait {
+  #isWaiting = false;
+
+  hasEnded({ host, primary }: ServerObserver, tag: string | undefined): boolean {
+    if (tag !== undefined && host.files.recall("checkpointed") === tag) return true;
+    const server = host.postmaster();
+    if (this.#isWaiting || server === undefined) return false;
+    this.#isWaiting = true;
+    void succeeds(async () => {
+      // A new connection has the postmaster's settings. An old one may have read files that the server rejected.
+      const statements = ["SHOW synchronous_standby_names", "CHECKPOINT"];
+      const run = (isReplication: boolean) =>
+        host.psql(localTarget(server, isReplication), statements, CHECKPOINT_MS);
+      const [[names] = []] = await run(false).catch(() => run(true));
+      if (names === primary?.standbyNames && host.postmaster()?.pid === server.pid)
+        host.files.remember("checkpointed", tag);
+    }).then(() => {
+      this.#isWaiting = false;
+    });
+    return false;
+  }
+}
+
+export function primarySteps(
+  server: ServerObserver,
+  checkpoints: CheckpointWait,
+): Driven<PrimarySteps> {
+  const { host } = server;
+  return {
+    retainLog: (nodes) => maintainSlots(server, nodes).catch(() => undefined),
+    admitReplicas: (password) => succeeds(() => createRole(server, password)),
+    allow: (confirmers) =>
+      succeeds(() =>
+        setRole(host, "primary", `synchronous_standby_names = '${standbyNames(confirmers)}'`),
+      ),
+    isAllowed: (confirmers) => server.primary?.standbyNames === standbyNames(confirmers),
+    isEnforced(confirmers) {
+      const names = pg.escapeLiteral(standbyNames(confirmers));
+      return server.holds(`current_setting('synchronous_standby_names') = ${names} AND NOT EXISTS (
+        SELECT FROM pg_stat_replication WHERE sync_priority > 0 AND strpos(${names}, '"' || application_name || '"') = 0)`);
+    },
+    selectCurrent: (copies) =>
+      copies.filter((each) => server.primary?.currentReplicas.includes(applicationOf(each))),
+    haveFlushed(copies, position) {
+      const conditions = copies.map(
+        (each) => `EXISTS (SELECT FROM pg_stat_replication
+          WHERE application_name = ${pg.escapeLiteral(applicationOf(each))} AND flush_lsn - '0/0' >= ${bytesOf(position)})`,
+      );
+      return server.holds(["true", ...conditions].join(" AND "));
+    },
+    // Sessions stop committing alone only when the checkpointer has read the setting.
+    checkpoint: (tag) => checkpoints.hasEnded(server, tag),
+    // This shortens the shutdown checkpoint, during which clients are refused.
+    async prepareShutdown() {
+      await succeeds(() => server.sql(["CHECKPOINT"], 60_000));
+    },
+    async finalPosition(timeline) {
+      const control = await host.controlData();
+      const checkpoint = parseLsn(control.get("Latest checkpoint location"));
+      const isClean = control.get("Database cluster state") === "shut down";
+      return isClean && checkpoint !== undefined ? `${timeline}:${checkpoint + 1n}` : undefined;
+    },
+  };
+}
+
+/** Keeps one slot for each other data node. A slot that has exceeded max_retained_wal is created again. */
+async function maintainSlots(server: ServerObserver, nodes: readonly string[]): Promise<void> {
+  const { files, settings } = server.host;
+  const slots = nodes.filter((each) => each !== settings.self).map(slotOf);
+  if (files.recall("slots") === nodes.join(" ") && server.primary?.slotCount === slots.length)
+    return;
+  const wanted = `'{${slots.join(",")}}'::name[]`;
+  await server.sql([
+    `${DROP_IDLE_SLOTS} AND (wal_status = 'lost' OR slot_name <> ALL (${wanted}))`,
+    `SELECT pg_create_physical_replication_slot(wanted, true) FROM unnest(${wanted}) wanted
+      WHERE wanted NOT IN (SELECT slot_name FROM pg_replication_slots)`,
+  ]);
+  files.remember("slots", nodes.join(" "));
+}
+
+/** The settings keep the password out of logs. The functions are those that pg_rewind needs. */
+async function createRole(server: ServerObserver, password: string): Promise<void> {
+  const verb = (await server.holds("to_regrole('paceline') IS NULL")) ? "CREATE" : "ALTER";
+  const statements = [
+    "SET log_statement = none",
+    "SET log_min_error_statement = panic",
+    "SET log_min_duration_statement = -1",
+    "SET pg_stat_statements.track_utility = off",
+    "SET password_encryption = 'scram-sha-256'",
+    "BEGIN",
+    `${verb} ROLE paceline LOGIN REPLICATION PASSWORD ${pg.escapeLiteral(password)}`,
+    "GRANT pg_monitor TO paceline",
+    "GRANT CONNECT ON DATABASE postgres TO paceline",
+    `GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),
+      pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) TO paceline`,
+    "COMMIT",
+  ];
+  await server.sql(statements, 10_000);
+}

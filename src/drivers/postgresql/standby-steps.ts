@@ -1,0 +1,169 @@
+import { closeSync, fsyncSync, openSync, readSync, writeSync } from "node:fs";
+import { errorText } from "../../core/error-text.ts";
+import { readProc } from "../../io/process/proc-files.ts";
+import type { Position } from "../../replication/database-engine.ts";
+import type { Peer } from "../../replication/replica-group.ts";
+import type { StandbySteps, StreamCheck } from "../../replication/replication-steps.ts";
+import type { Driven } from "../common/agent-calls.ts";
+import { holdsWithin, succeeds } from "../common/driver-attempts.ts";
+import { hasRole, setRole } from "./managed-settings.ts";
+import type { PostgresqlHost } from "./postgresql-host.ts";
+import { applicationOf, connectionTo, DROP_IDLE_SLOTS, slotOf } from "./replication-names.ts";
+import type { ServerObserver } from "./server-observer.ts";
+import { bytesOf, parseLsn, segmentName, timelineOf } from "./wal-position.ts";
+
+/** Queries on the standby must not hold up replay while the cluster waits for it. */
+const NO_DELAY = ["max_standby_streaming_delay = 0", "max_standby_archive_delay = 0"];
+
+const OLDEST_WAL = `SELECT min(('x' || substr(name, 9, 8))::bit(32)::bigint * 4294967296
+  + ('x' || right(name, 8))::bit(32)::bigint * size) FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'`;
+
+const PAGE_BYTES = 8_192n;
+
+export function standbySteps(server: ServerObserver): Driven<StandbySteps> {
+  const { host } = server;
+  return {
+    detach: () => detach(server).catch(() => false),
+    attach: (source, copy, tag) =>
+      succeeds(() =>
+        setRole(
+          host,
+          tag,
+          `primary_slot_name = '${slotOf(host.settings.self)}'`,
+          `primary_conninfo = '${connectionTo(host, source)} application_name=${applicationOf(copy)} options=-cwal_sender_timeout=10s'`,
+        ),
+      ),
+    isAttached: (tag) => hasRole(host, tag),
+    fetchFrom: (source) =>
+      succeeds(() =>
+        setRole(
+          host,
+          "fetching",
+          `primary_conninfo = '${connectionTo(host, source)}'`,
+          ...NO_DELAY,
+        ),
+      ),
+    checkHistory: (source, end, timeline) =>
+      askPrimary(host, source, `TIMELINE_HISTORY ${timeline}`, ([, history = ""]) => {
+        const fork = parseLsn(new RegExp(`^${timelineOf(end)}\\t(\\S+)`, "m").exec(history)?.[1]);
+        if (fork === undefined) return { kind: "copy", source };
+        if (bytesOf(end) > fork)
+          return { kind: "rewind", source, fork: `${timelineOf(end)}:${fork}`, end };
+        return { kind: bytesOf(end) === fork && endsInCutRecord(server, end) ? "trim" : "ready" };
+      }),
+    checkStream: (source, position) =>
+      askPrimary(host, source, OLDEST_WAL, ([oldest = ""]) =>
+        BigInt(oldest) > bytesOf(position) ? { kind: "copy", source } : { kind: "ready" },
+      ),
+    trimLog: (end) => succeeds(() => trimLog(server, end)),
+    async releaseLog() {
+      await succeeds(() => server.sql([DROP_IDLE_SLOTS]));
+    },
+    async promote() {
+      if (
+        !(await succeeds(() =>
+          host.owner.run([`${host.bin}/pg_ctl`, "promote", "-sW", "-D", host.data]),
+        ))
+      )
+        return;
+      const isPromoted = async (): Promise<boolean> =>
+        !host.dataHas("standby.signal") && (await server.observe()).state === "primary";
+      await holdsWithin(60_000, () => host.postmaster() === undefined || isPromoted());
+    },
+  };
+}
+
+async function detach(server: ServerObserver): Promise<boolean> {
+  const { host, standby } = server;
+  if (hasRole(host, "final") && standby?.isDetached) return true;
+  // A node that cannot log in after its promotion must not become the recorded primary.
+  server.session.expire();
+  setRole(host, "detached", ...NO_DELAY);
+  if (standby?.isPaused) await server.sql(["SELECT pg_wal_replay_resume()"]);
+  if (!(await holdsWithin(2_000, replayTest(server)))) return false;
+  setRole(host, "final", ...NO_DELAY);
+  return true;
+}
+
+/**
+ * Tests whether all WAL is replayed. The received position may be within a record, and is unknown after a
+ * restart. In those cases, the startup process must wake up, find no more WAL, and go back to sleep.
+ */
+function replayTest(server: ServerObserver): () => Promise<boolean> {
+  let seen: { readonly position: Position; readonly sleeps: string | undefined } | undefined;
+  return async () => {
+    await server.observe();
+    const { standby } = server;
+    if (!standby?.isDetached || !standby.isIdle) return false;
+    const { position, receivedBytes, startupPid } = standby;
+    if (receivedBytes > 0n && bytesOf(position) >= receivedBytes) return true;
+    const sleeps = /^voluntary.*/m.exec(readProc(startupPid, "status"))?.[0];
+    if (seen?.position !== position) seen = { position, sleeps };
+    else if (seen.sleeps !== sleeps) {
+      // The observation above may be older than the wake-up.
+      await server.observe();
+      if (server.standby?.position === position && server.standby.isIdle) return true;
+    }
+    server.host.reload();
+    return false;
+  };
+}
+
+function askPrimary(
+  host: PostgresqlHost,
+  source: Peer,
+  statement: string,
+  judge: (row: readonly string[]) => StreamCheck,
+): Promise<StreamCheck> {
+  return host.psql(`${connectionTo(host, source)} replication=database`, [statement]).then(
+    ([row = []]) => judge(row),
+    (error: unknown) => ({
+      kind: "unreachable",
+      problem: `the primary ${source.name} cannot be queried: ${errorText(error)} | check listen_addresses and the firewall there`,
+    }),
+  );
+}
+
+/** Opens the WAL file that contains a position. */
+function withSegment<Result>(
+  { host, standby }: ServerObserver,
+  position: Position,
+  use: (file: number, offset: bigint, size: bigint) => Result,
+): Result {
+  const size = standby!.segmentSize;
+  const name = segmentName(timelineOf(position), bytesOf(position), size);
+  const file = host.owner.act(() => openSync(`${host.data}/pg_wal/${name}`, "r+"));
+  try {
+    return use(file, bytesOf(position) % size, size);
+  } finally {
+    closeSync(file);
+  }
+}
+
+/**
+ * If an incomplete record fills the rest of its segment, the standby waits for its end, and asks the primary for
+ * a segment that does not exist. A written page has its own address in its header (xlp_pageaddr).
+ */
+function endsInCutRecord(server: ServerObserver, end: Position): boolean {
+  if (server.host.files.has(`trimmed-${bytesOf(end)}`)) return false;
+  try {
+    return withSegment(server, end, (file, offset, size) => {
+      const header = new BigUint64Array(2);
+      readSync(file, header, 0, header.byteLength, size - PAGE_BYTES);
+      return header[1] === bytesOf(end) - offset + size - PAGE_BYTES;
+    });
+  } catch {
+    // The position is at the start of a segment that does not exist yet.
+    return false;
+  }
+}
+
+function trimLog(server: ServerObserver, end: Position): void {
+  withSegment(server, end, (file, offset, size) => {
+    const zeros = Buffer.alloc(Number(size - offset));
+    if (writeSync(file, zeros, 0, zeros.length, Number(offset)) < zeros.length)
+      throw new Error("short write");
+    fsyncSync(file);
+  });
+  server.host.files.remember(`trimmed-${bytesOf(end)}`);
+}

@@ -1,0 +1,38 @@
+/* A position is `TIMELINE:BYTES`, both in decimal. */
+import type { DatabaseEngine, Position } from "../../replication/database-engine.ts";
+
+export function timelineOf(position: Position): number {
+  return Number.parseInt(position, 10);
+}
+
+export function bytesOf(position: Position): bigint {
+  return BigInt(position.slice(position.indexOf(":") + 1));
+}
+
+/** Parses PostgreSQL's notation `X/Y`. */
+export function parseLsn(text = ""): bigint | undefined {
+  const [, high, low] = /^([0-9A-F]+)\/([0-9A-F]+)$/.exec(text) ?? [];
+  return high === undefined ? undefined : (BigInt(`0x${high}`) << 32n) + BigInt(`0x${low}`);
+}
+
+function hex(number: number | bigint): string {
+  return number.toString(16).toUpperCase();
+}
+
+/** The WAL file that contains a byte (XLogFileName in xlog_internal.h). */
+export function segmentName(timeline: number, bytes: bigint, segmentSize: bigint): string {
+  const parts = [timeline, bytes >> 32n, (bytes & 0xffff_ffffn) / segmentSize];
+  return parts.map((each) => hex(each).padStart(8, "0")).join("");
+}
+
+export const POSTGRESQL: DatabaseEngine = {
+  name: "PostgreSQL",
+  logName: "WAL",
+  timelineOf,
+  // Timelines form a single chain (rule 5).
+  includes: (a, b) =>
+    timelineOf(a) === timelineOf(b) ? bytesOf(a) >= bytesOf(b) : timelineOf(a) > timelineOf(b),
+  startOf: (timeline) => `${timeline}:0`,
+  describe: (position) =>
+    `${hex(bytesOf(position) >> 32n)}/${hex(bytesOf(position) & 0xffff_ffffn)} of timeline ${timelineOf(position)}`,
+};

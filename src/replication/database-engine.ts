@@ -1,0 +1,15 @@
+/** A point in the history of a database: one word, which only its engine can interpret. */
+export type Position = string;
+
+/** The facts about an engine that need no I/O. */
+export interface DatabaseEngine {
+  /** For messages, such as "PostgreSQL" and "WAL". */
+  readonly name: string;
+  readonly logName: string;
+  /** Whether a copy at `a` has every confirmed commit of a copy at `b`. It may be false in both directions. */
+  includes(a: Position, b: Position): boolean;
+  /** Every promotion begins a timeline with a higher number. */
+  timelineOf(position: Position): number;
+  startOf(timeline: number): Position;
+  describe(position: Position): string;
+}

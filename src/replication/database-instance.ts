@@ -1,0 +1,197 @@
+import type { Millis } from "../core/units.ts";
+import type { RecordAnswer } from "../model/agents/agent-record.ts";
+import { reportAttribute } from "../model/agents/agent-report.ts";
+import type { DatabaseEngine, Position } from "./database-engine.ts";
+import { BLANK, type DatabaseRecord, formatRecord, parseRecord } from "./database-record.ts";
+import {
+  formatReport,
+  type Peer,
+  type Phase,
+  parsePeer,
+  type ReplicaGroup,
+} from "./replica-group.ts";
+import {
+  type CopyLabel,
+  type InstanceSettings,
+  type Procedure,
+  type ServerState,
+  step,
+  type UnlabelledData,
+  within,
+} from "./replication-steps.ts";
+
+/** Promotion scores only guide the choice of a candidate. The proof is part of the promotion. */
+export const SCORE = {
+  primary: "1000",
+  lastPrimary: "110",
+  member: "100",
+  replica: "50",
+  lastResort: "1",
+  never: "-INFINITY",
+} as const;
+
+const PROBLEM_MAX = 750;
+
+/** The attributes that an action publishes. */
+export interface InstanceReport {
+  phase: Phase;
+  /** If undefined, the score stays as it is. */
+  score: (typeof SCORE)[keyof typeof SCORE] | undefined;
+  replication: string;
+  problem: string;
+  /** For `resource choose-data`. */
+  offer: string;
+}
+
+/** The facts that one action has gathered about the local instance and its group. */
+export class DatabaseInstance {
+  readonly engine: DatabaseEngine;
+  readonly settings: InstanceSettings;
+  readonly report: InstanceReport = {
+    phase: "down",
+    score: SCORE.never,
+    replication: "state=waiting",
+    problem: "",
+    offer: "",
+  };
+  server: ServerState = { state: "down" };
+  label: CopyLabel | undefined;
+  unlabelled: UnlabelledData | undefined;
+  #recordText = "";
+  #record = parseRecord("");
+  #isOutdated = false;
+  #peers: readonly Peer[] = [];
+
+  constructor(engine: DatabaseEngine, settings: InstanceSettings) {
+    this.engine = engine;
+    this.settings = settings;
+  }
+
+  /** It may be stale. A decision that depends on it needs `change` or `confirm`. */
+  get record(): DatabaseRecord {
+    return this.#record;
+  }
+
+  get position(): Position | undefined {
+    return "position" in this.server ? this.server.position : this.unlabelled?.position;
+  }
+
+  get isRecordedPrimary(): boolean {
+    return this.label?.copy === this.record.primary;
+  }
+
+  get isMember(): boolean {
+    return this.label !== undefined && this.record.members.includes(this.label.copy);
+  }
+
+  /** This node as its next report would show it. */
+  get own(): Peer {
+    const name = this.settings.self;
+    return {
+      name,
+      addresses: this.#peers.find((each) => each.name === name)?.addresses ?? [],
+      phase: this.report.phase,
+      copy: this.label?.copy ?? this.unlabelled?.system ?? BLANK,
+      port: this.server.port,
+      epoch: this.record.epoch,
+      position: this.position,
+    };
+  }
+
+  get group(): ReplicaGroup {
+    const peers = this.#peers.map((each) => (each.name === this.settings.self ? this.own : each));
+    return { engine: this.engine, record: this.record, isOutdated: this.#isOutdated, peers };
+  }
+
+  get nodes(): string[] {
+    return this.#peers.map(({ name }) => name);
+  }
+
+  tell(facts: Partial<InstanceReport>): void {
+    Object.assign(this.report, facts);
+  }
+
+  *observe(): Procedure<ServerState["state"]> {
+    this.server = yield* step("observe");
+    if ("position" in this.server) {
+      yield* step("remember", "up");
+      yield* step("forget", "unanswered", "starting", "launched");
+    }
+    return this.server.state;
+  }
+
+  *awaitStart(limitMs: Millis): Procedure<boolean> {
+    return yield* within(limitMs, function* () {
+      return !(yield* step("isStarting"));
+    });
+  }
+
+  /** If this succeeds, `position` is final. */
+  *detach(): Procedure<boolean> {
+    const isFinal = yield* step("detach");
+    return (yield* this.observe()) === "standby" && isFinal;
+  }
+
+  *shutDown(mode: "fast" | "immediate" = "fast"): Procedure<boolean> {
+    const isDown = yield* step("shutDown", mode);
+    if (isDown) this.server = { state: "down" };
+    return isDown;
+  }
+
+  /** Reads the record, the peers' reports and the local label. */
+  *load(): Procedure<boolean> {
+    const { resource, nodes } = this.settings;
+    const answer = yield* step("record", {
+      name: resource,
+      attribute: reportAttribute("peer", resource),
+    });
+    if (answer === undefined) return false;
+    this.#accept(answer);
+    this.#peers = answer.nodes
+      .filter(({ name }) => nodes.length === 0 || nodes.includes(name))
+      .map(parsePeer);
+    yield* this.readLabel();
+    return true;
+  }
+
+  *readLabel(): Procedure {
+    this.label = yield* step("readLabel", this.record);
+    yield* step("remember", "copy", this.label?.copy ?? BLANK);
+  }
+
+  /** `isChoice` also changes a record that is outdated. */
+  *change(fields: Partial<DatabaseRecord>, isChoice = false): Procedure<boolean> {
+    const value = formatRecord({ ...this.record, ...fields, serial: this.record.serial + 1 });
+    const swap = { expected: this.#recordText, value, ...(isChoice && { isChoice }) };
+    const answer = yield* step("record", { name: this.settings.resource, swap });
+    if (answer !== undefined) this.#accept(answer);
+    return answer !== undefined;
+  }
+
+  /** Whether a quorum confirms that the record is unchanged. */
+  *confirm(): Procedure<boolean> {
+    const swap = { expected: this.#recordText, value: this.#recordText };
+    return (yield* step("record", { name: this.settings.resource, swap })) !== undefined;
+  }
+
+  *publish(): Procedure {
+    const { resource } = this.settings;
+    const { phase, score, replication, problem, offer } = this.report;
+    // The label cannot be checked without the record. A blank would tell the peers that the copy is gone.
+    const isUnread = this.label === undefined && phase === "starting";
+    const copy = (isUnread && (yield* step("recall", "copy"))) || this.own.copy;
+    yield* step("publish", {
+      [reportAttribute("peer", resource)]: formatReport({ ...this.own, copy }),
+      [reportAttribute("replication", resource)]: replication,
+      [`paceline-choice-${resource}`]: offer,
+      ...(score !== undefined && { [`master-${resource}`]: score }),
+      [reportAttribute("problem", resource)]: problem.slice(0, PROBLEM_MAX).replaceAll("\n", " "),
+    });
+  }
+
+  #accept({ value, isOutdated }: RecordAnswer): void {
+    this.#recordText = value;
+    this.#record = parseRecord(value);
+    this.#isOutdated = isOutdated === true;
+  }
+}

@@ -1,0 +1,64 @@
+/* Decides which data directory is the database while there is no record. */
+import type { Peer, ReplicaGroup } from "./replica-group.ts";
+import type { InstanceSettings } from "./replication-steps.ts";
+
+export type FirstStep =
+  | { readonly kind: "initialize" | "adopt" }
+  | { readonly kind: "wait"; readonly problem?: string };
+
+/** Two directories with the same system identifier may have diverged, so they too need an operator. */
+export function firstStep(
+  group: ReplicaGroup,
+  own: Peer,
+  { resource, dataDirectory }: InstanceSettings,
+): FirstStep {
+  const wait = (problem: string): FirstStep => ({ kind: "wait", problem });
+  const namesOf = (peers: readonly Peer[]): string => peers.map(({ name }) => name).join(", ");
+  const holders = group.peers.filter(({ phase }) =>
+    ["original", "duplicate", "damaged"].includes(phase),
+  );
+  const silent = group.peers.filter((each) => each.phase !== "empty" && !holders.includes(each));
+  if (silent.length > 0) {
+    return wait(
+      `no database is recorded yet, and there is no report about the data on ${namesOf(silent)} | start ${resource} on every data node`,
+    );
+  }
+  if (holders.length === 0 && group.peers[0]?.name === own.name) return { kind: "initialize" };
+  if (own.phase === "empty") return { kind: "wait" };
+  if (own.phase === "damaged")
+    return wait(
+      `${dataDirectory} is not empty, and is not a usable database | move it away, or set data_directory`,
+    );
+  if (holders.length === 1 && own.phase === "original") return { kind: "adopt" };
+  const remedy = `name the node that has your data; the other directories are set aside: paceline resource choose-data ${resource} NODE`;
+  if (holders.length === 1)
+    return wait(`the only database is a replica or a backup, and may be outdated | ${remedy}`);
+  const copies = holders
+    .filter(({ copy }) => copy === own.copy)
+    .map(
+      ({ name, position }) =>
+        `${name} at ${position ? group.engine.describe(position) : "an unknown position"}`,
+    );
+  return wait(
+    copies.length > 1
+      ? `there is no record of the last primary, so no copy is started (${copies.join(", ")}) | ${remedy}`
+      : `the nodes may hold different databases (found on ${namesOf(holders)}), so none is started | ${remedy}`,
+  );
+}
+
+/** False if another node has, or may have had, commits of the same database that the local data lacks. */
+export function isCompleteCopy(
+  { engine, peers }: ReplicaGroup,
+  own: Peer,
+  wasManaged: boolean,
+): boolean {
+  return peers.every(({ name, copy, phase, position }) => {
+    if (name === own.name) return true;
+    if (copy !== own.copy) return own.phase !== "duplicate" && !wasManaged;
+    if (position === undefined || own.position === undefined) return false;
+    // Two primaries may have diverged.
+    return phase === "duplicate"
+      ? engine.includes(own.position, position)
+      : position === own.position;
+  });
+}

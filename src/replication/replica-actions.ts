@@ -1,0 +1,203 @@
+/* The next step of an instance that is not a running primary. */
+import { findFirstDatabase, offerChoice, reportJob, startJob } from "./data-actions.ts";
+import { type DatabaseInstance, SCORE } from "./database-instance.ts";
+import { canVote, holderOf, isInPhase, type Peer } from "./replica-group.ts";
+import { ensurePassword } from "./replication-password.ts";
+import {
+  isMarked,
+  type Procedure,
+  type StandbyState,
+  type StreamCheck,
+  step,
+} from "./replication-steps.ts";
+import { electionObstacle, obstacleProblem } from "./vote-count.ts";
+
+const START_WAIT_MS = 1_000;
+const RELAUNCH_MS = 3_000;
+const SLOW_RECOVERY_MS = 30_000;
+const STALLED_MS = 60_000;
+
+export function* actAsReplica(db: DatabaseInstance, startWaitMs = START_WAIT_MS): Procedure {
+  const { resource, self } = db.settings;
+  const job = yield* step("runningJob");
+  if (job?.epoch === db.record.epoch) return reportJob(db, job.percent);
+  yield* step("abortJob");
+  // A job may have ended since the label was read.
+  if (db.server.state !== "standby") yield* db.readLabel();
+  if (!db.nodes.includes(self))
+    return db.tell({
+      problem: `this node is not listed in the parameter nodes | add it, or ban ${resource} from it`,
+    });
+  if (db.label === undefined) {
+    if (db.server.state !== "down" && !((yield* db.confirm()) && (yield* db.shutDown()))) return;
+    const isFirst = db.record.serial === 0;
+    db.unlabelled = yield* step("inspectData", isFirst ? "end" : "checkpoint");
+    db.tell({ phase: db.unlabelled.phase });
+    if (isFirst) return yield* findFirstDatabase(db);
+    yield* copyFromPrimary(db);
+  } else {
+    if (db.server.state === "down") yield* bringUp(db, startWaitMs);
+    if (db.server.state === "starting") yield* awaitRecovery(db);
+    else if (db.server.state === "standby") yield* actAsStandby(db, db.server);
+  }
+  const obstacle = electionObstacle(db.group);
+  if (obstacle === undefined) return yield* setScore(db);
+  db.report.problem ||= obstacleProblem(db.group, resource, obstacle);
+  yield* offerChoice(db, "loss");
+}
+
+/** The recorded primary, if replicas can connect to it. */
+function* findPrimary(db: DatabaseInstance): Procedure<Peer | undefined> {
+  const { group, record } = db;
+  const primary = holderOf(group, record.primary);
+  const isOpen = record.state === "open" && isInPhase(group, primary, "primary");
+  return isOpen && (yield* ensurePassword(db)) ? primary : undefined;
+}
+
+/** Returns false if there is no primary. */
+function* copyFromPrimary(db: DatabaseInstance): Procedure<boolean> {
+  const source = yield* findPrimary(db);
+  if (source !== undefined) yield* startJob(db, { kind: "copy", source });
+  return source !== undefined;
+}
+
+function* startRemedy(db: DatabaseInstance): Procedure<string> {
+  return `see ${yield* step("logFile")}; for a new copy, move ${db.settings.dataDirectory} away`;
+}
+
+function* bringUp(db: DatabaseInstance, waitMs: number): Procedure {
+  // The next monitor reports the exit of a server that was up.
+  if (yield* isMarked("up")) return;
+  if (yield* isMarked("launched")) {
+    const { reason, needsCopy } = yield* step("diagnose", "down");
+    const problem = `the server does not start${reason && `: ${reason}`} | ${yield* startRemedy(db)}`;
+    db.tell({ replication: "state=disconnected", problem });
+    if (needsCopy && (yield* copyFromPrimary(db))) return;
+    if (!(yield* step("hasLasted", "launched", RELAUNCH_MS))) return;
+  }
+  if (!(yield* step("launch", db.group.peers))) return;
+  yield* db.awaitStart(waitMs);
+  if ((yield* db.observe()) === "standby") db.tell({ problem: "" });
+}
+
+/**
+ * A rewound server accepts connections only after it has received more of the log. It is not a member then, and
+ * members have not diverged, so attaching without a check cannot confirm a commit wrongly.
+ */
+function* awaitRecovery(db: DatabaseInstance): Procedure {
+  db.tell({ phase: "starting" });
+  const isSlow = yield* step("hasLasted", "starting", SLOW_RECOVERY_MS);
+  if (!isSlow && db.label?.timeline !== db.record.timeline) return;
+  const source = yield* findPrimary(db);
+  if (source === undefined) return;
+  if (!(yield* isAttached(db, "recovering"))) yield* attach(db, source, "recovering");
+  if (!isSlow) return;
+  db.tell({ problem: `the server is still recovering | ${yield* startRemedy(db)}` });
+  if ((yield* step("diagnose", "starting")).needsCopy)
+    yield* startJob(db, { kind: "copy", source });
+}
+
+function* actAsStandby(db: DatabaseInstance, standby: StandbyState): Procedure {
+  db.tell({ phase: "standby" });
+  yield* step("refreshSettings", db.group.peers);
+  if (db.record.state === "election") {
+    if (yield* db.detach()) db.tell({ phase: "voted" });
+    return;
+  }
+  const isFollowing = yield* isAttached(db, "following");
+  if (isFollowing && standby.isStreaming) {
+    yield* step("forget", "job-failed", "stalled");
+    return reportFollowing(db, standby);
+  }
+  const source = yield* findPrimary(db);
+  if (source === undefined) yield* step("forget", "stalled");
+  else if (isFollowing) yield* diagnoseStream(db, source, standby);
+  else if (yield* prepareToFollow(db, source)) {
+    yield* step("forget", "stalled");
+    if (yield* attach(db, source, "following")) yield* step("releaseLog");
+  }
+}
+
+type Purpose = "following" | "recovering";
+
+function isAttached(db: DatabaseInstance, purpose: Purpose): Procedure<boolean> {
+  return step("isAttached", `${purpose} ${db.record.epoch}`);
+}
+
+/** A stale record could hide an election in which this node has voted (rule 3). */
+function* attach(db: DatabaseInstance, source: Peer, purpose: Purpose): Procedure<boolean> {
+  if (!(yield* db.confirm())) return false;
+  return yield* step("attach", source, db.own.copy, `${purpose} ${db.record.epoch}`);
+}
+
+/** Returns false, and begins the repair, if the local log has diverged from the primary's. */
+function* prepareToFollow(db: DatabaseInstance, source: Peer): Procedure<boolean> {
+  const { timeline } = db.record;
+  if (db.engine.timelineOf(db.position!) !== timeline && !(yield* db.detach())) return false;
+  const end = db.position!;
+  if (db.engine.timelineOf(end) === timeline) return true;
+  if (db.engine.timelineOf(end) > timeline) {
+    db.tell({
+      problem: `the data is on a later timeline than the primary's | if it is not needed, move ${db.settings.dataDirectory} away`,
+    });
+    return false;
+  }
+  const check = yield* step("checkHistory", source, end, timeline);
+  if (check.kind !== "trim") return yield* isReady(db, check);
+  if (!(yield* db.confirm()) || !(yield* db.shutDown()) || !(yield* step("trimLog", end)))
+    return false;
+  yield* bringUp(db, START_WAIT_MS);
+  return db.server.state === "standby";
+}
+
+/** Otherwise reports the problem, or starts the repair. */
+function* isReady(db: DatabaseInstance, check: StreamCheck): Procedure<boolean> {
+  if (check.kind === "unreachable")
+    db.tell({ replication: "state=disconnected", problem: check.problem });
+  if (check.kind === "copy" || check.kind === "rewind") yield* startJob(db, check);
+  return check.kind === "ready";
+}
+
+function* diagnoseStream(db: DatabaseInstance, source: Peer, standby: StandbyState): Procedure {
+  db.tell({ replication: "state=disconnected" });
+  // A standby connects only after it has replayed its own log.
+  if (!standby.isIdle) return;
+  const isUnexplained =
+    (yield* checkSpace(db)) &&
+    (yield* isReady(db, yield* step("checkStream", source, standby.position)));
+  if (!isUnexplained) yield* step("forget", "stalled");
+  else if (yield* step("hasLasted", "stalled", STALLED_MS))
+    yield* startJob(db, { kind: "copy", source });
+}
+
+function reportFollowing(db: DatabaseInstance, { position, lagBytes }: StandbyState): void {
+  const { floor, mode, members } = db.record;
+  const canTakeOver =
+    floor !== undefined &&
+    db.engine.includes(position, floor) &&
+    (mode === "async" || members.every((each) => canVote(holderOf(db.group, each))));
+  const [takeover, sync] = [canTakeOver, mode === "sync" && db.isMember].map((each) =>
+    each ? "yes" : "no",
+  );
+  db.tell({
+    phase: "following",
+    replication: `state=following lag-bytes=${lagBytes} takeover=${takeover} sync=${sync}`,
+  });
+}
+
+function* setScore(db: DatabaseInstance): Procedure {
+  const { server, report } = db;
+  if (!canVote(db.own) || server.state !== "standby") return;
+  if (!(yield* checkSpace(db)))
+    report.replication = `${report.replication.replace(/ takeover=.*/, "")} takeover=no`;
+  else if (db.isRecordedPrimary) report.score = SCORE.lastPrimary;
+  else if (db.isMember) report.score = SCORE.member;
+  else if (db.engine.timelineOf(server.position) === db.record.timeline)
+    report.score = SCORE.replica;
+}
+
+export function* checkSpace(db: DatabaseInstance): Procedure<boolean> {
+  if (yield* step("hasSpace")) return true;
+  db.tell({ problem: `the file system of ${db.settings.dataDirectory} is full | free some space` });
+  return false;
+}

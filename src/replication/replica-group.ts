@@ -1,0 +1,79 @@
+import type { RecordAnswer } from "../model/agents/agent-record.ts";
+import type { DatabaseEngine, Position } from "./database-engine.ts";
+import { BLANK, type CopyId, type DatabaseRecord, nodeOf, unlessBlank } from "./database-record.ts";
+
+/** The state of a data directory without a valid label. A `duplicate` is a replica or a backup. */
+export type DataPhase = "empty" | "damaged" | "original" | "duplicate";
+
+export type Phase = DataPhase | "down" | "starting" | "standby" | "voted" | "following" | "primary";
+
+/** A node's report to its peers, written `PHASE COPY PORT EPOCH POSITION`. */
+export interface PeerReport {
+  /** The last three are not reported, but derived. */
+  readonly phase: Phase | "stopped" | "offline" | "replaced";
+  /** In a `DataPhase`, the system identifier. */
+  readonly copy: CopyId;
+  readonly port?: string | undefined;
+  readonly epoch?: string | undefined;
+  readonly position?: Position | undefined;
+}
+
+export interface Peer extends PeerReport {
+  readonly name: string;
+  readonly addresses: readonly string[];
+}
+
+/** One node's knowledge of all data nodes, including itself. Any of it may be stale. */
+export interface ReplicaGroup {
+  readonly engine: DatabaseEngine;
+  readonly record: DatabaseRecord;
+  /** After a forced takeover, an absent node may have a later record. */
+  readonly isOutdated: boolean;
+  readonly peers: readonly Peer[];
+}
+
+export function parsePeer({
+  name,
+  addresses,
+  isOnline,
+  value,
+}: RecordAnswer["nodes"][number]): Peer {
+  const [phase = "stopped", copy = BLANK, port, epoch, position] = value
+    .split(" ")
+    .map(unlessBlank);
+  return {
+    name,
+    addresses,
+    phase: isOnline ? (phase as Phase) : "offline",
+    copy,
+    port,
+    epoch,
+    position,
+  };
+}
+
+export function formatReport({ phase, copy, port, epoch, position }: PeerReport): string {
+  // Every change is sent to the DC, so a moving position is left out.
+  const isMoving = phase === "primary" || phase === "following";
+  return [phase, copy, port, epoch, isMoving ? BLANK : position]
+    .map((each) => each || BLANK)
+    .join(" ");
+}
+
+/** The report of a copy's node, unless that node now has another copy (rule 6). */
+export function holderOf({ peers }: ReplicaGroup, copy: CopyId): Peer {
+  const name = nodeOf(copy);
+  const peer = peers.find((each) => each.name === name);
+  if (peer === undefined) return { name, addresses: [], phase: "offline", copy: BLANK };
+  const isSilent = peer.phase === "stopped" || peer.phase === "offline";
+  return isSilent || peer.copy === copy ? peer : { ...peer, phase: "replaced" };
+}
+
+/** Whether a peer reports this phase for the current epoch (rule 3). */
+export function isInPhase({ record }: ReplicaGroup, peer: PeerReport, phase: Phase): boolean {
+  return peer.phase === phase && peer.epoch === record.epoch;
+}
+
+export function canVote({ phase }: PeerReport): boolean {
+  return ["standby", "voted", "following", "primary"].includes(phase);
+}

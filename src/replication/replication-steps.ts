@@ -1,0 +1,205 @@
+/*
+ * An agent's action is a generator that yields one step at a time, and receives its result. A driver carries the
+ * steps out on a real server, and the simulator on a model. Either may abandon the action after any step.
+ */
+import type { Instant, Millis } from "../core/units.ts";
+import type { RecordAnswer, RecordRequest } from "../model/agents/agent-record.ts";
+import type { Position } from "./database-engine.ts";
+import type { CopyId, DatabaseRecord, Durability } from "./database-record.ts";
+import type { Confirmers } from "./member-choice.ts";
+import type { DataPhase, Peer } from "./replica-group.ts";
+
+export interface InstanceSettings {
+  readonly resource: string;
+  readonly self: string;
+  /** The data nodes; all full nodes if empty. */
+  readonly nodes: readonly string[];
+  readonly durability: Durability;
+  readonly withoutReplica: "wait" | "continue";
+  readonly dataDirectory: string;
+}
+
+export type ServerState = { readonly port?: string } & (
+  | { readonly state: "down" | "starting" }
+  | { readonly state: "unanswered"; readonly error: string }
+  | StandbyState
+  | { readonly state: "primary"; readonly position: Position; readonly hasCurrentReplica: boolean }
+);
+
+export interface StandbyState {
+  readonly state: "standby";
+  /** The end of the replayed log. */
+  readonly position: Position;
+  readonly isStreaming: boolean;
+  /** It has replayed all of its own log. */
+  readonly isIdle: boolean;
+  readonly lagBytes: number;
+}
+
+export interface CopyLabel {
+  readonly copy: CopyId;
+  /** The recorded timeline when the copy was made. */
+  readonly timeline: number;
+}
+
+export interface UnlabelledData {
+  readonly phase: DataPhase;
+  readonly system?: string;
+  readonly position?: Position | undefined;
+  /** It has a label, which is not valid for the record. */
+  readonly wasManaged?: boolean;
+}
+
+/** Work on the data directory that outlasts a call. It never starts a server. */
+export type Job =
+  | { readonly kind: "initialize" }
+  | { readonly kind: "copy"; readonly source: Peer }
+  | {
+      readonly kind: "rewind";
+      readonly source: Peer;
+      readonly fork: Position;
+      readonly end: Position;
+    };
+
+/** Whether a standby can stream from the primary, or what it needs first. */
+export type StreamCheck =
+  | { readonly kind: "ready" }
+  /** Its log ends with an incomplete entry that the primary has discarded. */
+  | { readonly kind: "trim" }
+  | { readonly kind: "unreachable"; readonly problem: string }
+  | Job;
+
+/**
+ * Notes that outlast a call and a driver, but not a boot or a stop of the resource.
+ * `up`: the server has answered. `promoted`: the cluster regards it as the primary. `failed`: a monitor has failed.
+ * `handing-over`: a demotion has begun while a replica was current. `copy`: the last valid label.
+ */
+export type Mark = "up" | "promoted" | "failed" | "handing-over" | "copy" | Timer;
+export type Timer =
+  | "unanswered"
+  | "starting"
+  | "launched"
+  | "stalled"
+  | "without-replica"
+  | "job-failed";
+
+/** The steps that are the same for all engines. */
+export interface HostSteps {
+  /** Returns undefined on any failure. A swap may then still take effect. */
+  record(request: Omit<RecordRequest, "method">): RecordAnswer | undefined;
+  /** Sets transient attributes, and deletes empty ones. */
+  publish(attributes: Readonly<Record<string, string>>): void;
+  now(): Instant;
+  pause(ms: Millis): void;
+  randomHex(bytes: number): string;
+  recall(mark: Mark): string | undefined;
+  remember(mark: Mark, value?: string): void;
+  forget(...marks: Mark[]): void;
+  /** Counts from the first such step after the timer was forgotten. */
+  hasLasted(timer: Timer, ms: Millis): boolean;
+}
+
+/** In these steps, a boolean result is false on any failure. */
+export interface ServerSteps {
+  observe(): ServerState;
+  /** Starts a detached standby (rule 1) that admits these peers, and does not wait for it. */
+  launch(peers: readonly Peer[]): boolean;
+  /** The server runs, and does not accept connections yet. */
+  isStarting(): boolean;
+  /** Also forgets the marks of that server. */
+  shutDown(mode: "fast" | "immediate"): boolean;
+  refreshSettings(peers: readonly Peer[]): void;
+  hasSpace(): boolean;
+  logFile(): string;
+  /** The last fatal error, and whether only a new copy can help. */
+  diagnose(state: "down" | "starting"): { readonly reason: string; readonly needsCopy: boolean };
+  hasPassword(): boolean;
+  storePassword(password: string): boolean;
+}
+
+export interface StandbySteps {
+  /** True once the standby receives nothing and has replayed all of its log, so that its position is final. */
+  detach(): boolean;
+  /** Streams under the name of a copy, and can then confirm commits. */
+  attach(source: Peer, copy: CopyId, tag: string): boolean;
+  isAttached(tag: string): boolean;
+  /** Streams without a name. */
+  fetchFrom(source: Peer): boolean;
+  /** For a detached standby on an earlier timeline. */
+  checkHistory(source: Peer, position: Position, timeline: number): StreamCheck;
+  /** For an attached standby that receives nothing. */
+  checkStream(source: Peer, position: Position): StreamCheck;
+  /** For a stopped server. */
+  trimLog(end: Position): boolean;
+  releaseLog(): void;
+  /** Waits for the end of the promotion. No commit is confirmed before `allow`. */
+  promote(): void;
+}
+
+export interface PrimarySteps {
+  /** Keeps the log that these nodes still need. */
+  retainLog(nodes: readonly string[]): void;
+  admitReplicas(password: string): boolean;
+  /** Takes effect some time later. */
+  allow(confirmers: Confirmers): boolean;
+  /** Whether the last observation showed this setting. */
+  isAllowed(confirmers: Confirmers): boolean;
+  /** Whether no other replica can confirm any more. */
+  isEnforced(confirmers: Confirmers): boolean;
+  /** The copies that were at most a few seconds behind in the last observation. */
+  selectCurrent(copies: readonly CopyId[]): CopyId[];
+  haveFlushed(copies: readonly CopyId[], position: Position): boolean;
+  /** Starts a checkpoint, or returns true if one with this tag has ended. All sessions then obey earlier settings. */
+  checkpoint(tag?: string): boolean;
+  prepareShutdown(): void;
+  /** The position of a replica that has the whole log; undefined unless the shutdown was clean. */
+  finalPosition(timeline: number): Position | undefined;
+}
+
+export interface DataSteps {
+  /** Returns undefined unless the directory is a complete copy of the recorded generation (rule 6). */
+  readLabel(record: DatabaseRecord): CopyLabel | undefined;
+  /** Makes the directory the first copy of a generation. */
+  writeLabel(generation: string): CopyId | undefined;
+  voidLabel(): void;
+  /** Finding the end of the log can take seconds. */
+  inspectData(position: "checkpoint" | "end"): UnlabelledData;
+  startJob(job: Job, record: DatabaseRecord): void;
+  runningJob(): { readonly epoch: string; readonly percent: number } | undefined;
+  jobFailure(): string | undefined;
+  abortJob(): void;
+}
+
+export type Steps = HostSteps & ServerSteps & StandbySteps & PrimarySteps & DataSteps;
+
+export interface Step {
+  readonly name: keyof Steps;
+  readonly args: readonly unknown[];
+}
+
+export type Procedure<Result = void> = Generator<Step, Result, unknown>;
+
+export function* step<Name extends keyof Steps>(
+  name: Name,
+  ...args: Parameters<Steps[Name]>
+): Procedure<ReturnType<Steps[Name]>> {
+  return (yield { name, args }) as ReturnType<Steps[Name]>;
+}
+
+export function* isMarked(mark: Mark): Procedure<boolean> {
+  return (yield* step("recall", mark)) !== undefined;
+}
+
+/** Repeats an attempt until its result is truthy or the time is up, and returns the last result. */
+export function* within<Result>(
+  limitMs: Millis,
+  attempt: () => Procedure<Result>,
+): Procedure<Result> {
+  const began = yield* step("now");
+  for (;;) {
+    const result = yield* attempt();
+    const elapsed = (yield* step("now")) - began;
+    if (result || elapsed >= limitMs) return result;
+    yield* step("pause", elapsed < 1_000 ? 20 : 200);
+  }
+}

@@ -1,0 +1,75 @@
+import type { Position } from "./database-engine.ts";
+import { canVote, holderOf, isInPhase, type Peer, type ReplicaGroup } from "./replica-group.ts";
+
+export type Vote = Peer & { readonly position: Position };
+
+export function isVote(group: ReplicaGroup, peer: Peer): peer is Vote {
+  if (!isInPhase(group, peer, "voted") || peer.position === undefined) return false;
+  // Only an interrupted promotion of the recorded primary leads to an unrecorded timeline.
+  const { engine, record } = group;
+  return engine.timelineOf(peer.position) <= record.timeline || peer.copy === record.primary;
+}
+
+/** The highest vote, if it is proven to include every confirmed commit (rule 4). */
+export function winningVote(group: ReplicaGroup): Vote | undefined {
+  const { engine, record } = group;
+  const best = mostAdvanced(
+    group,
+    group.peers.filter((each) => isVote(group, each)),
+  );
+  if (record.state !== "election" || best === undefined) return undefined;
+  if (record.floor !== undefined && !engine.includes(best.position, record.floor)) return undefined;
+  if (isVote(group, holderOf(group, record.primary))) return best;
+  const haveMembersVoted = record.members
+    .map((each) => holderOf(group, each))
+    .every((each) => isVote(group, each) || (record.mode === "async" && !canVote(each)));
+  return record.floor !== undefined && haveMembersVoted ? best : undefined;
+}
+
+/** The first peer whose position includes all other known ones. */
+export function mostAdvanced({ engine }: ReplicaGroup, peers: readonly Peer[]): Vote | undefined {
+  const known = peers.filter((each): each is Vote => each.position !== undefined);
+  return known.find(({ position }) =>
+    known.every((other) => engine.includes(position, other.position)),
+  );
+}
+
+/** Why an election would fail; undefined if it may succeed. This is a prediction, and proves nothing. */
+export function electionObstacle(group: ReplicaGroup): string | undefined {
+  const { record } = group;
+  if (group.isOutdated)
+    return "after a forced takeover or recovery, the record of the database may be outdated";
+  const isAwaited = (peer: Peer): boolean =>
+    canVote(peer) && !(record.state === "election" && isInPhase(group, peer, "voted"));
+  const primary = holderOf(group, record.primary);
+  if (winningVote(group) !== undefined || isAwaited(primary)) return undefined;
+  const lost = `the last primary ${absence(group, primary)}, and`;
+  if (record.floor === undefined) return `${lost} no replica had caught up with it`;
+  const members = record.members.map((each) => holderOf(group, each));
+  const missing = members.find((each) => !canVote(each));
+  if (missing !== undefined && record.mode === "sync")
+    return `${lost} the synchronous replica ${absence(group, missing)}`;
+  if (record.state === "open" || members.some(isAwaited)) return undefined;
+  return `${lost} no replica has received all of its ${group.engine.logName}`;
+}
+
+function absence({ engine }: ReplicaGroup, { name, phase }: Peer): string {
+  const states: Partial<Record<Peer["phase"], string>> = {
+    offline: "is unreachable",
+    replaced: "no longer has its data",
+    starting: "is not ready yet",
+    voted: `has lost ${engine.logName}`,
+  };
+  return `${name} ${states[phase] ?? "is not running"}`;
+}
+
+export function obstacleProblem(group: ReplicaGroup, resource: string, obstacle: string): string {
+  const { primary, members } = group.record;
+  const starting = [primary, ...members]
+    .map((each) => holderOf(group, each))
+    .find(({ phase }) => phase === "starting");
+  if (starting)
+    return `no node is promoted yet, because the server on ${starting.name} is still starting`;
+  const advised = mostAdvanced(group, group.peers.filter(canVote))?.name ?? "NODE";
+  return `no node is promoted, because confirmed commits could be lost: ${obstacle} | bring the missing node or data back, or accept the loss: paceline resource choose-data ${resource} ${advised} --accept-loss`;
+}

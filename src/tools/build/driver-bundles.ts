@@ -1,0 +1,18 @@
+import { build } from "esbuild";
+import { ROOT } from "./checkout.ts";
+import { COMMON_OPTIONS } from "./transpile.ts";
+
+/** A driver is one file, so that it starts quickly and can tell when an upgrade has replaced it. */
+export async function bundleDrivers(): Promise<void> {
+  await build({
+    ...COMMON_OPTIONS,
+    absWorkingDir: ROOT,
+    entryPoints: { "postgresql-driver": "src/drivers/postgresql/main.ts" },
+    bundle: true,
+    // Drivers never load these.
+    external: ["execa", "pg-native", "pg-cloudflare"],
+    outdir: "dist/bundle",
+    outExtension: { ".js": ".cjs" },
+    format: "cjs",
+  });
+}

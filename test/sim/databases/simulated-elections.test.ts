@@ -1,0 +1,131 @@
+import { expect, test } from "vitest";
+import { ModelledDatabase } from "./modelled-database.ts";
+import type { ModelledNode } from "./modelled-node.ts";
+
+const SEEDS = 40;
+const EVENTS = 80;
+
+function heal(db: ModelledDatabase) {
+  for (const faults of [db.cutLinks, db.staleViews, db.stalled]) faults.clear();
+}
+
+/** The calls of a DC that regards `lost` as gone. */
+function elect(db: ModelledDatabase, candidate: ModelledNode, lost?: ModelledNode) {
+  for (const node of db.nodes) if (node !== lost) db.call(node, "pre-promote");
+  db.runFor(db.random.below(1_000));
+  db.call(candidate, "promote");
+}
+
+function demoteOthers(db: ModelledDatabase) {
+  for (const node of db.nodes) {
+    if (node !== db.primary && node.server?.state === "primary") db.call(node, "demote");
+  }
+}
+
+/** Heals all faults, and returns whether commits are then confirmed again. */
+function recovers(db: ModelledDatabase): boolean {
+  heal(db);
+  for (let round = 0; round < 30; round++) {
+    const before = db.lastConfirmed;
+    demoteOthers(db);
+    db.runFor(3_000);
+    if (db.primary?.server?.state === "primary") {
+      if (db.lastConfirmed !== before) return true;
+    } else {
+      const ready = db.nodes.filter(({ attributes }) => Number(attributes["master-db"]) > 0);
+      if (ready.length > 0) elect(db, ready[db.random.below(ready.length)]!);
+      db.runFor(3_000);
+    }
+  }
+  return false;
+}
+
+type Event = (db: ModelledDatabase, node: ModelledNode, primary: ModelledNode) => unknown;
+
+const EVENT_KINDS: Record<string, Event> = {
+  recovery: recovers,
+  healing: heal,
+  "power loss": (db, node) => db.reboot(node),
+  "server crash": (_, node) => Object.assign(node, { server: undefined }),
+  "cut link": (db, node, primary) => db.cutLinks.add(`${node.name} ${primary.name}`),
+  "lost quorum": (db, node) => db.staleViews.set(node.name, db.view()),
+  "stalled agent": (db, node) => db.stalled.add(node.name),
+  "stray promotion": (db, node) => db.call(node, "promote"),
+  "two candidates": (db) => db.nodes.slice(-2).map((node) => db.call(node, "promote")),
+  "failover beside a live primary": (db, node, primary) => {
+    db.stalled.add(primary.name);
+    elect(db, node, primary);
+  },
+  switchover: (db, node, primary) => {
+    db.call(primary, "demote");
+    elect(db, node, primary);
+  },
+  "failover after a power loss": (db, node, primary) => {
+    db.reboot(primary);
+    db.stalled.add(primary.name);
+    elect(db, node, primary);
+  },
+  "voters that reboot with a stale record": (db, node, primary) => {
+    const before = db.view();
+    const voters = db.nodes.filter((each) => each !== node && each !== primary);
+    db.stalled.add(primary.name);
+    for (const { name } of voters) db.cutLinks.add(`${name} ${node.name}`);
+    elect(db, node, primary);
+    db.runFor(2_000);
+    for (const voter of voters) {
+      db.staleViews.set(voter.name, before);
+      db.reboot(voter);
+    }
+  },
+  "failover after earlier copies were restored": (db, node, primary) => {
+    const others = db.nodes.filter((each) => each !== node && each !== primary);
+    const backups = others.map(
+      ({ disk }) =>
+        disk?.label && { ...disk, label: { ...disk.label, copy: `${disk.label.copy}0` } },
+    );
+    db.stalled.add(primary.name);
+    db.cutLinks.add(`${node.name} ${primary.name}`);
+    db.runFor(2_000);
+    if (db.primary !== primary || db.recorded.state !== "open") return;
+    for (const [index, each] of others.entries())
+      db.reboot(Object.assign(each, { disk: backups[index] }));
+    db.runFor(1_000);
+    elect(db, node, primary);
+  },
+  "emptied replica": (db, node, primary) => {
+    // Otherwise the last copy of a commit could be destroyed.
+    if (node === primary || db.recorded.state !== "open") return;
+    node.disk = undefined;
+    db.reboot(node);
+  },
+};
+
+test.each([
+  [2, "continue"],
+  [3, "wait"],
+  [3, "continue"],
+  [5, "wait"],
+] as const)(
+  "%i nodes with without-replica: %s lose no commit in 500 elections",
+  (size, withoutReplica) => {
+    const events = Object.values(EVENT_KINDS);
+    let promotions = 0;
+    for (let seed = 1; seed <= SEEDS; seed++) {
+      const db = new ModelledDatabase(seed, size, withoutReplica);
+      const pick = <T>(list: readonly T[]) => list[db.random.below(list.length)]!;
+      expect(recovers(db), `the first start with seed ${seed}`).toBe(true);
+      db.promotions = 0;
+      db.lateShare = 0.05;
+      expect(() => {
+        for (let count = 1; count <= EVENTS; count++) {
+          pick(events)(db, pick(db.nodes), db.primary!);
+          db.runFor(db.random.below(pick([500, 5_000])));
+          if (count % 8 === 0 && !recovers(db))
+            throw new Error(`no recovery: ${JSON.stringify(db.view())}`);
+        }
+      }, `seed ${seed}`).not.toThrow();
+      promotions += db.promotions;
+    }
+    expect(promotions).toBeGreaterThanOrEqual(500);
+  },
+);
