@@ -30,11 +30,31 @@ export function* actAsPrimary(db: DatabaseInstance): Procedure {
   }
   yield* step("remember", "promoted");
   db.tell({ phase: "primary", score: SCORE.primary });
-  yield* step("refreshSettings", db.group.peers);
+  if (!(yield* repairSettings(db))) return;
   yield* step("retainLog", db.nodes);
   if (db.record.state === "open") yield* maintainMembers(db);
   else yield* openEpoch(db, []);
   if (!(yield* checkSpace(db))) db.tell({ score: SCORE.lastResort });
+}
+
+/**
+ * Rule 2 assumes that commits wait for a member, but an operator's edit can end that. Nobody else is then
+ * promotable until `recordFloor` has run again. Returns false while that cannot be recorded.
+ */
+function* repairSettings(db: DatabaseInstance): Procedure<boolean> {
+  const { mode, members } = db.record;
+  if (mode === "sync" && members.length > 0 && !(yield* step("isLimitedTo", members))) {
+    // The repair destroys the evidence, and must not wait for a quorum.
+    yield* step("remember", "unprotected");
+  }
+  yield* step("refreshSettings", db.group.peers);
+  if (!(yield* isMarked("unprotected"))) return true;
+  db.tell({
+    problem: `commits may have been confirmed without a replica, because the synchronous setting was overridden | if this lasts, correct the configuration files; see ${yield* step("logFile")}`,
+  });
+  if (!(yield* db.change({ floor: undefined }))) return false;
+  yield* step("forget", "unprotected");
+  return true;
 }
 
 function* depose(db: DatabaseInstance, problem: string): Procedure {

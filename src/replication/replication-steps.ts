@@ -73,8 +73,9 @@ export type StreamCheck =
  * Notes that outlast a call and a driver, but not a boot or a stop of the resource.
  * `up`: the server has answered. `promoted`: the cluster regards it as the primary. `failed`: a monitor has failed.
  * `handing-over`: a demotion has begun while a replica was current. `copy`: the last valid label.
+ * `unprotected`: commits may have been confirmed without a member, and the record does not say so yet.
  */
-export type Mark = "up" | "promoted" | "failed" | "handing-over" | "copy" | Timer;
+export type Mark = "up" | "promoted" | "failed" | "handing-over" | "unprotected" | "copy" | Timer;
 export type Timer =
   | "unanswered"
   | "starting"
@@ -144,6 +145,8 @@ export interface PrimarySteps {
   allow(confirmers: Confirmers): boolean;
   /** Whether the last observation showed this setting. */
   isAllowed(confirmers: Confirmers): boolean;
+  /** Whether, in the last observation, no commit could be confirmed without one of these copies. */
+  isLimitedTo(copies: readonly CopyId[]): boolean;
   /** Whether no other replica can confirm any more. */
   isEnforced(confirmers: Confirmers): boolean;
   /** The copies that were at most a few seconds behind in the last observation. */

@@ -3,10 +3,12 @@ import { existsSync, statSync } from "node:fs";
 import { isIPv4 } from "node:net";
 import { dirname } from "node:path";
 import type { Peer } from "../../replication/replica-group.ts";
+import { readText } from "../common/runtime-files.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import { standbyNames } from "./replication-names.ts";
 
 const MARK = "# managed by paceline";
+const LAST_LINE = `include 'paceline.conf' ${MARK}`;
 
 /**
  * The settings of the current role are in the runtime directory, so they end with the boot and can be changed on a
@@ -58,10 +60,7 @@ export async function writeSettings(host: PostgresqlHost, peers: readonly Peer[]
     `${MARK}\nlisten_addresses = '*'\nwal_keep_size = 128MB`,
   );
   owner.store(`${directory}/paceline.conf`, [MARK, ...requiredSettings(host)].join("\n"));
-  owner.store(
-    config,
-    `include 'paceline-defaults.conf' ${MARK}\n${own}\ninclude 'paceline.conf' ${MARK}`,
-  );
+  owner.store(config, `include 'paceline-defaults.conf' ${MARK}\n${own}\n${LAST_LINE}`);
   removeOverrides(host);
   await admitPeers(host, peers);
 }
@@ -69,12 +68,19 @@ export async function writeSettings(host: PostgresqlHost, peers: readonly Peer[]
 /** Follows changes of the node list, and restores our lines after a file was replaced. */
 export async function refreshSettings(host: PostgresqlHost, peers: readonly Peer[]): Promise<void> {
   const [addresses, accessFile = ""] = host.files.lines("access");
-  const changedAt = (path: string): number =>
-    statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  const writtenAt = changedAt(host.files.path("access"));
-  const watched = [accessFile, host.config, `${host.data}/postgresql.auto.conf`];
-  if (addresses === addressList(peers) && watched.every((path) => changedAt(path) <= writtenAt))
-    return;
+  // Tools such as rsync preserve the modification time, but cannot set the change time.
+  const changedAt = (path: string) => statSync(path, { throwIfNoEntry: false })?.ctimeMs;
+  const writtenAt = changedAt(host.files.path("access")) ?? 0;
+  const includes = ["paceline-defaults.conf", "paceline.conf"].map(
+    (name) => `${dirname(host.config)}/${name}`,
+  );
+  const watched = [accessFile, host.config, ...includes, `${host.data}/postgresql.auto.conf`];
+  const isIntact =
+    addresses === addressList(peers) &&
+    watched.every((path) => (changedAt(path) ?? 0) <= writtenAt) &&
+    includes.every((path) => existsSync(path)) &&
+    readText(host.config)?.trimEnd().endsWith(LAST_LINE);
+  if (isIntact) return;
   await writeSettings(host, peers);
   host.reload();
 }

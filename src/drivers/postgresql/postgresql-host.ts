@@ -20,8 +20,15 @@ export type Rows = readonly (readonly string[])[];
 export const QUERY_MS: Millis = 3_000;
 
 /** Overrides the settings of a database or role that would break the driver's queries. */
-export const SESSION_OPTIONS =
-  "-c search_path=pg_catalog -c synchronous_commit=local -c statement_timeout=0 -c default_transaction_read_only=off";
+export const SESSION_OPTIONS = [
+  "search_path=pg_catalog",
+  "synchronous_commit=local",
+  "statement_timeout=0",
+  "default_transaction_read_only=off",
+  "default_transaction_isolation=read\\ committed",
+]
+  .map((each) => `-c ${each}`)
+  .join(" ");
 
 /** The local installation, as the agent has located it, and its programs. */
 export class PostgresqlHost {

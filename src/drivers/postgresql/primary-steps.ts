@@ -47,6 +47,10 @@ export function primarySteps(
         setRole(host, "primary", `synchronous_standby_names = '${standbyNames(confirmers)}'`),
       ),
     isAllowed: (confirmers) => server.primary?.standbyNames === standbyNames(confirmers),
+    isLimitedTo: (copies) =>
+      [[], copies, copies.toReversed(), ...copies.map((each) => [each])].some(
+        (each) => standbyNames(each) === server.primary?.standbyNames,
+      ),
     isEnforced(confirmers) {
       const names = pg.escapeLiteral(standbyNames(confirmers));
       return server.holds(`current_setting('synchronous_standby_names') = ${names} AND NOT EXISTS (

@@ -164,6 +164,9 @@ export class ModelledNode {
       admitReplicas: () => true,
       allow: (allowed) => set({ allowed }),
       isAllowed: (confirmers) => String(this.server?.allowed) === String(confirmers),
+      isLimitedTo: (copies) =>
+        this.server?.allowed !== "alone" &&
+        (this.server?.allowed ?? []).every((each) => copies.includes(each)),
       isEnforced: (confirmers) => String(this.server?.enforced) === String(confirmers),
       selectCurrent: (copies) => copies.filter(isCurrent),
       haveFlushed: (copies, position) =>

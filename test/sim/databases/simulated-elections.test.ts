@@ -129,3 +129,32 @@ test.each([
     expect(promotions).toBeGreaterThanOrEqual(500);
   },
 );
+
+test.each([false, true])(
+  "commits under an overridden setting hold the replicas back (quorum returns late: %s)",
+  (isLate) => {
+    const db = new ModelledDatabase(1, 3, "wait");
+    expect(recovers(db)).toBe(true);
+    db.runFor(10_000);
+    const primary = db.primary!;
+    const replicas = db.nodes.filter((node) => node !== primary);
+    for (const { name } of replicas) db.cutLinks.add(`${name} ${primary.name}`);
+    db.stalled.add(primary.name);
+    const { allowed } = primary.server!;
+    primary.server!.allowed = "alone";
+    db.runFor(3_000);
+    db.stalled.clear();
+    if (isLate) {
+      db.staleViews.set(primary.name, db.view());
+      db.runFor(5_000);
+      primary.server!.allowed = allowed;
+      db.staleViews.clear();
+    }
+    db.runFor(10_000);
+    db.stalled.add(primary.name);
+    elect(db, replicas[0]!, primary);
+    db.runFor(10_000);
+    expect(db.primary?.name).toBe(primary.name);
+    expect(recovers(db)).toBe(true);
+  },
+);

@@ -1,0 +1,55 @@
+import { describe, expect, test } from "vitest";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
+import {
+  DATA,
+  DEBIAN_PROGRAMS,
+  insert,
+  onHost,
+  PostgresqlLab,
+  serverPid,
+  sql,
+  succeed,
+  TEST_MS,
+} from "./postgresql-lab.ts";
+
+describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TEST_MS }, () => {
+  test("keeps a commit that a deployed postgresql.conf lets the primary confirm alone", async () => {
+    const db = new PostgresqlLab();
+    db.start();
+    const primary = await db.verify("first");
+    const [replica] = db.others(primary);
+    const blackhole = (verb: string) =>
+      succeed(primary.exec("ip", "rule", verb, "ipproto", "tcp", "blackhole"));
+    // No monitor repairs the file before the commit.
+    await succeed(primary.paceline("resource", "maintenance", "db", "--wait"));
+    const deploy =
+      "sed -i /paceline/d postgresql.conf && touch -d 2020-01-01 postgresql.conf && rm paceline*.conf";
+    await succeed(onHost(primary, `cd ${DATA} && ${deploy}`));
+    await sql(primary, "select pg_reload_conf()");
+    await blackhole("add");
+    await sql(primary, "select pg_terminate_backend(pid, 2000) from pg_stat_replication");
+    await db.write(primary, "alone");
+    await succeed(primary.paceline("resource", "manage", "db"));
+    await db.until("the setting is back", async () =>
+      (await sql(primary, "show synchronous_standby_names"))?.startsWith("ANY"),
+    );
+    expect(await insert(primary, "unconfirmed")).toBe(false);
+
+    await primary.crash();
+    await db.problem(replica, "confirmed commits could be lost");
+    await blackhole("del");
+    primary.start();
+    await db.verify("second");
+  });
+
+  test("keeps its replicas when transactions are serializable by default", async () => {
+    const db = new PostgresqlLab();
+    db.start();
+    const primary = await db.verify("first");
+    const pids = db.others(primary).map(serverPid);
+    await sql(primary, "alter database postgres set default_transaction_isolation = serializable");
+    await succeed(primary.paceline("resource", "switchover", "db"));
+    expect((await db.primary()).name).not.toBe(primary.name);
+    expect(db.others(primary).map(serverPid)).toEqual(pids);
+  });
+});
