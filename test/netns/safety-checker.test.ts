@@ -1,9 +1,14 @@
 import { describe, expect, onTestFinished, test } from "vitest";
+import { SeededRandom } from "../../src/core/random.ts";
+import { pidsIn } from "../../src/tools/lab/lab-commands.ts";
 import { runDrill } from "../drills/drill.ts";
 import { showEvidence } from "../drills/drill-evidence.ts";
 import { OPERATOR_KINDS, SAFETY_KINDS } from "../drills/drill-kinds.ts";
+import { MachineRoom } from "../drills/safety/machine-room.ts";
 import { OperatedCluster } from "../drills/safety/operated-cluster.ts";
 import { SafetyCluster } from "../drills/safety/safety-cluster.ts";
+import { safetyDefinition } from "../drills/safety/safety-definition.ts";
+import { FAULTS } from "../drills/safety/safety-faults.ts";
 import { BRIDGE_FILTER, LOOP_DEVICES, lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { GIT_HISTORY } from "../support/released-build.ts";
 
@@ -57,6 +62,27 @@ describe.skipIf(lacks(...NEEDS))("the safety checker", { timeout: 400_000 }, () 
       0,
     );
     expect(cluster.counts["lasting outages"]).toBeGreaterThan(0);
+  });
+
+  test("a blackout does not freeze a command for a machine that is already off", async () => {
+    const kind = SAFETY_KINDS[0]!;
+    const room = new MachineRoom(kind, (lab) => safetyDefinition(kind, lab, "0"));
+    onTestFinished(() => room.close());
+    const machine = room.machines[0]!;
+    const commandPids = () => pidsIn(machine.node.namespace);
+    const command = machine.node.exec("sleep", "infinity");
+    await expect.poll(commandPids).toHaveLength(1);
+    await FAULTS.blackout({
+      room,
+      machine,
+      ms: 100,
+      random: new SeededRandom(1),
+      damaged: new Set(),
+    });
+    // A stopped process does not act on SIGTERM.
+    process.kill(commandPids()[0]!, "SIGTERM");
+    await expect.poll(commandPids).toEqual([]);
+    await command;
   });
 
   test("finds two writers behind a fence device that lies", async () => {

@@ -137,7 +137,8 @@ async function cutPower({ room, machine, ms }: FaultContext): Promise<void> {
 
 /** All machines lose power. The target boots last. */
 function blackout(context: FaultContext): Promise<unknown> {
-  for (const { node } of context.room.machines) {
+  // A machine that is off is not halted again, so an operator's command there would stay frozen.
+  for (const { node } of context.room.machines.filter(({ isUp }) => isUp)) {
     for (const pid of pidsIn(node.namespace)) tryKill(pid, "SIGSTOP");
   }
   const others = othersOf(context).map((machine) =>
