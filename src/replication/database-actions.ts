@@ -100,19 +100,26 @@ function* promote(db: DatabaseInstance): Procedure<ActionResult> {
 /** Returns false if the server could not be stopped. */
 function* handOver(db: DatabaseInstance): Procedure<boolean> {
   const state = yield* db.observe();
-  if (db.server.state === "primary")
-    yield* step(db.server.hasCurrentReplica ? "remember" : "forget", "handing-over");
+  const isDeposed = (yield* db.load()) && db.label !== undefined && !db.isRecordedPrimary;
+  if (db.server.state === "primary") {
+    // Without a current replica, the end of the log is unconfirmed only if every commit waited for a member.
+    const isProtected =
+      (yield* step("isLimitedTo", db.record.members)) && !(yield* isMarked("unprotected"));
+    yield* step(
+      db.server.hasCurrentReplica || !isProtected ? "remember" : "forget",
+      "handing-over",
+    );
+  }
   // The mark lets a new driver continue after the shutdown.
-  const hadReplica = yield* isMarked("handing-over");
+  const needsWholeLog = yield* isMarked("handing-over");
   const mayBePrimary =
-    state === "primary" || state === "unanswered" || (state === "down" && hadReplica);
+    state === "primary" || state === "unanswered" || (state === "down" && needsWholeLog);
   if (!mayBePrimary && !(yield* isMarked("promoted"))) {
     yield* reconcile(db);
     return true;
   }
-  const isDeposed = (yield* db.load()) && db.label !== undefined && !db.isRecordedPrimary;
   if (!(yield* db.shutDown(isDeposed ? "immediate" : "fast"))) return false;
-  if (db.isRecordedPrimary && hadReplica) yield* raiseFloorToEnd(db);
+  if (db.isRecordedPrimary && needsWholeLog) yield* raiseFloorToEnd(db);
   yield* step("forget", "handing-over");
   if (db.isRecordedPrimary) yield* returnAsVoter(db);
   yield* db.publish();

@@ -47,10 +47,14 @@ function* repairSettings(db: DatabaseInstance): Procedure<boolean> {
     // The repair destroys the evidence, and must not wait for a quorum.
     yield* step("remember", "unprotected");
   }
-  yield* step("refreshSettings", db.group.peers);
+  const failure = yield* step("refreshSettings", db.group.peers);
+  if (failure !== undefined)
+    db.tell({
+      problem: `the configuration files cannot be updated: ${failure} | correct the file or its permissions`,
+    });
   if (!(yield* isMarked("unprotected"))) return true;
   db.tell({
-    problem: `commits may have been confirmed without a replica, because the synchronous setting was overridden | if this lasts, correct the configuration files; see ${yield* step("logFile")}`,
+    problem: `commits may have been confirmed without a replica, because the synchronous setting was overridden${failure ? ` and cannot be restored: ${failure}` : ""} | if this lasts, correct the configuration files; see ${yield* step("logFile")}`,
   });
   if (!(yield* db.change({ floor: undefined }))) return false;
   yield* step("forget", "unprotected");

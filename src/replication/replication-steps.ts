@@ -72,7 +72,7 @@ export type StreamCheck =
 /**
  * Notes that outlast a call and a driver, but not a boot or a stop of the resource.
  * `up`: the server has answered. `promoted`: the cluster regards it as the primary. `failed`: a monitor has failed.
- * `handing-over`: a demotion has begun while a replica was current. `copy`: the last valid label.
+ * `handing-over`: a demotion has begun whose successor needs the whole log. `copy`: the last valid label.
  * `unprotected`: commits may have been confirmed without a member, and the record does not say so yet.
  */
 export type Mark = "up" | "promoted" | "failed" | "handing-over" | "unprotected" | "copy" | Timer;
@@ -109,7 +109,8 @@ export interface ServerSteps {
   isStarting(): boolean;
   /** Also forgets the marks of that server. */
   shutDown(mode: "fast" | "immediate"): boolean;
-  refreshSettings(peers: readonly Peer[]): void;
+  /** Returns the reason for a failure. */
+  refreshSettings(peers: readonly Peer[]): string | undefined;
   hasSpace(): boolean;
   logFile(): string;
   /** The last fatal error, and whether only a new copy can help. */

@@ -42,6 +42,30 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
     await db.verify("second");
   });
 
+  test("with `async`, a standby of the primary promotes no replica that lacks commits", async () => {
+    const db = new PostgresqlLab("durability: async");
+    db.start();
+    const primary = await db.verify("first");
+    const blackhole = (verb: string) =>
+      succeed(primary.exec("ip", "rule", verb, "ipproto", "tcp", "blackhole"));
+    await blackhole("add");
+    await sql(primary, "select pg_terminate_backend(pid, 2000) from pg_stat_replication");
+    await db.write(primary, "alone");
+    await succeed(primary.paceline("node", "standby", primary.name));
+    await db.problem(primary, "confirmed commits could be lost");
+    await blackhole("del");
+    await succeed(primary.paceline("node", "online", primary.name));
+    await db.verify("second");
+  });
+
+  test("names a typo that keeps it from updating the primary's files", async () => {
+    const db = new PostgresqlLab("nodes: [node1]");
+    db.start();
+    const primary = await db.verify("first", db.nodes.slice(0, 1));
+    await succeed(onHost(primary, `echo work_men = 1MB >>${DATA}/postgresql.conf`));
+    await db.problem(primary, "work_men");
+  });
+
   test("keeps its replicas when transactions are serializable by default", async () => {
     const db = new PostgresqlLab();
     db.start();

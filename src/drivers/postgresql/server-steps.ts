@@ -44,7 +44,7 @@ export function serverSteps(server: ServerObserver): Driven<ServerSteps> {
     },
     isStarting: () => (host.postmaster()?.status ?? "ready") !== "ready",
     shutDown: (mode) => succeeds(() => host.end(mode)),
-    refreshSettings: (peers) => refreshSettings(host, peers).catch(() => undefined),
+    refreshSettings: (peers) => refreshSettings(host, peers).then(() => undefined, errorText),
     hasSpace: () => freeMegabytes(host.data) >= FREE_MEGABYTES_MIN,
     logFile: () => currentLog(host),
     async diagnose(state) {

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { ModelledDatabase } from "./modelled-database.ts";
 import type { ModelledNode } from "./modelled-node.ts";
 
-const SEEDS = 40;
+const SEEDS = 60;
 const EVENTS = 80;
 
 function heal(db: ModelledDatabase) {
