@@ -158,3 +158,25 @@ test.each([false, true])(
     expect(recovers(db)).toBe(true);
   },
 );
+
+test.each([1, 2, 3, 4, 5])(
+  "a member stays recorded while the other lacks its commits (seed %i)",
+  (seed) => {
+    const db = new ModelledDatabase(seed, 3, "wait");
+    expect(recovers(db)).toBe(true);
+    db.runFor(10_000);
+    const primary = db.primary!;
+    const [behind, leaving] = db.nodes.filter((node) => node !== primary) as [
+      ModelledNode,
+      ModelledNode,
+    ];
+    db.cutLinks.add(`${behind.name} ${primary.name}`);
+    primary.server!.commit();
+    // Its agent falls silent, but its server still confirms.
+    db.stalled.add(leaving.name);
+    leaving.attributes = {};
+    db.call(primary, "monitor");
+    db.runFor(3_000);
+    expect(db.recorded.members).toContain(leaving.disk!.label!.copy);
+  },
+);
