@@ -16,7 +16,7 @@ export function* startJob(db: DatabaseInstance, job: Job): Procedure {
     if (!(yield* step("hasLasted", "job-failed", JOB_RETRY_MS))) return;
   }
   if (!(yield* db.confirm())) return;
-  if (job.kind !== "initialize" && (yield* loadPassword(db)) === undefined) return;
+  if ("source" in job && (yield* loadPassword(db)) === undefined) return;
   yield* step("forget", "up", "job-failed");
   yield* step("startJob", job, db.record);
   reportJob(db, 0);
@@ -65,5 +65,7 @@ function* adopt(db: DatabaseInstance): Procedure<boolean> {
   if (!(yield* db.change({ ...fresh, state: "election", mode: db.settings.durability }, true)))
     return false;
   db.tell({ phase: "starting", problem: "", offer: "" });
+  yield* db.readLabel();
+  if (db.label?.needsRecovery) return true;
   return yield* step("launch", db.group.peers);
 }

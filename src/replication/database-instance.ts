@@ -1,6 +1,6 @@
 import type { Millis } from "../core/units.ts";
 import type { RecordAnswer } from "../model/agents/agent-record.ts";
-import { reportAttribute } from "../model/agents/agent-report.ts";
+import { joinMessages, reportAttribute } from "../model/agents/agent-report.ts";
 import type { DatabaseEngine, Position } from "./database-engine.ts";
 import { BLANK, type DatabaseRecord, formatRecord, parseRecord } from "./database-record.ts";
 import {
@@ -14,6 +14,7 @@ import {
   type CopyLabel,
   type InstanceSettings,
   type Procedure,
+  type ServerReview,
   type ServerState,
   step,
   type UnlabelledData,
@@ -32,6 +33,10 @@ export const SCORE = {
 
 const PROBLEM_MAX = 750;
 
+function oneLine(message: string): string {
+  return message.slice(0, PROBLEM_MAX).replaceAll("\n", " ");
+}
+
 /** The attributes that an action publishes. */
 export interface InstanceReport {
   phase: Phase;
@@ -39,6 +44,7 @@ export interface InstanceReport {
   score: (typeof SCORE)[keyof typeof SCORE] | undefined;
   replication: string;
   problem: string;
+  warning: string;
   /** For `resource choose-data`. */
   offer: string;
 }
@@ -52,6 +58,7 @@ export class DatabaseInstance {
     score: SCORE.never,
     replication: "state=waiting",
     problem: "",
+    warning: "",
     offer: "",
   };
   server: ServerState = { state: "down" };
@@ -174,9 +181,18 @@ export class DatabaseInstance {
     return (yield* step("record", { name: this.settings.resource, swap })) !== undefined;
   }
 
+  /** An earlier problem takes precedence. */
+  *review(): Procedure<ServerReview> {
+    const review = yield* step("reviewServer", this.group.peers);
+    this.report.problem ||= review.problem ?? "";
+    this.report.warning ||= review.warning ?? "";
+    return review;
+  }
+
   *publish(): Procedure {
     const { resource } = this.settings;
     const { phase, score, replication, problem, offer } = this.report;
+    const warning = joinMessages(this.report.warning, yield* step("describeSetAside"));
     // The label cannot be checked without the record. A blank would tell the peers that the copy is gone.
     const isUnread = this.label === undefined && phase === "starting";
     const copy = (isUnread && (yield* step("recall", "copy"))) || this.own.copy;
@@ -185,7 +201,8 @@ export class DatabaseInstance {
       [reportAttribute("replication", resource)]: replication,
       [`paceline-choice-${resource}`]: offer,
       ...(score !== undefined && { [`master-${resource}`]: score }),
-      [reportAttribute("problem", resource)]: problem.slice(0, PROBLEM_MAX).replaceAll("\n", " "),
+      [reportAttribute("problem", resource)]: oneLine(problem),
+      [reportAttribute("warning", resource)]: oneLine(warning),
     });
   }
 

@@ -34,6 +34,7 @@ export function* actAsPrimary(db: DatabaseInstance): Procedure {
   yield* step("retainLog", db.nodes);
   if (db.record.state === "open") yield* maintainMembers(db);
   else yield* openEpoch(db, []);
+  yield* db.review();
   if (!(yield* checkSpace(db))) db.tell({ score: SCORE.lastResort });
 }
 

@@ -35,6 +35,8 @@ export function* actAsReplica(db: DatabaseInstance, startWaitMs = START_WAIT_MS)
     db.tell({ phase: db.unlabelled.phase });
     if (isFirst) return yield* findFirstDatabase(db);
     yield* copyFromPrimary(db);
+  } else if (db.label.needsRecovery) {
+    return yield* startJob(db, { kind: "recover" });
   } else {
     if (db.server.state === "down") yield* bringUp(db, startWaitMs);
     if (db.server.state === "starting") yield* awaitRecovery(db);
@@ -104,6 +106,7 @@ function* actAsStandby(db: DatabaseInstance, standby: StandbyState): Procedure {
     if (yield* db.detach()) db.tell({ phase: "voted" });
     return;
   }
+  yield* db.review();
   const isFollowing = yield* isAttached(db, "following");
   if (isFollowing && standby.isStreaming) {
     yield* step("forget", "job-failed", "stalled");

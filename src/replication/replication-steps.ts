@@ -40,6 +40,16 @@ export interface CopyLabel {
   readonly copy: CopyId;
   /** The recorded timeline when the copy was made. */
   readonly timeline: number;
+  /** A restored backup that must replay its archive before it can start as a standby. */
+  readonly needsRecovery?: boolean;
+}
+
+/** The premises that only the engine can check. Each text is `MESSAGE | REMEDY`. */
+export interface ServerReview {
+  readonly problem?: string | undefined;
+  readonly warning?: string | undefined;
+  /** The server would ignore a change of its role, because it rejects its configuration files. */
+  readonly rejectsReload?: boolean;
 }
 
 export interface UnlabelledData {
@@ -50,9 +60,10 @@ export interface UnlabelledData {
   readonly wasManaged?: boolean;
 }
 
-/** Work on the data directory that outlasts a call. It never starts a server. */
+/** Work on the data directory that outlasts a call. It never starts a server that clients can reach. */
 export type Job =
   | { readonly kind: "initialize" }
+  | { readonly kind: "recover" }
   | { readonly kind: "copy"; readonly source: Peer }
   | {
       readonly kind: "rewind";
@@ -111,6 +122,8 @@ export interface ServerSteps {
   shutDown(mode: "fast" | "immediate"): boolean;
   /** Returns the reason for a failure. */
   refreshSettings(peers: readonly Peer[]): string | undefined;
+  /** For a primary or standby that has just been observed. It may repair what it finds. */
+  reviewServer(peers: readonly Peer[]): ServerReview;
   hasSpace(): boolean;
   logFile(): string;
   /** The last fatal error, and whether only a new copy can help. */
@@ -172,6 +185,8 @@ export interface DataSteps {
   runningJob(): { readonly epoch: string; readonly percent: number } | undefined;
   jobFailure(): string | undefined;
   abortJob(): void;
+  /** A warning about data that was set aside and still exists. */
+  describeSetAside(): string | undefined;
 }
 
 export type Steps = HostSteps & ServerSteps & StandbySteps & PrimarySteps & DataSteps;

@@ -10,6 +10,7 @@ import {
 } from "../../replication/database-record.ts";
 import type { CopyLabel } from "../../replication/replication-steps.ts";
 import { readText } from "../common/runtime-files.ts";
+import { needsRecovery } from "./archive-recovery.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 
 export const LABEL_FILE = "paceline.id";
@@ -48,7 +49,7 @@ export function readLabel(host: PostgresqlHost, record: DatabaseRecord): CopyLab
   const isRecorded = record.timeline !== 0 && [record.primary, ...record.members].includes(copy);
   return isRecorded && host.dataHas("backup_label")
     ? undefined
-    : { copy, timeline: Number(timeline) };
+    : { copy, timeline: Number(timeline), needsRecovery: needsRecovery(host, record) };
 }
 
 /** Makes a directory a new copy. */

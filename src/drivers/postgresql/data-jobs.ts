@@ -34,6 +34,8 @@ export async function runJob(host: PostgresqlHost, { job, record }: JobOrder): P
   if (!(await holdsWithin(5_000, () => host.files.livePid("job") === process.pid))) return;
   try {
     if (job.kind === "initialize") return await initialize(host);
+    if (job.kind === "recover")
+      throw new Error(`${host.data} is an unfinished restore | complete its recovery by hand`);
     const source = connectionTo(host, job.source);
     if (job.kind === "rewind") {
       await awaitCheckpoint(host, source, record.timeline);

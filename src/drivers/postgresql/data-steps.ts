@@ -10,6 +10,7 @@ import { succeeds } from "../common/driver-attempts.ts";
 import { isHalfRewound, LABEL_FILE, readLabel, voidLabel, writeLabel } from "./copy-label.ts";
 import type { JobOrder } from "./data-jobs.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
+import { describeSetAside } from "./set-aside.ts";
 import { parseLsn } from "./wal-position.ts";
 
 export function dataSteps(host: PostgresqlHost): Driven<DataSteps> {
@@ -39,6 +40,7 @@ export function dataSteps(host: PostgresqlHost): Driven<DataSteps> {
       if (!files.has("job-failed")) return undefined;
       return output().find((line) => / \| |error:/.test(line)) ?? output().at(-1) ?? "";
     },
+    describeSetAside: () => describeSetAside(host),
     async abortJob() {
       if (files.has("job")) await succeeds(() => host.end("job"));
     },

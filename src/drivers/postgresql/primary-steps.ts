@@ -4,7 +4,7 @@ import type { Driven } from "../common/agent-calls.ts";
 import { succeeds } from "../common/driver-attempts.ts";
 import { setRole } from "./managed-settings.ts";
 import { applicationOf, DROP_IDLE_SLOTS, slotOf, standbyNames } from "./replication-names.ts";
-import type { ServerObserver } from "./server-observer.ts";
+import { type ServerObserver, WAL_SENDERS } from "./server-observer.ts";
 import { localTarget } from "./sql-session.ts";
 import { bytesOf, parseLsn } from "./wal-position.ts";
 
@@ -54,13 +54,13 @@ export function primarySteps(
     isEnforced(confirmers) {
       const names = pg.escapeLiteral(standbyNames(confirmers));
       return server.holds(`current_setting('synchronous_standby_names') = ${names} AND NOT EXISTS (
-        SELECT FROM pg_stat_replication WHERE sync_priority > 0 AND strpos(${names}, '"' || application_name || '"') = 0)`);
+        SELECT FROM ${WAL_SENDERS} WHERE sync_priority > 0 AND strpos(${names}, '"' || application_name || '"') = 0)`);
     },
     selectCurrent: (copies) =>
       copies.filter((each) => server.primary?.currentReplicas.includes(applicationOf(each))),
     haveFlushed(copies, position) {
       const conditions = copies.map(
-        (each) => `EXISTS (SELECT FROM pg_stat_replication
+        (each) => `EXISTS (SELECT FROM ${WAL_SENDERS}
           WHERE application_name = ${pg.escapeLiteral(applicationOf(each))} AND flush_lsn - '0/0' >= ${bytesOf(position)})`,
       );
       return server.holds(["true", ...conditions].join(" AND "));

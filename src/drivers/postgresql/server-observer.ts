@@ -24,6 +24,10 @@ export interface PrimaryFacts {
   readonly currentReplicas: readonly string[];
 }
 
+/** The views pg_stat_replication and pg_stat_activity read pg_authid, and would wait for a lock on it. */
+export const WAL_SENDERS = `(SELECT a.application_name, a.usesysid, w.state, w.flush_lsn, w.sync_priority
+  FROM pg_stat_get_wal_senders() w JOIN pg_stat_get_activity(NULL) a USING (pid)) senders`;
+
 /** The receiver is read first: once it is gone, the received position is final. */
 const STANDBY_QUERIES = [
   `SELECT coalesce(max(CASE WHEN status = 'streaming' AND last_msg_receipt_time > now() - interval '10s'

@@ -10,6 +10,7 @@ import { withOutputTo } from "../common/runtime-files.ts";
 import { refreshSettings, setRole, writeSettings } from "./managed-settings.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import type { ServerObserver } from "./server-observer.ts";
+import { reviewServer } from "./server-review.ts";
 
 const SOCKET_DIRECTORY = "/run/postgresql";
 const FREE_MEGABYTES_MIN = 16;
@@ -45,6 +46,7 @@ export function serverSteps(server: ServerObserver): Driven<ServerSteps> {
     isStarting: () => (host.postmaster()?.status ?? "ready") !== "ready",
     shutDown: (mode) => succeeds(() => host.end(mode)),
     refreshSettings: (peers) => refreshSettings(host, peers).then(() => undefined, errorText),
+    reviewServer: () => reviewServer(server),
     hasSpace: () => freeMegabytes(host.data) >= FREE_MEGABYTES_MIN,
     logFile: () => currentLog(host),
     async diagnose(state) {
@@ -69,7 +71,7 @@ async function launch(host: PostgresqlHost, peers: readonly Peer[]): Promise<voi
     chmodSync(SOCKET_DIRECTORY, 0o2775);
   }
   // Rule 1.
-  setRole(host, "detached");
+  setRole(host, "launched");
   await writeSettings(host, peers);
   owner.touch(`${data}/standby.signal`);
   owner.act(() => rmSync(`${data}/postmaster.pid`, { force: true }));

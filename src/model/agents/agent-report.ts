@@ -103,3 +103,10 @@ export function readAgentMessage(value: string): Pick<AgentMessage, "text" | "re
   const [text = "", ...rest] = value.split(" | ");
   return rest.length === 0 ? { text } : { text, remedy: rest.join(" | ") };
 }
+
+/** Combines messages of the form `TEXT | REMEDY` into one. */
+export function joinMessages(...messages: readonly (string | undefined)[]): string {
+  const parts = messages.flatMap((each) => (each ? readAgentMessage(each) : []));
+  const remedies = parts.flatMap(({ remedy }) => remedy ?? []).join("; ");
+  return parts.map(({ text }) => text).join("; ") + (remedies && ` | ${remedies}`);
+}

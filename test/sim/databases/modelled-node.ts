@@ -75,7 +75,7 @@ export class ModelledNode {
     this.#job = undefined;
     this.steps.shutDown("immediate");
     if (job.kind === "initialize") this.disk = { flushed: { timeline: 1, index: 1 } };
-    else {
+    else if ("source" in job) {
       const flushed = this.#world.reach(this.name, job.source.name)?.disk.flushed;
       const label = { generation, timeline, copy: `${this.name}/${this.#newId()}` };
       if (flushed) this.disk = { flushed, label };
@@ -135,6 +135,8 @@ export class ModelledNode {
         return true;
       },
       refreshSettings: () => undefined,
+      reviewServer: () => ({}),
+      describeSetAside: () => undefined,
       hasSpace: () => true,
       logFile: () => "the log",
       diagnose: () => ({ reason: "", needsCopy: false }),
