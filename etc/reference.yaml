@@ -138,7 +138,22 @@ resources:
     notify: { master: /etc/up.sh, backup: /etc/down.sh, fault: /etc/fault.sh, stop: /etc/stop.sh, any: /etc/notify.sh, timeout: 30s }
   db: { agent: stateful, operations: { monitor: [ { interval: 10s, role: Promoted }, { interval: 11s, role: Unpromoted } ] } }
   orders:                             # a replicated PostgreSQL database: orders, orders-server and orders-ip
-    postgresql: { durability: sync, without-replica: wait, max-retained-wal: 8GB, user: postgres }   # also: address, nic, nodes, data-directory, bin-directory, config-file
+    postgresql:                       # also: address, nic, read-address, nodes, data-directory, bin-directory, config-file
+      durability: sync                # async
+      without-replica: wait           # continue
+      max-retained-wal: 8GB
+      max-lag: 16MB                   # for the successor of an async primary, and for the read address; default: no limit
+      user: postgres
+      parameters: { max_connections: 200, log_checkpoints: on }
+      hba: [ host shop app 10.0.0.0/24 scram-sha-256 ]
+      restore-command: pgbackrest --stanza=shop archive-get %f "%p"
+      copy-command: pgbackrest --stanza=shop --pg1-path="$PGDATA" --type=standby restore   # default: pg_basebackup
+      replication-tls: verify-ca      # require, verify-full; default: prefer
+      replication-ca-file: /etc/postgresql/ca.crt
+      never-confirm: []               # data nodes
+      never-promote: []               # data nodes
+  cache:
+    redis: { config: /etc/redis/redis.conf, user: redis }   # also: address, nic, nodes, bin, client-bin
   db-set:
     clone: db                         # a primitive or a group
     meta:

@@ -18,8 +18,8 @@ import { checkResources, promotableIds } from "./checks/resource-checks.ts";
 import { decideSafety, type SafetyDecision } from "./checks/safety-choices.ts";
 import { checkVirtualMacs } from "./checks/virtual-mac-checks.ts";
 import { watchdogWaitIn } from "./checks/watchdog-checks.ts";
+import { expandDatabases, shortFormsIn } from "./resources/database-form.ts";
 import { notifySettings } from "./resources/notify-setting.ts";
-import { expandPostgresql } from "./resources/postgresql-form.ts";
 import { checkPreferences, preferenceConstraints } from "./resources/preferred-nodes.ts";
 import { checkRequirements, requirementConstraints } from "./resources/required-checks.ts";
 import { readResource } from "./resources/resource-entry.ts";
@@ -61,7 +61,7 @@ export function readDefinition(
   const map = readMap(context, root, "the definition", FIRST_LINES);
   if (map === undefined || isNewerFormat(context, map)) return undefined;
   const start: Span = { start: map.span.start, end: map.span.start + 1 };
-  const expanded = expandPostgresql(context, map);
+  const expanded = expandDatabases(context, map);
   const read = readSections(context, new MapFields(context, expanded, "the definition", start));
   const preferences = preferenceConstraints(context, read.resources);
   const requirements = requirementConstraints(context, read.resources, read.checks);
@@ -112,8 +112,10 @@ export function readDefinition(
   };
   checkSupport(context, sections, policy);
   const notify = notifySettings(context, sections.resources, sections.constraints);
+  const shortForms = shortFormsIn(map);
   return {
     text: context.text,
+    ...(shortForms.length === 0 ? {} : { shortForms }),
     cluster: sections.cluster,
     nodes: sections.nodes.flatMap((node) => node.settings ?? []),
     messaging: sections.messaging.settings,

@@ -21,7 +21,7 @@ export function addConfigCommands(program: Command, maker: CommandMaker): void {
     "show [version]",
     "the definition in force, or an earlier one, as it was written",
     async (context, [version], options) => (await load()).showConfig(context, version, options),
-    [["--expanded", "replace each `postgresql` short form with its resources and constraints"]],
+    [["--expanded", "replace each database's short form with its resources and constraints"]],
   );
   maker.add(
     config,

@@ -1,4 +1,5 @@
 import { isSame } from "../../config/edit/patch-definition.ts";
+import { engineOf, NODE_LISTS, paramName } from "../../config/resources/database-engines.ts";
 import { CLUSTER_OPTIONS } from "../../config/values/cluster-options.ts";
 import { isPlainMap, type Plain, type PlainMap } from "../../config/write/flow-text.ts";
 import { didYouMean } from "../../core/suggestion.ts";
@@ -73,16 +74,21 @@ export function removeNode(draft: DefinitionDraft, name: string): void {
   }
 }
 
-/** Removes a node from the `nodes` of a database, which is a list or one string. */
-function removeDataNode(id: string, { postgresql, agent, params }: PlainMap, name: string): void {
-  const isDatabase = /^(ocf:paceline:)?(postgresql|redis)$/.test(String(agent));
-  const settings = mapOf(isDatabase ? params : postgresql);
-  const names = listOf(settings["nodes"]).flatMap((each) => String(each).match(/[^\s,]+/g) ?? []);
-  if (!names.includes(name)) return;
-  const kept = names.filter((each) => each !== name);
-  // Without the setting, all other nodes would become data nodes.
-  if (kept.length === 0) throw notEditable(`${name} is the only data node of ${id}`);
-  settings["nodes"] = Array.isArray(settings["nodes"]) ? kept : kept.join(" ");
+/** Removes a node from the settings of a database that name nodes. Each is a list or one string. */
+function removeDataNode(id: string, resource: PlainMap, name: string): void {
+  const short = engineOf(Object.keys(resource));
+  const long = engineOf([String(resource["agent"]).replace(/^ocf:paceline:/, "")]);
+  if (short === undefined && long === undefined) return;
+  const settings = mapOf(resource[short?.name ?? "params"]);
+  for (const key of short === undefined ? NODE_LISTS.map(paramName) : NODE_LISTS) {
+    const names = listOf(settings[key]).flatMap((each) => String(each).match(/[^\s,]+/g) ?? []);
+    if (!names.includes(name)) continue;
+    const kept = names.filter((each) => each !== name);
+    if (kept.length > 0) settings[key] = Array.isArray(settings[key]) ? kept : kept.join(" ");
+    // Without the setting, all other nodes would become data nodes.
+    else if (key === "nodes") throw notEditable(`${name} is the only data node of ${id}`);
+    else delete settings[key];
+  }
 }
 
 /** Returns true if the node was the device's only target. */

@@ -1,5 +1,6 @@
 import { renameInText } from "../../config/rename/rename-text.ts";
 import { resourceTraits } from "../../config/rename/resource-likeness.ts";
+import { engineOf, PART_SUFFIXES } from "../../config/resources/database-engines.ts";
 import { RESOURCE_ID } from "../../config/resources/resource-entry.ts";
 import { missingFeature } from "../../model/cluster/feature.ts";
 import type { Rename } from "../../model/definition/rename.ts";
@@ -36,14 +37,14 @@ export function renameEntry(draft: DefinitionDraft, from: string, to: string): v
     ? undefined
     : original.services?.find(({ name }) => name === from);
   const isDatabase =
-    service === undefined && writtenResource(draft, from)["postgresql"] !== undefined;
+    service === undefined && engineOf(Object.keys(writtenResource(draft, from))) !== undefined;
   if (!RESOURCE_ID.test(to)) {
     throw usageError(
       `${JSON.stringify(to)} is not a valid name`,
       "use letters, digits, hyphens, underscores and dots, at most 128",
     );
   }
-  const generated = (isDatabase ? ["-server", "-ip"] : service ? ["-ip"] : [])
+  const generated = (isDatabase ? PART_SUFFIXES : service ? ["-ip"] : [])
     .filter((suffix) => resources.has(from + suffix) && written[from + suffix] === undefined)
     .map((suffix): Rename => ({ kind: "resource", from: from + suffix, to: to + suffix }));
   const renames: Rename[] = [{ kind: service ? "service" : "resource", from, to }, ...generated];

@@ -1,3 +1,4 @@
+import { engineOf, PART_SUFFIXES } from "../../config/resources/database-engines.ts";
 import { isPlainMap, type Plain, type PlainMap } from "../../config/write/flow-text.ts";
 import type { Millis } from "../../core/units.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
@@ -114,8 +115,8 @@ function deleteResources(draft: DefinitionDraft, ids: readonly string[]): void {
       if (resources[String(member)] !== undefined) gone.add(String(member));
     }
   }
-  for (const id of [...gone].filter((each) => mapOf(resources[each])["postgresql"] !== undefined)) {
-    for (const part of [`${id}-server`, `${id}-ip`])
+  for (const id of [...gone].filter((each) => engineOf(Object.keys(mapOf(resources[each]))))) {
+    for (const part of PART_SUFFIXES.map((suffix) => id + suffix))
       if (resources[part] === undefined) gone.add(part);
   }
   const isGone = (name: Plain | undefined) =>

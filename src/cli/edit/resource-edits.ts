@@ -1,4 +1,5 @@
 import { promotableIds } from "../../config/checks/resource-checks.ts";
+import { engineOf } from "../../config/resources/database-engines.ts";
 import { BUILTIN_AGENTS } from "../../config/values/agent-name-reader.ts";
 import { CLONE_META } from "../../config/values/resource-options.ts";
 import type { PlainMap } from "../../config/write/flow-text.ts";
@@ -74,9 +75,10 @@ export function updateResource(
   }
   // pcs takes the options of a clone without the word `meta`.
   const isClone = resource["clone"] !== undefined && !rest.includes("params");
-  const isDatabase = resource["postgresql"] !== undefined;
+  const engine = engineOf(Object.keys(resource));
+  const isDatabase = engine !== undefined;
   if (isClone) setPairs(resource, "meta", words.params, CLONE_META);
-  if (isDatabase) setPairs(resource, "postgresql", words.params);
+  if (isDatabase) setPairs(resource, engine.name, words.params);
   setSettings(resource, isClone || isDatabase ? { ...words, params: {} } : words);
   const { resources, templates } = draft.original.policy;
   const loaded = resources

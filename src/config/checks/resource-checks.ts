@@ -10,12 +10,13 @@ import {
   roleInNetwork,
 } from "../../model/network/ip-literal.ts";
 import { checkBuiltinParams } from "../resources/builtin-agent-params.ts";
+import { engineOf } from "../resources/database-engines.ts";
 import type { PrimitiveSource, ResourceSource } from "../resources/resource-source.ts";
 import type { NodeSource } from "../sections/nodes-section.ts";
 import { replacementAgent } from "../values/fencing-options.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { quote, type Word } from "../values/value-readers.ts";
-import { checkDataNodes } from "./postgresql-checks.ts";
+import { checkDatabase } from "./database-checks.ts";
 import { checkRoutes } from "./route-checks.ts";
 
 /** Checks the parameters of built-in agents, and reports common mistakes in any primitive. */
@@ -41,8 +42,8 @@ export function checkResources(
     if (agent?.provider === "paceline" && agent.type === "service" && template === undefined) {
       checkService(context, source);
     }
-    if (agent?.provider === "paceline" && agent.type === "postgresql") {
-      checkDataNodes(context, source, nodes);
+    if (agent?.provider === "paceline" && engineOf([agent.type]) !== undefined) {
+      checkDatabase(context, source, nodes);
     }
     if (agent?.class === "exec" && agent.type === "exec" && !source.params.has("command")) {
       const hint = "params: { command: … }, or agent: exec:/path/of/the/command";

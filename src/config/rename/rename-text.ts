@@ -21,9 +21,10 @@ const ATTRIBUTE_PATHS = [
   /\/rule$/,
 ];
 
-/** The node attributes that stock agents name after their resource. */
+/** The node attributes that agents name after their resource. */
 const AGENT_ATTRIBUTES = [
   "master-*",
+  "paceline-readable-*",
   "*-status",
   "*-data-status",
   "*-tunnel-port",

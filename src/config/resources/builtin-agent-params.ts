@@ -66,18 +66,24 @@ export const BUILTIN_PARAMS: Readonly<Record<string, Readonly<Record<string, Par
       durability: { type: "select", choices: ["sync", "async"] },
       without_replica: { type: "select", choices: ["wait", "continue"] },
       max_retained_wal: TEXT,
+      parameters: TEXT,
+      hba: TEXT,
+      restore_command: TEXT,
+      copy_command: TEXT,
+      replication_tls: {
+        type: "select",
+        choices: ["prefer", "require", "verify-ca", "verify-full"],
+      },
+      replication_ca_file: TEXT,
+      max_lag: TEXT,
+      never_confirm: TEXT,
+      never_promote: TEXT,
+      read_address: TEXT,
     },
     stateful: { ...TRYOUT, score_unpromoted: NUMBER, score_promoted: NUMBER },
     dummy: { ...TRYOUT, fake: TEXT, password: TEXT },
     redis: { config: TEXT, user: TEXT, bin: TEXT, client_bin: TEXT, nodes: TEXT },
   };
-
-/** Parameters that may be written as YAML lists, each with the separator that the agent expects. */
-export const LISTED_PARAMS: Readonly<Record<string, string>> = {
-  ip: " ",
-  routes: "; ",
-  rules: "; ",
-};
 
 /**
  * Checks the parameters of a built-in agent. Unknown names only warn, because the agent may be
@@ -129,6 +135,17 @@ function wantedOf(content: ParameterContent, name: string, text: string) {
   }
   if (name === "announce_interval" && text !== "" && parseDuration(text) === undefined) {
     return { what: "a duration", hint: DURATION_HINT };
+  }
+  if (name === "max_lag" && !/^(\d{1,9}[kMGT]B)?$/.test(text)) {
+    const isTime = /[a-z]/.test(text) && parseDuration(text) !== undefined;
+    const hint = "digits and kB, MB, GB or TB, like 16MB";
+    return { what: "a size", hint: isTime ? `the lag is measured in WAL: ${hint}` : hint };
+  }
+  if (name === "replication_ca_file" && !/^(\/[^\n\r\0]+|system)?$/.test(text)) {
+    return { what: "an absolute path", hint: "like /etc/postgresql/ca.crt" };
+  }
+  if (name === "restore_command" && /[\n\r\0]/.test(text)) {
+    return { what: "one line", hint: "fold a long command with >-, or call a script" };
   }
   if (COUNTS.includes(name) && !/^\s*\d*\s*$/.test(text)) {
     return { what: "a whole number, 0 or more", hint: "digits only" };

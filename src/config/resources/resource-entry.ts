@@ -7,7 +7,6 @@ import { CLONE_META, RESOURCE_META } from "../values/resource-options.ts";
 import { UTILIZATION_EXAMPLE, UTILIZATION_HINT } from "../values/value-hints.ts";
 import { quote, readMap } from "../values/value-readers.ts";
 import type { YamlEntry } from "../yaml/yaml-tree.ts";
-import { LISTED_PARAMS } from "./builtin-agent-params.ts";
 import { readBundleParts } from "./bundle-block.ts";
 import { withFailback } from "./failback-setting.ts";
 import { readNotify } from "./notify-setting.ts";
@@ -15,6 +14,7 @@ import { readOperations } from "./operations-block.ts";
 import { readPreferred } from "./preferred-nodes.ts";
 import { readRequired } from "./required-checks.ts";
 import type { ResourceSource } from "./resource-source.ts";
+import { encodersOf } from "./structured-params.ts";
 
 const KINDS = ["agent", "template", "group", "clone", "bundle"] as const;
 /** Excludes colons, which mark instances (`NAME:0`). CIBs use these ids as XML names. */
@@ -127,8 +127,7 @@ function readPrimitive(
   const visit = (name: string, value: string, entry: YamlEntry): void => {
     params.set(name, { text: value, span: entry.value.span, keySpan: entry.keySpan });
   };
-  const isVip = agent?.provider === "paceline" && agent.type === "vip";
-  const seen = isVip ? { visit, lists: LISTED_PARAMS } : { visit };
+  const seen = { visit, encoders: encodersOf(agent) };
   const common = readCommon(context, fields, id, RESOURCE_META, seen);
   const operations = fields.value("operations");
   const utilization = readAttributeSets(context, fields.value("utilization"), {
@@ -210,7 +209,7 @@ function readCommon(
   fields: MapFields,
   id: string,
   table: NonNullable<AttributeBlock["table"]>,
-  seen: Pick<AttributeBlock, "visit" | "lists"> = {},
+  seen: Pick<AttributeBlock, "visit" | "encoders"> = {},
 ) {
   const description = fields.text("description");
   const { span } = fields;

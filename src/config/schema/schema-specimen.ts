@@ -3,6 +3,8 @@
  * such as `sni` in an https check. The specimen need not be valid as a whole.
  */
 
+import { DATABASE_ENGINES } from "../resources/database-engines.ts";
+
 const CHECKS = [{ https: "/" }, { dns: "a" }, { command: "a" }];
 const OPERATION = { name: "monitor", interval: "1s" };
 const CONSTRAINTS = [{ sets: [{ members: ["a"] }] }];
@@ -20,7 +22,7 @@ export const SPECIMEN = JSON.stringify({
   templates: named([...PRIMITIVES, { agent: "dummy", meta: { priority: 0 } }]),
   resources: named([
     ...PRIMITIVES,
-    { postgresql: {} },
+    ...DATABASE_ENGINES.map(({ name }) => ({ [name]: {} })),
     { clone: "a0", meta: [{ values: { priority: 0 } }] },
     { bundle: { docker: { image: "a" } } },
   ]),

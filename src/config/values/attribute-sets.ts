@@ -5,7 +5,14 @@ import { freeId, type LoadContext } from "./load-context.ts";
 import { MapFields } from "./map-fields.ts";
 import { type OptionTable, readOption } from "./option-table.ts";
 import { RULE_EXAMPLE, readRule } from "./rule-expression.ts";
-import { readMap, readScalar, readText, readWords, warnOfBareName } from "./value-readers.ts";
+import { readMap, readScalar, readText, warnOfBareName } from "./value-readers.ts";
+
+/** Returns the text for a value, or undefined if the value is to be read as a scalar. */
+export type ValueEncoder = (
+  context: LoadContext,
+  value: YamlValue,
+  what: string,
+) => string | undefined;
 
 export interface AttributeBlock {
   /** The block's name in messages: `params of web`. */
@@ -17,8 +24,8 @@ export interface AttributeBlock {
   readonly example: string;
   /** The allowed names and values. Without a table, any name is accepted. */
   readonly table?: OptionTable;
-  /** The separator for each name whose value may be a list. */
-  readonly lists?: Readonly<Record<string, string>>;
+  /** The encoder for each name whose value may be a list or a map. */
+  readonly encoders?: ReadonlyMap<string, ValueEncoder> | undefined;
   /** Called for each pair, so that the caller can add checks. */
   readonly visit?: (name: string, value: string, entry: YamlEntry) => void;
 }
@@ -99,11 +106,9 @@ function readPairs(
 
 function readPair(context: LoadContext, entry: YamlEntry, block: AttributeBlock) {
   if (block.table !== undefined) return readOption(context, block.table, entry);
-  const between = block.lists?.[entry.key];
-  if (between !== undefined && entry.value.kind === "list") {
-    const words = readWords(context, entry.value, `${entry.key} in ${block.label}`);
-    return { name: entry.key, value: words.map(({ text }) => text).join(between) };
-  }
+  const encode = block.encoders?.get(entry.key);
+  const encoded = encode?.(context, entry.value, `${entry.key} in ${block.label}`);
+  if (encoded !== undefined) return { name: entry.key, value: encoded };
   const scalar = readScalar(context, entry.value, `${entry.key} in ${block.label}`);
   warnOfBareName(context, entry, block.label);
   return scalar === undefined ? undefined : { name: entry.key, value: scalar.text };

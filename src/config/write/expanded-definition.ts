@@ -1,10 +1,10 @@
-import { expandPostgresql } from "../resources/postgresql-form.ts";
+import { expandDatabases } from "../resources/database-form.ts";
 import { DefinitionReport } from "../yaml/definition-report.ts";
 import { SourceText } from "../yaml/source-text.ts";
 import { readYamlTree, type YamlMap, type YamlValue } from "../yaml/yaml-tree.ts";
 import { writePlain } from "./plain-writer.ts";
 
-/** Writes an equivalent definition without `postgresql` short forms, aliases or comments. */
+/** Writes an equivalent definition without short forms, aliases or comments. */
 export function expandedDefinition(text: string): string | undefined {
   const report = new DefinitionReport(new SourceText(text, undefined), true);
   const root = readYamlTree(text, report);
@@ -18,7 +18,7 @@ export function expandedDefinition(text: string): string | undefined {
     ids: new Map(),
     idNumbers: new Map(),
   };
-  return writePlain(plainMap(expandPostgresql(context, root)));
+  return writePlain(plainMap(expandDatabases(context, root)));
 }
 
 function plainMap({ entries }: YamlMap): Record<string, unknown> {

@@ -9,7 +9,12 @@ import type { Feature } from "../../model/cluster/feature.ts";
 import { isCapacityCheck } from "../../model/definition/capacity-check.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { GRACE_PERIOD } from "../../model/definition/grace-period.ts";
-import { primitivesIn, type ResourceDefinition } from "../../model/definition/policy-definition.ts";
+import {
+  type PolicyDefinition,
+  type PrimitiveDefinition,
+  primitivesIn,
+  type ResourceDefinition,
+} from "../../model/definition/policy-definition.ts";
 import { writtenProperty } from "../../model/definition/property-values.ts";
 import { PROVIDER_ADDRESS } from "../../model/definition/provider-address.ts";
 import type { ControlFailure, ControlRequest } from "../../model/reports/control.ts";
@@ -24,8 +29,20 @@ const PRESENT_HINT =
 const FORGOTTEN_HINT =
   "keep it in the definition until paceline runs on that node again, or, if the node is off: paceline fence confirm NODE";
 
+const LATER_POSTGRESQL_PARAMS = [
+  ...["parameters", "hba", "restore_command", "copy_command", "replication_tls"],
+  ...["replication_ca_file", "max_lag", "never_confirm", "never_promote", "read_address"],
+];
+
 /** The parts of a definition that earlier releases cannot read, each with the feature that it requires. */
-function laterParts({ services, drills, notify, policy, checks }: Definition): [string, Feature][] {
+function laterParts({
+  services,
+  drills,
+  notify,
+  policy,
+  checks,
+  shortForms,
+}: Definition): [string, Feature][] {
   const hasRequires = policy.constraints.some((each) => {
     return each.kind === "location" && each.setting === "requires";
   });
@@ -48,6 +65,12 @@ function laterParts({ services, drills, notify, policy, checks }: Definition): [
     ["the agent provider-address", "provider-address", hasAgent(PROVIDER_ADDRESS)],
     ["a postgresql resource", "postgresql", hasAgent("postgresql")],
     ["the agent redis", "redis", hasAgent("redis")],
+    ["the short form redis", "database-settings", shortForms?.includes("redis") === true],
+    ...LATER_POSTGRESQL_PARAMS.map((name): [string, Feature, boolean] => [
+      `PostgreSQL's setting ${name.replaceAll("_", "-")}`,
+      "database-settings",
+      hasPostgresqlParam(policy, name),
+    ]),
     ["a server on its service's address", "local-servers", hasLocalServer],
     ["drills", "drill", drills !== undefined],
     ["notify", "requires", notify !== undefined],
@@ -56,6 +79,20 @@ function laterParts({ services, drills, notify, policy, checks }: Definition): [
     [GRACE_PERIOD, "grace-period", writtenProperty(policy, GRACE_PERIOD) !== undefined],
   ];
   return parts.filter(([, , isThere]) => isThere).map(([part, feature]) => [part, feature]);
+}
+
+/** A primitive also gets the parameters of its template, group and clone. */
+function hasPostgresqlParam({ resources, templates }: PolicyDefinition, name: string): boolean {
+  const isPostgresql = ({ agent, template }: PrimitiveDefinition): boolean => {
+    const used = agent ?? templates.find(({ id }) => id === template)?.agent;
+    return used?.provider === "paceline" && used.type === "postgresql";
+  };
+  return [...resources, ...templates]
+    .flatMap((outer) => {
+      const servers = primitivesIn(outer).filter(isPostgresql);
+      return servers.length === 0 ? [] : [outer, ...servers];
+    })
+    .some(({ params }) => params.some(({ values }) => values.has(name)));
 }
 
 function hasVirtualMac(resource: ResourceDefinition): boolean {

@@ -27,6 +27,7 @@
  * - `set-offline`: use a port or key file that was set while it was stopped, and refuse a live change of these.
  * - `simulate`: return the whole plan for the loss of nodes.
  * - `drbd`: keep the record of outdated DRBD copies, and promote none of them.
+ * - `database-settings`: read the short form `redis`, and apply PostgreSQL's `parameters`, `hba` and other later settings.
  */
 export type Feature = (typeof FEATURES)[number];
 
@@ -56,6 +57,7 @@ export const FEATURES = [
   "set-offline",
   "simulate",
   "drbd",
+  "database-settings",
 ] as const;
 
 /** The part of a status report that lists features. */

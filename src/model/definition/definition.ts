@@ -9,6 +9,8 @@ import type { ServiceSettings } from "./service-definition.ts";
 /** A loaded cluster.yaml: its text and its parsed settings. Only `src/config` creates one. */
 export interface Definition {
   readonly text: string;
+  /** The databases whose short forms the text uses. The policy has only their expansions. */
+  readonly shortForms?: readonly string[];
   readonly cluster: string;
   /** In the order of the file. */
   readonly nodes: readonly NodeSettings[];

@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noThenProperty: the key of an order constraint
 import type { LoadContext } from "../values/load-context.ts";
 import { MapFields } from "../values/map-fields.ts";
-import { quote, readItems, readMap, type Word } from "../values/value-readers.ts";
+import { quote, readItems, readMap } from "../values/value-readers.ts";
 import {
   entryOf,
   generatedEntry,
@@ -10,35 +10,27 @@ import {
   type Plain,
   withEntries,
 } from "../yaml/tree-building.ts";
-import type { YamlEntry, YamlMap } from "../yaml/yaml-tree.ts";
+import type { YamlEntry, YamlMap, YamlValue } from "../yaml/yaml-tree.ts";
+import { type DatabaseEngine, engineOf, NODE_LISTS, paramName } from "./database-engines.ts";
 
 /*
- * Expands `NAME: { postgresql: … }` into the promotable clone NAME, its primitive NAME-server, the address NAME-ip
- * and their constraints. Stored definitions are expanded whenever they are loaded, so a change here changes
- * running clusters.
+ * Expands `NAME: { ENGINE: … }` into the promotable clone NAME, its primitive NAME-server, the addresses NAME-ip
+ * and NAME-read-ip, and their constraints. Stored definitions are expanded whenever they are loaded, so a change
+ * here changes running clusters.
  */
 
-const EXAMPLE = "postgresql: { address: 10.0.0.100/24 }";
-
-/** These are passed to the agent, with underscores for hyphens. */
-const SETTINGS = [
-  ...["durability", "without-replica", "max-retained-wal"],
-  ...["data-directory", "bin-directory", "config-file", "user"],
-];
 const CLONE_KEYS = ["description", "prefer", "requires", "failback", "notify"];
-
-const OPERATIONS = {
-  monitor: [
-    { interval: "1s", role: "Promoted", timeout: "60s" },
-    { interval: "2s", role: "Unpromoted", timeout: "60s" },
-  ],
-  start: { timeout: "60s" },
-  stop: { timeout: "120s" },
-  promote: { timeout: "120s" },
-  demote: { timeout: "120s" },
-  notify: { timeout: "90s" },
-};
+/** Outweighs any usual stickiness, so that the read address leaves the primary when a replica is usable. */
+const REPLICA_SCORE = "500000";
 const META = { promotable: "true", notify: "true", "failure-timeout": "60s" };
+
+interface Settings {
+  /** The parameters of the server, and of each address. An address without any is left out. */
+  readonly params: YamlEntry[];
+  readonly address: YamlEntry[];
+  readonly readAddress: YamlEntry[];
+  readonly nodes: readonly string[];
+}
 
 interface Expansion {
   readonly resources: readonly YamlEntry[];
@@ -46,7 +38,7 @@ interface Expansion {
 }
 
 /** Returns the definition with every short form replaced by its long form. */
-export function expandPostgresql(context: LoadContext, root: YamlMap): YamlMap {
+export function expandDatabases(context: LoadContext, root: YamlMap): YamlMap {
   const section = entryOf(root, "resources");
   if (section?.value.kind !== "map") return root;
   const written = section.value;
@@ -59,10 +51,11 @@ export function expandPostgresql(context: LoadContext, root: YamlMap): YamlMap {
 
 function expand(context: LoadContext, entry: YamlEntry, all: YamlMap): Expansion {
   const { key: id, keySpan: span, value } = entry;
-  if (value.kind !== "map" || entryOf(value, "postgresql") === undefined)
-    return { resources: [entry] };
+  const engine = engineIn(value);
+  if (value.kind !== "map" || engine === undefined) return { resources: [entry] };
   const fields = new MapFields(context, value, `resource ${id}`, span);
-  const { params, address, nodes } = readSettings(context, fields.entry("postgresql")!, id);
+  const settings = readSettings(context, engine, fields.entry(engine.name)!, id);
+  const { params, address, readAddress, nodes } = settings;
   const map = (plain: Record<string, Plain>, ...more: YamlEntry[]) =>
     withEntries(generatedMap(plain, span), more);
   const overridden = (key: string, defaults: Record<string, Plain>) => {
@@ -77,39 +70,66 @@ function expand(context: LoadContext, entry: YamlEntry, all: YamlMap): Expansion
   const meta = nodes.length === 0 ? META : { ...META, "clone-max": String(nodes.length) };
   const common = CLONE_KEYS.flatMap((key) => fields.entry(key) ?? []);
   const clone = map({ clone: `${id}-server` }, overridden("meta", meta), ...common);
+  const operations = overridden("operations", engine.operations);
   const parts = [
-    primitive("server", "ocf:paceline:postgresql", params, overridden("operations", OPERATIONS)),
+    primitive("server", `ocf:paceline:${engine.name}`, params, operations),
     ...(address.length === 0 ? [] : [primitive("ip", "vip", address)]),
+    ...(readAddress.length === 0 ? [] : [primitive("read-ip", "vip", readAddress)]),
   ].filter(({ key }) => isFree(context, all, key, id));
   fields.finish((key) =>
-    [...SETTINGS, "address", "nic", "nodes"].includes(key)
-      ? `postgresql: { ${key}: … }`
+    [...engine.settings, "address", "nic"].includes(key)
+      ? `${engine.name}: { ${key}: … }`
       : undefined,
   );
-  const constraints = map(constraintsOf(id, address.length > 0, nodes));
+  const constraints = map(constraintsOf(id, settings));
   return { resources: [{ ...entry, value: clone }, ...parts], constraints };
 }
 
-function readSettings(context: LoadContext, { value, keySpan }: YamlEntry, id: string) {
-  const label = `postgresql of ${id}`;
-  const map = readMap(context, value, label, EXAMPLE);
-  if (map === undefined) return { params: [], address: [], nodes: [] };
+/** Returns the engines whose short forms the definition uses. */
+export function shortFormsIn(root: YamlMap): string[] {
+  const section = entryOf(root, "resources")?.value;
+  const entries = section?.kind === "map" ? section.entries : [];
+  return [...new Set(entries.flatMap(({ value }) => engineIn(value)?.name ?? []))];
+}
+
+function engineIn(value: YamlValue): DatabaseEngine | undefined {
+  return value.kind === "map" ? engineOf(value.entries.map(({ key }) => key)) : undefined;
+}
+
+function readSettings(
+  context: LoadContext,
+  { name, settings, misplaced }: DatabaseEngine,
+  { value, keySpan }: YamlEntry,
+  id: string,
+): Settings {
+  const label = `${name} of ${id}`;
+  const map = readMap(context, value, label, `${name}: { address: 10.0.0.100/24 }`);
+  if (map === undefined) return { params: [], address: [], readAddress: [], nodes: [] };
   const fields = new MapFields(context, map, label, keySpan);
   const renamed = (from: string, key: string): YamlEntry[] => {
     const entry = fields.entry(from);
     return entry === undefined ? [] : [{ ...entry, key }];
   };
-  const address = [...renamed("address", "ip"), ...renamed("nic", "nic")];
-  const params = SETTINGS.flatMap((key) => renamed(key, key.replaceAll("-", "_")));
-  const nodes = (fields.words("nodes") ?? []).flatMap(({ text, span }) =>
-    text.split(/[\s,]+/).map((name) => ({ text: name, span })),
+  const namesIn = (key: string): string[] =>
+    (fields.words(key) ?? []).flatMap(({ text }) => text.split(/[\s,]+/));
+  const ip = renamed("address", "ip");
+  const nic = renamed("nic", "nic");
+  const params = settings.flatMap((key) =>
+    renamed(key, paramName(key)).map((entry) =>
+      NODE_LISTS.includes(key)
+        ? { ...entry, value: generatedValue(namesIn(key).join(" "), entry.value.span) }
+        : entry,
+    ),
   );
-  for (const entry of renamed("nodes", "nodes")) {
-    const names = nodes.map(({ text }) => text).join(" ");
-    params.push({ ...entry, value: generatedValue(names, entry.value.span) });
-  }
-  fields.finish((key) => (key === "port" ? "set the port in postgresql.conf" : undefined));
-  return { params, address, nodes };
+  const readIp = settings.includes("read-address") ? renamed("read-address", "ip") : [];
+  fields.finish((key) => misplaced.get(key));
+  return {
+    params,
+    // A `nic` without any address is reported as an address without `ip`.
+    address: ip.length === 0 && readIp.length > 0 ? [] : [...ip, ...nic],
+    readAddress: readIp.length === 0 ? [] : [...readIp, ...nic],
+    nodes: namesIn("nodes"),
+  };
 }
 
 function isFree(context: LoadContext, all: YamlMap, name: string, owner: string): boolean {
@@ -122,13 +142,22 @@ function isFree(context: LoadContext, all: YamlMap, name: string, owner: string)
 
 function constraintsOf(
   id: string,
-  hasAddress: boolean,
-  nodes: readonly Word[],
+  { address, readAddress, nodes }: Settings,
 ): Record<string, Plain> {
-  const rule = nodes.map(({ text }) => `#uname ne ${text}`).join(" and ");
+  const elsewhere = nodes.map((name) => `#uname ne ${name}`).join(" and ");
+  const readable = `paceline-readable-${id}-server`;
+  const location = [
+    ...(nodes.length === 0 ? [] : [{ resource: id, rule: elsewhere, score: "-INFINITY" }]),
+    ...(readAddress.length === 0
+      ? []
+      : [
+          { resource: `${id}-read-ip`, rule: `not_defined ${readable}`, score: "-INFINITY" },
+          { resource: `${id}-read-ip`, rule: `${readable} eq replica`, score: REPLICA_SCORE },
+        ]),
+  ];
   return {
-    ...(nodes.length > 0 && { location: [{ resource: id, rule, score: "-INFINITY" }] }),
-    ...(hasAddress && {
+    ...(location.length > 0 && { location }),
+    ...(address.length > 0 && {
       colocation: [{ resource: `${id}-ip`, with: `${id}:Promoted` }],
       order: [
         { first: `${id}:promote`, then: `${id}-ip:start`, symmetrical: "false" },
