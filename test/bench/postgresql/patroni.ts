@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 import { installedVersion } from "../../drills/databases/drilled-postgresql.ts";
-import type { Manager } from "./postgresql-outages.ts";
+import type { Manager } from "./managed-servers.ts";
 
 const HOSTS = ["10.77.0.1", "10.77.0.2", "10.77.0.3"];
 const CONFIG = "/etc/postgresql/patroni.yml";
