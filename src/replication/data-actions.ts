@@ -1,5 +1,6 @@
 /* Creates, adopts and replaces the local data. */
 import type { DatabaseInstance } from "./database-instance.ts";
+import type { Durability } from "./database-record.ts";
 import { firstStep, isCompleteCopy } from "./first-database.ts";
 import { createSecret, loadPassword } from "./replication-password.ts";
 import { type Job, type Procedure, step } from "./replication-steps.ts";
@@ -23,49 +24,77 @@ export function* startJob(db: DatabaseInstance, job: Job): Procedure {
 }
 
 export function reportJob(db: DatabaseInstance, percent: number): void {
-  db.tell({ phase: "down", replication: `state=copying progress=${percent}` });
+  db.tell({ phase: "down", replication: `state=copying progress=${percent}`, readable: "" });
 }
 
 /** Without a record, adopts the only database or creates the first. */
 export function* findFirstDatabase(db: DatabaseInstance): Procedure {
-  const next = firstStep(db.group, db.own, db.settings);
-  if (next.kind === "wait") {
-    db.tell({ problem: next.problem ?? "" });
-    const isComplete = isCompleteCopy(db.group, db.own, db.unlabelled?.wasManaged === true);
-    yield* offerChoice(db, isComplete ? "first" : "loss");
-  } else if (next.kind === "adopt") yield* adopt(db);
-  else yield* startJob(db, { kind: "initialize" });
+  const next = firstStep(db.group, db.own, db.settings, db.unlabelled);
+  if (next.kind === "initialize") return yield* startJob(db, { kind: "initialize" });
+  if (next.kind === "wait") offerFirst(db, next.problem);
+  if (next.kind === "adopt" || (yield* isChosen(db))) yield* adopt(db);
+}
+
+export function offerFirst(db: DatabaseInstance, problem = ""): void {
+  const { wasManaged = false, unreplicated } = db.unlabelled ?? {};
+  // A running replica falls behind while the choice is made.
+  const isComplete =
+    db.server.state !== "standby" && !unreplicated && isCompleteCopy(db.group, db.own, wasManaged);
+  db.tell({ problem });
+  offer(db, isComplete ? "first" : "loss");
+}
+
+export function* offerChoice(db: DatabaseInstance): Procedure {
+  offer(db, "loss");
+  if (yield* isChosen(db)) yield* adopt(db);
+}
+
+function offer(db: DatabaseInstance, kind: "first" | "loss"): void {
+  if (
+    ["original", "duplicate", "forked", "standby", "voted", "following"].includes(db.report.phase)
+  )
+    db.tell({ offer: `${kind} ${db.record.serial} ${db.own.copy}` });
+}
+
+export function chosenAttribute({ settings }: DatabaseInstance): string {
+  return `paceline-chosen-${settings.resource}`;
 }
 
 /** `resource choose-data` answers by repeating the offer in another attribute. */
-export function* offerChoice(db: DatabaseInstance, kind: "first" | "loss"): Procedure {
-  if (!["original", "duplicate", "standby", "voted", "following"].includes(db.report.phase)) return;
-  const { resource, self } = db.settings;
-  const subject = `${db.record.serial} ${db.own.copy}`;
-  db.tell({ offer: `${kind} ${subject}` });
-  const attribute = `paceline-chosen-${resource}`;
-  const answer = yield* step("record", { name: resource, attribute });
-  const choice = answer?.nodes.find(({ name }) => name === self)?.value;
-  const isChosen = [kind, "loss"].some((each) => choice === `${each} ${subject} ${self}`);
-  if (isChosen && (yield* adopt(db))) yield* step("publish", { [attribute]: "done" });
+export function* isChosen(db: DatabaseInstance): Procedure<boolean> {
+  const {
+    settings: { self },
+    report: { offer },
+  } = db;
+  if (offer === "") return false;
+  const choice = (yield* db.attribute(chosenAttribute(db))).get(self);
+  db.isChosen = [offer, offer.replace("first", "loss")].some(
+    (each) => choice === `${each} ${self}`,
+  );
+  return db.isChosen;
 }
 
-/** Begins a new generation with the local data as its only copy. */
-function* adopt(db: DatabaseInstance): Procedure<boolean> {
-  if (!(yield* db.confirm()) || !(yield* db.shutDown()) || !(yield* createSecret(db))) return false;
+function* adopt(db: DatabaseInstance): Procedure {
+  if (!(yield* db.confirm()) || !(yield* db.shutDown())) return;
+  if (!(yield* beginGeneration(db, db.settings.durability))) return;
+  db.tell({ phase: "starting" });
+  if (!db.label?.needsRecovery) yield* step("launch", db.group.peers);
+}
+
+/** Records the local data as the only copy of a new generation. */
+export function* beginGeneration(db: DatabaseInstance, mode: Durability): Procedure<boolean> {
+  if (!(yield* createSecret(db))) return false;
   const { system } = yield* step("inspectData", "checkpoint");
   if (system === undefined) return false;
   const generation = yield* step("randomHex", 8);
   const primary = yield* step("writeLabel", generation);
   if (primary === undefined) return false;
-  db.label = { copy: primary, timeline: 0 };
-  db.unlabelled = undefined;
   const epoch = yield* step("randomHex", 8);
   const fresh = { system, generation, epoch, primary, timeline: 0, members: [], floor: undefined };
-  if (!(yield* db.change({ ...fresh, state: "election", mode: db.settings.durability }, true)))
-    return false;
-  db.tell({ phase: "starting", problem: "", offer: "" });
+  if (!(yield* db.change({ ...fresh, state: "election", mode }, true))) return false;
+  db.unlabelled = undefined;
   yield* db.readLabel();
-  if (db.label?.needsRecovery) return true;
-  return yield* step("launch", db.group.peers);
+  db.tell({ problem: "", offer: "" });
+  if (db.isChosen) yield* step("publish", { [chosenAttribute(db)]: "done" });
+  return true;
 }

@@ -5,7 +5,14 @@ import { type DatabaseInstance, SCORE } from "./database-instance.ts";
 import { joinElection, standForElection } from "./election-actions.ts";
 import { actAsPrimary } from "./primary-actions.ts";
 import { actAsReplica } from "./replica-actions.ts";
-import { isMarked, type Procedure, step } from "./replication-steps.ts";
+import { holderOf } from "./replica-group.ts";
+import {
+  isMarked,
+  type Procedure,
+  step,
+  type UnansweredState,
+  within,
+} from "./replication-steps.ts";
 import { electionObstacle } from "./vote-count.ts";
 
 export type DatabaseAction =
@@ -23,7 +30,16 @@ export interface ActionResult {
 }
 
 const SUCCESS: ActionResult = { code: OCF.success };
-const UNANSWERED_MS: Millis = 10_000;
+
+/** How long a server may fail to answer. A restart does not end a lock, which is in the log. */
+const PATIENCE_MS: Readonly<Record<UnansweredState["cause"], Millis>> = {
+  hung: 10_000,
+  refused: 10_000,
+  slow: 30_000,
+  locked: Number.POSITIVE_INFINITY,
+};
+
+const LOCK_REMEDY = "end the transaction that locks a system catalog on the primary";
 
 export function* runAction(db: DatabaseInstance, action: DatabaseAction): Procedure<ActionResult> {
   switch (action) {
@@ -51,17 +67,33 @@ export function* runAction(db: DatabaseInstance, action: DatabaseAction): Proced
 }
 
 function* reconcile(db: DatabaseInstance, startWaitMs?: Millis): Procedure {
+  if (db.server.state === "unanswered" && (yield* db.load()) && isVoteNeeded(db))
+    yield* db.restartIfBlocked();
   const { server } = db;
   if (server.state === "primary") yield* actAsPrimary(db);
-  else if (server.state === "unanswered") {
-    const problem = `the server does not answer: ${server.error} | see ${yield* step("logFile")}`;
-    // The score stays, so that a short stall causes no switchover.
-    db.tell({ phase: "starting", replication: "state=disconnected", score: undefined, problem });
-    if (yield* isMarked("promoted"))
-      db.tell({ replication: "state=primary", score: SCORE.primary });
-  } else if (yield* db.load()) yield* actAsReplica(db, startWaitMs);
+  else if (server.state === "unanswered") yield* reportUnanswered(db, server);
+  else if (yield* db.load()) yield* actAsReplica(db, startWaitMs);
   else return;
+  if (server.delaysLogins)
+    db.report.problem ||= `new connections wait, probably for a lock | ${LOCK_REMEDY}`;
   yield* db.publish();
+}
+
+/** A primary that does not answer reports the phase `starting`, and keeps its replicas. */
+function isVoteNeeded({ group, record }: DatabaseInstance): boolean {
+  const { phase } = holderOf(group, record.primary);
+  return record.state === "election" || !["primary", "starting"].includes(phase);
+}
+
+function* reportUnanswered(db: DatabaseInstance, { cause, error }: UnansweredState): Procedure {
+  const problem =
+    cause === "locked"
+      ? `the server does not answer, because its sessions wait for a lock | ${LOCK_REMEDY}`
+      : `the server does not answer: ${error} | see ${yield* step("logFile")}`;
+  // The score stays, so that a short stall causes no switchover.
+  db.tell({ phase: "starting", replication: "state=disconnected", score: undefined, problem });
+  if (yield* isMarked("promoted"))
+    db.tell({ replication: "state=primary", score: SCORE.primary, readable: undefined });
 }
 
 function* monitor(db: DatabaseInstance): Procedure<ActionResult> {
@@ -78,14 +110,24 @@ function* monitor(db: DatabaseInstance): Procedure<ActionResult> {
   return isPromoted ? { code: OCF.runningPromoted } : SUCCESS;
 }
 
-function* serverFailure({ server }: DatabaseInstance): Procedure<string | undefined> {
+function* serverFailure(db: DatabaseInstance): Procedure<string | undefined> {
+  const { server } = db;
   if (server.state === "down" && (yield* isMarked("up")))
     return `the server has exited; see ${yield* step("logFile")}`;
-  if (server.state === "unanswered" && (yield* step("hasLasted", "unanswered", UNANSWERED_MS)))
+  if (server.state === "unanswered" && (yield* needsRecovery(db, server)))
     return `the server does not answer: ${server.error}`;
   if (server.state === "standby" && (yield* isMarked("promoted")))
     return "the promotion was interrupted";
   return undefined;
+}
+
+/** Busy is not dead: a server that accepts connections fails only as a primary that has a healthy successor. */
+function* needsRecovery(db: DatabaseInstance, { cause }: UnansweredState): Procedure<boolean> {
+  if (cause === "locked") yield* step("forget", "unanswered");
+  if (!(yield* step("hasLasted", "unanswered", PATIENCE_MS[cause]))) return false;
+  if (cause === "hung") return true;
+  if (!(yield* isMarked("promoted")) || !(yield* db.load())) return false;
+  return (yield* db.nodesReporting("takeover=yes")).length > 0;
 }
 
 function* promote(db: DatabaseInstance): Procedure<ActionResult> {
@@ -101,15 +143,7 @@ function* promote(db: DatabaseInstance): Procedure<ActionResult> {
 function* handOver(db: DatabaseInstance): Procedure<boolean> {
   const state = yield* db.observe();
   const isDeposed = (yield* db.load()) && db.label !== undefined && !db.isRecordedPrimary;
-  if (db.server.state === "primary") {
-    // Without a current replica, the end of the log is unconfirmed only if every commit waited for a member.
-    const isProtected =
-      (yield* step("isLimitedTo", db.record.members)) && !(yield* isMarked("unprotected"));
-    yield* step(
-      db.server.hasCurrentReplica || !isProtected ? "remember" : "forget",
-      "handing-over",
-    );
-  }
+  yield* noteHandOver(db);
   // The mark lets a new driver continue after the shutdown.
   const needsWholeLog = yield* isMarked("handing-over");
   const mayBePrimary =
@@ -126,10 +160,38 @@ function* handOver(db: DatabaseInstance): Procedure<boolean> {
   return true;
 }
 
-/** A fast shutdown sends the whole log to the replicas. The floor makes the successor prove that it has arrived. */
+/** Without a current replica, the end of the log is unconfirmed only if every commit waited for a member. */
+function* noteHandOver(db: DatabaseInstance): Procedure {
+  const { server, record } = db;
+  if (
+    server.state !== "primary" &&
+    !(server.state === "unanswered" && (yield* isMarked("promoted")))
+  )
+    return;
+  const isProtected =
+    !(yield* isMarked("unprotected")) &&
+    (server.state === "primary"
+      ? yield* step("isLimitedTo", record.members)
+      : record.mode === "sync");
+  if (!isProtected) yield* step("remember", "handing-over", "unprotected");
+  else if (server.state === "primary" && server.hasCurrentReplica)
+    yield* step("remember", "handing-over");
+  else yield* step("forget", "handing-over");
+}
+
+/**
+ * A fast shutdown sends the whole log to the replicas. The floor makes the successor prove that it has arrived.
+ * If the end of an unprotected log is unknown, the election needs this copy.
+ */
 function* raiseFloorToEnd(db: DatabaseInstance): Procedure {
-  const floor = db.record.floor && (yield* step("finalPosition", db.record.timeline));
-  if (floor) yield* db.change({ floor, state: "election", epoch: yield* step("randomHex", 8) });
+  if (db.record.floor === undefined) return;
+  const floor = yield* step("finalPosition", db.record.timeline);
+  if (floor === undefined && (yield* step("recall", "handing-over")) !== "unprotected") return;
+  yield* within(5_000, function* () {
+    if (!(yield* db.load())) return false;
+    if (!db.isRecordedPrimary || db.record.floor === undefined) return true;
+    return yield* db.change({ floor, state: "election", epoch: yield* step("randomHex", 8) });
+  });
 }
 
 /** Waits for the server only if the election needs its vote. */

@@ -11,5 +11,7 @@ export interface DatabaseEngine {
   /** Every promotion begins a timeline with a higher number. */
   timelineOf(position: Position): number;
   startOf(timeline: number): Position;
+  /** The position that is this far behind, on the same timeline. */
+  before(position: Position, bytes: bigint): Position;
   describe(position: Position): string;
 }

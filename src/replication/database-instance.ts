@@ -2,7 +2,13 @@ import type { Millis } from "../core/units.ts";
 import type { RecordAnswer } from "../model/agents/agent-record.ts";
 import { joinMessages, reportAttribute } from "../model/agents/agent-report.ts";
 import type { DatabaseEngine, Position } from "./database-engine.ts";
-import { BLANK, type DatabaseRecord, formatRecord, parseRecord } from "./database-record.ts";
+import {
+  BLANK,
+  type CopyId,
+  type DatabaseRecord,
+  formatRecord,
+  parseRecord,
+} from "./database-record.ts";
 import {
   formatReport,
   type Peer,
@@ -27,6 +33,7 @@ export const SCORE = {
   lastPrimary: "110",
   member: "100",
   replica: "50",
+  outvoted: "40",
   lastResort: "1",
   never: "-INFINITY",
 } as const;
@@ -47,6 +54,8 @@ export interface InstanceReport {
   warning: string;
   /** For `resource choose-data`. */
   offer: string;
+  /** The role in which the server may hold the read address. If undefined, it stays as it is. */
+  readable: "replica" | "primary" | "" | undefined;
 }
 
 /** The facts that one action has gathered about the local instance and its group. */
@@ -60,10 +69,17 @@ export class DatabaseInstance {
     problem: "",
     warning: "",
     offer: "",
+    readable: "",
   };
   server: ServerState = { state: "down" };
   label: CopyLabel | undefined;
+  /** The former name of a copy that was promoted by hand. It then has no label. */
+  forkedCopy: CopyId | undefined;
   unlabelled: UnlabelledData | undefined;
+  /** An operator has accepted this node's offer. */
+  isChosen = false;
+  /** The standby could not detach, or replay its log in time. */
+  isStuck = false;
   #recordText = "";
   #record = parseRecord("");
   #isOutdated = false;
@@ -91,6 +107,10 @@ export class DatabaseInstance {
     return this.label !== undefined && this.record.members.includes(this.label.copy);
   }
 
+  get mayBePromoted(): boolean {
+    return !this.settings.neverPromote?.includes(this.settings.self);
+  }
+
   /** This node as its next report would show it. */
   get own(): Peer {
     const name = this.settings.self;
@@ -98,7 +118,7 @@ export class DatabaseInstance {
       name,
       addresses: this.#peers.find((each) => each.name === name)?.addresses ?? [],
       phase: this.report.phase,
-      copy: this.label?.copy ?? this.unlabelled?.system ?? BLANK,
+      copy: this.label?.copy ?? this.forkedCopy ?? this.unlabelled?.system ?? BLANK,
       port: this.server.port,
       epoch: this.record.epoch,
       position: this.position,
@@ -133,6 +153,19 @@ export class DatabaseInstance {
     });
   }
 
+  /**
+   * A standby keeps its primary's locks until it is promoted, and they may block every query. It can still vote
+   * after a restart, because it is then known to be detached (rule 1).
+   */
+  *restartIfBlocked(): Procedure {
+    const { server } = this;
+    const isBlocked = server.state === "unanswered" && ["locked", "slow"].includes(server.cause);
+    if (!isBlocked || this.label === undefined || !(yield* step("wasAttached"))) return;
+    if (!(yield* this.shutDown()) || !(yield* step("launch", this.group.peers))) return;
+    yield* this.awaitStart(1_000);
+    yield* this.observe();
+  }
+
   /** If this succeeds, `position` is final. */
   *detach(): Procedure<boolean> {
     const isFinal = yield* step("detach");
@@ -162,8 +195,25 @@ export class DatabaseInstance {
   }
 
   *readLabel(): Procedure {
-    this.label = yield* step("readLabel", this.record);
+    const label = yield* step("readLabel", this.record);
+    this.label = label?.isForked ? undefined : label;
+    this.forkedCopy = label?.isForked ? label.copy : undefined;
     yield* step("remember", "copy", this.label?.copy ?? BLANK);
+  }
+
+  /** The value of an attribute on each data node that is online. */
+  *attribute(name: string): Procedure<ReadonlyMap<string, string>> {
+    const answer = yield* step("record", { name: this.settings.resource, attribute: name });
+    const online = answer?.nodes.filter((each) => each.isOnline && this.nodes.includes(each.name));
+    return new Map(online?.map((each) => [each.name, each.value]));
+  }
+
+  /** The nodes whose replication state has one of these words, such as `takeover=yes`. */
+  *nodesReporting(...words: readonly string[]): Procedure<string[]> {
+    const states = yield* this.attribute(reportAttribute("replication", this.settings.resource));
+    return [...states].flatMap(([node, state]) =>
+      state.split(" ").some((word) => words.includes(word)) ? node : [],
+    );
   }
 
   /** `isChoice` also changes a record that is outdated. */
@@ -190,16 +240,19 @@ export class DatabaseInstance {
   }
 
   *publish(): Procedure {
-    const { resource } = this.settings;
-    const { phase, score, replication, problem, offer } = this.report;
+    const { resource, hasReadAddress } = this.settings;
+    const { phase, score, replication, problem, offer, readable } = this.report;
     const warning = joinMessages(this.report.warning, yield* step("describeSetAside"));
     // The label cannot be checked without the record. A blank would tell the peers that the copy is gone.
     const isUnread = this.label === undefined && phase === "starting";
     const copy = (isUnread && (yield* step("recall", "copy"))) || this.own.copy;
     yield* step("publish", {
       [reportAttribute("peer", resource)]: formatReport({ ...this.own, copy }),
-      [reportAttribute("replication", resource)]: replication,
+      [reportAttribute("replication", resource)]: `${replication} reinit=yes`,
       [`paceline-choice-${resource}`]: offer,
+      ...(readable !== undefined && {
+        [`paceline-readable-${resource}`]: hasReadAddress ? readable : "",
+      }),
       ...(score !== undefined && { [`master-${resource}`]: score }),
       [reportAttribute("problem", resource)]: oneLine(problem),
       [reportAttribute("warning", resource)]: oneLine(warning),

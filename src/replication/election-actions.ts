@@ -21,12 +21,15 @@ export function* joinElection(db: DatabaseInstance): Procedure {
 
 /** Returns false if the election should wait for this node. */
 function* tryToVote(db: DatabaseInstance): Procedure<boolean> {
-  const state = yield* db.observe();
-  if (state !== "standby" && state !== "starting") return true;
+  if (["down", "primary"].includes(yield* db.observe())) return true;
   if (!(yield* db.load()) || db.record.state !== "election" || db.label === undefined) return true;
+  yield* db.restartIfBlocked();
+  const { state } = db.server;
+  if (state !== "standby" && state !== "starting") return true;
   db.tell({ phase: "starting" });
+  if (state === "standby") yield* step("refreshSettings", db.group.peers);
   if (state === "standby" && (yield* db.detach())) {
-    db.tell({ phase: "voted", score: undefined });
+    db.tell({ phase: "voted", score: undefined, readable: undefined });
     yield* db.publish();
     return true;
   }
@@ -81,7 +84,7 @@ function* catchUp(db: DatabaseInstance, best: Vote): Procedure<boolean> {
 
 function* takeOffice(db: DatabaseInstance, best: Vote): Procedure<string | undefined> {
   const primary = db.own.copy;
-  const members = firstMembers(db.group, primary, best);
+  const members = firstMembers(db.group, db.settings, primary, best);
   // The first checkpoint must not remove the log that the others need.
   yield* step("retainLog", db.nodes);
   const epoch = yield* step("randomHex", 8);
@@ -97,6 +100,11 @@ function* takeOffice(db: DatabaseInstance, best: Vote): Procedure<string | undef
     db.tell({ phase: "down" });
     return `the promotion could not be completed; see ${yield* step("logFile")}`;
   }
-  db.tell({ phase: "primary", score: SCORE.primary, replication: "state=primary" });
+  db.tell({
+    phase: "primary",
+    score: SCORE.primary,
+    replication: "state=primary",
+    readable: "primary",
+  });
   return undefined;
 }

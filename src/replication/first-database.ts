@@ -6,11 +6,15 @@ export type FirstStep =
   | { readonly kind: "initialize" | "adopt" }
   | { readonly kind: "wait"; readonly problem?: string };
 
-/** Two directories with the same system identifier may have diverged, so they too need an operator. */
+/** Two directories with the same system identifier may have diverged, so they too need an operator, unless one runs as the primary of the others. */
 export function firstStep(
   group: ReplicaGroup,
   own: Peer,
-  { resource, dataDirectory }: InstanceSettings,
+  { resource, dataDirectory, neverPromote }: InstanceSettings,
+  {
+    isRunning,
+    unreplicated,
+  }: { readonly isRunning?: boolean; readonly unreplicated?: string | undefined } = {},
 ): FirstStep {
   const wait = (problem: string): FirstStep => ({ kind: "wait", problem });
   const namesOf = (peers: readonly Peer[]): string => peers.map(({ name }) => name).join(", ");
@@ -23,13 +27,23 @@ export function firstStep(
       `no database is recorded yet, and there is no report about the data on ${namesOf(silent)} | start ${resource} on every data node`,
     );
   }
-  if (holders.length === 0 && group.peers[0]?.name === own.name) return { kind: "initialize" };
+  const creator = group.peers.find(({ name }) => !neverPromote?.includes(name));
+  if (holders.length === 0 && creator?.name === own.name) return { kind: "initialize" };
   if (own.phase === "empty") return { kind: "wait" };
   if (own.phase === "damaged")
     return wait(
       `${dataDirectory} is not empty, and is not a usable database | move it away, or set data_directory`,
     );
-  if (holders.length === 1 && own.phase === "original") return { kind: "adopt" };
+  if (unreplicated)
+    return wait(
+      `this database has ${unreplicated}, which the cluster would empty | start it by hand to save their contents, or: paceline resource choose-data ${resource} ${own.name} --accept-loss`,
+    );
+  const others = holders.filter(({ name }) => name !== own.name);
+  const areReplicas =
+    others.every(({ phase, copy }) => phase === "duplicate" && copy === own.copy) &&
+    isCompleteCopy(group, own, false);
+  if (own.phase === "original" && (others.length === 0 || (isRunning && areReplicas)))
+    return { kind: "adopt" };
   const remedy = `name the node that has your data; the other directories are set aside: paceline resource choose-data ${resource} NODE`;
   if (holders.length === 1)
     return wait(`the only database is a replica or a backup, and may be outdated | ${remedy}`);

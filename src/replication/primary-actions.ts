@@ -1,13 +1,12 @@
-/* The next step of a running primary, and the changes of its members (rule 2). */
+/* The next step of a running primary. */
+import { adoptRunningPrimary } from "./adoption-actions.ts";
 import { type DatabaseInstance, SCORE } from "./database-instance.ts";
-import { type CopyId, type DatabaseRecord, MEMBERS_MAX } from "./database-record.ts";
-import { type Confirmers, eligibleMembers, recordedConfirmers } from "./member-choice.ts";
-import { checkSpace } from "./replica-actions.ts";
+import type { CopyId, DatabaseRecord } from "./database-record.ts";
+import { holdFork } from "./forked-copy.ts";
+import { confirmersOf, maintainMembers, recordAndAllow } from "./member-changes.ts";
+import { checkSpace } from "./replica-reports.ts";
 import { loadPassword } from "./replication-password.ts";
-import { isMarked, type Procedure, step, within } from "./replication-steps.ts";
-
-const WITHOUT_REPLICA_MS = 2_000;
-const REMOVAL_MS = 1_000;
+import { isMarked, type Procedure, step } from "./replication-steps.ts";
 
 export function* actAsPrimary(db: DatabaseInstance): Procedure {
   const wasPromoted = yield* isMarked("promoted");
@@ -20,8 +19,10 @@ export function* actAsPrimary(db: DatabaseInstance): Procedure {
       "after a forced takeover or recovery, another node may have newer data | the cluster demotes this server",
     );
   }
+  if (db.forkedCopy !== undefined) return yield* holdFork(db);
+  if (db.record.serial === 0 && (yield* adoptRunningPrimary(db)) === "waiting") return;
   if (!db.isRecordedPrimary) {
-    // A server that was promoted by hand has a timeline that the cluster may assign again.
+    // A server that was started by hand may have a timeline that the cluster assigns again.
     if (!wasPromoted && db.label !== undefined) yield* step("voidLabel");
     return yield* depose(
       db,
@@ -29,13 +30,25 @@ export function* actAsPrimary(db: DatabaseInstance): Procedure {
     );
   }
   yield* step("remember", "promoted");
-  db.tell({ phase: "primary", score: SCORE.primary });
+  const score = db.mayBePromoted ? SCORE.primary : SCORE.lastResort;
+  db.tell({ phase: "primary", score, readable: "primary" });
   if (!(yield* repairSettings(db))) return;
   yield* step("retainLog", db.nodes);
   if (db.record.state === "open") yield* maintainMembers(db);
   else yield* openEpoch(db, []);
-  yield* db.review();
+  yield* reportRisks(db);
   if (!(yield* checkSpace(db))) db.tell({ score: SCORE.lastResort });
+}
+
+/** Tells an operator what a planned move would lose. */
+function* reportRisks(db: DatabaseInstance): Procedure {
+  const { lostSlots } = yield* db.review();
+  if (lostSlots) db.report.replication += ` lost-slots=${lostSlots}`;
+  if (confirmersOf(db) === "alone" && db.server.state === "primary" && !db.server.hasCurrentReplica)
+    db.report.replication += " ahead=yes";
+  const unreplicated = yield* step("recall", "unreplicated");
+  if (unreplicated)
+    db.report.warning ||= `the next restart or switchover empties ${unreplicated} | save their contents first if you need them`;
 }
 
 /**
@@ -75,80 +88,17 @@ export function* openEpoch(db: DatabaseInstance, members: readonly CopyId[]): Pr
   if (timeline !== db.record.timeline) {
     const password = yield* loadPassword(db);
     if (password === undefined || !(yield* step("admitReplicas", password))) return false;
-    const mode = db.settings.durability;
+    const { durability } = db.settings;
+    // A database that is already in use does not wait for its first replica.
+    const mode = db.record.timeline === 0 && (yield* isMarked("adopting")) ? "async" : durability;
     // Rule 5.
-    const floor = members.length > 0 || mode === "async" ? db.engine.startOf(timeline) : undefined;
+    const floor =
+      members.length > 0 || durability === "async" ? db.engine.startOf(timeline) : undefined;
     promotion = { timeline, members, mode, floor };
   }
   if (!(yield* recordAndAllow(db, { ...promotion, state: "open" }))) return false;
+  yield* step("forget", "adopting");
   // A rewind may see the new timeline only after a checkpoint.
   yield* step("checkpoint");
   return true;
-}
-
-function mayCommitAlone({ settings, nodes }: DatabaseInstance): boolean {
-  return settings.withoutReplica === "continue" || nodes.join() === settings.self;
-}
-
-function confirmersOf(db: DatabaseInstance): Confirmers {
-  return recordedConfirmers(db.record, mayCommitAlone(db));
-}
-
-function* recordAndAllow(
-  db: DatabaseInstance,
-  fields: Partial<DatabaseRecord>,
-): Procedure<boolean> {
-  return (yield* db.change(fields)) && (yield* step("allow", confirmersOf(db)));
-}
-
-function* maintainMembers(db: DatabaseInstance): Procedure {
-  const { members, floor } = db.record;
-  const wanted = yield* chooseMembers(db);
-  if (wanted.join() !== members.join() || !(yield* step("isAllowed", confirmersOf(db))))
-    yield* changeMembers(db, wanted);
-  else if (members.length > 0 && floor === undefined) yield* recordFloor(db);
-}
-
-function* chooseMembers(db: DatabaseInstance): Procedure<readonly CopyId[]> {
-  const needsReplica = db.record.mode === "sync" && !mayCommitAlone(db);
-  if (needsReplica) db.tell({ replication: "state=primary commits=confirmed" });
-  const current = yield* step("selectCurrent", eligibleMembers(db.group));
-  if (current.length > 0) {
-    yield* step("forget", "without-replica");
-    return current.slice(0, MEMBERS_MAX);
-  }
-  if (!(yield* step("hasLasted", "without-replica", WITHOUT_REPLICA_MS))) return db.record.members;
-  if (!needsReplica) return [];
-  db.tell({
-    replication: "state=primary commits=blocked",
-    problem:
-      "commits wait, because no replica can confirm them | bring a replica back, or allow commits on one node with without-replica: continue",
-  });
-  return db.record.members;
-}
-
-function* changeMembers(db: DatabaseInstance, members: readonly CopyId[]): Procedure {
-  const isSync = db.record.mode === "sync";
-  if (isSync && members.length > 0 && !(yield* retireOthers(db, members))) return;
-  const floor = isSync && members.length === 0 ? undefined : db.record.floor;
-  // Even unchanged members are stored, which voids an earlier removal whose outcome is unknown.
-  yield* recordAndAllow(db, { members, floor });
-}
-
-/** True once the leaving members cannot confirm, and the next ones have every commit that those confirmed. */
-function* retireOthers(db: DatabaseInstance, next: readonly CopyId[]): Procedure<boolean> {
-  const kept = db.record.members.filter((each) => next.includes(each));
-  if (kept.length === db.record.members.length) return true;
-  return (
-    (yield* step("allow", kept)) &&
-    (yield* within(REMOVAL_MS, () => step("isEnforced", kept))) &&
-    (yield* db.observe()) === "primary" &&
-    (yield* within(REMOVAL_MS, () => step("haveFlushed", next, db.position!)))
-  );
-}
-
-/** The position after a checkpoint includes every commit that no replica has confirmed. */
-function* recordFloor(db: DatabaseInstance): Procedure {
-  if (!(yield* step("checkpoint", String(db.record.serial)))) return;
-  if ((yield* db.observe()) === "primary") yield* db.change({ floor: db.position });
 }

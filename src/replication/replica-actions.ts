@@ -1,8 +1,13 @@
 /* The next step of an instance that is not a running primary. */
+
+import { adoptReplica } from "./adoption-actions.ts";
 import { findFirstDatabase, offerChoice, reportJob, startJob } from "./data-actions.ts";
-import { type DatabaseInstance, SCORE } from "./database-instance.ts";
-import { canVote, holderOf, isInPhase, type Peer } from "./replica-group.ts";
-import { ensurePassword } from "./replication-password.ts";
+import type { DatabaseInstance } from "./database-instance.ts";
+import { holdFork } from "./forked-copy.ts";
+import { findPrimary } from "./primary-source.ts";
+import { serveReinit } from "./reinit-request.ts";
+import type { Peer } from "./replica-group.ts";
+import { checkSpace, reportFollowing, setScore } from "./replica-reports.ts";
 import {
   isMarked,
   type Procedure,
@@ -28,13 +33,14 @@ export function* actAsReplica(db: DatabaseInstance, startWaitMs = START_WAIT_MS)
     return db.tell({
       problem: `this node is not listed in the parameter nodes | add it, or ban ${resource} from it`,
     });
+  if (yield* serveReinit(db)) return;
+  if (db.forkedCopy !== undefined) return yield* holdFork(db);
   if (db.label === undefined) {
-    if (db.server.state !== "down" && !((yield* db.confirm()) && (yield* db.shutDown()))) return;
-    const isFirst = db.record.serial === 0;
-    db.unlabelled = yield* step("inspectData", isFirst ? "end" : "checkpoint");
-    db.tell({ phase: db.unlabelled.phase });
-    if (isFirst) return yield* findFirstDatabase(db);
-    yield* copyFromPrimary(db);
+    if (!(yield* inspectUnlabelled(db))) return;
+    if (db.record.serial === 0) return yield* findFirstDatabase(db);
+    const source = yield* findPrimary(db);
+    if (source !== undefined && !(yield* adoptReplica(db, source)))
+      yield* startJob(db, { kind: "copy", source });
   } else if (db.label.needsRecovery) {
     return yield* startJob(db, { kind: "recover" });
   } else {
@@ -45,15 +51,19 @@ export function* actAsReplica(db: DatabaseInstance, startWaitMs = START_WAIT_MS)
   const obstacle = electionObstacle(db.group);
   if (obstacle === undefined) return yield* setScore(db);
   db.report.problem ||= obstacleProblem(db.group, resource, obstacle);
-  yield* offerChoice(db, "loss");
+  yield* offerChoice(db);
 }
 
-/** The recorded primary, if replicas can connect to it. */
-function* findPrimary(db: DatabaseInstance): Procedure<Peer | undefined> {
-  const { group, record } = db;
-  const primary = holderOf(group, record.primary);
-  const isOpen = record.state === "open" && isInPhase(group, primary, "primary");
-  return isOpen && (yield* ensurePassword(db)) ? primary : undefined;
+/** Stops the server, unless it streams from a primary that may yet be adopted. */
+function* inspectUnlabelled(db: DatabaseInstance): Procedure<boolean> {
+  const { server } = db;
+  const isFirst = db.record.serial === 0;
+  const mayRun = isFirst && server.state === "standby" && server.isStreaming;
+  if (server.state !== "down" && !mayRun && !((yield* db.confirm()) && (yield* db.shutDown())))
+    return false;
+  db.unlabelled = yield* step("inspectData", isFirst && !mayRun ? "end" : "checkpoint");
+  db.tell({ phase: db.unlabelled.phase });
+  return true;
 }
 
 /** Returns false if there is no primary. */
@@ -100,20 +110,31 @@ function* awaitRecovery(db: DatabaseInstance): Procedure {
 }
 
 function* actAsStandby(db: DatabaseInstance, standby: StandbyState): Procedure {
-  db.tell({ phase: "standby" });
-  yield* step("refreshSettings", db.group.peers);
+  // Reads continue through a failover.
+  db.tell({ phase: "standby", readable: undefined });
+  const failure = yield* step("refreshSettings", db.group.peers);
+  const { rejectsReload = false, needsRestart } = yield* db.review();
+  if (needsRestart) {
+    db.tell({ phase: "starting", readable: "" });
+    if (yield* db.shutDown()) yield* step("launch", db.group.peers);
+    return;
+  }
+  if (failure !== undefined)
+    db.report.problem ||= `the configuration files cannot be updated: ${failure} | correct the file or its permissions`;
+  db.isStuck = rejectsReload;
   if (db.record.state === "election") {
     if (yield* db.detach()) db.tell({ phase: "voted" });
     return;
   }
-  yield* db.review();
   const isFollowing = yield* isAttached(db, "following");
   if (isFollowing && standby.isStreaming) {
     yield* step("forget", "job-failed", "stalled");
-    return reportFollowing(db, standby);
+    return yield* reportFollowing(db, standby);
   }
   const source = yield* findPrimary(db);
-  if (source === undefined) yield* step("forget", "stalled");
+  if (source !== undefined && (isFollowing || rejectsReload)) db.tell({ readable: "" });
+  // A new copy would not correct the files.
+  if (source === undefined || rejectsReload) yield* step("forget", "stalled");
   else if (isFollowing) yield* diagnoseStream(db, source, standby);
   else if (yield* prepareToFollow(db, source)) {
     yield* step("forget", "stalled");
@@ -171,36 +192,4 @@ function* diagnoseStream(db: DatabaseInstance, source: Peer, standby: StandbySta
   if (!isUnexplained) yield* step("forget", "stalled");
   else if (yield* step("hasLasted", "stalled", STALLED_MS))
     yield* startJob(db, { kind: "copy", source });
-}
-
-function reportFollowing(db: DatabaseInstance, { position, lagBytes }: StandbyState): void {
-  const { floor, mode, members } = db.record;
-  const canTakeOver =
-    floor !== undefined &&
-    db.engine.includes(position, floor) &&
-    (mode === "async" || members.every((each) => canVote(holderOf(db.group, each))));
-  const [takeover, sync] = [canTakeOver, mode === "sync" && db.isMember].map((each) =>
-    each ? "yes" : "no",
-  );
-  db.tell({
-    phase: "following",
-    replication: `state=following lag-bytes=${lagBytes} takeover=${takeover} sync=${sync}`,
-  });
-}
-
-function* setScore(db: DatabaseInstance): Procedure {
-  const { server, report } = db;
-  if (!canVote(db.own) || server.state !== "standby") return;
-  if (!(yield* checkSpace(db)))
-    report.replication = `${report.replication.replace(/ takeover=.*/, "")} takeover=no`;
-  else if (db.isRecordedPrimary) report.score = SCORE.lastPrimary;
-  else if (db.isMember) report.score = SCORE.member;
-  else if (db.engine.timelineOf(server.position) === db.record.timeline)
-    report.score = SCORE.replica;
-}
-
-export function* checkSpace(db: DatabaseInstance): Procedure<boolean> {
-  if (yield* step("hasSpace")) return true;
-  db.tell({ problem: `the file system of ${db.settings.dataDirectory} is full | free some space` });
-  return false;
 }

@@ -5,7 +5,16 @@ import { BLANK, type CopyId, type DatabaseRecord, nodeOf, unlessBlank } from "./
 /** The state of a data directory without a valid label. A `duplicate` is a replica or a backup. */
 export type DataPhase = "empty" | "damaged" | "original" | "duplicate";
 
-export type Phase = DataPhase | "down" | "starting" | "standby" | "voted" | "following" | "primary";
+/** Release 0.3 treats `forked` like any other copy that cannot vote. */
+export type Phase =
+  | DataPhase
+  | "forked"
+  | "down"
+  | "starting"
+  | "standby"
+  | "voted"
+  | "following"
+  | "primary";
 
 /** A node's report to its peers, written `PHASE COPY PORT EPOCH POSITION`. */
 export interface PeerReport {

@@ -17,14 +17,35 @@ export interface InstanceSettings {
   readonly durability: Durability;
   readonly withoutReplica: "wait" | "continue";
   readonly dataDirectory: string;
+  /** Limits the lag of an `async` primary's successor, and of the holder of the read address. */
+  readonly maxLagBytes?: bigint | undefined;
+  readonly neverConfirm?: readonly string[];
+  readonly neverPromote?: readonly string[];
+  readonly hasReadAddress?: boolean;
 }
 
-export type ServerState = { readonly port?: string } & (
-  | { readonly state: "down" | "starting" }
-  | { readonly state: "unanswered"; readonly error: string }
-  | StandbyState
-  | { readonly state: "primary"; readonly position: Position; readonly hasCurrentReplica: boolean }
-);
+export type ServerState = {
+  readonly port?: string;
+  /** The driver can observe the server, but new clients wait. */
+  readonly delaysLogins?: boolean;
+} & ({ readonly state: "down" | "starting" } | UnansweredState | StandbyState | PrimaryState);
+
+export interface UnansweredState {
+  readonly state: "unanswered";
+  readonly error: string;
+  /** Unless the server is `hung`, it accepts connections, but then returns an error, is late, or waits for a lock. */
+  readonly cause: "hung" | "refused" | "slow" | "locked";
+}
+
+export interface PrimaryState {
+  readonly state: "primary";
+  readonly position: Position;
+  readonly hasCurrentReplica: boolean;
+  /** Also counts replicas that the cluster does not manage. */
+  readonly isStreaming: boolean;
+  /** The last position that each other node has acknowledged. */
+  readonly acknowledged: readonly Position[];
+}
 
 export interface StandbyState {
   readonly state: "standby";
@@ -34,6 +55,8 @@ export interface StandbyState {
   /** It has replayed all of its own log. */
   readonly isIdle: boolean;
   readonly lagBytes: number;
+  /** `behind`: it has not replayed the log that it had a few seconds ago. */
+  readonly replay: "current" | "behind" | "paused";
 }
 
 export interface CopyLabel {
@@ -42,6 +65,8 @@ export interface CopyLabel {
   readonly timeline: number;
   /** A restored backup that must replay its archive before it can start as a standby. */
   readonly needsRecovery?: boolean;
+  /** A replica that somebody else has promoted. It may have commits that no other copy has. */
+  readonly isForked?: boolean;
 }
 
 /** The premises that only the engine can check. Each text is `MESSAGE | REMEDY`. */
@@ -50,6 +75,10 @@ export interface ServerReview {
   readonly warning?: string | undefined;
   /** The server would ignore a change of its role, because it rejects its configuration files. */
   readonly rejectsReload?: boolean;
+  /** A standby that cannot continue its replay without a restart. */
+  readonly needsRestart?: boolean;
+  /** On a primary: the logical replication slots that a successor would lack. */
+  readonly lostSlots?: number;
 }
 
 export interface UnlabelledData {
@@ -58,6 +87,8 @@ export interface UnlabelledData {
   readonly position?: Position | undefined;
   /** It has a label, which is not valid for the record. */
   readonly wasManaged?: boolean;
+  /** Names the contents that are not replicated, and that a start as a standby discards. */
+  readonly unreplicated?: string | undefined;
 }
 
 /** Work on the data directory that outlasts a call. It never starts a server that clients can reach. */
@@ -85,13 +116,24 @@ export type StreamCheck =
  * `up`: the server has answered. `promoted`: the cluster regards it as the primary. `failed`: a monitor has failed.
  * `handing-over`: a demotion has begun whose successor needs the whole log. `copy`: the last valid label.
  * `unprotected`: commits may have been confirmed without a member, and the record does not say so yet.
+ * `adopting`: the server was a primary before there was a record. `unreplicated`: what its restart will discard.
  */
-export type Mark = "up" | "promoted" | "failed" | "handing-over" | "unprotected" | "copy" | Timer;
+export type Mark =
+  | "up"
+  | "promoted"
+  | "failed"
+  | "handing-over"
+  | "unprotected"
+  | "copy"
+  | "adopting"
+  | "unreplicated"
+  | Timer;
 export type Timer =
   | "unanswered"
   | "starting"
   | "launched"
   | "stalled"
+  | "replay-behind"
   | "without-replica"
   | "job-failed";
 
@@ -120,7 +162,7 @@ export interface ServerSteps {
   isStarting(): boolean;
   /** Also forgets the marks of that server. */
   shutDown(mode: "fast" | "immediate"): boolean;
-  /** Returns the reason for a failure. */
+  /** Marks a primary `unprotected` before it removes an override. Returns the reason for a failure. */
   refreshSettings(peers: readonly Peer[]): string | undefined;
   /** For a primary or standby that has just been observed. It may repair what it finds. */
   reviewServer(peers: readonly Peer[]): ServerReview;
@@ -133,14 +175,16 @@ export interface ServerSteps {
 }
 
 export interface StandbySteps {
-  /** True once the standby receives nothing and has replayed all of its log, so that its position is final. */
+  /** True once the standby receives nothing and its position is the end of its log, and so is final. */
   detach(): boolean;
   /** Streams under the name of a copy, and can then confirm commits. */
   attach(source: Peer, copy: CopyId, tag: string): boolean;
   isAttached(tag: string): boolean;
+  /** Whether the server is a standby that has had a source since its launch. */
+  wasAttached(): boolean;
   /** Streams without a name. */
   fetchFrom(source: Peer): boolean;
-  /** For a detached standby on an earlier timeline. */
+  /** Whether the primary's history contains a final position. */
   checkHistory(source: Peer, position: Position, timeline: number): StreamCheck;
   /** For an attached standby that receives nothing. */
   checkStream(source: Peer, position: Position): StreamCheck;
@@ -176,7 +220,7 @@ export interface PrimarySteps {
 export interface DataSteps {
   /** Returns undefined unless the directory is a complete copy of the recorded generation (rule 6). */
   readLabel(record: DatabaseRecord): CopyLabel | undefined;
-  /** Makes the directory the first copy of a generation. */
+  /** Makes the directory a new copy of a generation. */
   writeLabel(generation: string): CopyId | undefined;
   voidLabel(): void;
   /** Finding the end of the log can take seconds. */

@@ -34,6 +34,13 @@ export function mostAdvanced({ engine }: ReplicaGroup, peers: readonly Peer[]): 
   );
 }
 
+const FORKED = "a replica was promoted by hand, and may have commits that the others lack";
+
+/** A copy that was promoted by hand has raised the floor to its own timeline, which no other copy can reach. */
+export function isHeldForFork({ engine, record }: ReplicaGroup): boolean {
+  return record.floor !== undefined && engine.timelineOf(record.floor) > record.timeline;
+}
+
 /** Why an election would fail; undefined if it may succeed. This is a prediction, and proves nothing. */
 export function electionObstacle(group: ReplicaGroup): string | undefined {
   const { record } = group;
@@ -42,6 +49,7 @@ export function electionObstacle(group: ReplicaGroup): string | undefined {
   const isAwaited = (peer: Peer): boolean =>
     canVote(peer) && !(record.state === "election" && isInPhase(group, peer, "voted"));
   const primary = holderOf(group, record.primary);
+  if (isHeldForFork(group) && primary.phase !== "primary") return FORKED;
   if (winningVote(group) !== undefined || isAwaited(primary)) return undefined;
   const lost = `the last primary ${absence(group, primary)}, and`;
   if (record.floor === undefined) return `${lost} no replica had caught up with it`;
@@ -57,6 +65,7 @@ function absence({ engine }: ReplicaGroup, { name, phase }: Peer): string {
   const states: Partial<Record<Peer["phase"], string>> = {
     offline: "is unreachable",
     replaced: "no longer has its data",
+    forked: "was promoted by hand",
     starting: "is not ready yet",
     voted: `has lost ${engine.logName}`,
   };
@@ -64,6 +73,8 @@ function absence({ engine }: ReplicaGroup, { name, phase }: Peer): string {
 }
 
 export function obstacleProblem(group: ReplicaGroup, resource: string, obstacle: string): string {
+  if (obstacle === FORKED)
+    return `no node is promoted, because ${obstacle} | name the node whose data to keep: paceline resource choose-data ${resource} NODE --accept-loss`;
   const { primary, members } = group.record;
   const starting = [primary, ...members]
     .map((each) => holderOf(group, each))

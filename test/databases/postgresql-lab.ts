@@ -74,7 +74,7 @@ export class PostgresqlLab {
     return await this.until(`${nodes.length} nodes replicate`, async () => {
       const report = await nodes[0]!.report();
       const rows = report?.transition.state === "idle" ? report.resources : [];
-      const holder = rows.find(({ id }) => id.endsWith("-ip"))?.nodes[0];
+      const holder = rows.find(({ id }) => /(?<!-read)-ip$/.test(id))?.nodes[0];
       const primary = nodes.find(({ name }) => name === holder);
       const ready = rows.filter((row) => row.role === "Unpromoted" && row.replication?.canTakeOver);
       if (primary === undefined || ready.length !== nodes.length - 1) return undefined;

@@ -83,7 +83,14 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
     const [rogue] = db.others(await db.verify("second"));
     await sql(rogue, "select pg_promote()");
     expect(await insert(rogue, "unconfirmed")).toBe(false);
-    await db.until("its data is set aside", async () => setAside(rogue, "replaced").length > 0);
+    await db.problem(rogue, "this copy was promoted by hand");
+    const reinit = ["resource", "reinit", "db", rogue.name];
+    await db.until("the command needs the flag", async () =>
+      (await rogue.paceline(...reinit)).stderr.includes("may have commits"),
+    );
+    expect(setAside(rogue, "replaced")).toEqual([]);
+    await succeed(rogue.paceline(...reinit, "--accept-loss"));
+    expect(setAside(rogue, "replaced")).toHaveLength(1);
     await db.verify("third");
   });
 

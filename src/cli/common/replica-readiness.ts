@@ -40,11 +40,13 @@ function isFit(
   return scores.some(({ name, score }) => nodes.includes(name) && score >= 0);
 }
 
-/** Whether the instance on a node runs and, if its agent reports that, is the primary or follows it. */
+/** Whether the instance on a node runs and, if its agent reports that, is a primary that can commit, or follows it. */
 export function isInService(report: StatusReport, clone: string, node: string): boolean {
   const rows = rowsOn(report, clone, node);
   const replicates = ({ role, replication }: ResourceReport) =>
-    role !== "Unpromoted" || replication === undefined || replication.state === "following";
+    role === "Unpromoted"
+      ? replication === undefined || replication.state === "following"
+      : replication?.commits !== "blocked";
   return rows.length > 0 && rows.every((row) => !row.failed && replicates(row));
 }
 

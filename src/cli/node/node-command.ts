@@ -16,6 +16,7 @@ import {
   setOverride,
   type Verify,
 } from "../common/override-change.ts";
+import { reviewDemotion } from "../common/primary-moves.ts";
 import type { OverrideOptions, YesOptions } from "../common/program-options.ts";
 import { knownNode } from "../common/report-names.ts";
 import { verifyNodeEmpty } from "../common/resource-verdicts.ts";
@@ -36,7 +37,7 @@ export async function drainNode(
   name: string | undefined,
   options: OverrideOptions,
 ): Promise<ExitCode> {
-  const drain = { reason: "drain", ...options, wait: options.wait ?? DRAIN_WAIT_MS };
+  const drain = { reason: "drain", ...options, isDrain: true, wait: options.wait ?? DRAIN_WAIT_MS };
   return await setForNode(context, "standby", name, drain, verifyNodeEmpty);
 }
 
@@ -84,12 +85,15 @@ async function setForNode(
   context: CliContext,
   kind: OverrideKind,
   name: string | undefined,
-  options: OverrideOptions,
+  options: OverrideOptions & { readonly isDrain?: boolean },
   verify: (node: string) => Verify,
 ): Promise<ExitCode> {
   return await withClient(context, async (client) => {
     const report = await client.request({ method: "status" });
     const node = knownNode(report, name);
+    const leaving = report.resources.filter(({ nodes }) => nodes.includes(node));
+    if (kind === "standby")
+      reviewDemotion(context, report, leaving, options.isDrain ? "checked" : "forced");
     return await setOverride(context, client, { kind, target: node }, options, verify(node));
   });
 }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ControlClient } from "../../io/control/control-client.ts";
-import type { StatusReport } from "../../model/reports/status-report.ts";
+import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
@@ -29,10 +29,8 @@ export async function chooseData(
       const offer = attributes[`paceline-choice-${resource}`];
       return offer === undefined ? [] : [{ resource, offer }];
     });
-    if (choice === undefined) {
-      const message = `${target} is not waiting for a choice, or ${node} has no usable data`;
-      throw new CliError("NO_CHOICE", message, "see `paceline status`");
-    }
+    if (choice === undefined)
+      return withoutChoice(context, knownRows(status, target), target, node);
     const { resource, offer } = choice;
     const isAllowed = (each: string): boolean => acceptsLoss || each.startsWith("first ");
     if (!isAllowed(offer) || !(await answer(client, { node, resource, offer }, isAllowed))) {
@@ -45,6 +43,26 @@ export async function chooseData(
     else context.out(`${target} continues with the data on ${node}; the other nodes copy it\n`);
     return EXIT.ok;
   });
+}
+
+function withoutChoice(
+  context: CliContext,
+  rows: readonly ResourceReport[],
+  target: string,
+  node: string,
+): ExitCode {
+  const message = `${target} is not waiting for a choice, or ${node} has no usable data`;
+  if (rows.some(({ managed }) => !managed)) {
+    const hint = `its agent offers a choice only while it is managed, and keeps a copy that was promoted by hand until then: paceline resource manage ${target}`;
+    throw new CliError("NO_CHOICE", message, hint);
+  }
+  const primary = rows.find(
+    ({ nodes, replication }) => nodes.includes(node) && replication?.state === "primary",
+  );
+  if (primary === undefined) throw new CliError("NO_CHOICE", message, "see `paceline status`");
+  if (context.json) printJson(context, { resource: primary.resource, node });
+  else context.out(`${target} already continues with the data on ${node}: nothing was changed\n`);
+  return EXIT.ok;
 }
 
 /** The agent makes its offer when it starts, which a preceding command may only just have requested. */

@@ -93,6 +93,14 @@ function addStepwiseVerbs(resource: Command, maker: CommandMaker): void {
       (await import("./switchover-command.ts")).switchover(context, id, node, options),
     [WAIT],
   );
+  maker.add<PlaceOptions & { readonly acceptLoss?: boolean }>(
+    resource,
+    "reinit <resource> <node>",
+    "replace a replica's data with a new copy of the primary's; the old data is set aside",
+    async (context, [id = "", node = ""], options) =>
+      (await import("./reinit-command.ts")).reinit(context, id, node, options),
+    [["--accept-loss", "even if that node has writes that no other has"], WAIT],
+  );
 }
 
 type Add = (

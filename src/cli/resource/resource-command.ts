@@ -12,6 +12,7 @@ import {
   removeOverrides,
   setOverride,
 } from "../common/override-change.ts";
+import { reviewDemotion } from "../common/primary-moves.ts";
 import { type OverrideOptions, waitMs } from "../common/program-options.ts";
 import { activeNodes, knownNode, knownRows, rowsOf } from "../common/report-names.ts";
 import {
@@ -43,9 +44,14 @@ export async function migrate(
   if (node === undefined) return await ban(context, id, undefined, options);
   return await withReport(context, async (client, report) => {
     const target = id ?? "";
-    knownRows(report, target);
+    const rows = knownRows(report, target);
     const to = knownNode(report, node);
     const role = roleOf(options);
+    reviewDemotion(
+      context,
+      report,
+      rows.filter(({ nodes }) => !nodes.includes(to)),
+    );
     await dropContradiction(context, client, report, { kind: "ban", target, node: to });
     const spec = { kind: "migrate", target, node: to, ...role } as const;
     return await setOverride(context, client, spec, options, verifyOnNode(target, to, role.role));
@@ -64,6 +70,11 @@ export async function ban(
     const role = roleOf(options);
     const from =
       node === undefined ? theNode(target, activeNodes(rows, role.role)) : knownNode(report, node);
+    reviewDemotion(
+      context,
+      report,
+      rows.filter(({ nodes }) => nodes.includes(from)),
+    );
     await dropContradiction(context, client, report, { kind: "migrate", target, node: from });
     const spec = { kind: "ban", target, node: from, ...role } as const;
     return await setOverride(

@@ -3,6 +3,7 @@ import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
 import { verifyHealthy } from "../common/health-verdict.ts";
+import { reviewDemotion } from "../common/primary-moves.ts";
 import type { WaitOptions } from "../common/program-options.ts";
 import { isInService, isPromotableOn, rowsOn } from "../common/replica-readiness.ts";
 import { activeNodes, rowsOf } from "../common/report-names.ts";
@@ -22,6 +23,7 @@ export async function rollingRestart(
     refuseUnready(before, clone, nodes);
     const promoted = primaries(before, clone).length;
     // Fails before the first restart if the switchover would be refused.
+    reviewDemotion(context, before, rowsOf(before, clone));
     if (promoted === 1) await chooseSuccessor(change, before);
     const isRedundant = (now: StatusReport) =>
       primaries(now, clone).length >= promoted &&

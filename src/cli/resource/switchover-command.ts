@@ -4,6 +4,7 @@ import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
 import { type OverrideSpec, overrideFor } from "../common/override-change.ts";
+import { reviewDemotion } from "../common/primary-moves.ts";
 import type { WaitOptions } from "../common/program-options.ts";
 import { isInService, isPromotableOn, refuseLockOut, rowsOn } from "../common/replica-readiness.ts";
 import { activeNodes, knownNode, requireFeature, rowsOf } from "../common/report-names.ts";
@@ -30,6 +31,7 @@ export async function switchover(
       change.say(`${clone} is already promoted on ${from}`);
       return { from, to: from };
     }
+    reviewDemotion(context, report, rowsOf(report, clone));
     const to = await chooseSuccessor(change, report, node);
     const serving = activeNodes(rowsOf(report, clone)).filter((each) =>
       isInService(report, clone, each),

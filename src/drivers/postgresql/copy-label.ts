@@ -1,6 +1,6 @@
 /* `paceline.id` holds `GENERATION COPY FINGERPRINT TIMELINE`. */
 import { randomBytes } from "node:crypto";
-import { statSync } from "node:fs";
+import { rmSync, statSync, writeFileSync } from "node:fs";
 import { runBlocking } from "../../io/process/start-process.ts";
 import {
   BLANK,
@@ -9,11 +9,13 @@ import {
   nodeOf,
 } from "../../replication/database-record.ts";
 import type { CopyLabel } from "../../replication/replication-steps.ts";
+import { syncPath } from "../common/data-owner.ts";
 import { readText } from "../common/runtime-files.ts";
 import { needsRecovery } from "./archive-recovery.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 
 export const LABEL_FILE = "paceline.id";
+const STANDBY_MARK = "paceline.standby";
 
 /**
  * Tells a data directory from a backup of it, which contains the same label. Where the birth time is unknown,
@@ -49,7 +51,30 @@ export function readLabel(host: PostgresqlHost, record: DatabaseRecord): CopyLab
   const isRecorded = record.timeline !== 0 && [record.primary, ...record.members].includes(copy);
   return isRecorded && host.dataHas("backup_label")
     ? undefined
-    : { copy, timeline: Number(timeline), needsRecovery: needsRecovery(host, record) };
+    : {
+        copy,
+        timeline: Number(timeline),
+        needsRecovery: needsRecovery(host, record),
+        isForked: checkPromotion(host, copy === record.primary),
+      };
+}
+
+/**
+ * Returns true if the directory was a standby, and was promoted without being the recorded primary. A former
+ * primary has no standby.signal either, so a standby has a second mark that only the cluster's promotion removes.
+ */
+function checkPromotion(host: PostgresqlHost, isRecordedPrimary: boolean): boolean {
+  const path = `${host.data}/${STANDBY_MARK}`;
+  const [wasStandby, isStandby] = [host.dataHas(STANDBY_MARK), host.dataHas("standby.signal")];
+  if (wasStandby === isStandby) return false;
+  if (wasStandby && !isRecordedPrimary) return true;
+  try {
+    host.owner.act(() => (isStandby ? writeFileSync(path, "") : rmSync(path)));
+    syncPath(host.data);
+  } catch {
+    // The next call tries again.
+  }
+  return false;
 }
 
 /** Makes a directory a new copy. */

@@ -1,9 +1,5 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { errorText } from "../../core/error-text.ts";
-import { OutputTail } from "../../io/process/process-output.ts";
-import { runProgram } from "../../io/process/run-program.ts";
-import type { Position } from "../../replication/database-engine.ts";
-import { BLANK, unlessBlank } from "../../replication/database-record.ts";
 import type { DataSteps, UnlabelledData } from "../../replication/replication-steps.ts";
 import type { Driven } from "../common/agent-calls.ts";
 import { succeeds } from "../common/driver-attempts.ts";
@@ -11,6 +7,7 @@ import { isHalfRewound, LABEL_FILE, readLabel, voidLabel, writeLabel } from "./c
 import type { JobOrder } from "./data-jobs.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import { describeSetAside } from "./set-aside.ts";
+import { lastRecord } from "./wal-end.ts";
 import { parseLsn } from "./wal-position.ts";
 
 export function dataSteps(host: PostgresqlHost): Driven<DataSteps> {
@@ -74,61 +71,33 @@ async function inspectData(host: PostgresqlHost, needsEnd: boolean): Promise<Unl
   if (isHalfRewound(host) || checkpoint === undefined || system === undefined)
     return { phase: "damaged" };
   const timeline = Number(control.get("Latest checkpoint's TimeLineID"));
+  const isDuplicate = host.dataHas("standby.signal") || host.dataHas("backup_label");
+  const wasManaged = host.dataHas(LABEL_FILE);
+  const { ino, ctimeMs } = statSync(`${host.data}/global/pg_control`);
   return {
-    phase:
-      host.dataHas("standby.signal") || host.dataHas("backup_label") ? "duplicate" : "original",
+    phase: isDuplicate ? "duplicate" : "original",
     system,
     position: needsEnd
-      ? await cachedEndOfWal(host, timeline, checkpoint)
+      ? (await lastRecord(host, `${ino}.${ctimeMs}`))?.start
       : `${timeline}:${parseLsn(checkpoint)}`,
-    wasManaged: host.dataHas(LABEL_FILE),
+    wasManaged,
+    unreplicated: isDuplicate || wasManaged ? undefined : describeUnloggedTables(host),
   };
 }
 
-async function cachedEndOfWal(
-  host: PostgresqlHost,
-  timeline: number,
-  checkpoint: string,
-): Promise<Position | undefined> {
-  const { ino, ctimeMs } = statSync(`${host.data}/global/pg_control`);
-  const stamp = `${ino}.${ctimeMs}`;
-  const [cachedStamp, cached] = host.files.recall("wal-end")?.split(" ") ?? [];
-  if (cachedStamp === stamp) return unlessBlank(cached);
-  const end = await endOfWal(host, timeline, checkpoint).catch(() => undefined);
-  host.files.remember("wal-end", `${stamp} ${end ?? BLANK}`);
-  return end;
-}
-
-/** The last record in the WAL of a stopped server. */
-async function endOfWal(
-  { data, bin, owner }: PostgresqlHost,
-  timeline: number,
-  checkpoint: string,
-): Promise<Position | undefined> {
-  const wal = `${data}/pg_wal`;
-  const prefix = readdirSync(wal)
-    .filter((name) => /^[0-9A-F]{24}$/.test(name))
-    .sort()
-    .at(-1)
-    ?.slice(0, 8);
-  if (prefix === undefined) return undefined;
-  const newest = Number.parseInt(prefix, 16);
-  const start =
-    newest === timeline
-      ? checkpoint
-      : owner.read(`${wal}/${prefix}.history`).split("\n").at(-1)!.split("\t")[1];
-  const tail = new OutputTail(2 ** 20);
-  const { code } = await runProgram(
-    owner.command([`${bin}/pg_waldump`, "-p", wal, "-t", String(newest), "-s", start ?? ""]),
-    {
-      env: { ...owner.env, LC_ALL: "C" },
-      stdout: tail.push,
-      timeoutMs: 20_000,
-      fastPath: true,
-    },
-  );
-  const last = tail.text().trimEnd().split("\n").at(-1)!;
-  const bytes = parseLsn(/^rmgr:[^,]*,[^,]*, lsn: ([0-9A-F/]*),/.exec(last)?.[1]);
-  // The end of the WAL is an error to this program.
-  return (code === 0 || code === 1) && bytes !== undefined ? `${newest}:${bytes}` : undefined;
+/** An unlogged table has an empty initialization fork; that of an index or sequence has contents. */
+function describeUnloggedTables({ data }: PostgresqlHost): string | undefined {
+  const below = (path: string): string[] =>
+    statSync(path, { throwIfNoEntry: false })?.isDirectory()
+      ? readdirSync(path).map((name) => `${path}/${name}`)
+      : [];
+  const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  const hasRows = [`${data}/base`, ...below(`${data}/pg_tblspc`).flatMap(below)]
+    .flatMap(below)
+    .flatMap(below)
+    .some(
+      (path) =>
+        path.endsWith("_init") && sizeOf(path) === 0 && sizeOf(path.slice(0, -"_init".length)) > 0,
+    );
+  return hasRows ? "unlogged tables" : undefined;
 }

@@ -24,11 +24,17 @@ export const SESSION_OPTIONS = [
   "search_path=pg_catalog",
   "synchronous_commit=local",
   "statement_timeout=0",
+  "lock_timeout=2s",
   "default_transaction_read_only=off",
   "default_transaction_isolation=read\\ committed",
 ]
   .map((each) => `-c ${each}`)
   .join(" ");
+
+function parseSize(text = ""): bigint | undefined {
+  const [, digits, unit = ""] = /^\s*(\d+)\s*([kMGT])B\s*$/.exec(text) ?? [];
+  return digits === undefined ? undefined : BigInt(digits) << BigInt(10 * " kMGT".indexOf(unit));
+}
 
 /** The local installation, as the agent has located it, and its programs. */
 export class PostgresqlHost {
@@ -60,6 +66,10 @@ export class PostgresqlHost {
       durability: this.parameter("durability") === "async" ? "async" : "sync",
       withoutReplica: this.parameter("without_replica") === "continue" ? "continue" : "wait",
       dataDirectory: data,
+      maxLagBytes: parseSize(this.parameter("max_lag")),
+      neverConfirm: this.parameter("never_confirm")?.match(/\S+/g) ?? [],
+      neverPromote: this.parameter("never_promote")?.match(/\S+/g) ?? [],
+      hasReadAddress: this.parameter("read_address") !== undefined,
     };
   }
 

@@ -1,4 +1,5 @@
 import { connect, Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import pg from "pg";
 import type { Millis } from "../../core/units.ts";
 import {
@@ -18,10 +19,26 @@ const GSSENC_REQUEST = Buffer.from([0, 0, 0, 8, 4, 210, 22, 48]);
 const RENEWAL_MS: Millis = 10_000;
 const RENEWAL_WAIT_MS: Millis = 1_000;
 const TOO_MANY_CONNECTIONS = "53300";
+const LOCK_NOT_AVAILABLE = "55P03";
 
 interface Connection {
   readonly client: pg.Client;
   readonly socket: Socket;
+}
+
+/** A backend that waits for a lock does not notice a disconnection, so a late login is kept instead of repeated. */
+interface Login extends Connection {
+  readonly began: number;
+  readonly settled: Promise<unknown>;
+  outcome?: "ready" | Error;
+}
+
+/** The postmaster does not accept connections. */
+export class ServerHangs extends Error {}
+export class NoAnswer extends Error {}
+
+export function isLockTimeout(error: unknown): boolean {
+  return (error as pg.DatabaseError).code === LOCK_NOT_AVAILABLE;
 }
 
 /** The driver's connection to the local server. It outlasts calls, and so works while the server is too busy for a new one. */
@@ -30,6 +47,12 @@ export class SqlSession {
   /** The server process and its role. */
   #peer = "";
   #renewAt = 0;
+  #login: Login | undefined;
+  #waitingSince: number | undefined;
+
+  get delaysLogins(): boolean {
+    return this.#waitingSince !== undefined && performance.now() - this.#waitingSince >= QUERY_MS;
+  }
 
   /** Makes the next query test a new login. */
   expire(): void {
@@ -48,9 +71,9 @@ export class SqlSession {
     const isStandby = host.dataHas("standby.signal");
     const peer = `${server.pid} ${isStandby}`;
     // A smart shutdown waits for every session.
-    if (this.#peer !== peer || server.status === "stopping") this.#replace(undefined);
+    if (this.#peer !== peer || server.status === "stopping") this.#close();
     this.#peer = peer;
-    if (this.#connection !== undefined) await knock(server);
+    if (!server.host.startsWith("@")) await knock(server);
     if (this.#connection?.socket.destroyed) this.#replace(undefined);
     if (this.#connection === undefined || performance.now() >= this.#renewAt)
       await this.#renew(host, server, isStandby);
@@ -58,7 +81,10 @@ export class SqlSession {
     if (this.#connection === undefined)
       return await host.psql(localTarget(server, isStandby), statements, timeoutMs);
     const { client, socket } = this.#connection;
-    return await orDisconnect(socket, timeoutMs, runEach(client, statements));
+    // A lock leaves the session usable, and a new one might have to wait for that lock.
+    const isHarmless = (error: unknown): boolean =>
+      isLockTimeout(error) && !statements.includes("BEGIN");
+    return await orDisconnect(socket, timeoutMs, runEach(client, statements), isHarmless);
   }
 
   /**
@@ -67,19 +93,32 @@ export class SqlSession {
    */
   async #renew(host: PostgresqlHost, server: Postmaster, isStandby: boolean): Promise<void> {
     if (server.host.startsWith("@")) return;
-    this.#renewAt = performance.now() + RENEWAL_MS;
     const isOpen = this.#connection !== undefined;
     for (const isReplication of isStandby ? [true] : [false, true]) {
-      try {
-        return this.#replace(
-          await logIn(host, server, isReplication, isOpen ? RENEWAL_WAIT_MS : QUERY_MS),
-        );
-      } catch (error) {
-        const isLate = error instanceof NoAnswer;
-        if (isOpen && (isLate || (error as pg.DatabaseError).code === TOO_MANY_CONNECTIONS)) return;
-        if (isLate) throw error;
+      this.#login ??= logIn(host, server, isReplication);
+      const login = this.#login;
+      const leftMs = login.began + (isOpen ? RENEWAL_WAIT_MS : QUERY_MS) - performance.now();
+      if (leftMs > 0) await Promise.race([login.settled, sleep(leftMs, undefined, { ref: false })]);
+      if (login.outcome === undefined) {
+        this.#waitingSince ??= login.began;
+        if (isOpen) return;
+        throw new NoAnswer(`no answer within ${QUERY_MS / 1_000} s`);
       }
+      const hasWaited = this.#waitingSince !== undefined;
+      this.#login = this.#waitingSince = undefined;
+      this.#renewAt = performance.now() + RENEWAL_MS;
+      if (login.outcome === "ready" && !login.socket.destroyed) return this.#replace(login);
+      login.socket.destroy();
+      // The server has ended that login after authentication_timeout.
+      if (hasWaited) return await this.#renew(host, server, isStandby);
+      if (isOpen && (login.outcome as pg.DatabaseError).code === TOO_MANY_CONNECTIONS) return;
     }
+    this.#replace(undefined);
+  }
+
+  #close(): void {
+    this.#login?.socket.destroy();
+    this.#login = this.#waitingSince = undefined;
     this.#replace(undefined);
   }
 
@@ -89,13 +128,12 @@ export class SqlSession {
   }
 }
 
-class NoAnswer extends Error {}
-
 /** Closes the socket if the work fails or is late. */
 async function orDisconnect<Result>(
   socket: Socket,
   timeoutMs: Millis,
   work: Promise<Result>,
+  isHarmless: (error: unknown) => boolean = () => false,
 ): Promise<Result> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
@@ -107,19 +145,14 @@ async function orDisconnect<Result>(
   try {
     return await Promise.race([work, late]);
   } catch (error) {
-    socket.destroy();
+    if (!isHarmless(error)) socket.destroy();
     throw error;
   } finally {
     clearTimeout(timer);
   }
 }
 
-async function logIn(
-  { owner }: PostgresqlHost,
-  server: Postmaster,
-  isReplication: boolean,
-  timeoutMs: Millis,
-): Promise<Connection> {
+function logIn({ owner }: PostgresqlHost, server: Postmaster, isReplication: boolean): Login {
   const socket = new Socket();
   const client = new pg.Client({
     host: server.host,
@@ -135,12 +168,14 @@ async function logIn(
   });
   client.on("error", () => socket.destroy());
   // Peer authentication sees the effective user at the time of connect(2).
-  await orDisconnect(
-    socket,
-    timeoutMs,
-    owner.act(() => client.connect()),
-  );
-  return { client, socket };
+  const settled = owner
+    .act(() => client.connect())
+    .then(
+      () => Object.assign(login, { outcome: "ready" }),
+      (error: Error) => Object.assign(login, { outcome: error }),
+    );
+  const login: Login = { client, socket, settled, began: performance.now() };
+  return login;
 }
 
 export function localTarget({ host, port }: Postmaster, isReplication: boolean): string {
@@ -174,5 +209,7 @@ function knock({ host, port }: Postmaster): Promise<void> {
       socket.destroy();
     });
   });
-  return orDisconnect(socket, QUERY_MS, answered);
+  return orDisconnect(socket, QUERY_MS, answered).catch(({ message }: Error) =>
+    Promise.reject(new ServerHangs(message)),
+  );
 }

@@ -9,7 +9,7 @@ import { holdsWithin, succeeds } from "../common/driver-attempts.ts";
 import { hasRole, setRole } from "./managed-settings.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import { applicationOf, connectionTo, DROP_IDLE_SLOTS, slotOf } from "./replication-names.ts";
-import type { ServerObserver } from "./server-observer.ts";
+import { hasNeverAttached, type ServerObserver } from "./server-observer.ts";
 import { bytesOf, parseLsn, segmentName, timelineOf } from "./wal-position.ts";
 
 /** Queries on the standby must not hold up replay while the cluster waits for it. */
@@ -34,6 +34,7 @@ export function standbySteps(server: ServerObserver): Driven<StandbySteps> {
         ),
       ),
     isAttached: (tag) => hasRole(host, tag),
+    wasAttached: () => host.dataHas("standby.signal") && !hasNeverAttached(host),
     fetchFrom: (source) =>
       succeeds(() =>
         setRole(
@@ -44,13 +45,21 @@ export function standbySteps(server: ServerObserver): Driven<StandbySteps> {
         ),
       ),
     checkHistory: (source, end, timeline) =>
-      askPrimary(host, source, `TIMELINE_HISTORY ${timeline}`, ([, history = ""]) => {
-        const fork = parseLsn(new RegExp(`^${timelineOf(end)}\\t(\\S+)`, "m").exec(history)?.[1]);
-        if (fork === undefined) return { kind: "copy", source };
-        if (bytesOf(end) > fork)
-          return { kind: "rewind", source, fork: `${timelineOf(end)}:${fork}`, end };
-        return { kind: bytesOf(end) === fork && endsInCutRecord(server, end) ? "trim" : "ready" };
-      }),
+      timelineOf(end) === timeline
+        ? askPrimary(host, source, "IDENTIFY_SYSTEM", ([, , flushed]) =>
+            bytesOf(end) > (parseLsn(flushed) ?? 0n) ? { kind: "copy", source } : { kind: "ready" },
+          )
+        : askPrimary(host, source, `TIMELINE_HISTORY ${timeline}`, ([, history = ""]) => {
+            const fork = parseLsn(
+              new RegExp(`^${timelineOf(end)}\\t(\\S+)`, "m").exec(history)?.[1],
+            );
+            if (fork === undefined) return { kind: "copy", source };
+            if (bytesOf(end) > fork)
+              return { kind: "rewind", source, fork: `${timelineOf(end)}:${fork}`, end };
+            return {
+              kind: bytesOf(end) === fork && endsInCutRecord(server, end) ? "trim" : "ready",
+            };
+          }),
     checkStream: (source, position) =>
       askPrimary(host, source, OLDEST_WAL, ([oldest = ""]) =>
         BigInt(oldest) > bytesOf(position) ? { kind: "copy", source } : { kind: "ready" },
@@ -75,13 +84,16 @@ export function standbySteps(server: ServerObserver): Driven<StandbySteps> {
 
 async function detach(server: ServerObserver): Promise<boolean> {
   const { host, standby } = server;
-  if (hasRole(host, "final") && standby?.isDetached) return true;
+  const [pending, final] = hasNeverAttached(host)
+    ? ["launched", "launched final"]
+    : ["detached", "final"];
+  if (standby?.isBlocked || (hasRole(host, final) && standby?.isDetached)) return true;
   // A node that cannot log in after its promotion must not become the recorded primary.
   server.session.expire();
-  setRole(host, "detached", ...NO_DELAY);
-  if (standby?.isPaused) await server.sql(["SELECT pg_wal_replay_resume()"]);
+  setRole(host, pending, ...NO_DELAY);
+  if (standby?.replay === "paused") await server.sql(["SELECT pg_wal_replay_resume()"]);
   if (!(await holdsWithin(2_000, replayTest(server)))) return false;
-  setRole(host, "final", ...NO_DELAY);
+  setRole(host, final, ...NO_DELAY);
   return true;
 }
 
@@ -94,6 +106,7 @@ function replayTest(server: ServerObserver): () => Promise<boolean> {
   return async () => {
     await server.observe();
     const { standby } = server;
+    if (standby?.isBlocked) return true;
     if (!standby?.isDetached || !standby.isIdle) return false;
     const { position, receivedBytes, startupPid } = standby;
     if (receivedBytes > 0n && bytesOf(position) >= receivedBytes) return true;

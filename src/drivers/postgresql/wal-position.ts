@@ -33,6 +33,8 @@ export const POSTGRESQL: DatabaseEngine = {
   includes: (a, b) =>
     timelineOf(a) === timelineOf(b) ? bytesOf(a) >= bytesOf(b) : timelineOf(a) > timelineOf(b),
   startOf: (timeline) => `${timeline}:0`,
+  before: (position, bytes) =>
+    `${timelineOf(position)}:${bytesOf(position) > bytes ? bytesOf(position) - bytes : 0}`,
   describe: (position) =>
     `${hex(bytesOf(position) >> 32n)}/${hex(bytesOf(position) & 0xffff_ffffn)} of timeline ${timelineOf(position)}`,
 };

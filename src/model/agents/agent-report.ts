@@ -58,6 +58,10 @@ export interface Replication {
   readonly isSync?: true;
   /** The primary commits only with a replica, and is `blocked` while it has none. */
   readonly commits?: "confirmed" | "blocked";
+  /** The primary confirms writes that no replica is receiving. */
+  readonly isAhead?: true;
+  /** The number of the primary's replication slots that a successor would lack. */
+  readonly lostSlots?: number;
   /** For a mirrored disk: the states of the link and of both disks, in the terms of its own tools. */
   readonly connection?: string;
   readonly disk?: string;
@@ -67,7 +71,12 @@ export interface Replication {
 /** Parses `state=following lag-bytes=0`. Unknown keys and invalid numbers are ignored. */
 export function readReplication(text: string): Replication {
   const fields = new Map(text.split(/\s+/).map((word) => word.split("=", 2) as [string, string]));
-  const [lagBytes, lagSeconds, progress] = ["lag-bytes", "lag-seconds", "progress"].map((key) => {
+  const [lagBytes, lagSeconds, progress, lostSlots] = [
+    "lag-bytes",
+    "lag-seconds",
+    "progress",
+    "lost-slots",
+  ].map((key) => {
     const value = fields.get(key) ?? "";
     return /^\d{1,20}(\.\d+)?$/.test(value) ? Number(value) : undefined;
   });
@@ -85,6 +94,8 @@ export function readReplication(text: string): Replication {
     canTakeOver: takeover === undefined ? state === "following" : takeover === "yes",
     ...(fields.get("sync") === "yes" && { isSync: true }),
     ...((commits === "confirmed" || commits === "blocked") && { commits }),
+    ...(fields.get("ahead") === "yes" && { isAhead: true }),
+    ...(lostSlots !== undefined && { lostSlots }),
     ...(connection && { connection }),
     ...(disk && { disk }),
     ...(peerDisk && { peerDisk }),

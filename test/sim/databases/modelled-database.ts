@@ -37,13 +37,14 @@ export class ModelledDatabase implements Surroundings {
   readonly stalled = new Set<string>();
   /** The share of swaps that time out, and take effect later. */
   lateShare = 0;
+  /** Each call reads them anew. */
+  settings: Omit<InstanceSettings, "self">;
   now = 0;
   promotions = 0;
   lastConfirmed: Entry | undefined;
   readonly #records = new Map<string, string>();
   readonly #lateSwaps: (() => unknown)[] = [];
   readonly #calls = new Map<ModelledNode, Call>();
-  readonly #withoutReplica: InstanceSettings["withoutReplica"];
   /** The log of the last primary that has ended an election. */
   #official: ModelledServer | undefined;
 
@@ -53,7 +54,13 @@ export class ModelledDatabase implements Surroundings {
       { length: size },
       (_, index) => new ModelledNode(`node${index + 1}`, this),
     );
-    this.#withoutReplica = withoutReplica;
+    this.settings = {
+      resource: "db",
+      nodes: [],
+      dataDirectory: "/data",
+      durability: "sync",
+      withoutReplica,
+    };
   }
 
   get recorded() {
@@ -74,7 +81,8 @@ export class ModelledDatabase implements Surroundings {
     { name, attribute = "", swap }: Omit<RecordRequest, "method">,
   ): RecordAnswer | undefined {
     const stale = this.staleViews.get(node);
-    if (swap === undefined) return stale && name === "db" ? stale : this.view(name, attribute);
+    if (swap === undefined)
+      return stale && attribute === "paceline-peer-db" ? stale : this.view(name, attribute);
     if (stale) return undefined;
     const apply = () =>
       (this.#records.get(name) ?? "") === swap.expected && this.#records.set(name, swap.value);
@@ -96,12 +104,7 @@ export class ModelledDatabase implements Surroundings {
 
   /** Abandons the node's current action. */
   call(node: ModelledNode, action: DatabaseAction): void {
-    const settings = { resource: "db", self: node.name, nodes: [], dataDirectory: "/data" };
-    const db = new DatabaseInstance(MODEL, {
-      ...settings,
-      durability: "sync",
-      withoutReplica: this.#withoutReplica,
-    });
+    const db = new DatabaseInstance(MODEL, { ...this.settings, self: node.name });
     const procedure = runAction(db, action);
     this.#calls.set(node, { procedure, next: procedure.next() });
   }

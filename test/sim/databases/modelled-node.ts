@@ -31,6 +31,7 @@ export class ModelledNode {
   server: ModelledServer | undefined;
   /** The current action continues at this time. */
   resumesAt = 0;
+  hasLockInLog = false;
   #job: { job: Job; record: DatabaseRecord } | undefined;
   readonly #world: Surroundings;
 
@@ -54,7 +55,7 @@ export class ModelledNode {
     if (server === undefined) return;
     if (server.state === "starting" && happens()) server.state = "standby";
     if (happens()) server.reload();
-    if (happens()) server.applied = server.disk.flushed;
+    if (happens() && !server.isReplayHeld) server.applied = server.disk.flushed;
     if (happens()) server.disk.flushed = server.received;
     const source = this.#source();
     if (source === undefined) return;
@@ -119,13 +120,32 @@ export class ModelledNode {
         if (this.server === undefined) return { state: "down" };
         const { state, applied, acknowledged, isIdle } = this.server;
         if (state === "starting" || this.#job) return { state: "starting" };
-        const position = positionOf(applied);
-        if (state === "primary")
-          return { state, position, hasCurrentReplica: [...acknowledged.keys()].some(isCurrent) };
-        return { state, position, isIdle, isStreaming: this.#source() !== undefined, lagBytes: 0 };
+        const { isLocked, wasAttached, isReplayHeld, disk } = this.server;
+        if (isLocked && (wasAttached || state === "primary"))
+          return { state: "unanswered", cause: "locked", error: "" };
+        const position = positionOf(isLocked ? disk.flushed : applied);
+        if (state === "standby") {
+          const replay = isReplayHeld && !isIdle ? "behind" : "current";
+          return {
+            state,
+            position,
+            isIdle,
+            replay,
+            isStreaming: this.#source() !== undefined,
+            lagBytes: 0,
+          };
+        }
+        return {
+          state,
+          position,
+          hasCurrentReplica: [...acknowledged.keys()].some(isCurrent),
+          isStreaming: acknowledged.size > 0,
+          acknowledged: [...acknowledged.values()].map((index) => `${applied.timeline}:${index}`),
+        };
       },
       launch: () => {
         this.server = this.disk && new ModelledServer(this.disk);
+        set({ isLocked: this.hasLockInLog });
         return true;
       },
       isStarting: () => this.server?.state === "starting",
@@ -134,7 +154,11 @@ export class ModelledNode {
         this.steps.forget("up", "promoted", "failed", "stalled", "without-replica");
         return true;
       },
-      refreshSettings: () => undefined,
+      refreshSettings: () => {
+        if (this.server?.isOverridden) marks.set("unprotected", "");
+        set({ isOverridden: false });
+        return undefined;
+      },
       reviewServer: () => ({}),
       describeSetAside: () => undefined,
       hasSpace: () => true,
@@ -143,10 +167,14 @@ export class ModelledNode {
       hasPassword: () => true,
       storePassword: () => true,
 
-      detach: () => set({ upstream: undefined }) && this.server!.isIdle,
-      attach: ({ name }, copy, tag) => set({ upstream: { node: name, copy, tag } }),
+      detach: () =>
+        set({ upstream: undefined }) &&
+        (this.server!.isIdle || (this.server!.isLocked && !this.server!.wasAttached)),
+      attach: ({ name }, copy, tag) =>
+        set({ upstream: { node: name, copy, tag }, wasAttached: true }),
+      wasAttached: () => this.server?.state === "standby" && this.server.wasAttached,
       isAttached: (tag) => this.server?.upstream?.tag === tag,
-      fetchFrom: ({ name }) => set({ upstream: { node: name } }),
+      fetchFrom: ({ name }) => set({ upstream: { node: name }, wasAttached: true }),
       checkHistory: (source, end) => {
         const log = world.reach(this.name, source.name)?.disk.flushed;
         if (log === undefined) return unreachable;

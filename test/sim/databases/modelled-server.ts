@@ -18,6 +18,8 @@ export const MODEL: DatabaseEngine = {
   timelineOf,
   includes: (a, b) => (timelineOf(a) - timelineOf(b) || indexOf(a) - indexOf(b)) >= 0,
   startOf: (timeline) => `${timeline}:0`,
+  before: (position, bytes) =>
+    `${timelineOf(position)}:${Math.max(0, indexOf(position) - Number(bytes))}`,
   describe: (position) => position,
 };
 
@@ -33,7 +35,7 @@ export const contains = (log: Entry, entry: Entry) => upTo(log, entry.index) ===
 /** A data directory. */
 export interface Disk {
   flushed: Entry;
-  label?: { generation: string; copy: string; timeline: number } | undefined;
+  label?: { generation: string; copy: string; timeline: number; isForked?: boolean } | undefined;
 }
 
 /** A running server. Everything but its disk is lost when it ends. */
@@ -49,6 +51,12 @@ export class ModelledServer {
   /** Sessions go on committing alone until a checkpoint. */
   commitsAlone = false;
   checkpointed: string | undefined;
+  /** An operator has switched synchronous commit off. */
+  isOverridden = false;
+  wasAttached = false;
+  /** A lock in the log blocks every query until a promotion. */
+  isLocked = false;
+  isReplayHeld = false;
   /** The flushed index that each replica has reported. */
   readonly acknowledged = new Map<string, number>();
   /** The commits that wait for their confirmation. */
@@ -73,6 +81,7 @@ export class ModelledServer {
   promote(): void {
     this.state = "primary";
     this.upstream = undefined;
+    this.isLocked = false;
     this.append(this.received.timeline + 1);
   }
 
@@ -81,7 +90,7 @@ export class ModelledServer {
   }
 
   reload(): void {
-    this.enforced = this.allowed;
+    this.enforced = this.isOverridden ? "alone" : this.allowed;
     this.commitsAlone ||= this.enforced === "alone";
   }
 

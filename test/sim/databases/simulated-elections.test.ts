@@ -1,44 +1,10 @@
 import { expect, test } from "vitest";
+import { elect, heal, recovers } from "./modelled-coordinator.ts";
 import { ModelledDatabase } from "./modelled-database.ts";
 import type { ModelledNode } from "./modelled-node.ts";
 
 const SEEDS = 60;
 const EVENTS = 80;
-
-function heal(db: ModelledDatabase) {
-  for (const faults of [db.cutLinks, db.staleViews, db.stalled]) faults.clear();
-}
-
-/** The calls of a DC that regards `lost` as gone. */
-function elect(db: ModelledDatabase, candidate: ModelledNode, lost?: ModelledNode) {
-  for (const node of db.nodes) if (node !== lost) db.call(node, "pre-promote");
-  db.runFor(db.random.below(1_000));
-  db.call(candidate, "promote");
-}
-
-function demoteOthers(db: ModelledDatabase) {
-  for (const node of db.nodes) {
-    if (node !== db.primary && node.server?.state === "primary") db.call(node, "demote");
-  }
-}
-
-/** Heals all faults, and returns whether commits are then confirmed again. */
-function recovers(db: ModelledDatabase): boolean {
-  heal(db);
-  for (let round = 0; round < 30; round++) {
-    const before = db.lastConfirmed;
-    demoteOthers(db);
-    db.runFor(3_000);
-    if (db.primary?.server?.state === "primary") {
-      if (db.lastConfirmed !== before) return true;
-    } else {
-      const ready = db.nodes.filter(({ attributes }) => Number(attributes["master-db"]) > 0);
-      if (ready.length > 0) elect(db, ready[db.random.below(ready.length)]!);
-      db.runFor(3_000);
-    }
-  }
-  return false;
-}
 
 type Event = (db: ModelledDatabase, node: ModelledNode, primary: ModelledNode) => unknown;
 
@@ -92,6 +58,13 @@ const EVENT_KINDS: Record<string, Event> = {
     db.runFor(1_000);
     elect(db, node, primary);
   },
+  "held replay": (db, node) => {
+    const { server } = node;
+    if (server?.state !== "standby") return;
+    server.isReplayHeld = true;
+    db.runFor(db.random.below(5_000));
+    server.isReplayHeld = false;
+  },
   "emptied replica": (db, node, primary) => {
     // Otherwise the last copy of a commit could be destroyed.
     if (node === primary || db.recorded.state !== "open") return;
@@ -140,14 +113,12 @@ test.each([false, true])(
     const replicas = db.nodes.filter((node) => node !== primary);
     for (const { name } of replicas) db.cutLinks.add(`${name} ${primary.name}`);
     db.stalled.add(primary.name);
-    const { allowed } = primary.server!;
-    primary.server!.allowed = "alone";
+    primary.server!.isOverridden = true;
     db.runFor(3_000);
     db.stalled.clear();
     if (isLate) {
       db.staleViews.set(primary.name, db.view());
       db.runFor(5_000);
-      primary.server!.allowed = allowed;
       db.staleViews.clear();
     }
     db.runFor(10_000);

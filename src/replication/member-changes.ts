@@ -1,0 +1,122 @@
+/* A running primary changes its members, its durability and the floor (rule 2). */
+import type { DatabaseInstance } from "./database-instance.ts";
+import type { CopyId, DatabaseRecord } from "./database-record.ts";
+import {
+  type Confirmers,
+  eligibleMembers,
+  preferredMembers,
+  recordedConfirmers,
+} from "./member-choice.ts";
+import { type Procedure, step, within } from "./replication-steps.ts";
+import { isHeldForFork } from "./vote-count.ts";
+
+const WITHOUT_REPLICA_MS = 2_000;
+const REMOVAL_MS = 1_000;
+
+function mayCommitAlone({ settings, nodes }: DatabaseInstance): boolean {
+  return settings.withoutReplica === "continue" || nodes.join() === settings.self;
+}
+
+export function confirmersOf(db: DatabaseInstance): Confirmers {
+  return recordedConfirmers(db.record, mayCommitAlone(db));
+}
+
+export function* recordAndAllow(
+  db: DatabaseInstance,
+  fields: Partial<DatabaseRecord>,
+): Procedure<boolean> {
+  return (yield* db.change(fields)) && (yield* step("allow", confirmersOf(db)));
+}
+
+export function* maintainMembers(db: DatabaseInstance): Procedure {
+  // This primary is alive, so a copy that was promoted by hand does not replace it.
+  if (isHeldForFork(db.group) && !(yield* db.change({ floor: undefined }))) return;
+  const { members, floor, mode } = db.record;
+  const current = yield* step("selectCurrent", eligibleMembers(db.group, db.settings));
+  const wanted = yield* chooseMembers(db, current);
+  if (mode !== db.settings.durability) yield* changeDurability(db, current);
+  else if (wanted.join() !== members.join() || !(yield* step("isAllowed", confirmersOf(db))))
+    yield* changeMembers(db, wanted);
+  else if (members.length > 0 && floor === undefined) yield* recordFloor(db);
+  if (db.record.mode === "async") yield* limitLag(db);
+}
+
+/** Earlier commits did not wait for the members, so `sync` begins without a floor. */
+function* changeDurability(db: DatabaseInstance, current: readonly CopyId[]): Procedure {
+  if (db.settings.durability === "async") yield* recordAndAllow(db, { mode: "async" });
+  else if (current.length > 0 || mayCommitAlone(db))
+    yield* recordAndAllow(db, {
+      mode: "sync",
+      members: preferredMembers(current, []),
+      floor: undefined,
+    });
+  else {
+    if (!(yield* step("isAllowed", "alone"))) yield* recordAndAllow(db, {});
+    db.tell({
+      problem:
+        "commits are confirmed without a replica until the first has caught up | see the replicas in `paceline status`",
+    });
+  }
+}
+
+/** While a replica lags by more than the limit, the floor follows the primary at that distance. */
+function* limitLag(db: DatabaseInstance): Procedure {
+  const {
+    engine,
+    server,
+    record: { floor },
+    settings: { maxLagBytes },
+  } = db;
+  if (maxLagBytes === undefined || floor === undefined || server.state !== "primary") return;
+  const limit = engine.before(server.position, maxLagBytes);
+  if (server.acknowledged.every((each) => engine.includes(each, limit))) return;
+  if (engine.includes(floor, limit) || (yield* db.change({ floor: limit })))
+    db.report.warning ||=
+      "a replica lags by more than max-lag, and would not be promoted as it is | see the replicas in `paceline status`";
+}
+
+function* chooseMembers(
+  db: DatabaseInstance,
+  current: readonly CopyId[],
+): Procedure<readonly CopyId[]> {
+  const needsReplica = db.record.mode === "sync" && !mayCommitAlone(db);
+  if (needsReplica) db.tell({ replication: "state=primary commits=confirmed" });
+  if (current.length > 0) {
+    yield* step("forget", "without-replica");
+    return preferredMembers(current, yield* db.nodesReporting("voting=slow", "voting=stuck"));
+  }
+  if (!(yield* step("hasLasted", "without-replica", WITHOUT_REPLICA_MS))) return db.record.members;
+  if (!needsReplica) return [];
+  db.tell({
+    replication: "state=primary commits=blocked",
+    problem:
+      "commits wait, because no replica can confirm them | bring a replica back, or allow commits on one node with without-replica: continue",
+  });
+  return db.record.members;
+}
+
+function* changeMembers(db: DatabaseInstance, members: readonly CopyId[]): Procedure {
+  const isSync = db.record.mode === "sync";
+  if (isSync && members.length > 0 && !(yield* retireOthers(db, members))) return;
+  const floor = isSync && members.length === 0 ? undefined : db.record.floor;
+  // Even unchanged members are stored, which voids an earlier removal whose outcome is unknown.
+  yield* recordAndAllow(db, { members, floor });
+}
+
+/** True once the leaving members cannot confirm, and the next ones have every commit that those confirmed. */
+function* retireOthers(db: DatabaseInstance, next: readonly CopyId[]): Procedure<boolean> {
+  const kept = db.record.members.filter((each) => next.includes(each));
+  if (kept.length === db.record.members.length) return true;
+  return (
+    (yield* step("allow", kept)) &&
+    (yield* within(REMOVAL_MS, () => step("isEnforced", kept))) &&
+    (yield* db.observe()) === "primary" &&
+    (yield* within(REMOVAL_MS, () => step("haveFlushed", next, db.position!)))
+  );
+}
+
+/** The position after a checkpoint includes every commit that no replica has confirmed. */
+function* recordFloor(db: DatabaseInstance): Procedure {
+  if (!(yield* step("checkpoint", String(db.record.serial)))) return;
+  if ((yield* db.observe()) === "primary") yield* db.change({ floor: db.position });
+}

@@ -1,0 +1,92 @@
+import { describe, expect, test } from "vitest";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
+import {
+  DATA,
+  DEBIAN_PROGRAMS,
+  keysOn,
+  onHost,
+  PostgresqlLab,
+  setAside,
+  sql,
+  succeed,
+  TEST_MS,
+} from "./postgresql-lab.ts";
+
+async function stopByHand(node: LabNode): Promise<void> {
+  await succeed(onHost(node, `runuser -u postgres -- ${DEBIAN_PROGRAMS}/pg_ctl -D ${DATA} stop`));
+}
+
+/** In maintenance, replaces the primary with a replica that then commits alone. */
+async function promotedByHand(thenStop: boolean) {
+  const db = new PostgresqlLab();
+  db.start();
+  const primary = await db.verify("first");
+  const [promoted] = db.others(primary);
+  await succeed(primary.paceline("resource", "maintenance", "db", "--wait"));
+  await stopByHand(primary);
+  await sql(promoted, "select pg_promote()");
+  expect(
+    await sql(promoted, "set synchronous_commit = local; insert into kept values ('by-hand')"),
+  ).toBe("");
+  const early = await primary.paceline(
+    "resource",
+    "choose-data",
+    "db",
+    promoted.name,
+    "--accept-loss",
+  );
+  expect(early.stderr).toContain("paceline resource manage db");
+  if (thenStop) await stopByHand(promoted);
+  await succeed(primary.paceline("resource", "manage", "db"));
+  await db.problem(primary, "this copy was promoted by hand");
+  return { db, primary, promoted };
+}
+
+async function choose(db: PostgresqlLab, node: LabNode): Promise<void> {
+  await db.until("the choice needs the flag", async () =>
+    (await node.paceline("resource", "choose-data", "db", node.name)).stderr.includes("may lack"),
+  );
+  await succeed(node.paceline("resource", "choose-data", "db", node.name, "--accept-loss"));
+}
+
+describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TEST_MS }, () => {
+  test.each(["still runs", "was stopped again"])(
+    "continues with a replica that was promoted by hand and %s",
+    async (state) => {
+      const { db, primary, promoted } = await promotedByHand(state !== "still runs");
+      await db.problem(primary, "no node is promoted, because a replica was promoted by hand");
+      await choose(db, promoted);
+      expect((await db.verify("second")).name).toBe(promoted.name);
+      expect(await keysOn(primary)).toContain("by-hand");
+    },
+  );
+
+  test("sets such a copy aside when the former primary is chosen", async () => {
+    const { db, primary, promoted } = await promotedByHand(false);
+    await choose(db, primary);
+    await db.verify("second");
+    expect(await keysOn(promoted)).not.toContain("by-hand");
+    await db.problem(primary, setAside(promoted, "replaced")[0]!.replace(/.*\//, ""));
+  });
+
+  test("replaces a replica with `resource reinit`, but not the primary", async () => {
+    const db = new PostgresqlLab();
+    db.start();
+    const primary = await db.verify("first");
+    const [replica] = db.others(primary);
+    expect((await replica.paceline("resource", "reinit", "db", primary.name)).stderr).toContain(
+      "is the primary",
+    );
+    await succeed(primary.paceline("resource", "reinit", "db", replica.name));
+    expect(setAside(replica, "replaced")).toHaveLength(1);
+    await db.verify("second");
+    expect(await primary.hasFailure()).toBe(false);
+
+    await succeed(onHost(replica, `chmod 555 ${DATA}/..`));
+    expect((await primary.paceline("resource", "reinit", "db", replica.name)).stderr).toContain(
+      "was not replaced: postgres cannot write",
+    );
+    await db.verify("third");
+  });
+});

@@ -1,0 +1,139 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { describe, expect, test } from "vitest";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
+import {
+  DEBIAN_PROGRAMS,
+  PostgresqlLab,
+  serverPid,
+  sql,
+  succeed,
+  TEST_MS,
+} from "./postgresql-lab.ts";
+
+const READ_ADDRESS = "10.77.0.101";
+const BULK = "select pg_logical_emit_message(true, '', repeat('x', 5000000))";
+
+async function edit(node: LabNode, from: string, to: string): Promise<void> {
+  const file = `${node.directory}/next.yaml`;
+  writeFileSync(file, readFileSync(node.configFile, "utf8").replace(from, to));
+  await succeed(node.paceline("config", "apply", file, "--yes"));
+}
+
+/** Returns the way to restore it. */
+async function breakReplication(primary: LabNode) {
+  const blackhole = (verb: string) =>
+    succeed(primary.exec("ip", "rule", verb, "ipproto", "tcp", "blackhole"));
+  await blackhole("add");
+  await sql(primary, "select pg_terminate_backend(pid, 2000) from pg_stat_replication");
+  return () => blackhole("del");
+}
+
+describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TEST_MS }, () => {
+  test("changes durability in both directions without a restart", async () => {
+    const db = new PostgresqlLab("durability: sync");
+    db.start();
+    const primary = await db.verify("first");
+    const pids = db.nodes.map(serverPid);
+    const names = () => sql(primary, "show synchronous_standby_names");
+    await edit(primary, "durability: sync", "durability: async");
+    await db.until("commits do not wait", async () => (await names()) === "");
+    await db.verify("second");
+    await edit(primary, "durability: async", "durability: sync");
+    await db.until("commits wait", async () => (await names())?.startsWith("ANY"));
+    await db.verify("third");
+    expect(db.nodes.map(serverPid)).toEqual(pids);
+    await primary.crash();
+    await db.verify("fourth", db.others(primary));
+  });
+
+  test("restarts no other server when the primary is taken out of `nodes`", async () => {
+    const db = new PostgresqlLab("nodes: [node1, node2, node3]", "without-replica: wait");
+    db.start();
+    const primary = await db.verify("first");
+    const rest = db.others(primary);
+    const pids = rest.map(serverPid);
+    await edit(primary, "[node1, node2, node3]", `[${rest.map(({ name }) => name)}]`);
+    await db.verify("second", rest);
+    expect(rest.map(serverPid)).toEqual(pids);
+    expect(await primary.hasFailure()).toBe(false);
+  });
+
+  test("refuses to move an async primary whose commits no replica receives", async () => {
+    const db = new PostgresqlLab("durability: async");
+    db.start();
+    const primary = await db.verify("first");
+    const pid = serverPid(primary);
+    const restore = await breakReplication(primary);
+    await db.write(primary, "alone");
+    await db.problem(primary, '"isAhead":true');
+    for (const line of [
+      `node drain ${primary.name}`,
+      "resource switchover db",
+      `resource ban db ${primary.name}`,
+    ])
+      expect((await primary.paceline(...line.split(" "))).stderr).toContain(
+        "no replica of db is receiving",
+      );
+    expect(serverPid(primary)).toBe(pid);
+    await restore();
+    await db.verify("second");
+    await succeed(primary.paceline("node", "drain", primary.name));
+    await db.verify("third", db.others(primary));
+  });
+
+  test("promotes no replica beyond max-lag", async () => {
+    const db = new PostgresqlLab("durability: async", "max-lag: 1MB");
+    db.start();
+    const primary = await db.verify("first");
+    const [replica] = db.others(primary);
+    const restore = await breakReplication(primary);
+    await sql(primary, BULK);
+    await db.write(primary, "far-ahead");
+    // The next complete monitor has seen the lag.
+    await db.problem(primary, "max-lag");
+    await primary.crash();
+    await db.problem(replica, "confirmed commits could be lost");
+    await restore();
+    primary.start();
+    await db.verify("second");
+  });
+
+  test("obeys never-confirm and never-promote", async () => {
+    const db = new PostgresqlLab("never-confirm: [node3]", "never-promote: [node1]");
+    const [node1, node2, node3] = db.nodes as [LabNode, LabNode, LabNode];
+    db.start();
+    await db.write(node2, "first");
+    await db.until(
+      "node3 could take over",
+      async () => (await node3.paceline("status", "--check")).code === 0,
+    );
+    expect(await sql(node2, "show synchronous_standby_names")).toMatch(/^ANY 1 \("node1\/\w+"\)$/);
+    expect((await node2.paceline("resource", "switchover", "db", "node1")).code).not.toBe(0);
+    await node2.crash();
+    expect((await db.verify("second", [node1, node3])).name).toBe("node3");
+  });
+
+  test("keeps the read address on a replica within max-lag, or else on the primary", async () => {
+    const db = new PostgresqlLab(`read-address: ${READ_ADDRESS}/24`, "max-lag: 1MB");
+    db.start();
+    const primary = await db.verify("first");
+    const holder = (nodes: readonly LabNode[]) =>
+      db.until("the address moves", async () => {
+        for (const node of nodes) if (await node.hasAddress(READ_ADDRESS)) return node;
+        return undefined;
+      });
+    const first = await holder(db.others(primary));
+    const second = db.others(primary).find((node) => node !== first)!;
+    for (const [lagging, next] of [
+      [first, second],
+      [second, primary],
+    ] as const) {
+      await sql(lagging, "select pg_wal_replay_pause()");
+      await sql(primary, BULK);
+      await holder([next]);
+    }
+    await sql(first, "select pg_wal_replay_resume()");
+    expect((await holder([first])).name).toBe(first.name);
+  });
+});

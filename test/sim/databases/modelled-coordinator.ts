@@ -1,0 +1,37 @@
+import type { ModelledDatabase } from "./modelled-database.ts";
+import type { ModelledNode } from "./modelled-node.ts";
+
+export function heal(db: ModelledDatabase) {
+  for (const faults of [db.cutLinks, db.staleViews, db.stalled]) faults.clear();
+}
+
+/** The calls of a DC that regards `lost` as gone. */
+export function elect(db: ModelledDatabase, candidate: ModelledNode, lost?: ModelledNode) {
+  for (const node of db.nodes) if (node !== lost) db.call(node, "pre-promote");
+  db.runFor(db.random.below(1_000));
+  db.call(candidate, "promote");
+}
+
+function demoteOthers(db: ModelledDatabase) {
+  for (const node of db.nodes) {
+    if (node !== db.primary && node.server?.state === "primary") db.call(node, "demote");
+  }
+}
+
+/** Heals all faults, and returns whether commits are then confirmed again. */
+export function recovers(db: ModelledDatabase): boolean {
+  heal(db);
+  for (let round = 0; round < 30; round++) {
+    const before = db.lastConfirmed;
+    demoteOthers(db);
+    db.runFor(3_000);
+    if (db.primary?.server?.state === "primary") {
+      if (db.lastConfirmed !== before) return true;
+    } else {
+      const ready = db.nodes.filter(({ attributes }) => Number(attributes["master-db"]) > 0);
+      if (ready.length > 0) elect(db, ready[db.random.below(ready.length)]!);
+      db.runFor(3_000);
+    }
+  }
+  return false;
+}

@@ -1,0 +1,135 @@
+import { describe, expect, test } from "vitest";
+import type { InstanceSettings } from "../../../src/replication/replication-steps.ts";
+import { elect, recovers } from "./modelled-coordinator.ts";
+import { ModelledDatabase } from "./modelled-database.ts";
+import type { ModelledNode } from "./modelled-node.ts";
+import { contains } from "./modelled-server.ts";
+
+describe.each([1, 2, 3, 4, 5])("seed %i", (seed) => {
+  function running(settings: Partial<InstanceSettings> = {}) {
+    const db = new ModelledDatabase(seed, 3, "wait");
+    Object.assign(db.settings, settings);
+    expect(recovers(db)).toBe(true);
+    db.runFor(15_000);
+    const primary = db.primary!;
+    const replicas = db.nodes.filter((node) => node !== primary) as [ModelledNode, ModelledNode];
+    const cut = (...nodes: ModelledNode[]) => {
+      for (const { name } of nodes) db.cutLinks.add(`${name} ${primary.name}`);
+    };
+    /** Returns the primary after an election without the present one. */
+    const failOver = (candidate: ModelledNode) => {
+      primary.losePower();
+      db.stalled.add(primary.name);
+      elect(db, candidate, primary);
+      db.runFor(15_000);
+      return db.primary!.name;
+    };
+    return { db, primary, replicas, cut, failOver };
+  }
+
+  test("a replica whose replay is held leaves the members, so the other can take over", () => {
+    const { db, replicas, failOver } = running();
+    replicas[0].server!.isReplayHeld = true;
+    db.runFor(10_000);
+    expect(db.recorded.members).toEqual([replicas[1].disk!.label!.copy]);
+    expect(failOver(replicas[1])).toBe(replicas[1].name);
+  });
+
+  test("slow replicas keep confirming if there is no other", () => {
+    const { db, replicas } = running();
+    for (const { server } of replicas) server!.isReplayHeld = true;
+    db.runFor(10_000);
+    const before = db.lastConfirmed;
+    db.runFor(5_000);
+    expect(db.lastConfirmed).not.toBe(before);
+  });
+
+  test("a lock on all copies fails no monitor, and does not prevent a failover", () => {
+    const { db, replicas, failOver } = running();
+    const servers = db.nodes.map(({ server }) => server!);
+    for (const node of db.nodes) node.hasLockInLog = node.server!.isLocked = true;
+    db.runFor(120_000);
+    expect(db.nodes.every(({ server }, index) => server === servers[index])).toBe(true);
+    const { name } = db.primary!;
+    failOver(replicas[0]);
+    // A locked candidate cannot catch up, so only the most advanced one wins.
+    if (db.primary!.name === name) failOver(replicas[1]);
+    expect(db.primary!.server?.state).toBe("primary");
+  });
+
+  test("a change to sync promotes no replica that lacks earlier commits", () => {
+    const { db, primary, replicas, cut, failOver } = running({ durability: "async" });
+    cut(...replicas);
+    primary.server!.commit();
+    db.settings = { ...db.settings, durability: "sync" };
+    db.runFor(3_000);
+    // The change waits for a current replica, and a crash before it is a loss of an async primary.
+    if (db.recorded.mode === "sync") expect(failOver(replicas[0])).toBe(primary.name);
+    expect(recovers(db)).toBe(true);
+    db.runFor(10_000);
+    expect(db.recorded.mode).toBe("sync");
+  });
+
+  test("max-lag keeps a lagging replica from succeeding an async primary", () => {
+    const { db, primary, replicas, cut, failOver } = running({
+      durability: "async",
+      maxLagBytes: 10n,
+    });
+    cut(...replicas);
+    db.runFor(20_000);
+    expect(failOver(replicas[0])).toBe(primary.name);
+    expect(recovers(db)).toBe(true);
+  });
+
+  test("an async primary whose shutdown is not clean is not succeeded by a lagging replica", () => {
+    const { db, primary, replicas, cut } = running({ durability: "async" });
+    cut(...replicas);
+    db.runFor(5_000);
+    expect(primary.attributes["paceline-replication-db"]).toContain("ahead=yes");
+    primary.steps.finalPosition = () => undefined;
+    db.call(primary, "demote");
+    db.runFor(2_000);
+    primary.losePower();
+    db.stalled.add(primary.name);
+    elect(db, replicas[0], primary);
+    db.runFor(15_000);
+    expect(db.primary!.name).toBe(primary.name);
+  });
+
+  test("never-confirm and never-promote are obeyed", () => {
+    const { db, primary } = running({ neverConfirm: ["node3"], neverPromote: ["node1"] });
+    expect(primary.name).toBe("node2");
+    expect(db.recorded.members).toEqual([db.nodes[0]!.disk!.label!.copy]);
+    expect(db.nodes[0]!.attributes["master-db"]).toBe("-INFINITY");
+  });
+
+  function promoteByHand(node: ModelledNode) {
+    node.server!.promote();
+    node.disk!.label!.isForked = true;
+    return node.server!.append();
+  }
+
+  test("after a promotion by hand, nobody is promoted until an operator chooses", () => {
+    const { db, primary, replicas } = running();
+    db.stalled.add(primary.name);
+    primary.server = undefined;
+    const commit = promoteByHand(replicas[0]);
+    db.runFor(3_000);
+    expect(recovers(db)).toBe(false);
+    elect(db, primary);
+    db.runFor(10_000);
+    expect(db.nodes.map(({ server }) => server?.state)).not.toContain("primary");
+    expect(contains(replicas[0].disk!.flushed, commit)).toBe(true);
+    expect(replicas[0].attributes["paceline-choice-db"]).toMatch(/^loss /);
+  });
+
+  test("a live primary continues beside such a copy, which keeps its data", () => {
+    const { db, replicas, failOver } = running();
+    const commit = promoteByHand(replicas[0]);
+    db.runFor(3_000);
+    expect(recovers(db)).toBe(true);
+    db.runFor(15_000);
+    expect(failOver(replicas[1])).toBe(replicas[1].name);
+    expect(contains(replicas[0].disk!.flushed, commit)).toBe(true);
+  });
+});
