@@ -1,5 +1,6 @@
-import { SeededRandom } from "../../src/core/random.ts";
+import { type Random, SeededRandom } from "../../src/core/random.ts";
 import { drawOutage } from "../operator/outage-events.ts";
+import { drawDatabaseRound } from "./databases/database-rounds.ts";
 import type { DrillOptions } from "./drill.ts";
 import type { DrillKind } from "./drill-kinds.ts";
 import { nodeNames } from "./safety/safety-definition.ts";
@@ -21,7 +22,7 @@ export function planRounds(
   });
 }
 
-/** The clusters for at least so many of the operator's events. Pairs and larger clusters get half each. */
+/** The clusters for at least so many of the operator's or the DBA's events. Pairs and larger clusters get half each. */
 export function planEvents(
   { kinds, firstSeed, roundsEach }: Campaign,
   events: number,
@@ -39,11 +40,16 @@ export function planEvents(
       const random = new SeededRandom(seed);
       let rounds = 0;
       for (; rounds < roundsEach && missing > 0; rounds++) {
-        missing -= drawOutage(nodeNames(kind), random).length;
+        missing -= eventsInRound(kind, random);
       }
       plan.push({ kind, seed, rounds });
     }
   }
   // Larger clusters have longer outages, and so begin first.
   return plan.sort((a, b) => b.kind.nodes - a.kind.nodes);
+}
+
+function eventsInRound(kind: DrillKind, random: Random): number {
+  if (kind.database !== undefined) return drawDatabaseRound(kind, random).work.length;
+  return drawOutage(nodeNames(kind), random).length;
 }

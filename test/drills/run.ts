@@ -18,11 +18,13 @@ exclusive is ever active twice and that all is served again once the fault is ov
 round what is defined is active once, and nothing else is. Kinds named safety-* get three
 overlapping faults of networks, processes, power, disks and fence devices per round. They must never
 have two writers or lose an acknowledged change. Kinds named postgresql-* and redis-* run the shipped
-examples under two faults per round. They must keep every confirmed write and restore every copy.
+examples, with a DBA's work and two faults per round. They must keep every confirmed write and
+restore every copy.
 In kinds named operator-*, a round is an outage in which an operator follows the advice of status.
 In kinds named edits-*, a round is a random edit of the definition.
 --rounds N   so many rounds in all (30)
---events N   instead, at least so many of the operator's events, half of them on two nodes
+--events N   instead, at least so many of the operator's events, half of them on two nodes;
+             or of the DBA's, with --kind postgresql or redis
 --jobs N     so many clusters at a time (1)
 --released   all nodes of safety-*, operator-* and edits-* run the previous release
 --each N     so many rounds per cluster (5); a new cluster of the next kind follows
@@ -84,7 +86,9 @@ function selectedKinds(): DrillKind[] {
     (kind.edits && "edits");
   const kinds = DRILL_KINDS.filter(
     (kind) => values.kind === undefined || [kind.name, familyOf(kind)].includes(values.kind),
-  ).filter((kind) => values.events === undefined || kind.operator);
+  ).filter(
+    (kind) => values.events === undefined || kind.operator || (kind.database && values.kind),
+  );
   if (!values.released) return kinds;
   return kinds
     .filter((kind) => kind.safety || kind.operator || kind.edits)

@@ -23,6 +23,16 @@ export function findLostWrites(
   return `${lost.length} confirmed writes, the first being ${lost[0]!.key} from ${lost[0]!.server}`;
 }
 
+/** Describes the keys that a copy has although their removal was confirmed. */
+export function findReturnedKeys(
+  removals: ReadonlyMap<string, "confirmed" | "unknown">,
+  keys: ReadonlySet<string>,
+): string | undefined {
+  const returned = [...keys].filter((key) => removals.get(key) === "confirmed");
+  if (returned.length === 0) return undefined;
+  return `the confirmed removal of ${returned.length} keys, the first being ${returned[0]}`;
+}
+
 /**
  * Finds two servers of which each confirmed a write that was sent after the other had confirmed one. A
  * delayed reply cannot cause that. This assumes that a demotion restarts the server.

@@ -13,13 +13,21 @@ import type { Machine } from "../safety/lab-machine.ts";
 import { MachineRoom } from "../safety/machine-room.ts";
 import { failedCheck } from "../safety/recovery.ts";
 import { ADDRESS, fencingSection } from "../safety/safety-definition.ts";
-import { findLostWrites, findTwoPrimaries, longestGapMs, now } from "./confirmed-writes.ts";
 import {
-  DATABASE_FAULTS,
-  type DatabaseFault,
-  describeDatabaseFault,
-  drawFaults,
-} from "./database-faults.ts";
+  findLostWrites,
+  findReturnedKeys,
+  findTwoPrimaries,
+  longestGapMs,
+  now,
+} from "./confirmed-writes.ts";
+import { DATABASE_FAULTS, type DatabaseFault } from "./database-faults.ts";
+import {
+  type DatabaseRound,
+  dbaOf,
+  describeDatabaseRound,
+  drawDatabaseRound,
+} from "./database-rounds.ts";
+import type { DbaEvent, Undo } from "./dba-work.ts";
 import type { DrilledDatabase } from "./drilled-database.ts";
 import { PACKAGED_POSTGRESQL, POSTGRESQL } from "./drilled-postgresql.ts";
 import { REDIS } from "./drilled-redis.ts";
@@ -34,13 +42,15 @@ const WRITE_PAUSE_MS = 50;
  * the local server. Their confirmations, the contents of the copies and `status --check` decide the result.
  */
 export class DatabaseCluster implements DrilledCluster {
+  readonly #kind: DrillKind;
   readonly #database: DrilledDatabase;
   readonly #room: MachineRoom;
   readonly #clients: WritingClients;
   #timer: NodeJS.Timeout | undefined;
 
-  /** `edit` changes the example, for tests of this checker. */
-  constructor(kind: DrillKind, edit = (example: string) => example) {
+  /** `edit` changes the example, by default as the DBA needs it. */
+  constructor(kind: DrillKind, edit = dbaOf(kind).editExample) {
+    this.#kind = kind;
     // The two kinds also cover the two ways to begin.
     const postgresql = kind.fenced ? PACKAGED_POSTGRESQL : POSTGRESQL;
     this.#database = { postgresql, redis: REDIS }[kind.database!];
@@ -73,8 +83,8 @@ export class DatabaseCluster implements DrilledCluster {
       const admitted = await Promise.all(this.nodes.map(this.#database.admitClients));
       return admitted.includes(false) ? "a server does not admit clients" : undefined;
     });
-    this.#clients.ensure("address", room.lab.clientNamespace, ADDRESS);
     this.#timer = setInterval(() => {
+      this.#clients.ensure("address", room.lab.clientNamespace, ADDRESS);
       for (const { name, node, isUp } of room.machines) {
         if (isUp) this.#clients.ensure(name, node.namespace, "127.0.0.1");
       }
@@ -84,19 +94,25 @@ export class DatabaseCluster implements DrilledCluster {
 
   rounds(count: number, random: Random): DrilledRound[] {
     return Array.from({ length: count }, () => {
-      const faults = drawFaults(random);
-      return { name: faults.map(describeDatabaseFault).join(", "), play: () => this.play(faults) };
+      const round = drawDatabaseRound(this.#kind, random);
+      return { name: describeDatabaseRound(round), play: () => this.play(round) };
     });
   }
 
-  /** Injects the faults, and waits until every copy is back. Throws on a violation. */
-  async play(faults: readonly DatabaseFault[]): Promise<Served> {
+  /** Lets the DBA work, injects the faults, and waits until every copy is back. Throws on a violation. */
+  async play({ work, faults }: DatabaseRound): Promise<Served> {
     const begun = now();
+    this.#room.note(`new round; the primary is on ${this.#writer().name}`);
+    const undos: Undo[] = [];
+    for (const event of work) undos.push(...(await this.#work(event)));
     const primary = this.#writer();
-    this.#room.note(`new round; the primary is on ${primary.name}`);
     await Promise.all(faults.map((fault) => this.#inject(fault, primary)));
     const healed = now();
-    await this.#awaitNo(() => this.#trouble());
+    this.#room.note("the DBA ends the lasting conditions");
+    await this.#awaitNo(async () => {
+      await Promise.all(undos.map((undo) => undo()));
+      return await this.#trouble();
+    });
     const gapMs = Math.round(longestGapMs(this.#clients.confirmed, begun));
     this.#room.note(`recovered; the longest time without a write was ${gapMs} ms`);
     if (this.#writer() !== primary) this.#room.count("rounds that moved the primary");
@@ -139,6 +155,31 @@ export class DatabaseCluster implements DrilledCluster {
   #writer(): Machine {
     const last = ({ name }: Machine): number => this.#clients.latest.get(name)?.sentAt ?? 0;
     return this.#room.machines.reduce((a, b) => (last(b) > last(a) ? b : a));
+  }
+
+  /** Returns the undo of a condition. */
+  async #work({ name, target, ms, seed }: DbaEvent): Promise<Undo[]> {
+    const room = this.#room;
+    const primary = this.#writer();
+    const [replica, other] = room.machines.filter((each) => each !== primary);
+    const machine = { primary, replica, "other replica": other }[target]!;
+    const lasts = ms === undefined;
+    room.note(`DBA: ${lasts ? "lasting " : ""}${name} on ${machine.name}`);
+    const context = {
+      ...{ room, clients: this.#clients, machine, primary, lasts },
+      random: new SeededRandom(seed),
+      awaitNo: this.#awaitNo.bind(this),
+      awaitRecovery: () => this.#awaitNo(() => this.#trouble()),
+    };
+    const { changes, conditions } = dbaOf(this.#kind);
+    await changes[name]?.run(context);
+    const undo = await conditions[name]?.run(context);
+    room.count("DBA events");
+    room.count(`DBA events, ${name}`);
+    if (undo === undefined) return [];
+    if (lasts) room.count("DBA events that lasted into the faults");
+    else await sleep(ms).then(undo);
+    return [undo];
   }
 
   async #inject(
@@ -187,7 +228,7 @@ export class DatabaseCluster implements DrilledCluster {
 
   /** Describes why the cluster has not recovered yet. Throws if it has broken a guarantee. */
   async #trouble(): Promise<string | undefined> {
-    const { confirmed, latest } = this.#clients;
+    const { confirmed, latest, removals } = this.#clients;
     const primaries = this.#database.hasOnePrimary ? findTwoPrimaries(confirmed) : undefined;
     if (primaries !== undefined) throw new Error(`two primaries confirmed writes: ${primaries}`);
     const since = now();
@@ -196,11 +237,13 @@ export class DatabaseCluster implements DrilledCluster {
     if (marker === undefined || marker.sentAt < since) return "the address confirms no writes";
     if (latest.get(this.#writer().name)?.server !== marker.server) return "no local client writes";
     // A copy that has the marker must have every write that was confirmed before the marker was sent.
-    const earlier = confirmed.filter(({ confirmedAt }) => confirmedAt < marker.sentAt);
+    const earlier = confirmed.filter(
+      ({ key, confirmedAt }) => confirmedAt < marker.sentAt && !removals.has(key),
+    );
     let behind: string | undefined;
     for (const node of this.nodes) {
       const keys = await this.#database.keys(node);
-      const lost = findLostWrites(earlier, keys);
+      const lost = findLostWrites(earlier, keys) ?? findReturnedKeys(removals, keys);
       if (!keys.has(marker.key)) behind = `${node.name} does not follow`;
       else if (lost !== undefined) throw new Error(`${node.name} has lost ${lost}`);
     }

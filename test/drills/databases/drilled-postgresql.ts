@@ -7,6 +7,10 @@ import { type DrilledDatabase, makeOwnedDirectories, serverPids } from "./drille
 const ACCESS = "host postgres app all trust";
 const OWNED = ["/etc/postgresql", "/var/log/postgresql"];
 
+/** These sessions do not depend on the defaults that the DBA changes. */
+const OPTIONS = String.raw`-c default_transaction_isolation=read\ committed -c statement_timeout=0`;
+const PSQL = ["env", `PGOPTIONS=${OPTIONS}`, "psql", "-XAtw", "-d", "postgres"];
+
 /** The application's role is no superuser, so it cannot use the reserved connections. */
 const SCHEMA = `create role app login in role pg_monitor;
 alter role app set log_min_messages = fatal;
@@ -69,17 +73,31 @@ export function installedVersion(): number {
 
 /** Runs a statement as the application. Returns "" if that fails. */
 export async function query(node: LabNode, sql: string): Promise<string> {
-  const { stdout } = await node.exec(...psql(sql), "-h", "127.0.0.1", "-U", "app");
+  const { stdout } = await node.exec(
+    "timeout",
+    "5",
+    ...PSQL,
+    "-h",
+    "127.0.0.1",
+    "-U",
+    "app",
+    "-c",
+    sql,
+  );
   return stdout.trim();
 }
 
-async function queryAsOwner(node: LabNode, sql: string): Promise<string> {
-  const [pid] = serverPids(POSTGRESQL, node);
-  if (pid === undefined) return "";
-  const asOwner = ["nsenter", "--mount", `--target=${pid}`, "runuser", "-u", "postgres", "--"];
-  return (await node.exec(...asOwner, ...psql(sql))).stdout.trim();
+/** Runs a statement as the superuser. Returns "" if that fails. */
+export async function queryAsOwner(node: LabNode, sql: string): Promise<string> {
+  const command = ownerPsql(node);
+  if (command === undefined) return "";
+  return (await node.exec("timeout", "5", ...command, "-c", sql)).stdout.trim();
 }
 
-function psql(sql: string): string[] {
-  return ["timeout", "5", "psql", "-XAtw", "-d", "postgres", "-c", sql];
+/** The command that opens a superuser's session on a node, if a server runs there. */
+export function ownerPsql(node: LabNode): string[] | undefined {
+  const [pid] = serverPids(POSTGRESQL, node);
+  if (pid === undefined) return undefined;
+  const asOwner = ["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups"];
+  return ["nsenter", "--mount", `--target=${pid}`, ...asOwner, ...PSQL, "-U", "postgres"];
 }

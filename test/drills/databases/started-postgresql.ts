@@ -15,7 +15,7 @@ export const POSTGRESQL_NEEDS = [
 
 /** Runs the PostgreSQL example, without fencing, until the current test ends. */
 export async function startPostgresql(
-  edit?: (example: string) => string,
+  edit = (example: string): string => example,
 ): Promise<DatabaseCluster> {
   const kind = DRILL_KINDS.find(({ name }) => name === "postgresql-unfenced")!;
   const cluster = new DatabaseCluster(kind, edit);

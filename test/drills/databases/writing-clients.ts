@@ -1,4 +1,5 @@
 import type { ChildProcess } from "node:child_process";
+import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { ROOT } from "../../../src/tools/build/checkout.ts";
@@ -13,10 +14,13 @@ export class WritingClients {
   readonly confirmed: ConfirmedWrite[] = [];
   /** The latest confirmed write of each client. */
   readonly latest = new Map<string, ConfirmedWrite>();
+  /** The keys that were removed on purpose, and whether the server confirmed that. */
+  readonly removals = new Map<string, "confirmed" | "unknown">();
   readonly #lab: Lab;
   readonly #protocol: Protocol;
   readonly #pauseMs: number;
-  readonly #running = new Set<string>();
+  readonly #running = new Map<string, ChildProcess>();
+  #isPaused = false;
   #starts = 0;
 
   constructor(lab: Lab, protocol: Protocol, pauseMs: number) {
@@ -27,8 +31,7 @@ export class WritingClients {
 
   /** Starts a client unless one of that name runs. */
   ensure(name: string, namespace: string, host: string): void {
-    if (this.#running.has(name)) return;
-    this.#running.add(name);
+    if (this.#isPaused || this.#running.has(name)) return;
     const child = this.#spawn(
       namespace,
       "write",
@@ -36,12 +39,25 @@ export class WritingClients {
       `${name}-${++this.#starts}`,
       `${this.#pauseMs}`,
     );
+    this.#running.set(name, child);
     child.once("exit", () => this.#running.delete(name));
     createInterface(child.stdout!).on("line", (line) => {
       const write = JSON.parse(line) as ConfirmedWrite;
       this.confirmed.push(write);
       this.latest.set(name, write);
     });
+  }
+
+  /** Ends all clients. `ensure` starts none until `resume` is called. */
+  async pause(): Promise<void> {
+    this.#isPaused = true;
+    const children = [...this.#running.values()];
+    for (const child of children) child.kill("SIGKILL");
+    await Promise.all(children.map((child) => once(child, "close")));
+  }
+
+  resume(): void {
+    this.#isPaused = false;
   }
 
   /** Occupies all connections of a server until the returned process is killed. */
