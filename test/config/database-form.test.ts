@@ -1,8 +1,15 @@
 import { expect, test } from "vitest";
+import { DefinitionDraft } from "../../src/cli/edit/definition-draft.ts";
+import { removeNode } from "../../src/cli/edit/node-edits.ts";
+import { renameEntry } from "../../src/cli/edit/rename-command.ts";
+import { deleteResources } from "../../src/cli/edit/resource-deletion.ts";
+import { updateResource } from "../../src/cli/edit/resource-edits.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
+import { diffWithRenames } from "../../src/config/rename/rename-diff.ts";
 import { expandedDefinition } from "../../src/config/write/expanded-definition.ts";
 import { refuseApply } from "../../src/controller/requests/apply-refusals.ts";
 import type { RequestPorts } from "../../src/controller/requests/handler-ports.ts";
+import type { Feature } from "../../src/model/cluster/feature.ts";
 
 const file = (db: string, rest = "") => `cluster: data
 nodes: { node1: 10.0.0.1, node2: 10.0.0.2, node3: 10.0.0.3 }
@@ -11,6 +18,8 @@ resources:
   db: ${db}
 ${rest}`;
 const SHORT = "{ postgresql: { address: 10.0.0.100/24 } }";
+const WITH_READS = "{ postgresql: { address: 10.0.0.100/24, read-address: 10.0.0.101/24 } }";
+const REDIS = "{ redis: { address: 10.0.0.100/24 } }";
 const findings = (text: string) =>
   loadDefinition(text).diagnostics.filter(({ code }) => code !== "FENCING_DISABLED");
 
@@ -46,6 +55,13 @@ test.each([
   ],
   [SHORT, "  other: { postgresql: { address: 10.0.0.101/24, data-directory: /srv/b } }"],
   ["{ postgresql: }", ""],
+  [WITH_READS, ""],
+  [REDIS, ""],
+  ["{ redis: { nodes: [node1, node2] } }", ""],
+  [
+    `{ postgresql: { parameters: { a: on, b: "", c: "it's: #1" }, hba: ['local "a b" all peer'] } }`,
+    "",
+  ],
   ["{ postgresql: { nodes: [node1, node2], without-replica: continue }, description: shop }", ""],
   [
     "{ postgresql: {}, meta: { failure-timeout: 5min }, operations: { stop: { timeout: 9min } } }",
@@ -74,6 +90,11 @@ test.each([
   ["{ postgresql: { nodes: [] } }", "name some of these"],
   ["{ postgresql: { nodes: [node1, node2] } }", "only one replica"],
   ["{ postgresql: {}, durability: async }", "postgresql: { durability: … }"],
+  ["{ postgresql: { address: 10.0.0.9/24, read-address: 10.0.0.9/24 } }", "already used"],
+  ["{ redis: { durability: async } }", 'no setting "durability"'],
+  ["{ redis: { nodes: [node1, node9] } }", "node9"],
+  ["{ redis: {}, address: 10.0.0.100/24 }", "redis: { address: … }"],
+  ["{ redis: {}, postgresql: {} }", 'no setting "redis"'],
   ["{ postgresql: 10.0.0.100/24 }", "postgresql: { address:"],
 ])("%s is reported on its line", (db, words) => {
   const [first] = findings(file(db));
@@ -86,12 +107,107 @@ test("a generated name must be free", () => {
   expect(found).toMatchObject([{ code: "DUPLICATE_ID", at: { line: 6 } }]);
 });
 
+test("Redis expands like PostgreSQL, with its own timeouts", () => {
+  const long = expandedDefinition(file("{ redis: { address: 10.0.0.100/24, client-bin: cli } }"))!;
+  expect(long).toContain("db-server: { agent: ocf:paceline:redis, params: { client_bin: cli }, ");
+  expect(long).toContain("demote: { timeout: 30s }");
+  const addressPart = (text: string) => text.slice(text.indexOf("  db-ip:"));
+  expect(addressPart(long)).toBe(addressPart(expandedDefinition(file(SHORT))!));
+});
+
+test("the read address follows the agent's attribute", () => {
+  const long = expandedDefinition(
+    file("{ postgresql: { read-address: 10.0.0.9/24, nic: eth1 } }"),
+  )!;
+  expect(long).toContain("params: { read_address: 10.0.0.9/24 }");
+  expect(long.slice(long.indexOf("  db-read-ip:"))).toMatchInlineSnapshot(`
+    "  db-read-ip: { agent: vip, params: { ip: 10.0.0.9/24, nic: eth1 } }
+    constraints:
+      location:
+        - { resource: db-read-ip, rule: not_defined paceline-readable-db-server, score: -INFINITY }
+        - { resource: db-read-ip, rule: paceline-readable-db-server eq replica, score: 500000 }
+    "
+  `);
+  expect(long).not.toContain("db-ip");
+});
+
+function edited(text: string, edit: (draft: DefinitionDraft) => void): string {
+  const draft = new DefinitionDraft(text);
+  edit(draft);
+  return draft.save();
+}
+
+test.each([
+  [WITH_READS, "db-read-ip"],
+  [REDIS, "db-ip"],
+])("renaming and deleting %s includes its parts", (db, part) => {
+  const web = "  web: { agent: dummy }\n";
+  const text = file(db, `${web}constraints: { order: [ { first: ${part}, then: web } ] }\n`);
+  const renamed = edited(text, (draft) => renameEntry(draft, "db", "shop"));
+  expect(renamed).toBe(text.replace(/\bdb\b/g, "shop"));
+  const [old, next] = [text, renamed].map((each) => loadDefinition(each).definition!);
+  expect(diffWithRenames(old, next!).filter((line) => !/ is renamed to /.test(line))).toEqual([]);
+  expect(edited(text, (draft) => deleteResources(draft, ["db"]))).not.toContain("db");
+});
+
+test("`resource update` writes into the short form of Redis", () => {
+  const text = edited(file(REDIS), (draft) => updateResource(draft, ["db", "user=cache"]));
+  expect(text).toContain("redis: { address: 10.0.0.100/24, user: cache }");
+});
+
+test.each([
+  ["{ redis: { nodes: [node1, node2, node3] } }", "{ redis: { nodes: [node1, node2] } }"],
+  [
+    "{ postgresql: { never-confirm: [node3], never-promote: node2 node3 } }",
+    "{ postgresql: { never-promote: node2 } }",
+  ],
+  [
+    "{ agent: postgresql, params: { never_promote: node2 node3 } }",
+    "{ agent: postgresql, params: { never_promote: node2 } }",
+  ],
+])("a removed node leaves %s", (before, after) => {
+  const text = edited(file(before), (draft) => removeNode(draft, "node3"));
+  expect(text).toContain(`db: ${after}`);
+});
+
+function refusalWithout(lacking: Feature, text: string) {
+  const definition = loadDefinition(text).definition!;
+  const ports = {
+    cib: () => ({}),
+    definition: () => definition,
+    attributesOf: () => ({}),
+    refuseSettings: () => undefined,
+    nodesWithout: (feature: Feature) => (feature === lacking ? ["node3"] : []),
+  } as unknown as RequestPorts;
+  return refuseApply(ports, definition, { method: "config-apply", text, author: "ann" });
+}
+
 test("it is refused while a member runs an earlier release", () => {
-  const text = file(SHORT);
-  const ports = { cib: () => ({}), nodesWithout: () => ["node3"] } as unknown as RequestPorts;
-  const request = { method: "config-apply", text, author: "ann" } as const;
-  expect(refuseApply(ports, loadDefinition(text).definition!, request)).toMatchObject({
+  expect(refusalWithout("postgresql", file(SHORT))).toMatchObject({
     code: "UNSUPPORTED",
     message: expect.stringMatching(/^node3 .* postgresql .* earlier release$/),
   });
 });
+
+test.each([
+  ...[
+    ...["parameters: {}", "hba: []", "restore-command: a", "copy-command: a", "max-lag: 1MB"],
+    ...["replication-tls: require", "replication-ca-file: /a", "read-address: 10.0.0.9/24"],
+    ...["never-confirm: node3", "never-promote: []"],
+  ].map((setting) => [setting.split(":")[0]!, `{ postgresql: { ${setting} } }`, ""]),
+  ["redis", REDIS, ""],
+  [
+    "max-lag",
+    "{ template: t, params: { max_lag: 1MB } }",
+    "templates: { t: { agent: postgresql } }",
+  ],
+  ["max-lag", "{ clone: a, params: { max_lag: 1MB } }", "  a: { agent: postgresql }"],
+])("%s is refused while a member runs 0.3: %s", (name, db, rest) => {
+  const refusal = refusalWithout("database-settings", file(db, rest));
+  expect(refusal?.message).toMatch(new RegExp(`^node3 can't read .* ${name} yet`));
+});
+
+test.each([SHORT, "{ agent: redis }", "{ agent: dummy, params: { max_lag: 1MB } }"])(
+  "%s is accepted while a member runs 0.3",
+  (db) => expect(refusalWithout("database-settings", file(db))).toBeUndefined(),
+);

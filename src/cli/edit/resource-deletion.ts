@@ -104,7 +104,7 @@ async function stopAll(
 }
 
 /** As in pcs, this also deletes members, groups and clones that become empty, and references to any of them. */
-function deleteResources(draft: DefinitionDraft, ids: readonly string[]): void {
+export function deleteResources(draft: DefinitionDraft, ids: readonly string[]): void {
   const { values } = draft;
   const resources = mapOf(values["resources"]);
   const gone = new Set(ids);

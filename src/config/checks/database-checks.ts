@@ -34,14 +34,15 @@ function dataNodes(
     settings?.role === "witness" ? [] : name,
   );
   const written = params.get("nodes");
+  const isRedis = primitive.agent?.type === "redis";
+  if (isRedis && written?.text === "") return eligible;
   const names = written?.text.trim().split(/\s+/) ?? eligible;
   if (names.every((name, at) => eligible.includes(name) && names.indexOf(name) === at))
     return names;
   const message = `the data nodes of ${id} cannot be ${JSON.stringify(names.join(" "))}`;
   const hint = `name some of these, each once: ${eligible.join(", ")}`;
   // Release 0.3 did not check the nodes of Redis.
-  const severity = primitive.agent?.type === "redis" ? "mistake" : "error";
-  context.report[severity]("BAD_VALUE", written?.span, message, hint);
+  context.report[isRedis ? "mistake" : "error"]("BAD_VALUE", written?.span, message, hint);
   return undefined;
 }
 

@@ -2,7 +2,7 @@
 import { didYouMean } from "../../core/suggestion.ts";
 import { parseIpWithPrefix } from "../../model/network/ip-literal.ts";
 import type { LoadContext } from "../values/load-context.ts";
-import { quote, readItems, readWords } from "../values/value-readers.ts";
+import { quote, readWords } from "../values/value-readers.ts";
 import type { YamlValue } from "../yaml/yaml-tree.ts";
 
 type Objection = readonly [message: string, hint: string];
@@ -17,9 +17,11 @@ const HOST_FORM = "like: host all app 10.0.0.0/24 scram-sha-256";
 /** A field ends at white space, except within quotes or after the comma of a list. */
 const FIELD = /(?:"[^"]*"|,\s*|[^\s",])+/g;
 
-/** Returns the lines as a JSON array. */
+/** Returns the lines as a JSON array. An item may be a block of several lines. */
 export function readHba(context: LoadContext, value: YamlValue, what: string): string {
-  const lines = readItems(value).flatMap((item) => readWords(context, item, `a line of ${what}`));
+  const lines = readWords(context, value, `a line of ${what}`).flatMap(({ text, span }) =>
+    (text.match(/\S.*/g) ?? []).map((line) => ({ text: line.trimEnd(), span })),
+  );
   for (const { text, span } of lines) {
     const [message, hint = ""] = objectionTo(text) ?? [];
     if (message !== undefined)
@@ -29,8 +31,8 @@ export function readHba(context: LoadContext, value: YamlValue, what: string): s
 }
 
 function objectionTo(line: string): Objection | undefined {
-  if (/[\n\r\0]|\\$/.test(line)) {
-    return ["a rule must be one line", "write each rule as an item of a list"];
+  if (/\0|\\$/.test(line)) {
+    return ["a rule must be one line without NUL", "join the continued lines"];
   }
   const rule = /^(?:"[^"]*"|[^"#])*/.exec(line)![0];
   if (line[rule.length] === '"') return ["a quote is not closed", 'add the missing "'];

@@ -16,8 +16,11 @@ const HIDDEN = "******";
 
 const WORD = `(?:${NAMES}|pass)`;
 
+/** A string in double quotes, as it appears within a JSON string. */
+const ESCAPED = String.raw`\\"(?:[^"\\\n]|\\[^"])*\\"`;
+
 /** A quoted string or a single word. */
-const VALUE = `"[^"\\n]*"|'[^'\\n]*'|[^\\s;&,'"]+`;
+const VALUE = `${ESCAPED}|"[^"\\n]*"|'[^'\\n]*'|[^\\s;&,'"]+`;
 
 /** Each pattern captures a prefix and then the secret. */
 const FORMS: readonly RegExp[] = [
@@ -26,6 +29,8 @@ const FORMS: readonly RegExp[] = [
   /(\b[a-z][\w+.-]{0,20}:\/\/[^\s:/?#@]{0,64}:)(?!\d+(?:[/?#\s]|$))([^\s"']{1,256})(?=@)/gi,
   // A token in place of the user name, recognized by its length.
   /(\b[a-z][\w+.-]{0,20}:\/\/)([\w-]{20,256})(?=@)/gi,
+  // pg_hba.conf, in which only white space ends a value, and quoted parts may follow one another.
+  new RegExp(`((?:ldapbindpasswd|radiussecrets)=)((?:${ESCAPED}|"[^"\\n]*")+|[^\\s"]+)`, "gi"),
   // `host=db password=PASSWORD`, `Server=db;Pwd=PASSWORD`, `PGPASSWORD=… psql`.
   new RegExp(`(${WORD}\\s?=\\s?)(${VALUE})`, "gi"),
   // `{"password":"…"}`, also within a string.
@@ -97,7 +102,7 @@ export function secretsIn(name: string, value: string, isReceiver = false): stri
   if (isReceiver || /hook/i.test(name)) {
     for (const [, user, path] of value.matchAll(WEBHOOK)) found.push(user, path);
   }
-  return found.flatMap((secret) => secret?.replace(/^(["'])(.*)\1$/, "$2") || []);
+  return found.flatMap((secret) => secret?.replace(/^(\\?["'])(.*)\1$/, "$2") || []);
 }
 
 /** A setting's value as it may be shown. */
