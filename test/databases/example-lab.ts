@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import { ROOT } from "../../src/tools/build/checkout.ts";
@@ -38,7 +38,7 @@ export class ExampleLab {
 
   constructor(example: DatabaseExample) {
     this.#example = example;
-    this.#text = readFileSync(join(ROOT, "etc/examples", example.file), "utf8");
+    this.#text = readFileSync(resolve(ROOT, "etc/examples", example.file), "utf8");
     this.lab = new Lab({
       nodes: ["node1", "node2", "node3"],
       definition: `${this.#text}\nmessaging: { key-file: KEYFILE }\n`,

@@ -1,3 +1,7 @@
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { expect } from "vitest";
+import { RuntimeFiles } from "../../src/drivers/common/runtime-files.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { ADDRESS, asClient } from "./database-lab.ts";
 import type { DatabaseExample, ExampleLab } from "./example-lab.ts";
@@ -14,6 +18,27 @@ export const REDIS: DatabaseExample = {
     return /^OK\n[1-9]/.test(await asClient(lab, "sh", "-c", client, commands)) ? keys : [];
   },
 };
+
+/** The same with the resources `db`, `db-set` and `db-ip`, as release 0.3 shipped it. */
+export const REDIS_LONG_FORM: DatabaseExample = {
+  ...REDIS,
+  file: join(import.meta.dirname, "redis-long-form.yaml"),
+  pidFile: (node) => `${node.agentRunDir}/redis-db/pid`,
+};
+
+export function serverPid(node: LabNode, example = REDIS): number {
+  return Number(readFileSync(example.pidFile(node), "utf8"));
+}
+
+export function driverPid(node: LabNode, example = REDIS): number | undefined {
+  return new RuntimeFiles(dirname(example.pidFile(node))).livePid("driver");
+}
+
+/** Runs a paceline command that must succeed. */
+export async function command(node: LabNode, line: string): Promise<void> {
+  const { code, stdout, stderr } = await node.paceline(...line.split(" "));
+  expect(code, stdout + stderr).toBe(0);
+}
 
 /** Waits until all these nodes but the primary could take over, and returns the primary. */
 export async function replicating(

@@ -11,11 +11,11 @@ import type { Millis } from "../../core/units.ts";
 import { readProc } from "../../io/process/proc-files.ts";
 import { killGroup } from "../../io/process/process-group.ts";
 import type { ActionResult, DatabaseAction } from "../../replication/database-actions.ts";
-import type { Procedure, Steps } from "../../replication/replication-steps.ts";
+import type { ProcedureOf, StepTable } from "../../replication/step-procedure.ts";
 import { identify } from "./runtime-files.ts";
 
-export interface AgentCall {
-  readonly action: DatabaseAction;
+export interface AgentCall<Action = DatabaseAction> {
+  readonly action: Action;
   readonly args: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   /** Ends the driver if the caller has timed out or died. */
@@ -34,8 +34,8 @@ const IDLE_MS: Millis = 30_000;
 const GUARD_MS: Millis = 50;
 const HEARTBEAT_MS: Millis = 1_000;
 
-export async function serveCalls(
-  handle: (call: AgentCall) => Promise<ActionResult>,
+export async function serveCalls<Action>(
+  handle: (call: AgentCall<Action>) => Promise<ActionResult>,
 ): Promise<void> {
   const build = buildOf(process.argv[1]!);
   let idle = setTimeout(exitWithTools, IDLE_MS);
@@ -56,7 +56,7 @@ export async function serveCalls(
     ];
     // An unexpected error ends the process, and the agent tries a new one.
     const { code, reason = "" } = await handle({
-      action: action as DatabaseAction,
+      action: action as Action,
       args,
       env,
       guard,
@@ -67,9 +67,9 @@ export async function serveCalls(
   }
 }
 
-export async function carryOut<Result>(
-  procedure: Procedure<Result>,
-  steps: Driven<Steps>,
+export async function carryOut<Table extends StepTable<Table>, Result>(
+  procedure: ProcedureOf<keyof Table, Result>,
+  steps: Table,
   guard: () => void,
 ): Promise<Result> {
   let next = procedure.next();

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import { connectControl } from "../../io/control/control-client.ts";
-import type { HostSteps } from "../../replication/replication-steps.ts";
+import type { CommonSteps } from "../../replication/step-procedure.ts";
 import type { Driven } from "./agent-calls.ts";
 import type { RuntimeFiles } from "./runtime-files.ts";
 
@@ -44,7 +44,7 @@ export class DaemonLink {
   }
 }
 
-export function hostSteps(daemon: DaemonLink, files: RuntimeFiles): Driven<HostSteps> {
+export function hostSteps(daemon: DaemonLink, files: RuntimeFiles): Driven<CommonSteps<string>> {
   return {
     record: (request) =>
       daemon.ask((client) => client.request({ method: "record", ...request }, REQUEST)),

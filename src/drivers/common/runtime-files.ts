@@ -19,9 +19,9 @@ export function identify(pid: number): string | undefined {
 }
 
 /** Returns undefined if the file cannot be read. */
-export function readText(path: string): string | undefined {
+export function readText(path: string, encoding: BufferEncoding = "utf8"): string | undefined {
   try {
-    return existsSync(path) ? readFileSync(path, "utf8") : undefined;
+    return existsSync(path) ? readFileSync(path, encoding) : undefined;
   } catch {
     return undefined;
   }
@@ -66,9 +66,14 @@ export class RuntimeFiles {
 
   /** Ignores errors, because a full /run must not stop a healthy server. */
   remember(name: string, text = ""): void {
-    const content = text && `${text}\n`;
+    this.store(name, text && `${text}\n`, "utf8");
+  }
+
+  /** As `remember`, but with the exact content. */
+  store(name: string, content: string, encoding: BufferEncoding): void {
     try {
-      if (readText(this.path(name)) !== content) writeFileSync(this.path(name), content);
+      if (readText(this.path(name), encoding) !== content)
+        writeFileSync(this.path(name), content, { encoding });
     } catch {
       // The next call tries again.
     }

@@ -7,7 +7,10 @@ export async function bundleDrivers(): Promise<void> {
   await build({
     ...COMMON_OPTIONS,
     absWorkingDir: ROOT,
-    entryPoints: { "postgresql-driver": "src/drivers/postgresql/main.ts" },
+    entryPoints: {
+      "postgresql-driver": "src/drivers/postgresql/main.ts",
+      "redis-driver": "src/drivers/redis/main.ts",
+    },
     bundle: true,
     // Drivers never load these.
     external: ["execa", "pg-native", "pg-cloudflare"],

@@ -1,0 +1,77 @@
+/* The steps that use the data directory. They act as the server's user. */
+import {
+  closeSync,
+  constants,
+  fsyncSync,
+  openSync,
+  readdirSync,
+  readSync,
+  renameSync,
+  writeSync,
+} from "node:fs";
+import { join } from "node:path";
+import type { RedisFileSteps } from "../../replication/redis/redis-steps.ts";
+import type { Driven } from "../common/agent-calls.ts";
+import { succeeds } from "../common/driver-attempts.ts";
+import type { RedisObserver } from "./redis-observer.ts";
+
+/** Overwriting one sector is atomic, and works on a full disk. */
+const NOTE_BYTES = 512;
+/** The header of a snapshot can hold scripts and functions. */
+const SNAPSHOT_HEAD_BYTES = 16 * 2 ** 20;
+
+export function fileSteps(server: RedisObserver): Driven<RedisFileSteps> {
+  const { host } = server;
+  const { owner, settings } = host;
+  const directory = (): string => server.facts.setting("dir");
+  const notePath = (resource: string): string => join(directory(), `paceline-${resource}.position`);
+  /** Returns undefined on any failure. */
+  const attempt = <Result>(work: () => Result): Result | undefined => {
+    try {
+      return owner.act(work);
+    } catch {
+      return undefined;
+    }
+  };
+  const headOf = (path: string, bytes: number): string =>
+    attempt(() => readHead(path, bytes)) ?? "";
+  return {
+    readNotes() {
+      const names = attempt(() => readdirSync(directory())) ?? [];
+      const authors = names.flatMap((name) => /^paceline-(.+)\.position$/.exec(name)?.[1] ?? []);
+      return new Map(
+        authors.map((each) => [each, headOf(notePath(each), NOTE_BYTES).split("\n")[0]!]),
+      );
+    },
+    adoptNote: (resource) =>
+      attempt(() => renameSync(notePath(resource), notePath(settings.resource))),
+    writeNote: (text) =>
+      succeeds(() => owner.act(() => writeSector(notePath(settings.resource), text))),
+    checksumOf: async (kind) => (await host.runAgent("checksum", directory(), kind)).stdout.trim(),
+    findSnapshot() {
+      const path = join(directory(), server.facts.setting("dbfilename"));
+      // The opcodes SELECTDB and RESIZEDB precede the first key.
+      return /\xfe.\xfb/s.test(headOf(path, SNAPSHOT_HEAD_BYTES)) ? path : undefined;
+    },
+  };
+}
+
+function readHead(path: string, bytes: number): string {
+  const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  try {
+    const buffer = Buffer.allocUnsafe(bytes);
+    return buffer.toString("latin1", 0, readSync(file, buffer));
+  } finally {
+    closeSync(file);
+  }
+}
+
+function writeSector(path: string, text: string): void {
+  const file = openSync(path, constants.O_WRONLY | constants.O_CREAT | constants.O_NONBLOCK);
+  try {
+    writeSync(file, `${text.padEnd(NOTE_BYTES - 1)}\n`, 0);
+    fsyncSync(file);
+  } finally {
+    closeSync(file);
+  }
+}

@@ -1,0 +1,70 @@
+import { runTool, type ToolResult } from "../../io/process/run-tool.ts";
+import type { RedisAction } from "../../replication/redis/redis-actions.ts";
+import type { RedisSettings } from "../../replication/redis/redis-steps.ts";
+import type { AgentCall } from "../common/agent-calls.ts";
+import { DataOwner, type UnixAccount } from "../common/data-owner.ts";
+import { identify, RuntimeFiles, readText } from "../common/runtime-files.ts";
+import { type Directives, pathOf, readDirectives } from "./redis-config-file.ts";
+
+/** The local installation during one call of the agent. */
+export class RedisHost {
+  readonly call: AgentCall<RedisAction>;
+  readonly files: RuntimeFiles;
+  readonly owner: DataOwner;
+  readonly settings: RedisSettings;
+  /** The configuration file as it is now. The server may have started with another. */
+  readonly configured: Directives;
+  readonly #agent: string;
+
+  constructor(call: AgentCall<RedisAction>, account: UnixAccount) {
+    const [agent = "", resource = "", self = "", run = "", configFile = ""] = call.args;
+    this.call = call;
+    this.#agent = agent;
+    this.files = new RuntimeFiles(run);
+    this.owner = new DataOwner(account, call.env, call.guard);
+    this.configured = readDirectives(configFile);
+    this.settings = {
+      resource,
+      self,
+      nodes: call.env["OCF_RESKEY_nodes"]?.match(/\S+/g) ?? [],
+      configFile,
+      timeoutMs: Number(call.env["OCF_RESKEY_CRM_meta_timeout"]) || 20_000,
+    };
+  }
+
+  /** Undefined if the server does not run. The start time tells it from a later process with the same id. */
+  pid(): number | undefined {
+    const pid = Number(this.files.recall("pid"));
+    return identify(pid) === `${pid}:${this.files.recall("started")}` ? pid : undefined;
+  }
+
+  /** That of the running server. */
+  socket(): string {
+    return this.files.recall("socket-path") ?? "";
+  }
+
+  /** The passwords that the server may have: the last known one, and the one in its file. Empty stands for none. */
+  passwords(): string[] {
+    const known = readText(this.files.path("password"), "latin1");
+    const configured = this.configured.get("requirepass")?.[0] ?? "";
+    return [...new Set([known ?? configured, configured])];
+  }
+
+  /** The agent's shell code needs it too. */
+  rememberPassword(password: string): void {
+    this.files.store("password", password, "latin1");
+  }
+
+  async launch(): Promise<void> {
+    if (this.pid() !== undefined) return;
+    this.files.forget("password");
+    const socket = pathOf(this.configured.get("unixsocket")) ?? this.files.path("server/socket");
+    await this.runAgent("launch", socket);
+  }
+
+  /** Runs a part of the agent's shell code. */
+  runAgent(...args: readonly string[]): Promise<ToolResult> {
+    this.call.guard();
+    return runTool([this.#agent, ...args], { env: this.call.env, fastPath: true });
+  }
+}

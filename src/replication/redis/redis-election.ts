@@ -1,0 +1,128 @@
+/* The choice of a primary from the record and the votes: rules 4 to 6 of redis-record.ts. */
+import { latestHistory } from "./redis-record.ts";
+import { livePrimary, type RedisGroup, type RedisVote, reportOf, voteOf } from "./redis-reports.ts";
+
+export interface ElectionResult {
+  /** The nodes that may be promoted. */
+  readonly elected: readonly string[];
+  /** The reason that there are none, if the operator can help. */
+  readonly obstacle?: string;
+  /** The operator may choose the local copy. With `loss`, that needs `--accept-loss`. */
+  readonly choice?: "first" | "loss";
+}
+
+interface Ballot extends RedisVote {
+  readonly node: string;
+}
+
+/** The age of a copy that has keys, but belongs to no recorded history. */
+const FOREIGN = 1;
+
+/** `wasReplicated`: this agent has replicated the local copy before. */
+export function elect(group: RedisGroup, wasReplicated: boolean): ElectionResult {
+  if (group.isOutdated) {
+    const obstacle = `no node is promoted, because after a forced takeover or recovery the newest data may be elsewhere | bring the missing node back, or accept the loss: ${chooseCommand(group)} --accept-loss`;
+    return { elected: [], obstacle, choice: "loss" };
+  }
+  if (livePrimary(group) !== undefined) return { elected: [] };
+  const elected = electByOffset(group) ?? electLastPrimary(group);
+  return elected === undefined ? electNewest(group, wasReplicated) : { elected };
+}
+
+function chooseCommand({ resource }: RedisGroup): string {
+  return `paceline resource choose-data ${resource} NODE`;
+}
+
+function ballotsOf(group: RedisGroup): Ballot[] {
+  return group.peers.flatMap(({ name }) => {
+    const vote = voteOf(group, name);
+    return vote === undefined ? [] : { ...vote, node: name };
+  });
+}
+
+/** Rule 4. */
+function electByOffset(group: RedisGroup): string[] | undefined {
+  const { primary, members, floor } = group.record;
+  const latest = latestHistory(group.record);
+  const isIntact = (node: string): boolean => voteOf(group, node)?.standing === "intact";
+  const hasPrimary = isIntact(primary.node) && voteOf(group, primary.node)?.history === latest;
+  const hasMembers = members.length > 0 && members.every(({ node }) => isIntact(node));
+  if (!hasPrimary && !hasMembers) return undefined;
+  const current = ballotsOf(group).filter(({ history }) => history === latest);
+  const highest = Math.max(floor, ...current.map(({ offset = 0 }) => offset));
+  const elected = current.filter(({ offset }) => offset === highest).map(({ node }) => node);
+  return elected.length > 0 ? elected : undefined;
+}
+
+/** Rule 5. Members that are about to vote come first, because their promotion needs no full synchronization. */
+function electLastPrimary(group: RedisGroup): string[] | undefined {
+  const { primary, members } = group.record;
+  const isVoteDue = members.some(({ node, run }) => {
+    const report = reportOf(group, node);
+    return report?.phase === "attached" && report.run === run;
+  });
+  return !isVoteDue && voteOf(group, primary.node)?.standing === "synced"
+    ? [primary.node]
+    : undefined;
+}
+
+/** Rule 6. */
+function electNewest(group: RedisGroup, wasReplicated: boolean): ElectionResult {
+  const missing = group.peers.map(({ name }) => name).filter((name) => !voteOf(group, name));
+  if (missing.length > 0) {
+    const obstacle = `no node is promoted, because the newest data may be on ${missing.join(", ")} | start ${group.resource} there, or accept the loss: ${chooseCommand(group)} --accept-loss`;
+    return { elected: [], obstacle, choice: "loss" };
+  }
+  const ballots = ballotsOf(group);
+  const compare = (a: Ballot, b: Ballot): number => {
+    const other = rankOf(group, b);
+    return rankOf(group, a).reduce((order, each, index) => order || each - other[index]!, 0);
+  };
+  const newest = ballots.filter((each) => ballots.every((other) => compare(each, other) >= 0));
+  const holders = ballots.filter(({ keys }) => keys > 0);
+  const origins = new Set(
+    holders.map(({ node, history, offset }) => (offset === undefined ? node : (history ?? node))),
+  );
+  if (origins.size > 1 && ageOf(group, newest[0]!) === FOREIGN)
+    return leaveToOperator(group, holders, wasReplicated);
+  return { elected: newest.map(({ node }) => node) };
+}
+
+function leaveToOperator(
+  group: RedisGroup,
+  holders: readonly Ballot[],
+  wasReplicated: boolean,
+): ElectionResult {
+  const own = voteOf(group, group.self);
+  const isBehind = ballotsOf(group).some(
+    ({ history, offset = 0 }) => history === own?.history && offset > (own?.offset ?? offset),
+  );
+  const choice = isBehind || wasReplicated ? "loss" : "first";
+  const names = holders.map(({ node, keys }) => `${node} (${keys} keys)`).join(", ");
+  const obstacle = `no node is promoted, because the data on ${names} cannot be compared | name the copy that replaces the others: ${chooseCommand(group)}${choice === "loss" ? " --accept-loss" : ""}`;
+  return {
+    elected: [],
+    obstacle,
+    ...(holders.some(({ node }) => node === group.self) && { choice }),
+  };
+}
+
+/** Higher for later histories, and 0 for a copy without data. */
+function ageOf({ record }: RedisGroup, { history = "", keys, standing }: Ballot): number {
+  const index = record.histories.indexOf(history);
+  // A snapshot from before the first write is empty too.
+  if (index >= 0 && (keys > 0 || standing === "intact"))
+    return FOREIGN + record.histories.length - index;
+  return keys > 0 ? FOREIGN : 0;
+}
+
+/** Newer copies are higher in the first number that differs. */
+function rankOf(group: RedisGroup, ballot: Ballot): number[] {
+  const { primary, floor } = group.record;
+  let trust = 0;
+  if (ballot.standing === "intact" && ballot.offset !== undefined) trust = 3;
+  if (ballot.standing === "synced" || ballot.standing === "crashed")
+    trust = ballot.node === primary.node ? 2 : 1;
+  // A recorded copy without an offset was probably ahead of every copy that the record has dropped.
+  return [ageOf(group, ballot), ballot.offset ?? (trust > 0 ? floor : 0), trust, ballot.keys];
+}

@@ -1,0 +1,131 @@
+/*
+ * Determines which writes the local copy has. A running server and a snapshot know their replication ID and offset,
+ * but an append-only file does not. A note beside the data fills the gap. A missing note can make an election wait,
+ * but proves nothing. agents/lib/bash/redis-note completes the note at a clean stop.
+ */
+import { BLANK, unlessBlank } from "../database-record.ts";
+import type { RedisInstance } from "./redis-instance.ts";
+import { type HistoryId, type RunId, recordedRun } from "./redis-record.ts";
+import type { CopyPosition } from "./redis-reports.ts";
+import { isMarked, type Persistence, type RedisProcedure, step } from "./redis-steps.ts";
+
+/** Written `RUNS HISTORY OFFSET FILES`, as in release 0.3. */
+export interface PositionNote {
+  /** The server processes whose data this copy continues without a loss, the note's author first. */
+  readonly runs: readonly RunId[];
+  readonly history?: HistoryId | undefined;
+  /** Undefined while it changes. */
+  readonly offset?: number | undefined;
+  /** `synced` if each write reaches the disk before its reply, or `unsynced`. After a clean stop, `CHECKSUMxKEYS`. */
+  readonly files: string;
+}
+
+export interface OwnPosition extends CopyPosition {
+  /** For the next note. */
+  readonly runs: readonly RunId[];
+}
+
+const RUNS_MAX = 10;
+const NO_NOTE: PositionNote = { runs: [], files: "" };
+
+function parseNote(text = ""): PositionNote {
+  const [, runs, history, offset, files = ""] =
+    /^([0-9a-f,]+) ([0-9a-f]+|-) (\d+|-) ([0-9a-z]+) *$/.exec(text) ?? [];
+  if (runs === undefined) return NO_NOTE;
+  return {
+    runs: runs.split(","),
+    history: unlessBlank(history),
+    offset: offset === BLANK ? undefined : Number(offset),
+    files,
+  };
+}
+
+function formatNote({ runs, history = BLANK, offset, files }: PositionNote): string {
+  return [runs.slice(0, RUNS_MAX).join(), history, offset ?? BLANK, files].join(" ");
+}
+
+/** After a rename of the resource, the record identifies the note that has the former name. */
+export function* readNote({ settings, record }: RedisInstance): RedisProcedure<PositionNote> {
+  const notes = yield* step("readNotes");
+  const isRecorded = (name: string): boolean =>
+    record.histories.includes(parseNote(notes.get(name)).history ?? "");
+  const author = [settings.resource, ...notes.keys()].find(isRecorded) ?? settings.resource;
+  if (author !== settings.resource) yield* step("adoptNote", author);
+  return parseNote(notes.get(author));
+}
+
+/** Whether this agent has replicated the data before, under any name. */
+export function* wasReplicated(): RedisProcedure<boolean> {
+  return [...(yield* step("readNotes")).values()].some((text) => parseNote(text).history);
+}
+
+export function hasCurrentFiles({ isRewriting, hasAppendError }: Persistence): boolean {
+  return !isRewriting && !hasAppendError;
+}
+
+function modeOf(files: Persistence): string {
+  return files.syncsAlways && hasCurrentFiles(files) ? "synced" : "unsynced";
+}
+
+/** Notes that the files belong to the history that the server now writes or follows. */
+export function* noteHistory(db: RedisInstance): RedisProcedure {
+  const { run, history, files } = db.server;
+  if (!hasCurrentFiles(files)) return;
+  const text = formatNote({ runs: [run], history, files: modeOf(files) });
+  if (formatNote(yield* readNote(db)) !== text) yield* step("writeNote", text);
+}
+
+/** Keeps the position through a promotion that fails, because that changes the replication ID. */
+export function* notePosition(db: RedisInstance, own: OwnPosition): RedisProcedure {
+  const { files } = db.server;
+  const { history, offset } = hasCurrentFiles(files)
+    ? own
+    : { history: (yield* readNote(db)).history, offset: undefined };
+  yield* step("writeNote", formatNote({ runs: own.runs, history, offset, files: modeOf(files) }));
+}
+
+/** The processes that the note vouches for; undefined if the files have changed behind its back. */
+function* continuedRuns(
+  { server }: RedisInstance,
+  note: PositionNote,
+): RedisProcedure<readonly RunId[] | undefined> {
+  if (note.runs[0] === server.run) return note.runs;
+  if (!note.files.includes("x")) return undefined;
+  const checksum = yield* step("checksumOf", server.files.isAppendOnly ? "aof" : "rdb");
+  return note.files === `${checksum}x${server.keys}` ? [server.run, ...note.runs] : undefined;
+}
+
+/** For a detached server. */
+export function* findPosition(db: RedisInstance): RedisProcedure<OwnPosition> {
+  const { server } = db;
+  const note = yield* readNote(db);
+  const continued = yield* continuedRuns(db, note);
+  const runs = continued ?? [server.run];
+  // A full synchronization that fails while loading leaves the old offset without the data.
+  if (server.keys === 0 && (server.upstream?.offset ?? 0) < server.offset)
+    return { standing: "outside", runs };
+  const { history, offset } = yield* locate(db, note, continued !== undefined);
+  const position = { history, offset, runs };
+  const recorded = recordedRun(db.record, db.settings.self);
+  if (recorded === undefined) return { ...position, standing: "outside" };
+  if (recorded === server.run || (runs.includes(recorded) && offset !== undefined))
+    return { ...position, standing: "intact" };
+  if (!note.runs.includes(recorded)) return { ...position, standing: "outside" };
+  if (note.files === "synced" && server.files.isAppendOnly && server.keys > 0)
+    return { ...position, standing: "synced", runs: [server.run, recorded] };
+  return { ...position, standing: "crashed" };
+}
+
+function* locate(
+  { server, record }: RedisInstance,
+  note: PositionNote,
+  isContinued: boolean,
+): RedisProcedure<Pick<CopyPosition, "history" | "offset">> {
+  const { isAppendOnly } = server.files;
+  if (record.histories.includes(server.history)) return server;
+  // A promotion changed the replication ID, but nothing was confirmed under it.
+  if (yield* isMarked("unrecorded")) return note;
+  if (server.hasBacklog || (!isAppendOnly && server.offset > 0)) return server;
+  if (isContinued) return note;
+  return isAppendOnly && server.keys > 0 ? { history: note.history } : {};
+}
