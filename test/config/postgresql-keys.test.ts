@@ -92,6 +92,7 @@ test.each([
 test.each([
   ["hots all all all md5", "did you mean host?"],
   ["host all all md5", "too few fields"],
+  ["host all\u00a0all all md5", "no-break space"],
   ["local all all 10.0.0.0/8 md5", "local DATABASE USER METHOD"],
   ["host all all 10.0.0.7 md5", "10.0.0.7/32"],
   ["host all all 10.0.0.0/33 md5", "not a network"],

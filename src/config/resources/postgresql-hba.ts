@@ -15,7 +15,7 @@ const METHODS = [
 const LOCAL_FORM = "local DATABASE USER METHOD";
 const HOST_FORM = "like: host all app 10.0.0.0/24 scram-sha-256";
 /** A field ends at white space, except within quotes or after the comma of a list. */
-const FIELD = /(?:"[^"]*"|,\s*|[^\s",])+/g;
+const FIELD = /(?:"[^"]*"|,[ \t]*|[^ \t",])+/g;
 
 /** Returns the lines as a JSON array. An item may be a block of several lines. */
 export function readHba(context: LoadContext, value: YamlValue, what: string): string {
