@@ -1,5 +1,10 @@
 import { expect, test } from "vitest";
-import { findLostWrites, findTwoPrimaries, longestGapMs } from "./confirmed-writes.ts";
+import {
+  findLostWrites,
+  findReturnedKeys,
+  findTwoPrimaries,
+  longestGapMs,
+} from "./confirmed-writes.ts";
 
 function write(server: string, sentAt: number, confirmedAt = sentAt + 1) {
   return { key: `key-${sentAt}`, server, sentAt, confirmedAt };
@@ -30,4 +35,10 @@ test("an outage counts from the last confirmation before the fault", () => {
       110,
     ),
   ).toBe(40);
+});
+
+test("a key may return only if its removal was not confirmed", () => {
+  const removals = new Map(Object.entries({ a: "unknown", b: "confirmed" } as const));
+  expect(findReturnedKeys(removals, new Set(["a", "c"]))).toBeUndefined();
+  expect(findReturnedKeys(removals, new Set(["a", "b"]))).toMatch(/1 keys, the first being b$/);
 });

@@ -198,6 +198,7 @@ export class DatabaseCluster implements DrilledCluster {
     const shared = {
       room,
       database: this.#database,
+      resource: /^resources:\s+([\w-]+):/m.exec(exampleOf(this.#kind))![1]!,
       clients: this.#clients,
       damaged: new Set<Machine>(),
     };
@@ -252,10 +253,13 @@ export class DatabaseCluster implements DrilledCluster {
   }
 }
 
+function exampleOf({ database }: DrillKind): string {
+  return readFileSync(join(ROOT, `etc/examples/${database}.yaml`), "utf8");
+}
+
 /** The example with the lab's key, and with fence devices if the kind has them. */
 function definitionOf(kind: DrillKind, lab: string): string {
-  const example = readFileSync(join(ROOT, `etc/examples/${kind.database}.yaml`), "utf8");
-  const text = `${example}messaging: { key-file: ${lab}/key }\n`;
+  const text = `${exampleOf(kind)}messaging: { key-file: ${lab}/key }\n`;
   if (!kind.fenced) return text;
   // Faults recur so often that the default limit would leave nodes switched off.
   return (

@@ -9,6 +9,7 @@ import type { WritingClients } from "./writing-clients.ts";
 
 interface Context extends FaultContext {
   readonly database: DrilledDatabase;
+  readonly resource: string;
   readonly clients: WritingClients;
   readonly primary: Machine;
 }
@@ -53,8 +54,8 @@ export const DATABASE_FAULTS = {
     hog.kill("SIGKILL");
   },
   "lagging-replica": lag,
-  switchover: async ({ room, machine }) => {
-    const { code, stderr } = await machine.node.paceline("resource", "switchover", "db");
+  switchover: async ({ room, machine, resource }) => {
+    const { code, stderr } = await machine.node.paceline("resource", "switchover", resource);
     room.note(`  exit ${code} ${stderr}`);
   },
 } satisfies Record<string, (context: Context) => Promise<unknown>>;
