@@ -37,7 +37,8 @@ export function* adoptRunningPrimary(
 export function* adoptReplica(db: DatabaseInstance, source: Peer): Procedure<boolean> {
   const { system, generation, timeline } = db.record;
   const data = db.unlabelled;
-  if (data?.phase !== "duplicate" || data.system !== system || data.wasManaged) return false;
+  if (data?.phase !== "duplicate" || data.system !== system || data.wasManaged || data.isBackup)
+    return false;
   const { position } = yield* step("inspectData", "end");
   if (position === undefined || db.engine.timelineOf(position) > timeline) return false;
   const check = yield* step("checkHistory", source, position, timeline);

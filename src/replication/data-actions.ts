@@ -24,7 +24,9 @@ export function* startJob(db: DatabaseInstance, job: Job): Procedure {
 }
 
 export function reportJob(db: DatabaseInstance, percent: number): void {
-  db.tell({ phase: "down", replication: `state=copying progress=${percent}`, readable: "" });
+  // The other nodes wait for a restore, instead of offering another choice.
+  if (db.label?.needsRecovery) db.tell({ phase: "starting", replication: "state=catching-up" });
+  else db.tell({ phase: "down", replication: `state=copying progress=${percent}`, readable: "" });
 }
 
 /** Without a record, adopts the only database or creates the first. */
@@ -87,7 +89,8 @@ export function* beginGeneration(db: DatabaseInstance, mode: Durability): Proced
   const { system } = yield* step("inspectData", "checkpoint");
   if (system === undefined) return false;
   const generation = yield* step("randomHex", 8);
-  const primary = yield* step("writeLabel", generation);
+  const usedTimeline = system === db.record.system ? db.record.timeline : 0;
+  const primary = yield* step("writeLabel", generation, usedTimeline);
   if (primary === undefined) return false;
   const epoch = yield* step("randomHex", 8);
   const fresh = { system, generation, epoch, primary, timeline: 0, members: [], floor: undefined };

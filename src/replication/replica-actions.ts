@@ -42,6 +42,7 @@ export function* actAsReplica(db: DatabaseInstance, startWaitMs = START_WAIT_MS)
     if (source !== undefined && !(yield* adoptReplica(db, source)))
       yield* startJob(db, { kind: "copy", source });
   } else if (db.label.needsRecovery) {
+    db.tell({ phase: "starting" });
     return yield* startJob(db, { kind: "recover" });
   } else {
     if (db.server.state === "down") yield* bringUp(db, startWaitMs);
@@ -183,7 +184,7 @@ function* isReady(db: DatabaseInstance, check: StreamCheck): Procedure<boolean> 
 }
 
 function* diagnoseStream(db: DatabaseInstance, source: Peer, standby: StandbyState): Procedure {
-  db.tell({ replication: "state=disconnected" });
+  db.tell({ replication: standby.readsArchive ? "state=catching-up" : "state=disconnected" });
   // A standby connects only after it has replayed its own log.
   if (!standby.isIdle) return;
   const isUnexplained =

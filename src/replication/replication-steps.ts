@@ -52,6 +52,8 @@ export interface StandbyState {
   /** The end of the replayed log. */
   readonly position: Position;
   readonly isStreaming: boolean;
+  /** It may read from an archive the log that the primary no longer has. */
+  readonly readsArchive?: boolean;
   /** It has replayed all of its own log. */
   readonly isIdle: boolean;
   readonly lagBytes: number;
@@ -87,6 +89,8 @@ export interface UnlabelledData {
   readonly position?: Position | undefined;
   /** It has a label, which is not valid for the record. */
   readonly wasManaged?: boolean;
+  /** It was restored, and has not been started since. */
+  readonly isBackup?: boolean;
   /** Names the contents that are not replicated, and that a start as a standby discards. */
   readonly unreplicated?: string | undefined;
 }
@@ -220,8 +224,8 @@ export interface PrimarySteps {
 export interface DataSteps {
   /** Returns undefined unless the directory is a complete copy of the recorded generation (rule 6). */
   readLabel(record: DatabaseRecord): CopyLabel | undefined;
-  /** Makes the directory a new copy of a generation. */
-  writeLabel(generation: string): CopyId | undefined;
+  /** Makes the directory a new copy of a generation. Its promotion avoids the timelines up to `usedTimeline`. */
+  writeLabel(generation: string, usedTimeline?: number): CopyId | undefined;
   voidLabel(): void;
   /** Finding the end of the log can take seconds. */
   inspectData(position: "checkpoint" | "end"): UnlabelledData;

@@ -14,6 +14,7 @@ import { fail, ok, type Respond } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
+import { recordWarnings } from "../timeline/warning-entries.ts";
 
 /** An attribute is a word or a number; agents also keep log positions and lists of them there. */
 const NAME_MAX = 255;
@@ -40,6 +41,7 @@ export function ownAttribute(
   const { name } = request;
   if (request.action !== "get") {
     const value = request.action === "set" ? request.value : undefined;
+    if (value !== undefined) recordWarnings(node, executor, name, value);
     node.events.add("lrm", { kind: "set-attribute", name, value });
     return answer(request, node.self, value);
   }

@@ -11,7 +11,7 @@ import {
 import type { CopyLabel } from "../../replication/replication-steps.ts";
 import { syncPath } from "../common/data-owner.ts";
 import { readText } from "../common/runtime-files.ts";
-import { needsRecovery } from "./archive-recovery.ts";
+import { isRecovering, needsRecovery } from "./archive-recovery.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 
 export const LABEL_FILE = "paceline.id";
@@ -47,6 +47,9 @@ export function readLabel(host: PostgresqlHost, record: DatabaseRecord): CopyLab
     readText(`${host.data}/${LABEL_FILE}`)?.trim().split(" ") ?? [];
   if (generation !== record.generation || nodeOf(copy) !== host.settings.self) return undefined;
   if (mark !== fingerprint(host, host.data) || isHalfRewound(host)) return undefined;
+  // A restore in place brings the label back.
+  const isRestored = host.dataHas("recovery.signal") || isRecovering(host);
+  if (isRestored && record.timeline !== 0) return undefined;
   // A copy is recorded only after its first start, so this is a backup that was restored in place.
   const isRecorded = record.timeline !== 0 && [record.primary, ...record.members].includes(copy);
   return isRecorded && host.dataHas("backup_label")

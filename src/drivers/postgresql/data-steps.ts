@@ -7,6 +7,7 @@ import { isHalfRewound, LABEL_FILE, readLabel, voidLabel, writeLabel } from "./c
 import type { JobOrder } from "./data-jobs.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import { describeSetAside } from "./set-aside.ts";
+import { noteUsedTimeline } from "./timeline-choice.ts";
 import { lastRecord } from "./wal-end.ts";
 import { parseLsn } from "./wal-position.ts";
 
@@ -15,8 +16,9 @@ export function dataSteps(host: PostgresqlHost): Driven<DataSteps> {
   const output = (): string[] => files.lines("job-output").filter(Boolean);
   return {
     readLabel: (record) => readLabel(host, record),
-    writeLabel(generation) {
+    writeLabel(generation, usedTimeline) {
       try {
+        if (usedTimeline) noteUsedTimeline(host, usedTimeline);
         return writeLabel(host, host.data, { generation, timeline: 0 });
       } catch {
         return undefined;
@@ -71,7 +73,8 @@ async function inspectData(host: PostgresqlHost, needsEnd: boolean): Promise<Unl
   if (isHalfRewound(host) || checkpoint === undefined || system === undefined)
     return { phase: "damaged" };
   const timeline = Number(control.get("Latest checkpoint's TimeLineID"));
-  const isDuplicate = host.dataHas("standby.signal") || host.dataHas("backup_label");
+  const isBackup = host.dataHas("backup_label") || host.dataHas("recovery.signal");
+  const isDuplicate = isBackup || host.dataHas("standby.signal");
   const wasManaged = host.dataHas(LABEL_FILE);
   const { ino, ctimeMs } = statSync(`${host.data}/global/pg_control`);
   return {
@@ -81,6 +84,7 @@ async function inspectData(host: PostgresqlHost, needsEnd: boolean): Promise<Unl
       ? (await lastRecord(host, `${ino}.${ctimeMs}`))?.start
       : `${timeline}:${parseLsn(checkpoint)}`,
     wasManaged,
+    isBackup,
     unreplicated: isDuplicate || wasManaged ? undefined : describeUnloggedTables(host),
   };
 }

@@ -8,6 +8,8 @@ import type {
   UnansweredState,
 } from "../../replication/replication-steps.ts";
 import { uptimeCentiseconds } from "../common/runtime-files.ts";
+import { isCatchingUp } from "./archive-catch-up.ts";
+import { isRecovering } from "./archive-recovery.ts";
 import { hasRole } from "./managed-settings.ts";
 import type { PostgresqlHost, Postmaster, Rows } from "./postgresql-host.ts";
 import { isLockTimeout, NoAnswer, ServerHangs, type SqlSession } from "./sql-session.ts";
@@ -92,7 +94,8 @@ export class ServerObserver {
     const { port, status } = server;
     const isStandby = host.dataHas("standby.signal");
     const isStarting = isStandby && status !== "ready" && !host.files.has("up");
-    if (isStarting || host.files.livePid("job") !== undefined) return { state: "starting", port };
+    if (isStarting || host.files.livePid("job") !== undefined || isRecovering(host))
+      return { state: "starting", port };
     try {
       if (isStandby) this.standby = await this.#observeStandby();
       const state = this.standby ?? (await this.#observePrimary());
@@ -145,6 +148,7 @@ export class ServerObserver {
       state: "standby",
       position: `${timeline}:${replayed}`,
       isStreaming: receiver === "streaming",
+      readsArchive: isCatchingUp(this.host, receiver === "streaming"),
       isIdle: startup !== "0",
       lagBytes: Number(lag),
       isDetached: hasNoSource === "t" && receiver === "none",

@@ -6,10 +6,12 @@ import type { Peer } from "../../replication/replica-group.ts";
 import type { StandbySteps, StreamCheck } from "../../replication/replication-steps.ts";
 import type { Driven } from "../common/agent-calls.ts";
 import { holdsWithin, succeeds } from "../common/driver-attempts.ts";
+import { catchUpOrCopy } from "./archive-catch-up.ts";
 import { hasRole, setRole } from "./managed-settings.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import { applicationOf, connectionTo, DROP_IDLE_SLOTS, slotOf } from "./replication-names.ts";
 import { hasNeverAttached, type ServerObserver } from "./server-observer.ts";
+import { skipUsedTimelines } from "./timeline-choice.ts";
 import { bytesOf, parseLsn, segmentName, timelineOf } from "./wal-position.ts";
 
 /** Queries on the standby must not hold up replay while the cluster waits for it. */
@@ -62,13 +64,16 @@ export function standbySteps(server: ServerObserver): Driven<StandbySteps> {
           }),
     checkStream: (source, position) =>
       askPrimary(host, source, OLDEST_WAL, ([oldest = ""]) =>
-        BigInt(oldest) > bytesOf(position) ? { kind: "copy", source } : { kind: "ready" },
+        BigInt(oldest) > bytesOf(position)
+          ? catchUpOrCopy(host, source, position)
+          : { kind: "ready" },
       ),
     trimLog: (end) => succeeds(() => trimLog(server, end)),
     async releaseLog() {
       await succeeds(() => server.sql([DROP_IDLE_SLOTS]));
     },
     async promote() {
+      await succeeds(() => skipUsedTimelines(server));
       if (
         !(await succeeds(() =>
           host.owner.run([`${host.bin}/pg_ctl`, "promote", "-sW", "-D", host.data]),
@@ -126,7 +131,7 @@ function askPrimary(
   host: PostgresqlHost,
   source: Peer,
   statement: string,
-  judge: (row: readonly string[]) => StreamCheck,
+  judge: (row: readonly string[]) => StreamCheck | Promise<StreamCheck>,
 ): Promise<StreamCheck> {
   return host.psql(`${connectionTo(host, source)} replication=database`, [statement]).then(
     ([row = []]) => judge(row),

@@ -57,13 +57,14 @@ export async function skipUsedTimelines(server: ServerObserver): Promise<void> {
 }
 
 export function addPlaceholders(
-  { owner, data }: PostgresqlHost,
+  host: PostgresqlHost,
   above: number,
   upTo: number,
+  data = host.data,
 ): void {
   for (let timeline = above + 1; timeline <= upTo; timeline += 1) {
     const path = `${data}/pg_wal/${historyName(timeline)}`;
-    if (!existsSync(path)) owner.store(path, PLACEHOLDER);
+    if (!existsSync(path)) host.owner.store(path, PLACEHOLDER);
   }
 }
 

@@ -59,7 +59,7 @@ export async function fetchFile(
   return { head, code, message: message.trim().replaceAll(" | ", " ") };
 }
 
-function readHead(path: string): Buffer {
+export function readHead(path: string): Buffer {
   const file = openSync(path, "r");
   try {
     const buffer = Buffer.alloc(HEAD_BYTES);

@@ -91,6 +91,13 @@ export type TimelineFact =
   | { readonly code: "OUTAGE"; readonly left: readonly Undone[]; readonly more: number }
   /** These outages have ended, while their incident continues. */
   | { readonly code: "RESTORED"; readonly outages: readonly RecordedOutage[] }
+  /** An agent began to report this warning. */
+  | {
+      readonly code: "AGENT_WARNING";
+      readonly resource: string;
+      readonly node: string;
+      readonly text: string;
+    }
   | OperatorFact
   | AddressFact
   | CheckFact

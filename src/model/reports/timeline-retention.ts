@@ -50,6 +50,7 @@ function bySubject(sorted: readonly TimelineEntry[]): TimelineEntry[][] {
 function subjectOf(entry: TimelineEntry): string | undefined {
   const { fact } = entry;
   if (fact?.code === "CHECK_TURNED") return `check ${fact.check}`;
+  if (fact?.code === "AGENT_WARNING") return `warnings of ${fact.resource}`;
   if (fact?.code === "RESTORED") return fact.outages[0]?.name;
   return fact !== undefined && "service" in fact ? `service ${fact.service}` : resourceOf(entry);
 }
@@ -61,6 +62,7 @@ function beginsEpisode({ phase, incident, ends }: TimelineEntry): boolean {
 /** The resources whose availability can no longer be computed without the entry. */
 function resourcesIn(entry: TimelineEntry): string[] {
   const { omits = [], outages = [], fact } = entry;
+  if (fact?.code === "AGENT_WARNING") return [];
   const named = fact?.code === "RESTORED" ? fact.outages : outages;
   return [resourceOf(entry) ?? [], omits, named.map(({ name }) => name)].flat();
 }

@@ -68,6 +68,7 @@ const WORDS: Words<TimelineFact> = {
   OUTAGE: ({ left, more }) => undoneWords(left, more),
   RESTORED: ({ outages }) => `the outage of ${listed(outages.map(({ name }) => name))} is over`,
   SOLVED: () => "all is well again",
+  AGENT_WARNING: ({ resource, node, text }) => `${resource} on ${node}: ${text}`,
   OVERRIDE_SET: ({ override }) =>
     `${overrideWords(override)}, by ${override.author}${remarks(override)}`,
   OVERRIDE_REMOVED: ({ override }) => `undone: ${overrideWords(override)}`,

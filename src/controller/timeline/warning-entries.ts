@@ -1,0 +1,47 @@
+/* Puts the warnings of agents into the timeline, where they outlast their cause. They raise no alert. */
+import type { Millis } from "../../core/units.ts";
+import { agentReports, readAgentMessage } from "../../model/agents/agent-report.ts";
+import { TIMELINE_KEPT } from "../../model/reports/timeline-retention.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import type { OrderExecutor } from "../state/order-executor.ts";
+
+/** An agent repeats its warnings after every restart of the daemon or the resource. */
+const REPEAT_MS: Millis = 24 * 3_600_000;
+const WARNINGS_MAX = 10;
+const TEXT_MAX = 1_000;
+
+/** To be called before an attribute of this node changes. */
+export function recordWarnings(
+  node: ThisNode,
+  executor: OrderExecutor,
+  name: string,
+  after: string,
+): void {
+  for (const [resource] of agentReports("warning", { [name]: after })) {
+    const before = executor.attributes()[name];
+    const where = { node: node.self, resource };
+    for (const text of newWarnings(before ?? "", after)) {
+      const isRepeated = node.incidents.timeline
+        .last(TIMELINE_KEPT)
+        .some(
+          ({ at, fact }) =>
+            fact?.code === "AGENT_WARNING" &&
+            node.wall() - at < REPEAT_MS &&
+            [fact.node, fact.resource, fact.text].join() === [node.self, resource, text].join(),
+        );
+      if (!isRepeated)
+        node.incidents.witnessed({ code: "AGENT_WARNING", ...where, text }, node.wall(), where);
+    }
+  }
+}
+
+/** `joinMessages` separates warnings with semicolons. One in which only figures have changed is not new. */
+export function newWarnings(before: string, after: string): string[] {
+  const partsOf = (value: string): string[] => readAgentMessage(value).text.split("; ");
+  const shapeOf = (text: string): string => text.replace(/(?<!\S)\d\S*/g, "0");
+  const known = partsOf(before).map(shapeOf);
+  return partsOf(after)
+    .filter((text) => text !== "" && !known.includes(shapeOf(text)))
+    .slice(0, WARNINGS_MAX)
+    .map((text) => text.slice(0, TEXT_MAX));
+}
