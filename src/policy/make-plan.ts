@@ -14,6 +14,7 @@ import { copiesToRestart, restartCopies } from "./actions/retained-copies.ts";
 import { applyShutdownLocks } from "./actions/shutdown-lock.ts";
 import { Changeover } from "./change/changeover.ts";
 import { unpackRemoved } from "./change/removed-resources.ts";
+import { chooseSurplusInstances } from "./change/surplus-instances.ts";
 import { noteBlocked } from "./explain/notices.ts";
 import { createPlacements } from "./explain/placement.ts";
 import { createSummary } from "./explain/summary.ts";
@@ -203,6 +204,7 @@ function* assigned(
   if (inside.length > 0) for (const resource of ws.resources) hideBundleNodes(ws, resource, inside);
   yield* actOnHistory(ws);
   yield* constrain(ws);
+  chooseSurplusInstances(ws);
   yield* checkHistories(ws);
   yield* assignAll(ws);
   return ws;
