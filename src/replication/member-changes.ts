@@ -38,18 +38,19 @@ export function* maintainMembers(db: DatabaseInstance): Procedure {
   else if (wanted.join() !== members.join() || !(yield* step("isAllowed", confirmersOf(db))))
     yield* changeMembers(db, wanted);
   else if (members.length > 0 && floor === undefined) yield* recordFloor(db);
-  if (db.record.mode === "async") yield* limitLag(db);
+  if (mode === "async" && db.settings.durability === "async") yield* limitLag(db);
 }
 
-/** Earlier commits did not wait for the members, so `sync` begins without a floor. */
+/** The record promises `sync` only when commits wait, and with a floor that includes all earlier ones. */
 function* changeDurability(db: DatabaseInstance, current: readonly CopyId[]): Procedure {
+  const members = preferredMembers(current, []);
   if (db.settings.durability === "async") yield* recordAndAllow(db, { mode: "async" });
-  else if (current.length > 0 || mayCommitAlone(db))
-    yield* recordAndAllow(db, {
-      mode: "sync",
-      members: preferredMembers(current, []),
-      floor: undefined,
-    });
+  else if (members.length > 0) {
+    const isRecorded = members.join() === db.record.members.join();
+    if (isRecorded && (yield* step("isAllowed", members))) yield* recordFloor(db, { mode: "sync" });
+    else if (yield* db.change({ members })) yield* step("allow", members);
+  } else if (mayCommitAlone(db))
+    yield* recordAndAllow(db, { mode: "sync", members, floor: undefined });
   else {
     if (!(yield* step("isAllowed", "alone"))) yield* recordAndAllow(db, {});
     db.tell({
@@ -116,7 +117,7 @@ function* retireOthers(db: DatabaseInstance, next: readonly CopyId[]): Procedure
 }
 
 /** The position after a checkpoint includes every commit that no replica has confirmed. */
-function* recordFloor(db: DatabaseInstance): Procedure {
+function* recordFloor(db: DatabaseInstance, fields: Partial<DatabaseRecord> = {}): Procedure {
   if (!(yield* step("checkpoint", String(db.record.serial)))) return;
-  if ((yield* db.observe()) === "primary") yield* db.change({ floor: db.position });
+  if ((yield* db.observe()) === "primary") yield* db.change({ ...fields, floor: db.position });
 }

@@ -37,6 +37,7 @@ export class ModelledDatabase implements Surroundings {
   readonly stalled = new Set<string>();
   /** The share of swaps that time out, and take effect later. */
   lateShare = 0;
+  clientsArePaused = false;
   /** Each call reads them anew. */
   settings: Omit<InstanceSettings, "self">;
   now = 0;
@@ -154,7 +155,7 @@ export class ModelledDatabase implements Surroundings {
 
   #serveClients({ server }: ModelledNode): void {
     if (server?.state !== "primary") return;
-    if (this.random.next() < 0.25) server.commit();
+    if (this.random.next() < 0.25 && !this.clientsArePaused) server.commit();
     const commit = server.takeConfirmed();
     if (commit === undefined) return;
     this.#expectKept(commit);

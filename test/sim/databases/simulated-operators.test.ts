@@ -60,14 +60,15 @@ describe.each([1, 2, 3, 4, 5])("seed %i", (seed) => {
   test("a change to sync promotes no replica that lacks earlier commits", () => {
     const { db, primary, replicas, cut, failOver } = running({ durability: "async" });
     cut(...replicas);
+    // The replicas lack one confirmed commit, and still count as current.
     primary.server!.commit();
+    db.clientsArePaused = true;
     db.settings = { ...db.settings, durability: "sync" };
-    db.runFor(3_000);
-    // The change waits for a current replica, and a crash before it is a loss of an async primary.
-    if (db.recorded.mode === "sync") expect(failOver(replicas[0])).toBe(primary.name);
-    expect(recovers(db)).toBe(true);
     db.runFor(10_000);
     expect(db.recorded.mode).toBe("sync");
+    db.clientsArePaused = false;
+    expect(failOver(replicas[0])).toBe(primary.name);
+    expect(recovers(db)).toBe(true);
   });
 
   test("max-lag keeps a lagging replica from succeeding an async primary", () => {
