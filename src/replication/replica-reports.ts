@@ -55,7 +55,7 @@ export function* setScore(db: DatabaseInstance): Procedure {
     report.replication = report.replication.replace(/ takeover=\w+|$/, " takeover=no");
   // The first copy of a generation must be promoted once, so that others can copy it.
   else if (!db.mayBePromoted) report.score = record.timeline === 0 ? SCORE.lastResort : SCORE.never;
-  else if (db.isStuck) report.score = SCORE.lastResort;
+  else if (db.isStuck) report.score = SCORE.never;
   // A lock may keep the best voter from serving its log.
   else if (
     server.delaysLogins &&

@@ -4,6 +4,7 @@ import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import {
   DEBIAN_PROGRAMS,
+  keysOn,
   PostgresqlLab,
   serverPid,
   sql,
@@ -111,7 +112,9 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
     expect(await sql(node2, "show synchronous_standby_names")).toMatch(/^ANY 1 \("node1\/\w+"\)$/);
     expect((await node2.paceline("resource", "switchover", "db", "node1")).code).not.toBe(0);
     await node2.crash();
-    expect((await db.verify("second", [node1, node3])).name).toBe("node3");
+    await db.write(node3, "second");
+    expect(await keysOn(node3)).toContain("first");
+    expect(await sql(node1, "select pg_is_in_recovery()")).toBe("t");
   });
 
   test("keeps the read address on a replica within max-lag, or else on the primary", async () => {
